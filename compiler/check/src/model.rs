@@ -95,7 +95,13 @@ impl Network {
 
     /// Whether messages of that kind stay in flight after they are delivered.
     pub(crate) fn keeps_such(self, is_local: bool, turn: DeliveryConstraint) -> bool {
-        self.duplicate == Self::ANY && !is_local && turn == DeliveryConstraint::Free
+        let is_free = matches!(turn, DeliveryConstraint::Free | DeliveryConstraint::Again);
+        self.duplicate == Self::ANY && !is_local && is_free
+    }
+
+    /// When a message that stays in flight can be delivered after it was delivered once.
+    pub(crate) fn turn_again(self, turn: DeliveryConstraint) -> DeliveryConstraint {
+        if self.expects { DeliveryConstraint::Again } else { turn }
     }
 
     /// The maximum number of equal messages of that kind in flight.

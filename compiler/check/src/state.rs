@@ -17,6 +17,8 @@ use crate::offers::offers;
 pub enum DeliveryConstraint {
     /// At any time.
     Free,
+    /// At any time, but it has been delivered before, and need not be delivered again.
+    Again,
     /// After all messages that this node sent to the same node before, except lost ones.
     Link(Loc),
     /// At any time after this many milliseconds.
@@ -29,7 +31,7 @@ impl DeliveryConstraint {
         match self {
             Self::Later(left) if left > ms => Self::Later(left - ms),
             Self::Later(_) => Self::Free,
-            Self::Free | Self::Link(_) => self,
+            Self::Free | Self::Again | Self::Link(_) => self,
         }
     }
 }
@@ -53,7 +55,9 @@ impl<M> Flight<M> {
     fn link(&self) -> Option<(Loc, Loc)> {
         match self.turn {
             DeliveryConstraint::Link(from) => Some((self.to, from)),
-            DeliveryConstraint::Free | DeliveryConstraint::Later(_) => None,
+            DeliveryConstraint::Free | DeliveryConstraint::Again | DeliveryConstraint::Later(_) => {
+                None
+            }
         }
     }
 }
@@ -93,12 +97,17 @@ impl<M: Ord> InFlight<M> {
         let link = |index| self.get(index).and_then(|flight| flight.link());
         match self.get(index).map(|flight| flight.turn) {
             Some(DeliveryConstraint::Link(_)) => index.checked_sub(1).and_then(link) != link(index),
-            turn => turn == Some(DeliveryConstraint::Free),
+            turn => matches!(turn, Some(DeliveryConstraint::Free | DeliveryConstraint::Again)),
         }
     }
 
     /// Adds a message, unless there are `copies` of it already.
     pub(crate) fn add(&mut self, flight: Flight<M>, copies: u32) {
+        let is_same = |own: &Flight<M>| {
+            (own.to, own.local, &own.msg) == (flight.to, flight.local, &flight.msg)
+        };
+        // Once sent again, it has to be delivered again.
+        self.0.retain(|(own, _)| own.turn != DeliveryConstraint::Again || !is_same(own));
         let alike = self.0.iter().filter(|(own, _)| **own == flight);
         let count: u64 = alike.map(|(_, count)| count).sum();
         if count > 0 && count >= copies.into() {
@@ -145,6 +154,15 @@ pub(crate) trait Copies: Fn(bool, DeliveryConstraint) -> u32 {}
 impl<F: Fn(bool, DeliveryConstraint) -> u32> Copies for F {}
 
 impl<M: Ord + Clone> InFlight<M> {
+    /// Changes when the `index`-th distinct message can be delivered, which stays in flight.
+    pub(crate) fn stay(&mut self, index: usize, turn: DeliveryConstraint) {
+        let flight = Flight::clone(&self.0[index].0);
+        if flight.turn != turn {
+            self.remove(index);
+            self.add(Flight { turn, ..flight }, 1);
+        }
+    }
+
     /// Cuts the links between a node and others: the messages on them lose their order.
     pub(crate) fn cut(&mut self, loc: Loc, copies: impl Copies) {
         self.turn(copies, |flight| match flight.turn {
@@ -158,7 +176,7 @@ impl<M: Ord + Clone> InFlight<M> {
     /// If no message can be delivered, lets time pass until one can.
     pub(crate) fn wait(&mut self, copies: impl Copies) {
         let left = self.0.iter().map(|(flight, _)| match flight.turn {
-            DeliveryConstraint::Free | DeliveryConstraint::Link(_) => 0,
+            DeliveryConstraint::Free | DeliveryConstraint::Again | DeliveryConstraint::Link(_) => 0,
             DeliveryConstraint::Later(ms) => ms,
         });
         let Some(passed) = left.min().filter(|ms| *ms > 0) else { return };

@@ -244,10 +244,11 @@ impl<P: Process> System<P> {
                 self.deliver(&mut next, loc, boot, sent)
             }
             Move::Deliver(flight) => {
-                if !self.network.keeps(in_flight(state, flight)) {
-                    next.in_flight.remove(flight);
+                let Flight { to, msg, turn, .. } = in_flight(state, flight).clone();
+                match self.network.keeps(in_flight(state, flight)) {
+                    true => next.in_flight.stay(flight, self.network.turn_again(turn)),
+                    false => next.in_flight.remove(flight),
                 }
-                let Flight { to, msg, .. } = in_flight(state, flight).clone();
                 self.deliver(&mut next, to, msg, sent)
             }
             Move::Act(node, action) => {

@@ -11,8 +11,8 @@ const SPLIT_MAX: usize = 64;
 impl Formulas {
     /// The alternatives of a formula, without those that are false.
     ///
-    /// Once something is known of a value that is still to be chosen, it is chosen among the values
-    /// that occur. So there is an alternative for each value, not for each set of values.
+    /// If events can exclude a value that is still to be chosen, it is chosen among the values that
+    /// occur. So there is an alternative for each value, not for each set of values.
     pub(crate) fn alternatives(&mut self, formula: Formula) -> Vec<Formula> {
         let mut found = self.split(formula);
         found.retain(|own| *own != Formula::FALSE);
@@ -22,14 +22,17 @@ impl Formulas {
     }
 
     fn split(&mut self, formula: Formula) -> Vec<Formula> {
-        match self.node(formula).clone() {
+        match &*self.node(formula).clone() {
             Node::Any(parts) => parts.iter().flat_map(|part| self.split(*part)).collect(),
-            Node::All(parts) => self.split_all(formula, &parts),
+            Node::All(parts) => self.split_all(formula, parts),
             Node::Event(Events::Some, variable, body) => {
-                let parts = self.split(body).into_iter();
-                parts.map(|part| self.event(Events::Some, variable, part)).collect()
+                let parts = self.split(*body).into_iter();
+                parts.map(|part| self.event(Events::Some, *variable, part)).collect()
             }
-            Node::Value { is_some: true, variable, others, body } if !others.is_empty() => {
+            Node::Value { is_some: true, variable, others, body }
+                if !others.is_empty() || self.contents(*body).every =>
+            {
+                let (variable, body) = (*variable, *body);
                 let mut met = self.variables[&variable].met.clone();
                 met.retain(|own| others.binary_search(own).is_err());
                 let mut all = [&others[..], &met].concat();

@@ -11,11 +11,12 @@ use evc_reference::{Claim, Output, Reference};
 use evc_runtime::{Loc, Value};
 
 use crate::decision::{Samples, Truth};
-use crate::formula::{Atom, Events, Formula, Formulas, Node, Table};
+use crate::formula::{Atom, Events, Formula, Formulas, Node};
 use crate::normal::{Observed, Refused, Translation};
 use crate::order::{Reading, reading};
 use crate::residual::Moment;
 use crate::statement::Statement;
+use crate::term::Table;
 
 /// What a claim observes in a step, by its number in an [`Automaton`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -134,6 +135,12 @@ impl Automaton {
         self.initial().into_iter().all(|own| self.formulas.is_promise(own))
     }
 
+    /// Whether a violation needs a later event after each event, so that no run with a last event
+    /// violates the claim.
+    pub fn needs_later_events(&self) -> bool {
+        self.formulas.needs_later(self.violation, &[])
+    }
+
     /// How `before` is read.
     pub fn reading(&self) -> Reading {
         self.reading
@@ -227,7 +234,24 @@ impl Automaton {
         }
         let step = self.letters[letter.0 as usize].clone();
         let after = self.formulas.after(state, &step, &mut Vec::new());
-        let after: Arc<[Formula]> = self.formulas.alternatives(after).into();
+        let parts = match &**self.formulas.node(after) {
+            Node::Any(parts) => parts.to_vec(),
+            _ => vec![after],
+        };
+        let mut after = Vec::new();
+        for part in parts {
+            // A state that a step does not change stays as it is.
+            match part == state {
+                true => after.push(state),
+                false => after.extend(self.formulas.alternatives(part)),
+            }
+        }
+        after.sort_unstable();
+        after.dedup();
+        if after.contains(&Formula::TRUE) {
+            after = vec![Formula::TRUE];
+        }
+        let after: Arc<[Formula]> = after.into();
         self.next.insert((state, letter), after.clone());
         after
     }
@@ -284,14 +308,14 @@ impl Formulas {
     }
 
     fn needed(&self, formula: Formula, needed: &mut Needed) {
-        match self.node(formula) {
+        match &**self.node(formula) {
             Node::All(parts) => parts.iter().for_each(|part| self.needed(*part, needed)),
             Node::Event(Events::Some, variable, body) => {
                 needed.events.push(*variable);
                 self.needed(*body, needed);
             }
             Node::Value { body, .. } => self.needed(*body, needed),
-            Node::Literal(Atom::Before { first, second, is_local: true }, true)
+            Node::Literal(Atom::Before { first, second, here: Some(_) }, true)
             | Node::Literal(Atom::Same(first, second), true) => {
                 needed.together.push((*first, *second));
             }
@@ -302,11 +326,11 @@ impl Formulas {
 
     /// Whether a formula requires something of all events, also of those that are still to come.
     fn is_promise(&mut self, formula: Formula) -> bool {
-        match self.node(formula).clone() {
+        match &*self.node(formula).clone() {
             Node::All(parts) => parts.iter().any(|part| self.is_promise(*part)),
-            Node::Event(Events::Some, _, body) | Node::Value { body, .. } => self.is_promise(body),
+            Node::Event(Events::Some, _, body) | Node::Value { body, .. } => self.is_promise(*body),
             Node::Event(Events::Every, variable, body) => {
-                self.of_later(body, variable) != Formula::TRUE
+                self.of_later(*body, *variable) != Formula::TRUE
             }
             _ => false,
         }
@@ -318,9 +342,7 @@ impl Formulas {
             Node::Literal(Atom::Before { first, .. }, truth) if *first == event => {
                 Some(Self::is(!truth))
             }
-            Node::Literal(Atom::Before { second, is_local: false, .. }, truth)
-                if *second == event =>
-            {
+            Node::Literal(Atom::Before { second, here: None, .. }, truth) if *second == event => {
                 Some(Self::is(*truth))
             }
             Node::Literal(Atom::Same(a, b), truth) if *a == event || *b == event => {
@@ -330,9 +352,23 @@ impl Formulas {
         })
     }
 
+    /// Whether a formula requires something after each event. `every` are the variables for those.
+    fn needs_later(&self, formula: Formula, every: &[LocalId]) -> bool {
+        match &**self.node(formula) {
+            Node::All(parts) => parts.iter().any(|part| self.needs_later(*part, every)),
+            Node::Any(parts) => parts.iter().all(|part| self.needs_later(*part, every)),
+            Node::Event(Events::Every, variable, body) => {
+                self.needs_later(*body, &[every, &[*variable]].concat())
+            }
+            Node::Event(_, _, body) | Node::Value { body, .. } => self.needs_later(*body, every),
+            Node::Literal(Atom::Before { first, .. }, true) => every.contains(first),
+            Node::Literal(..) | Node::False | Node::True | Node::Unknown(_) => false,
+        }
+    }
+
     /// Adds the quantifiers over events in a formula, each with its body.
     fn quantifiers(&self, formula: Formula, found: &mut Vec<(Events, LocalId, Formula)>) {
-        match self.node(formula) {
+        match &**self.node(formula) {
             Node::All(parts) | Node::Any(parts) => {
                 parts.iter().for_each(|part| self.quantifiers(*part, found));
             }
@@ -350,7 +386,7 @@ impl Formulas {
 
     /// Whether a formula compares the order of events.
     fn has_order(&self, formula: Formula) -> bool {
-        match self.node(formula) {
+        match &**self.node(formula) {
             Node::All(parts) | Node::Any(parts) => parts.iter().any(|part| self.has_order(*part)),
             Node::Event(_, _, body) | Node::Value { body, .. } => self.has_order(*body),
             Node::Literal(atom, _) => matches!(atom, Atom::Before { .. }),

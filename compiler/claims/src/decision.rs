@@ -15,7 +15,7 @@ pub enum Truth {
     False,
     /// It is true.
     True,
-    /// Nobody can tell, for this reason.
+    /// It is not known, for this reason.
     Unknown(String),
 }
 
@@ -31,10 +31,10 @@ impl Formulas {
         is_over: bool,
         samples: &mut Samples,
     ) -> Truth {
-        match self.node(formula).clone() {
+        match &*self.node(formula).clone() {
             Node::False => Truth::False,
             Node::True => Truth::True,
-            Node::Unknown(reason) => Truth::Unknown(self.reason(reason).to_owned()),
+            Node::Unknown(reason) => Truth::Unknown(self.reason(*reason).to_owned()),
             Node::All(parts) => {
                 let parts = parts.iter().map(|part| self.decide(*part, is_over, samples));
                 together(Truth::False, Truth::True, parts)
@@ -47,7 +47,7 @@ impl Formulas {
             Node::Event(Events::Every, ..) if !is_over => Truth::False,
             Node::Event(Events::Every | Events::EverySoFar, ..) => Truth::True,
             Node::Value { is_some, variable, others, body } => {
-                self.decide_value((is_some, variable, &others), body, is_over, samples)
+                self.decide_value(*is_some, *variable, others, *body, is_over, samples)
             }
             Node::Literal(..) => panic!("a residual has no free variables"),
         }
@@ -57,7 +57,9 @@ impl Formulas {
     /// that occur, and one that stands for all others if the formula only compares it.
     fn decide_value(
         &mut self,
-        (is_some, variable, others): (bool, LocalId, &[Constant]),
+        is_some: bool,
+        variable: LocalId,
+        others: &[Constant],
         body: Formula,
         is_over: bool,
         samples: &mut Samples,
@@ -117,7 +119,7 @@ impl Formulas {
             return false;
         }
         let computes = |term| crate::term::Term::computes_with(term, &self.values, variable);
-        match self.node(formula) {
+        match &**self.node(formula) {
             Node::False | Node::True | Node::Unknown(_) => false,
             Node::All(parts) | Node::Any(parts) => {
                 parts.iter().any(|part| self.computes_with(*part, variable))
@@ -128,7 +130,8 @@ impl Formulas {
             Node::Literal(Atom::Equal(a, b), _) => computes(a) || computes(b),
             Node::Literal(Atom::Holds(_), _) => true,
             Node::Literal(Atom::Observes { value, .. }, _) => computes(value),
-            Node::Literal(Atom::Before { .. } | Atom::Same(..) | Atom::At(..), _) => false,
+            Node::Literal(Atom::At(_, here), _) => computes(here),
+            Node::Literal(Atom::Before { .. } | Atom::Same(..), _) => false,
         }
     }
 }

@@ -4,17 +4,14 @@
 //! there, an event determines the value. Equal formulas are one, so that a search can compare and
 //! number them.
 
+use std::sync::Arc;
+
 use evc_hir::LocalId;
 use evc_hir::ty::TyId;
 use evc_reference::Reference;
 use evc_reference::datum::Universe;
-use evc_runtime::Loc;
-use foldhash::fast::FixedState;
 
-use crate::term::{Constant, Term, Values};
-
-/// A table that is never iterated.
-pub(crate) type Table<K, V> = hashbrown::HashMap<K, V, FixedState>;
+use crate::term::{Constant, Table, Term, Values};
 
 /// A formula, by its number in [`Formulas`]. Equal formulas have equal numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -44,12 +41,13 @@ pub(crate) enum Events {
 pub(crate) enum Atom {
     /// A class, by its number among the observed ones, produces the value at the event.
     Observes { class: u32, value: Term, event: LocalId },
-    /// An event comes before another one: as its cause, or at the same location.
-    Before { first: LocalId, second: LocalId, is_local: bool },
+    /// An event comes before another one: as its cause, or if `here` is the location of the second
+    /// one, at this location.
+    Before { first: LocalId, second: LocalId, here: Option<Term> },
     /// Both are the same event.
     Same(LocalId, LocalId),
     /// The event happens at the location.
-    At(LocalId, Loc),
+    At(LocalId, Term),
     /// Both values are equal.
     Equal(Term, Term),
     /// The boolean is true.
@@ -61,7 +59,7 @@ pub(crate) enum Atom {
 pub(crate) enum Node {
     False,
     True,
-    /// Nobody can tell, for the reason with that number.
+    /// Its truth value is not known, for the reason with that number.
     Unknown(u32),
     /// All of these are true.
     All(Box<[Formula]>),
@@ -99,11 +97,6 @@ impl Contents {
             again: self.again || other.again,
         }
     }
-
-    /// Whether there is a quantifier over events.
-    pub(crate) fn has_events(self) -> bool {
-        self.some || self.every
-    }
 }
 
 /// A variable for values.
@@ -124,10 +117,12 @@ pub struct Formulas {
     /// The values that occur in messages, parameters and observations.
     pub(crate) universe: Universe,
     pub(crate) variables: Table<LocalId, Variable>,
-    nodes: Vec<Node>,
+    /// For each variable for an event, the one for its location.
+    pub(crate) locations: Table<LocalId, LocalId>,
+    nodes: Vec<Arc<Node>>,
     /// For each formula, its free variables and its contents.
     facts: Vec<(Box<[LocalId]>, Contents)>,
-    numbers: Table<Node, Formula>,
+    numbers: Table<Arc<Node>, Formula>,
     reasons: Vec<String>,
     /// Results of substitutions.
     substituted: Table<(Formula, LocalId, Constant), Formula>,
@@ -137,9 +132,10 @@ impl Formulas {
     pub(crate) fn new(reference: &Reference, universe: Universe) -> Self {
         let mut formulas = Self {
             reference: reference.clone(),
-            values: Values::default(),
+            values: Values::new(reference),
             universe,
             variables: Table::default(),
+            locations: Table::default(),
             nodes: Vec::new(),
             facts: Vec::new(),
             numbers: Table::default(),
@@ -152,7 +148,7 @@ impl Formulas {
     }
 
     /// The form of a formula.
-    pub(crate) fn node(&self, formula: Formula) -> &Node {
+    pub(crate) fn node(&self, formula: Formula) -> &Arc<Node> {
         &self.nodes[formula.0 as usize]
     }
 
@@ -174,6 +170,7 @@ impl Formulas {
         }
         let facts = self.facts_of(&node);
         let formula = Formula(self.nodes.len() as u32);
+        let node = Arc::new(node);
         self.nodes.push(node.clone());
         self.facts.push(facts);
         self.numbers.insert(node, formula);
@@ -211,7 +208,7 @@ impl Formulas {
         (free.into(), contents)
     }
 
-    /// A formula of which nobody can tell whether it is true.
+    /// A formula with an unknown truth value.
     pub(crate) fn unknown(&mut self, reason: impl ToString) -> Formula {
         let reason = reason.to_string();
         let known = self.reasons.iter().position(|own| *own == reason);
@@ -240,7 +237,7 @@ impl Formulas {
         let (decisive, neutral) = (Self::is(!is_all), Self::is(is_all));
         let mut found = Vec::new();
         for part in parts {
-            match self.node(part) {
+            match &**self.node(part) {
                 _ if part == decisive => return decisive,
                 _ if part == neutral => {}
                 Node::All(own) if is_all => found.extend(own),
@@ -252,7 +249,7 @@ impl Formulas {
         found.dedup();
         let is_in = |found: &[Formula], part: &Formula| found.binary_search(part).is_ok();
         for part in &found {
-            if let Node::Literal(atom, truth) = self.node(*part) {
+            if let Node::Literal(atom, truth) = &**self.node(*part) {
                 let opposite = self.numbers.get(&Node::Literal(atom.clone(), !truth));
                 if opposite.is_some_and(|opposite| is_in(&found, opposite)) {
                     return decisive;
@@ -260,7 +257,7 @@ impl Formulas {
             }
         }
         // `a /\ (a \/ b)` is `a`.
-        let absorbed = |part: &Formula| match self.node(*part) {
+        let absorbed = |part: &Formula| match &**self.node(*part) {
             Node::Any(own) if is_all => own.iter().any(|own| is_in(&found, own)),
             Node::All(own) if !is_all => own.iter().any(|own| is_in(&found, own)),
             _ => false,
@@ -362,7 +359,7 @@ impl Formulas {
         if !self.mentions(body, variable) {
             return body;
         }
-        match self.node(body).clone() {
+        match &*self.node(body).clone() {
             Node::Any(parts) if is_some => {
                 let parts: Vec<_> =
                     parts.iter().map(|part| self.value(is_some, variable, others, *part)).collect();
@@ -382,20 +379,33 @@ impl Formulas {
                     return self.join(is_some, without.into_iter().chain([within]));
                 }
             }
-            Node::Event(events, event, inner) if is_some == (events == Events::Some) => {
-                let inner = self.value(is_some, variable, others, inner);
-                return self.event(events, event, inner);
+            Node::Event(events, event, inner) if is_some == (*events == Events::Some) => {
+                let inner = self.value(is_some, variable, others, *inner);
+                return self.event(*events, *event, inner);
             }
             _ => {}
         }
+        self.instances(is_some, variable, others, body)
+    }
+
+    /// The same for a body that cannot be taken apart.
+    fn instances(
+        &mut self,
+        is_some: bool,
+        variable: LocalId,
+        others: &[Constant],
+        body: Formula,
+    ) -> Formula {
         let (domain, met) = {
             let own = &self.variables[&variable];
             (own.domain.clone(), own.met.clone())
         };
         let mut new = Vec::new();
         self.compared(body, variable, &mut new);
-        // Each value of a small type gets an event of its own, if the body requires some.
-        if self.contents(body).has_events() {
+        // Events can exclude some values of a small type, or bring them about one by one.
+        let contents = self.contents(body);
+        let recurs = if is_some { contents.every } else { contents.some };
+        if recurs {
             new.extend(domain.iter().flatten());
         }
         new.retain(|own| !others.contains(own));
@@ -437,7 +447,7 @@ impl Formulas {
         if !self.mentions(formula, variable) {
             return;
         }
-        match self.node(formula) {
+        match &**self.node(formula) {
             Node::False | Node::True | Node::Unknown(_) => {}
             Node::All(parts) | Node::Any(parts) => {
                 parts.iter().for_each(|part| self.compared(*part, variable, found));
@@ -505,15 +515,23 @@ impl Formulas {
     ) -> Formula {
         let atom = match atom {
             Atom::Observes { class, value: term, event } => self
+                .values
                 .with_value(term, variable, value)
                 .map(|value| Atom::Observes { class: *class, value, event: *event }),
             Atom::Equal(a, b) => {
-                let a = self.with_value(a, variable, value);
-                let b = self.with_value(b, variable, value);
+                let a = self.values.with_value(a, variable, value);
+                let b = self.values.with_value(b, variable, value);
                 a.and_then(|a| Ok(Atom::Equal(a, b?)))
             }
-            Atom::Holds(term) => self.with_value(term, variable, value).map(Atom::Holds),
-            Atom::Before { .. } | Atom::Same(..) | Atom::At(..) => Ok(atom.clone()),
+            Atom::Holds(term) => self.values.with_value(term, variable, value).map(Atom::Holds),
+            Atom::At(event, here) => {
+                self.values.with_value(here, variable, value).map(|here| Atom::At(*event, here))
+            }
+            Atom::Before { first, second, here: Some(here) } => self
+                .values
+                .with_value(here, variable, value)
+                .map(|here| Atom::Before { first: *first, second: *second, here: Some(here) }),
+            Atom::Before { .. } | Atom::Same(..) => Ok(atom.clone()),
         };
         match atom {
             Ok(atom) => self.literal(atom, truth),
@@ -531,7 +549,7 @@ impl Formulas {
         if let Some(changed) = change(self, &node) {
             return changed;
         }
-        match node {
+        match &*node {
             Node::False | Node::True | Node::Unknown(_) | Node::Literal(..) => formula,
             Node::All(parts) => {
                 let parts: Vec<_> = parts.iter().map(|part| self.map(*part, change)).collect();
@@ -542,12 +560,12 @@ impl Formulas {
                 self.join(false, parts)
             }
             Node::Event(events, variable, body) => {
-                let body = self.map(body, change);
-                self.event(events, variable, body)
+                let body = self.map(*body, change);
+                self.event(*events, *variable, body)
             }
             Node::Value { is_some, variable, others, body } => {
-                let body = self.map(body, change);
-                self.value(is_some, variable, &others, body)
+                let body = self.map(*body, change);
+                self.value(*is_some, *variable, others, body)
             }
         }
     }
@@ -561,9 +579,15 @@ impl Atom {
                 value.variables(values, found);
                 found.push(*event);
             }
-            Self::Before { first, second, .. } => found.extend([*first, *second]),
+            Self::Before { first, second, here } => {
+                found.extend([*first, *second]);
+                here.iter().for_each(|here| here.variables(values, found));
+            }
             Self::Same(a, b) => found.extend([*a, *b]),
-            Self::At(event, _) => found.push(*event),
+            Self::At(event, here) => {
+                found.push(*event);
+                here.variables(values, found);
+            }
             Self::Equal(a, b) => {
                 a.variables(values, found);
                 b.variables(values, found);

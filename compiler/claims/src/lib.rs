@@ -2,9 +2,9 @@
 //!
 //! A claim is a statement of first-order logic about the events of a run. `statement` and `normal`
 //! translate its negation to a formula; `formula` has the normal form. The search observes single
-//! steps: `residual` says what is left to be true after one, and `decision` whether the run violates
-//! the claim. `alternatives` splits this into states that paths can share, and [`Automaton`] puts
-//! all of it together.
+//! steps: `residual` says what is left to be true after one, and `decision` whether the run
+//! violates the claim. `alternatives` splits this into states that paths can share, and
+//! [`Automaton`] puts all of it together.
 //!
 //! This crate knows nothing of searches, and evaluates expressions on values only by the definition
 //! of the language ([`evc_reference`]).
@@ -24,6 +24,8 @@ mod order;
 mod residual;
 mod statement;
 mod term;
+#[cfg(test)]
+mod tests;
 
 pub use automaton::{Automaton, Letter, is_promise, observed};
 pub use decision::{Samples, Truth};

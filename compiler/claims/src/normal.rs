@@ -6,6 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use evc_hir::semantics::depends_on_events;
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{
     Builtin, Connective, DefKind, Expr, ExprKind, Hir, LocalId, Pat, PatKind, Quantifier,
@@ -17,6 +18,10 @@ use crate::term::Term;
 
 /// The maximum depth of definitions in each other.
 const DEPTH_MAX: u32 = 500;
+
+/// Why a class with variable arguments cannot be observed.
+pub(crate) const ARGUMENTS: &str = "it observes a class whose arguments are variables: `forall` \
+                                    can introduce them before all events";
 
 /// Why a claim cannot be translated.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -183,19 +188,43 @@ impl<'a> Translation<'a> {
             false if self.is_so_far => Events::EverySoFar,
             false => Events::Every,
         };
-        made.iter().rev().fold(body, |body, own| match self.events.contains(own) {
-            true => self.formulas.event(events, *own, body),
-            false => self.formulas.value(is_some, *own, &[], body),
+        made.iter().rev().fold(body, |body, own| {
+            if !self.events.contains(own) {
+                return self.formulas.value(is_some, *own, &[], body);
+            }
+            let (location, here) = (self.formulas.locations[own], self.location(*own));
+            let body = match self.formulas.mentions(body, location) {
+                true => {
+                    let at = self.formulas.literal(Atom::At(*own, here), is_some);
+                    let body = self.formulas.join(is_some, [at, body]);
+                    self.formulas.value(is_some, location, &[], body)
+                }
+                false => body,
+            };
+            self.formulas.event(events, *own, body)
         })
+    }
+
+    /// The location of an event.
+    pub(crate) fn location(&self, event: LocalId) -> Term {
+        Term::Variable(self.formulas.locations[&event])
     }
 
     /// A new variable for an event.
     pub(crate) fn new_event(&mut self, made: &mut Vec<LocalId>) -> LocalId {
-        let id = LocalId(self.next);
-        self.next += 1;
-        made.push(id);
-        self.events.insert(id);
-        id
+        let [event, location] = [0, 1].map(|more| LocalId(self.next + more));
+        self.next += 2;
+        made.push(event);
+        self.events.insert(event);
+        let domain = self
+            .formulas
+            .reference
+            .locations()
+            .map(|own| own.into_iter().map(|loc| self.formulas.values.constant(loc)).collect());
+        let ty = self.hir.main.as_ref().expect("a specification that runs has one").ty;
+        self.formulas.variables.insert(location, Variable { ty, domain, met: Vec::new() });
+        self.formulas.locations.insert(event, location);
+        event
     }
 
     /// New variables for a value of a type, which is that of `like`. Each component of a tuple gets
@@ -259,7 +288,7 @@ impl<'a> Translation<'a> {
     /// The number of a class among the observed ones.
     pub(crate) fn observed_class(&mut self, class: &Expr, before: bool) -> Built<u32> {
         if !self.free(class).is_empty() {
-            return Err(Refused::new("it observes a class whose arguments are variables"));
+            return Err(Refused::new(ARGUMENTS));
         }
         let key = key(class).unwrap_or_else(|| format!("{:?}", class.kind));
         let is_it = |own: &Observed| own.before == before && own.key == key;
@@ -276,7 +305,7 @@ impl<'a> Translation<'a> {
     fn event(&self, expr: &Expr, scope: &Scope) -> Built<LocalId> {
         match self.resolved(expr, scope).kind {
             ExprKind::Local(id, _) if self.events.contains(&id) => Ok(id),
-            _ => Err(Refused::new("it computes events")),
+            _ => Err(Refused::new("it computes events: `exists` and `forall` can name them")),
         }
     }
 
@@ -316,8 +345,8 @@ impl<'a> Translation<'a> {
             }
             (ExprKind::Builtin(order @ (Builtin::Before | Builtin::LocallyBefore)), [a, b]) => {
                 let (first, second) = (self.event(a, scope)?, self.event(b, scope)?);
-                let is_local = *order == Builtin::LocallyBefore;
-                return Ok(self.formulas.literal(Atom::Before { first, second, is_local }, truth));
+                let here = (*order == Builtin::LocallyBefore).then(|| self.location(second));
+                return Ok(self.formulas.literal(Atom::Before { first, second, here }, truth));
             }
             (ExprKind::Builtin(_), _) => return self.boolean(expr, truth, scope),
             _ => {}
@@ -325,7 +354,17 @@ impl<'a> Translation<'a> {
         match self.reduced(expr, Vec::new(), scope)? {
             Some((body, scope)) => self.proposition(&body, truth, &scope),
             None if self.is(expr.ty, &Con::Bool) => self.boolean(expr, truth, scope),
-            None => Err(Refused::new("it calls a predicate that a search cannot see through")),
+            None => {
+                let resolved = self.resolved(expr, scope);
+                if depends_on_events(self.hir, &resolved) {
+                    let reason = "it calls a predicate that a search cannot see through";
+                    return Err(Refused::new(reason));
+                }
+                match self.term(&resolved)? {
+                    Ok(term) => Ok(self.formulas.literal(Atom::Holds(term), truth)),
+                    Err(reason) => Ok(self.formulas.unknown(reason)),
+                }
+            }
         }
     }
 
@@ -415,7 +454,9 @@ impl<'a> Translation<'a> {
         if self.has_event_values(&resolved) {
             return match self.reduced(expr, Vec::new(), scope)? {
                 Some((body, scope)) => self.boolean(&body, truth, &scope),
-                None => Err(Refused::new("it computes with events")),
+                None => Err(Refused::new(
+                    "it computes with events: `observes`, `before` and `=` can compare them",
+                )),
             };
         }
         match self.term(&resolved)? {
@@ -455,9 +496,17 @@ impl<'a> Translation<'a> {
         let term = match &expr.kind {
             ExprKind::Local(id, _) if id.0 >= self.first => {
                 if self.events.contains(id) {
-                    return Err(Refused::new("it uses an event as a value"));
+                    return Err(Refused::new(
+                        "it uses an event as a value: `observes` gives the values at an event",
+                    ));
                 }
                 Term::Variable(*id)
+            }
+            ExprKind::Apply(function, event)
+                if matches!(function.kind, ExprKind::Builtin(Builtin::Location))
+                    && matches!(event.kind, ExprKind::Local(..)) =>
+            {
+                self.location(self.event(event, &Scope::new())?)
             }
             ExprKind::Unit => Term::Constant(self.formulas.values.constant(Datum::unit())),
             ExprKind::ToInt(inner) => return self.term(inner),
@@ -469,25 +518,40 @@ impl<'a> Translation<'a> {
                         Err(reason) => return Ok(Err(reason)),
                     }
                 }
-                self.formulas.tuple(terms)
+                self.formulas.values.tuple(terms)
             }
             ExprKind::Apply(function, inner)
                 if matches!(function.kind, ExprKind::Builtin(Builtin::Inl | Builtin::Inr)) =>
             {
                 let is_left = matches!(function.kind, ExprKind::Builtin(Builtin::Inl));
                 match self.term(inner)? {
-                    Ok(inner) => self.formulas.injected(is_left, inner),
+                    Ok(inner) => self.formulas.values.injected(is_left, inner),
                     Err(reason) => return Ok(Err(reason)),
                 }
             }
             _ => {
-                let free = self.free(expr).into_iter().collect();
-                let expr = self.formulas.reference.adopt(expr.clone());
+                let mut expr = expr.clone();
+                self.name_locations(&mut expr);
+                let free = self.free(&expr).into_iter().collect();
+                let expr = self.formulas.reference.adopt(expr);
                 let code = self.formulas.values.code(expr, free);
-                return Ok(self.formulas.computed(code, [].into()));
+                return Ok(self.formulas.values.computed(code, [].into()));
             }
         };
         Ok(Ok(term))
+    }
+
+    /// Replaces the locations of events by variables.
+    fn name_locations(&self, expr: &mut Expr) {
+        expr.each_mut(&mut |part| {
+            if let ExprKind::Apply(function, event) = &part.kind
+                && let ExprKind::Builtin(Builtin::Location) = function.kind
+                && let ExprKind::Local(event, _) = &event.kind
+                && let Some(location) = self.formulas.locations.get(event)
+            {
+                part.kind = ExprKind::Local(*location, Vec::new());
+            }
+        });
     }
 
     /// The variables of quantifiers in an expression.

@@ -47,12 +47,12 @@ pub(crate) fn reading(formulas: &Formulas, violation: Formula) -> Reading {
 
 /// Adds the atoms `a before b`, each with the truth value that a violation needs.
 fn collect(formulas: &Formulas, formula: Formula, found: &mut BTreeSet<(bool, LocalId, LocalId)>) {
-    match formulas.node(formula) {
+    match &**formulas.node(formula) {
         Node::All(parts) | Node::Any(parts) => {
             parts.iter().for_each(|part| collect(formulas, *part, found));
         }
         Node::Event(_, _, body) | Node::Value { body, .. } => collect(formulas, *body, found),
-        Node::Literal(Atom::Before { first, second, is_local: false }, truth) => {
+        Node::Literal(Atom::Before { first, second, here: None }, truth) => {
             found.insert((*truth, *first, *second));
         }
         Node::Literal(..) | Node::False | Node::True | Node::Unknown(_) => {}
@@ -61,7 +61,7 @@ fn collect(formulas: &Formulas, formula: Formula, found: &mut BTreeSet<(bool, Lo
 
 /// Adds the events that a violation chooses before all others.
 fn outermost(formulas: &Formulas, formula: Formula, found: &mut BTreeSet<LocalId>) {
-    match formulas.node(formula) {
+    match &**formulas.node(formula) {
         Node::All(parts) | Node::Any(parts) => {
             parts.iter().for_each(|part| outermost(formulas, *part, found));
         }

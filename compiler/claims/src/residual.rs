@@ -7,6 +7,7 @@
 //! residual, whatever the quantifiers are.
 
 use evc_hir::LocalId;
+use evc_reference::datum::Datum;
 use evc_runtime::Loc;
 
 use crate::formula::{Atom, Events, Formula, Formulas, Node};
@@ -35,28 +36,42 @@ impl Formulas {
         step: &[Moment],
         chosen: &mut Chosen,
     ) -> Formula {
-        match self.node(formula).clone() {
+        let contents = self.contents(formula);
+        // Only events that have come make a difference.
+        let is_about = |(own, event): &(LocalId, Option<usize>)| {
+            event.is_some() && self.mentions(formula, *own)
+        };
+        let stays = !contents.every && !chosen.iter().any(is_about);
+        if stays && !contents.some {
+            return formula;
+        }
+        match &*self.node(formula).clone() {
             Node::False | Node::True | Node::Unknown(_) => formula,
-            Node::All(parts) => self.after_each(true, &parts, step, chosen),
-            Node::Any(parts) => self.after_each(false, &parts, step, chosen),
+            Node::All(parts) => self.after_each(true, parts, step, chosen),
+            Node::Any(parts) => self.after_each(false, parts, step, chosen),
             Node::Value { is_some, variable, others, body } => {
-                let body = self.after(body, step, chosen);
-                self.value(is_some, variable, &others, body)
+                let body = self.after(*body, step, chosen);
+                self.value(*is_some, *variable, others, body)
             }
             Node::Event(events, variable, body) => {
-                let is_all = events != Events::Some;
-                chosen.push((variable, None));
-                let later = self.after(body, step, chosen);
-                let mut parts = vec![self.event(events, variable, later)];
+                let mut parts = Vec::with_capacity(step.len() + 1);
+                chosen.push((*variable, None));
+                parts.push(match stays && !self.contents(*body).some {
+                    true => formula,
+                    false => {
+                        let later = self.after(*body, step, chosen);
+                        self.event(*events, *variable, later)
+                    }
+                });
                 chosen.pop();
                 for at in 0..step.len() {
-                    chosen.push((variable, Some(at)));
-                    parts.push(self.after(body, step, chosen));
+                    chosen.push((*variable, Some(at)));
+                    parts.push(self.after(*body, step, chosen));
                     chosen.pop();
                 }
-                self.join(is_all, parts)
+                self.join(*events != Events::Some, parts)
             }
-            Node::Literal(atom, truth) => self.atom_after(&atom, truth, step, chosen),
+            Node::Literal(atom, truth) => self.atom_after(atom, *truth, step, chosen),
         }
     }
 
@@ -99,23 +114,20 @@ impl Formulas {
             own.map(|(_, event)| *event)
         };
         match atom {
-            Atom::Observes { class, value, event: at } => {
-                let Some(Some(at)) = event(at) else {
-                    return self.placed(atom, truth, step, chosen);
-                };
-                let value = self.term_after(value, step, chosen);
-                let seen = step[at].seen[*class as usize].clone();
-                let equal = seen.into_iter().map(|own| match &value {
-                    Ok(value) => self.equation(value.clone(), Term::Constant(own), truth),
-                    Err(unknown) => *unknown,
-                });
-                let equal: Vec<Formula> = equal.collect();
-                self.join(!truth, equal)
-            }
-            Atom::Before { first, second, is_local } => match (event(first), event(second)) {
-                (Some(Some(a)), Some(Some(b))) => self.order((a, b), *is_local, truth, step),
+            Atom::Observes { class, value, event: at } => match event(at) {
+                Some(Some(at)) => {
+                    let seen = step[at].seen[*class as usize].clone().into_iter();
+                    let equal = seen.map(|own| (value.clone(), Term::Constant(own)));
+                    let equal: Vec<Formula> =
+                        equal.map(|(value, own)| self.equation(value, own, truth)).collect();
+                    self.join(!truth, equal)
+                }
+                _ => self.literal(atom.clone(), truth),
+            },
+            Atom::Before { first, second, here } => match (event(first), event(second)) {
+                (Some(Some(a)), Some(Some(b))) => self.order(a, b, here.is_some(), truth, step),
                 (Some(Some(a)), Some(None)) => {
-                    self.before_later(&step[a], *second, *is_local, truth)
+                    self.before_later(&step[a], *second, here.as_ref(), truth)
                 }
                 // A later event causes no earlier one.
                 (Some(None), Some(Some(_))) => Self::is(!truth),
@@ -127,51 +139,23 @@ impl Formulas {
                 }
                 (a, b) => Self::is((a == b) == truth),
             },
-            Atom::At(at, loc) => match event(at) {
-                Some(Some(at)) => Self::is((step[at].loc == *loc) == truth),
+            Atom::At(at, here) => match event(at) {
+                Some(Some(at)) => {
+                    let loc = self.values.constant(Datum::loc(step[at].loc));
+                    self.equation(here.clone(), Term::Constant(loc), truth)
+                }
                 _ => self.literal(atom.clone(), truth),
             },
-            Atom::Equal(..) | Atom::Holds(_) => self.placed(atom, truth, step, chosen),
+            Atom::Equal(..) | Atom::Holds(_) => self.literal(atom.clone(), truth),
         }
-    }
-
-    /// An atom in which the locations of events of the step are known.
-    fn placed(&mut self, atom: &Atom, truth: bool, step: &[Moment], chosen: &Chosen) -> Formula {
-        let mut formula = self.literal(atom.clone(), truth);
-        for (variable, event) in chosen {
-            let Some(at) = event.filter(|_| self.mentions(formula, *variable)) else { continue };
-            let Node::Literal(atom, truth) = self.node(formula).clone() else { return formula };
-            let loc = self.values.event(step[at].loc);
-            formula = self.literal_with(&atom, truth, *variable, loc);
-        }
-        formula
-    }
-
-    /// A term in which the locations of events of the step are known; otherwise the formula that
-    /// says why it has no value.
-    fn term_after(
-        &mut self,
-        term: &Term,
-        step: &[Moment],
-        chosen: &Chosen,
-    ) -> Result<Term, Formula> {
-        let mut term = term.clone();
-        for (variable, event) in chosen {
-            let Some(at) = *event else { continue };
-            let loc = self.values.event(step[at].loc);
-            term = match self.with_value(&term, *variable, loc) {
-                Ok(term) => term,
-                Err(reason) => return Err(self.unknown(reason)),
-            };
-        }
-        Ok(term)
     }
 
     /// Whether an event of a step comes before another one. Only the receipt causes others; outputs
     /// to the same location are in order.
     fn order(
         &mut self,
-        (first, second): (usize, usize),
+        first: usize,
+        second: usize,
         is_local: bool,
         truth: bool,
         step: &[Moment],
@@ -191,19 +175,21 @@ impl Formulas {
         &mut self,
         first: &Moment,
         second: LocalId,
-        is_local: bool,
+        here: Option<&Term>,
         truth: bool,
     ) -> Formula {
-        // An external location causes nothing elsewhere.
-        if !is_local && first.output.is_none() {
-            return Self::is(truth);
-        }
-        let here = self.literal(Atom::At(second, first.loc), truth);
+        let loc = Term::Constant(self.values.constant(Datum::loc(first.loc)));
+        let is_here = match here {
+            Some(here) => self.equation(here.clone(), loc, truth),
+            // An external location causes nothing elsewhere.
+            None if first.output.is_some() => self.literal(Atom::At(second, loc), truth),
+            None => return Self::is(truth),
+        };
         if first.output == Some(true) {
             let unknown = self.unknown(DELAYED);
-            return self.join(truth, [here, unknown]);
+            return self.join(truth, [is_here, unknown]);
         }
-        here
+        is_here
     }
 }
 

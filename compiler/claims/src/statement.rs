@@ -9,7 +9,7 @@ use evc_hir::{Expr, ExprKind, LocalId, ParamId, Pat, PatKind, Property, Property
 use evc_reference::Claim;
 
 use crate::formula::{Atom, Formula};
-use crate::normal::{Built, Refused, Scope, Translation};
+use crate::normal::{ARGUMENTS, Built, Refused, Scope, Translation};
 
 /// What is said of a claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,7 +63,7 @@ impl Translation<'_> {
             return Err(Refused::new("it is about the end of a run"));
         }
         if !property.variables.is_empty() {
-            return Err(Refused::new("it observes a class whose arguments are variables"));
+            return Err(Refused::new(ARGUMENTS));
         }
         let (params, single) = suppositions(self.hir, property);
         let mut parts =
@@ -149,7 +149,8 @@ impl Translation<'_> {
     }
 
     fn before(&mut self, first: LocalId, second: LocalId) -> Formula {
-        self.formulas.literal(Atom::Before { first, second, is_local: true }, true)
+        let here = Some(self.location(second));
+        self.formulas.literal(Atom::Before { first, second, here }, true)
     }
 
     /// Whether a class produces a value at an event.

@@ -3,11 +3,15 @@
 use std::sync::Arc;
 
 use evc_hir::{Expr, LocalId};
+use evc_reference::Reference;
 use evc_reference::datum::{Datum, NoDatum};
+use evc_runtime::Value;
+use foldhash::fast::FixedState;
 
-use crate::formula::{Formulas, Table};
+/// A table that is never iterated.
+pub(crate) type Table<K, V> = hashbrown::HashMap<K, V, FixedState>;
 
-/// A known value, by its number in [`Formulas`]. Equal values have equal numbers.
+/// A known value, by its number in [`Values`]. Equal values have equal numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Constant(u32);
 
@@ -26,34 +30,31 @@ pub(crate) enum Term {
     Computed(Code, Box<[(LocalId, Constant)]>),
 }
 
-/// An expression, by its number in [`Formulas`].
+/// An expression, by its number in [`Values`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Code(u32);
 
 /// The known values and the expressions of some formulas.
-#[derive(Clone, Default)]
+#[derive(Clone)]
 pub(crate) struct Values {
-    /// The constants by number, and their numbers. An event counts as its location.
+    reference: Reference,
+    /// The constants by number, and their numbers.
     constants: Vec<Datum>,
-    numbers: Table<(bool, evc_runtime::Value), Constant>,
+    numbers: Table<Value, Constant>,
     /// Each expression with its variables.
     codes: Vec<(Arc<Expr>, Box<[LocalId]>)>,
 }
 
 impl Values {
+    pub(crate) fn new(reference: &Reference) -> Self {
+        let (constants, numbers, codes) = (Vec::new(), Table::default(), Vec::new());
+        Self { reference: reference.clone(), constants, numbers, codes }
+    }
+
     /// The number of a value.
     pub(crate) fn constant(&mut self, datum: Datum) -> Constant {
-        self.enter((false, datum.structure().clone()), datum)
-    }
-
-    /// The number of an event at a location, of which nothing else matters.
-    pub(crate) fn event(&mut self, loc: evc_runtime::Loc) -> Constant {
-        self.enter((true, evc_runtime::Value::Loc(loc)), Datum::event(loc))
-    }
-
-    fn enter(&mut self, key: (bool, evc_runtime::Value), datum: Datum) -> Constant {
         let next = Constant(self.constants.len() as u32);
-        let number = *self.numbers.entry(key).or_insert(next);
+        let number = *self.numbers.entry(datum.structure().clone()).or_insert(next);
         if number == next {
             self.constants.push(datum);
         }
@@ -106,7 +107,7 @@ impl Term {
     }
 }
 
-impl Formulas {
+impl Values {
     /// A term with a value for a variable.
     ///
     /// # Errors
@@ -130,7 +131,7 @@ impl Formulas {
                 self.injected(*is_left, inner)
             }
             Term::Computed(code, known) => {
-                if !term.computes_with(&self.values, variable) {
+                if !term.computes_with(self, variable) {
                     return Ok(term.clone());
                 }
                 let mut known = known.to_vec();
@@ -150,13 +151,13 @@ impl Formulas {
         code: Code,
         known: Box<[(LocalId, Constant)]>,
     ) -> Result<Term, NoDatum> {
-        let (expr, variables) = &self.values.codes[code.0 as usize];
+        let (expr, variables) = &self.codes[code.0 as usize];
         if known.len() < variables.len() {
             return Ok(Term::Computed(code, known));
         }
-        let given = known.iter().map(|(own, value)| (*own, self.values.datum(*value)));
+        let given = known.iter().map(|(own, value)| (*own, self.datum(*value)));
         let datum = self.reference.evaluate(expr, given)?;
-        Ok(Term::Constant(self.values.constant(datum)))
+        Ok(Term::Constant(self.constant(datum)))
     }
 
     /// A tuple of these parts.
@@ -166,11 +167,11 @@ impl Formulas {
             parts.extend(last);
         }
         let known = parts.iter().map(|part| match part {
-            Term::Constant(own) => Some(self.values.datum(*own).clone()),
+            Term::Constant(own) => Some(self.datum(*own).clone()),
             _ => None,
         });
         match known.collect::<Option<Vec<Datum>>>() {
-            Some(known) => Term::Constant(self.values.constant(Datum::tuple(known))),
+            Some(known) => Term::Constant(self.constant(Datum::tuple(known))),
             None => Term::Tuple(parts.into()),
         }
     }
@@ -179,8 +180,8 @@ impl Formulas {
     pub(crate) fn injected(&mut self, is_left: bool, inner: Term) -> Term {
         match inner {
             Term::Constant(own) => {
-                let datum = self.values.datum(own).clone().inject(is_left);
-                Term::Constant(self.values.constant(datum))
+                let datum = self.datum(own).clone().inject(is_left);
+                Term::Constant(self.constant(datum))
             }
             inner => Term::Injected(is_left, inner.into()),
         }

@@ -131,6 +131,13 @@ impl Deployment {
         Ok(Program::new(system, self.values.clone(), &self.analysis.sources)?)
     }
 
+    /// The definition of the language, for the specification in this deployment.
+    pub fn reference(&self) -> Result<Reference, evc_reference::Unusable> {
+        let (hir, sources) = (&self.analysis.hir, &self.analysis.sources);
+        let reference = Reference::new(hir, sources, &self.values)?;
+        Ok(reference.at(self.config.places.iter().map(|place| place.loc)))
+    }
+
     /// The initial messages.
     pub fn messages<S: Schema>(&self, schema: &S) -> Result<Vec<(Loc, S::Msg)>, Unfit> {
         Ok(self.config.messages(schema)?)
@@ -204,14 +211,13 @@ impl Deployment {
     /// The headers of the messages, in the order of their declarations. A header that depends on a
     /// parameter without a value is omitted: then nothing can run.
     pub fn headers(&self) -> Vec<Header> {
-        let (hir, sources) = (&self.analysis.hir, &self.analysis.sources);
+        let hir = &self.analysis.hir;
         let literal = |message: &Message| {
             message.header.literal().map(|tokens| Header::new(tokens.iter().map(|own| &**own)))
         };
         let all: Option<Vec<Header>> = hir.messages.iter().map(literal).collect();
         all.unwrap_or_else(|| {
-            let reference = Reference::new(hir, sources, &self.values);
-            reference.map_or(Vec::new(), |reference| reference.headers().to_vec())
+            self.reference().map_or(Vec::new(), |reference| reference.headers().to_vec())
         })
     }
 

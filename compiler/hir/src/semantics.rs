@@ -61,6 +61,11 @@ pub fn parameters<'h>(hir: &'h Hir, claims: impl IntoIterator<Item = &'h Expr>) 
     Dependencies::of(hir, claims).params.into_iter().collect()
 }
 
+/// Whether an expression says something of events, directly or through definitions.
+pub fn depends_on_events(hir: &Hir, expr: &Expr) -> bool {
+    Dependencies::of(hir, [expr]).events
+}
+
 /// The hypotheses of a property besides its assumptions: the parameters whose constraints hold, and
 /// the single-valued classes.
 pub fn suppositions<'h>(hir: &'h Hir, property: &'h Property) -> (Vec<ParamId>, Vec<&'h Expr>) {

@@ -11,7 +11,7 @@ use evc_hir::{Expr, LocalId};
 use evc_runtime::value::Msg;
 use evc_runtime::{Fault, Loc, Value};
 
-use crate::judge::{Occurring, WORK_MAX};
+use crate::judge::{self, Occurring, WORK_MAX};
 use crate::meaning::{Env, Meaning};
 use crate::past::{Here, Past};
 use crate::run::{Output, Run};
@@ -33,6 +33,9 @@ pub enum NoDatum {
     /// It contains a function.
     #[error("it compares functions")]
     Function,
+    /// It is a proposition that cannot be decided.
+    #[error("{0}")]
+    Undecided(judge::Obstacle),
 }
 
 /// Why the values of a class at an output are unknown.
@@ -68,11 +71,6 @@ impl Datum {
     /// A location.
     pub fn loc(loc: Loc) -> Self {
         Self { meaning: Meaning::loc(loc), structure: Value::Loc(loc) }
-    }
-
-    /// An event of which only the location is known.
-    pub fn event(loc: Loc) -> Self {
-        Self { meaning: Meaning::Event(0, loc), structure: Value::Loc(loc) }
     }
 
     /// A value that is different from all that occur; the number distinguishes several.
@@ -160,7 +158,8 @@ impl Reference {
         expr
     }
 
-    /// The value of an expression for these values of its variables.
+    /// The value of an expression for these values of its variables. It can be a proposition that
+    /// says nothing of events.
     ///
     /// Must run inside [`Reference::at_ease`].
     ///
@@ -174,7 +173,14 @@ impl Reference {
         stack::allow(WORK_MAX);
         let bind = |env: Env, (local, value): (_, &Datum)| env.with(local, value.meaning.clone());
         let env = variables.into_iter().fold(Env::default(), bind);
-        Datum::new(self.eval(expr, &env).map_err(NoDatum::Fault)?).ok_or(NoDatum::Function)
+        let meaning = match self.eval(expr, &env).map_err(NoDatum::Fault)? {
+            Meaning::Proposition(own) => {
+                let truth = judge::without_events(self, &own.code, &own.env);
+                return truth.map(Datum::bool).map_err(NoDatum::Undecided);
+            }
+            meaning => meaning,
+        };
+        Datum::new(meaning).ok_or(NoDatum::Function)
     }
 
     /// A value that a class of that type has produced; `None` if it is not of the type.
@@ -201,6 +207,12 @@ impl Reference {
         let mut here = Here { reference: self, past: &mut past };
         let bag = here.class(&class, &order, 0).map_err(Unseen::Fault)?;
         bag.iter().cloned().map(Datum::new).collect::<Option<_>>().ok_or(Unseen::Function)
+    }
+
+    /// The locations of the deployment, if they are known.
+    pub fn locations(&self) -> Option<Vec<Datum>> {
+        let locations = self.program.locations.get()?;
+        Some(locations.iter().map(|loc| Datum::loc(*loc)).collect())
     }
 
     /// All values of a type, if there are few.

@@ -360,6 +360,21 @@ type ClassKey = (usize, Vec<Option<Value>>);
 /// Whether an assumption is true, the samples on which that depends, and its violation.
 type Assumed = (Truth, BTreeMap<String, usize>, Violation);
 
+/// Whether a proposition is true that says nothing of events.
+///
+/// # Errors
+/// If it cannot be decided.
+pub(crate) fn without_events(
+    reference: &Reference,
+    expr: &Expr,
+    env: &Env,
+) -> Result<bool, Obstacle> {
+    let run = Run::default();
+    let mut judge = Judge::new(reference, &run);
+    let truth = judge.truth(expr, env)?;
+    if truth.certain { Ok(truth.holds) } else { Err(Obstacle::Sample(judge.sampled(truth))) }
+}
+
 /// Checks the claims of a specification on one run.
 struct Judge<'a> {
     reference: &'a Reference,
@@ -450,7 +465,8 @@ impl<'a> Judge<'a> {
         })
     }
 
-    /// Whether a proposition says nothing of the run: it would even be true with another conclusion.
+    /// Whether a proposition says nothing of the run: it is even true with `false` as conclusion.
+    /// If finding that out takes too much work, it counts as saying something.
     fn is_vacuous(&mut self, expr: &Expr) -> Decided<bool> {
         let Program { hir, hypotheses, .. } = &*self.reference.program;
         let mut known = hypotheses.lock().unwrap_or_else(PoisonError::into_inner);
@@ -460,9 +476,12 @@ impl<'a> Judge<'a> {
             .clone();
         drop(known);
         let samples = self.samples.clone();
-        let truth = self.truth(&bare, &Env::default())?;
+        let truth = self.truth(&bare, &Env::default());
         self.samples = samples;
-        Ok(truth.holds)
+        match truth {
+            Err(Trouble::Spent) => Ok(false),
+            truth => Ok(truth?.holds),
+        }
     }
 
     /// The parameters that a proposition depends on.

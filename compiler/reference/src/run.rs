@@ -45,6 +45,8 @@ struct End {
     nodes: BTreeSet<Loc>,
     /// The nodes that have crashed or stopped.
     stopped: BTreeSet<Loc>,
+    /// Whether the run stays as it is, or returns to its last state for ever.
+    is_known: bool,
     /// The current part of each location's history, if it has begun.
     lives: BTreeMap<Loc, usize>,
 }
@@ -124,7 +126,7 @@ impl Run {
         }
         incidents.for_each(|incident| present.suffer(incident));
         let Present { crashed: stopped, lives, .. } = present;
-        run.end = End { pending: trace.summary().pending, nodes: BTreeSet::new(), stopped, lives };
+        run.end = End { pending: trace.summary().pending, stopped, lives, ..End::default() };
         Ok(run)
     }
 
@@ -136,13 +138,19 @@ impl Run {
         self
     }
 
-    /// The same run as one that stays as it is: the messages in flight never arrive, because these
-    /// nodes have stopped.
+    /// The same run as one that stays as it is, or returns to its last state for ever. The messages
+    /// in flight never arrive there, because these nodes have stopped.
     #[must_use]
     pub fn ended(mut self, stopped: impl IntoIterator<Item = Loc>) -> Self {
         self.end.pending = 0;
+        self.end.is_known = true;
         self.end.stopped.extend(stopped);
         self
+    }
+
+    /// Whether the run is known to stay as it is, or to return to its last state for ever.
+    pub(crate) fn is_ended(&self) -> bool {
+        self.end.is_known
     }
 
     /// The number of messages that are in flight at the end.

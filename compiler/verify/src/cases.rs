@@ -154,9 +154,8 @@ impl Cases {
         bounds: &Bounds,
         claims: &[Claim],
     ) -> Outcome<(Findings, Program)> {
-        let Deployment { analysis, values, .. } = &self.session;
-        let reference = Reference::new(&analysis.hir, &analysis.sources, values).map_err(input)?;
-        let plain = evc_analysis::lower(analysis).map_err(Trouble::NotLowered)?;
+        let reference = self.session.reference().map_err(input)?;
+        let plain = evc_analysis::lower(&self.session.analysis).map_err(Trouble::NotLowered)?;
         // Other cases have other values for the same parameters.
         let engines = Engines { memory: None, ..*engines };
         engines.search(&self.session, &reference, &plain, bounds, claims)
@@ -302,7 +301,7 @@ impl Cases {
 /// The status of a claim, given those of two of its cases.
 fn worse(one: Status, other: Status) -> Status {
     let rank = |status: &Status| match status {
-        Status::Vacuous { .. } => 0,
+        Status::Vacuous { .. } | Status::Unsupposed(_) => 0,
         Status::Held { .. } => 1,
         Status::Covered => 2,
         Status::Unasked => 3,

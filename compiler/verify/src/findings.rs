@@ -30,6 +30,8 @@ pub enum Status {
         /// The types of which only some values were tried, with their number.
         samples: Vec<(String, usize)>,
     },
+    /// An assumption on which it depends is violated, according to this reason.
+    Unsupposed(String),
     /// The run that was found violates it.
     Violated,
     /// It is a liveness property that was not checked, because another claim is violated.
@@ -97,15 +99,18 @@ pub struct Findings {
     pub claims: Vec<(Claim, Status)>,
     /// A run that violates something, if one was found.
     pub found: Option<Found>,
+    /// Whether the definition of the language found this run, although the search had verified the
+    /// claim.
+    pub is_contradicted: bool,
     /// The fault of a step in some run, if a limit ended the search for this run.
     pub unshown: Option<Fault>,
     /// The limit that made the search incomplete, if any, with the coverage at that point.
     pub limit: Option<(Limit, Coverage)>,
     /// The coverage of the last search.
     pub coverage: Coverage,
-    /// Whether the analysis of single processes proved that nothing can be violated, so that not
-    /// all states had to be visited.
-    pub by_processes: bool,
+    /// Whether the verdicts on all safety properties hold on any network, because the analysis of
+    /// single processes proved them.
+    pub is_for_any_network: bool,
     /// The number of local transitions, if known.
     pub alone: Option<u64>,
     /// The interchangeable locations, or why there are none, if that is worth reporting.
@@ -133,10 +138,11 @@ impl Findings {
         Self {
             claims,
             found,
+            is_contradicted: false,
             unshown: None,
             limit: None,
             coverage,
-            by_processes: false,
+            is_for_any_network: false,
             alone: None,
             symmetry: None,
             survey: None,

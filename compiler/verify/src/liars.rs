@@ -201,9 +201,8 @@ impl<'a> Universe<'a> {
         let (session, system) = (self.session, self.system);
         let program = session.program(system)?;
         let followed = MessageFilter::new(session, program.schema())?;
-        let nodes = processes(&program, session.config.internal(), None, Unhandled::Dropped)?;
-        let honest = nodes.iter().filter(|(_, node)| node.is_some()).map(|(loc, _)| *loc);
-        let honest: Vec<Loc> = honest.collect();
+        // A claim may observe messages at a node that has no process.
+        let honest: Vec<Loc> = session.config.internal().collect();
         let (mut lies, mut counts) = (Vec::new(), Vec::new());
         for (index, message) in system.messages.iter().enumerate() {
             if !matches!(message.direction, Direction::Input | Direction::Internal) {

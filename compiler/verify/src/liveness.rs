@@ -6,12 +6,14 @@
 //! former without the latter.
 
 use evc_check::{
-    Breach, Coverage, Limit, LivenessCheck, Progress, Reduction, Report, ResponseProperty, Verdict,
+    Breach, Coverage, Delays, Limit, LivenessCheck, Progress, Reduction, Report, ResponseProperty,
+    Verdict,
 };
 use evc_interp::Message;
 use evc_net::remote::Remote;
 use evc_reference::Claim;
 use evc_reference::judge::{Shown, Violation as Falsity};
+use evc_runtime::trace::Trace;
 
 use crate::bounds::Bounds;
 use crate::findings::{End, Found, Length};
@@ -21,6 +23,14 @@ use crate::replay::Replayed;
 use crate::supervisor::Meter;
 use crate::task::Task;
 use crate::trouble::Outcome;
+
+/// Why some claims cannot be violated by runs that end.
+const AFTER_SOME_EVENT: &str = "it says what holds after some event, which is true of every run \
+                                with a last event; use `convergence` for what holds from some \
+                                time on";
+
+/// Why some claims cannot be judged on infinite runs.
+const AGAIN_AND_AGAIN: &str = "it says what happens again and again: use `convergence`";
 
 /// The results for liveness properties.
 pub struct LivenessResult {
@@ -108,10 +118,12 @@ impl<'a> Task<'a> {
         for at in 0..monitor.claims.len() {
             let (promises, recurs) = monitor.promises(at);
             let Some(breach) = self.first(survey, &promises, meter) else {
-                if recurs && survey.is_endless() {
-                    let reason = "it says what happens again and again: use `convergence`";
-                    monitor.claims[at].obstacle.get_or_insert_with(|| reason.to_owned());
-                }
+                let claim = &mut monitor.claims[at];
+                let reason = match claim.needs_later_events() {
+                    true => Some(AFTER_SOME_EVENT),
+                    false => (recurs && survey.is_endless()).then_some(AGAIN_AND_AGAIN),
+                };
+                claim.obstacle = claim.obstacle.take().or(reason.map(str::to_owned));
                 continue;
             };
             let length = breach.choices.len();
@@ -209,6 +221,10 @@ impl<'a> Task<'a> {
         let more = choices.iter().skip(choices.len() - repeated);
         let twice: Vec<_> = choices.iter().chain(more).cloned().collect();
         let longer = self.setup(network).replay(&twice)?;
+        let time = |trace: &Trace| trace.records().last().map(|record| record.time_ms);
+        if network.delays == Delays::Timed && time(&longer.trace) == time(&trace) {
+            return Ok(Err("no time passes in the run that could violate it".to_owned()));
+        }
         let judged = self.judge(claim, &longer.trace)?;
         let steps = (trace.records().len() + trace.incidents().len()) as u64;
         Ok(judged.and_then(|falsity| {

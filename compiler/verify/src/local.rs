@@ -19,10 +19,10 @@ use crate::task::Task;
 
 /// The limits for analysing processes on their own: the number of process steps, and the number of
 /// steps between residuals that are computed for each claim.
-const ALONE_MAX: (u64, u64) = (8_000, 20_000);
+const ALONE_MAX: (u64, u64) = (8_000, 200_000);
 
 /// These limits if the system has at most [`FEW_STATES`] states.
-const ALONE_MAX_OF_FEW: (u64, u64) = (500, 1_000);
+const ALONE_MAX_OF_FEW: (u64, u64) = (500, 10_000);
 
 /// Visiting this many states is faster than analysing the processes.
 const FEW_STATES: u64 = 500;
@@ -112,9 +112,14 @@ impl Task<'_> {
         let alarms = soup.alarms(hasty.rules());
         let excused = evc_check::excused(&soup, &hasty.excusable());
         let proved = hasty.proved(&alarms, &excused);
+        for (claim, own) in monitor.claims.iter_mut().zip(&hasty.claims) {
+            claim.learn_samples(own);
+        }
         for (claim, is_certain) in monitor.claims.iter_mut().zip(proved) {
             claim.is_certain |=
                 is_certain && self.bounds.reductions.contains(&ReductionKind::Proof);
+            // A proof covers complete runs, too.
+            claim.is_put_off &= !claim.is_certain;
         }
         Alone { soup, hasty }
     }

@@ -1,7 +1,7 @@
 //! What several searches for one verdict share.
 //!
-//! With liars, a search is repeated with what they have learned. Most steps of processes are then the
-//! same again.
+//! With liars, a search is repeated with what they have learned. Most steps of processes are then
+//! the same again.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -16,7 +16,8 @@ use crate::trouble::Outcome;
 /// The initial processes of a program at each location.
 pub(crate) type Nodes = Vec<(Loc, Option<DifferentialProcess>)>;
 
-/// Compiled specifications with their processes, which remember their steps. All of this depends on the values of parameters, so it is of use for one deployment.
+/// Compiled specifications with their processes, which remember their steps. All of this depends on
+/// the values of parameters, so it is of use for one deployment.
 #[derive(Default)]
 pub struct Memory {
     programs: Mutex<Vec<Compiled>>,

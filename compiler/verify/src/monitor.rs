@@ -2,9 +2,9 @@
 //!
 //! The class values that a claim observes leave the processes as additional messages
 //! (`evc_lower::observe`). Here they become sights: one for each distinct observation that makes a
-//! difference to a claim. `evc_claims` says what a sight leaves to be true of the rest of a run that
-//! violates the claim. Each such residual from which a violation can follow is a mark of the search,
-//! and a violation an alarm.
+//! difference to a claim. `evc_claims` says what a sight leaves to be true of the rest of a run
+//! that violates the claim. Each such residual from which a violation can follow is a mark of the
+//! search, and a violation an alarm.
 
 use std::collections::BTreeSet;
 
@@ -138,7 +138,7 @@ impl ClaimMonitor {
     /// A monitor for the analysis of single processes, which computes at most so many steps between
     /// residuals for each claim.
     pub fn in_haste(&self, work: u64) -> Self {
-        self.again(self.goal, Some(work))
+        self.again(Goal::AtEnd, Some(work))
     }
 
     /// A monitor for complete runs in which up to `stops` nodes stop for good. A search that does
@@ -172,12 +172,11 @@ impl ClaimMonitor {
     /// whether something has to happen again and again.
     pub fn promises(&mut self, claim: usize) -> (Vec<ResponseProperty>, bool) {
         let own = &mut self.claims[claim];
-        own.judge_again();
+        own.refine();
         own.obstacle = own.obstacle.take().or_else(|| own.doubt_at_end());
         let (promises, recurs) = own.promises();
         let promises = promises.unwrap_or_else(|| {
-            let reason = "it has too many different observations to compare them all";
-            own.obstacle.get_or_insert_with(|| reason.to_owned());
+            own.obstacle.get_or_insert_with(|| claim::TOO_MANY.to_owned());
             Vec::new()
         });
         (promises, recurs)
@@ -204,8 +203,7 @@ impl ClaimMonitor {
             let happens_alone = alarms.iter().any(|alarm| is_own(&alarm));
             let claim = &mut self.claims[number];
             let is_safe = is_harmless || !happens_alone && claim.is_local();
-            let is_sure = claim.obstacle.is_none() && !claim.needs_complete_runs();
-            proved.push(is_safe && is_sure && !claim.begins_false());
+            proved.push(is_safe && claim.obstacle.is_none() && !claim.begins_open());
         }
         proved
     }
@@ -229,7 +227,7 @@ impl ClaimMonitor {
     pub fn prepare(&mut self) {
         let (mut marks, mut due) = (Vec::new(), Vec::new());
         for (number, claim) in self.claims.iter_mut().enumerate() {
-            claim.judge_again();
+            claim.refine();
             let count = claim.residuals.all.len();
             (claim.marks, claim.always) = (vec![None; count], vec![false; count]);
             if !claim.is_open() || claim.is_certain {
@@ -237,7 +235,7 @@ impl ClaimMonitor {
             }
             for residual in 0..count {
                 let own = &claim.residuals.all[residual];
-                if !own.is_live || own.now != Truth::False {
+                if !own.is_live || claim.is_violation(residual) {
                     continue;
                 }
                 if claim.is_lasting(residual) {
@@ -276,7 +274,7 @@ impl ClaimMonitor {
         let all = &claim.residuals.all;
         for (residual, own) in all.iter().enumerate() {
             let is_marked = is_always(residual) || mark(residual).is_some();
-            if own.now != Truth::False || !own.is_live {
+            if claim.is_violation(residual) || !own.is_live {
                 continue;
             }
             self.wants_more |= !is_marked;
@@ -289,28 +287,11 @@ impl ClaimMonitor {
                 }
             }
             for next in after.iter().filter(|next| **next != residual) {
-                if all[*next].now != Truth::False {
+                if claim.is_violation(*next) {
                     self.rules.alarm(BadTransition { after: from, at: sight });
                 } else if let Some(mark) = mark(*next) {
                     self.rules.enter(from, sight, mark);
                 }
-            }
-        }
-    }
-
-    /// Gives up the claims for whose violations the current search has no marks, because a limit
-    /// has ended the search for others.
-    pub fn give_up(&mut self) {
-        for claim in self.claims.iter_mut().filter(|own| own.is_open() && !own.is_certain) {
-            let all = claim.residuals.all.iter().enumerate();
-            let mut live = all.filter(|(_, own)| own.is_live && own.now == Truth::False);
-            let is_marked = |at: usize| {
-                claim.always.get(at).is_some_and(|own| *own)
-                    || claim.marks.get(at).is_some_and(Option::is_some)
-            };
-            if live.any(|(at, _)| !is_marked(at)) {
-                let reason = "the search ended before this was checked completely";
-                claim.obstacle = Some(reason.to_owned());
             }
         }
     }

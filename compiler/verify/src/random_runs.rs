@@ -4,9 +4,11 @@
 //! the definition of the language judges it on complete random runs in the same environment. This
 //! shares neither the observations nor the order of the search.
 
-use evc_check::{Choice, Network, System};
+use std::collections::BTreeMap;
+
+use evc_check::{Choice, Keeping, Network, System};
 use evc_interp::Message;
-use evc_reference::Claim;
+use evc_reference::{Claim, Run, Verdict};
 use evc_runtime::Schema;
 use evc_runtime::rng::Rng;
 
@@ -14,7 +16,7 @@ use crate::findings::{End, Findings, Found, Status};
 use crate::process::DifferentialProcess;
 use crate::system::Setup;
 use crate::task::{Suspect, Task};
-use crate::trouble::Outcome;
+use crate::trouble::{Outcome, input};
 
 /// The number of random runs.
 const RUNS: u64 = 50;
@@ -36,10 +38,21 @@ impl Task<'_> {
             return Ok(());
         }
         let claims: Vec<Claim> = findings.claims.iter().map(|(claim, _)| *claim).collect();
-        let Some(found) = self.random_violation(&claims)? else { return Ok(()) };
+        let mut unsupposed = BTreeMap::new();
+        let found = self.random_violation(&claims, &mut unsupposed)?;
+        for (claim, status) in &mut findings.claims {
+            if let (Status::Vacuous { .. }, Some(reason)) = (&*status, unsupposed.remove(claim)) {
+                *status = Status::Unsupposed(reason);
+            }
+        }
+        let Some(found) = found else { return Ok(()) };
         let violated = found.claim.as_ref().map(|(claim, _)| *claim);
         for (claim, status) in &mut findings.claims {
             if Some(*claim) == violated {
+                findings.is_contradicted = match &*status {
+                    Status::Held { is_strict, samples } => !*is_strict && samples.is_empty(),
+                    status => matches!(status, Status::Vacuous { .. }),
+                };
                 *status = Status::Violated;
             }
         }
@@ -47,8 +60,13 @@ impl Task<'_> {
         Ok(())
     }
 
-    /// A random run that violates one of the claims.
-    fn random_violation(&self, claims: &[Claim]) -> Outcome<Option<Found>> {
+    /// A random run that violates one of the claims. Also determines which claims depend on an
+    /// assumption that a run violates, with the reason.
+    fn random_violation(
+        &self,
+        claims: &[Claim],
+        unsupposed: &mut BTreeMap<Claim, String>,
+    ) -> Outcome<Option<Found>> {
         let lossy = self.bounds.lossy();
         let duplicate = match lossy.duplicate {
             Network::ANY => DUPLICATES,
@@ -69,10 +87,16 @@ impl Task<'_> {
             if !is_complete {
                 continue;
             }
-            let trace = setup.replay(&choices)?.trace;
-            for claim in claims {
-                if self.judge(*claim, &trace)?.is_err() {
-                    continue;
+            let trace = setup.trace(&choices)?;
+            let run = Run::of(&trace).map_err(input)?;
+            for (claim, verdict) in claims.iter().zip(self.reference.judge(&run, claims)) {
+                match verdict {
+                    Verdict::Violated(_) => {}
+                    Verdict::Vacuous(reason) if reason.violation().is_some() => {
+                        unsupposed.insert(*claim, reason.to_string());
+                        continue;
+                    }
+                    _ => continue,
                 }
                 let of = (Some(*claim), End::Over);
                 let suspect = Suspect { network, of, choices: &choices, is_nearest: false };
@@ -107,7 +131,9 @@ impl Task<'_> {
             let mut possible = system.choices(&state);
             possible.retain(|choice| !matches!(choice, Choice::Offer(_)));
             let is_complete = !possible.iter().any(has_to_happen);
-            if is_complete && (possible.is_empty() || rng.below(2) == 0) {
+            // What can still happen may fulfil a property that only has to stay possible.
+            let may_end = self.bounds.keeping == Keeping::Always && rng.below(2) == 0;
+            if is_complete && (possible.is_empty() || may_end) {
                 return (choices, true);
             }
             let choice = possible.swap_remove(rng.below(possible.len() as u64) as usize);

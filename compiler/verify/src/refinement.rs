@@ -167,12 +167,20 @@ impl Task<'_> {
                 }
             }
             Verdict::Verified if is_idle => (Status::Vacuous { samples: Vec::new() }, None),
+            Verdict::Verified if self.may_stand_still(meter)? => (Status::Covered, None),
             Verdict::Verified => (Status::Held { samples: Vec::new(), is_strict: false }, None),
             Verdict::Incomplete(_) | Verdict::Unshown(..) => {
                 (Status::NotEvaluated("a limit ended its search".into()), None)
             }
         };
         Ok(Refinement { status, found, coverage })
+    }
+
+    /// Whether the search may have missed runs, because no time passes in others.
+    fn may_stand_still(&self, meter: &mut dyn Meter) -> Outcome<bool> {
+        let (monitor, program) = self.monitor(&[])?;
+        let (system, _) = self.system(&program, self.bounds.network, None)?;
+        Ok(self.standstill(&system, &monitor, meter).is_some())
     }
 
     /// Compares a system with a refined specification that is one process. Also returns whether the

@@ -47,34 +47,57 @@ impl Setup<'_> {
 
     /// The run with those of the choices that are possible.
     pub(crate) fn try_replay(&self, choices: &[Choice<Message>]) -> Outcome<Replayed> {
-        let (session, network) = (self.session, self.network);
         let mut stage = Stage::new(self)?;
+        let mut journal = Journal::new(stage.world.states(), self.session.remembered());
+        let is_timed = self.network.delays == Delays::Timed;
+        let (trace, choices, is_over) =
+            self.follow(&mut stage, choices, &mut |stage, step| match step {
+                Step::Event(record) => {
+                    let time_ms = is_timed.then_some(record.time_ms);
+                    journal.enter(record.loc, stage.variables(record.loc), time_ms);
+                }
+                Step::Incident(incident) => {
+                    if let Happening::Recovered(loc, _) = incident.happening {
+                        journal.begin_anew(loc, stage.variables(loc));
+                    }
+                }
+            })?;
+        Ok(Replayed { trace, journal, choices, is_over })
+    }
+
+    /// The trace of a run, without the states of the processes.
+    pub(crate) fn trace(&self, choices: &[Choice<Message>]) -> Outcome<Trace> {
+        let (trace, ..) = self.follow(&mut Stage::new(self)?, choices, &mut |_, _| {})?;
+        Ok(trace)
+    }
+
+    /// Makes those of the choices that are possible. Returns the trace, these choices, and whether
+    /// no message is in flight at the end.
+    fn follow(
+        &self,
+        stage: &mut Stage<'_>,
+        choices: &[Choice<Message>],
+        see: &mut dyn FnMut(&Stage<'_>, &Step),
+    ) -> Outcome<(Trace, Vec<Choice<Message>>, bool)> {
         let (mut records, mut incidents, mut made) = (Vec::new(), Vec::new(), Vec::new());
-        let mut journal = Journal::new(stage.world.states(), session.remembered());
         for (at, choice) in choices.iter().enumerate() {
             let Some(steps) = stage.make(choice, &choices[at + 1..])? else { continue };
             made.push(choice.clone());
             for step in steps {
+                see(stage, &step);
                 match step {
-                    Step::Event(record) => {
-                        let time_ms = (network.delays == Delays::Timed).then_some(record.time_ms);
-                        journal.enter(record.loc, stage.variables(record.loc), time_ms);
-                        records.push(*record);
-                    }
-                    Step::Incident(incident) => {
-                        if let Happening::Recovered(loc, _) = incident.happening {
-                            journal.begin_anew(loc, stage.variables(loc));
-                        }
-                        incidents.push(incident);
-                    }
+                    Step::Event(record) => records.push(*record),
+                    Step::Incident(incident) => incidents.push(incident),
                 }
             }
         }
         let trace = Trace::new(records, stage.world.summary()).with_incidents(incidents);
-        let trace = trace.with_liars(session.liars.clone());
+        let trace = trace.with_liars(self.session.liars.clone());
         let boots = stage.state.processes().any(|(loc, _)| stage.state.boots(loc));
-        let is_over = !boots && stage.state.in_flight().next().is_none();
-        Ok(Replayed { trace, journal, choices: made, is_over })
+        let is_due =
+            |(flight, _): (&Flight<Message>, u64)| flight.turn != DeliveryConstraint::Again;
+        let is_over = !boots && !stage.state.in_flight().any(is_due);
+        Ok((trace, made, is_over))
     }
 }
 
@@ -170,7 +193,7 @@ impl<'a> Stage<'a> {
         match choice {
             // In the simulator, a message that stays in flight is duplicated if it is needed again.
             Choice::Deliver(flight)
-                if self.system.network().keeps(flight) && later.contains(choice) =>
+                if self.system.network().keeps(flight) && is_repeated(flight, later) =>
             {
                 let message = self.find(flight);
                 vec![trace::Choice::Duplicate(message), trace::Choice::Deliver(message)]
@@ -281,9 +304,24 @@ impl<'a> Stage<'a> {
             }
             _ => DeliveryConstraint::Free,
         };
-        let is_there = (flight.to, flight.local, flight.turn) == (own.to, is_local, turn);
+        // The simulator duplicates a message that is delivered again.
+        let own_turn = match flight.turn {
+            DeliveryConstraint::Again => DeliveryConstraint::Free,
+            turn => turn,
+        };
+        let is_there = (flight.to, flight.local, own_turn) == (own.to, is_local, turn);
         is_there && is(self.world.schema(), &flight.msg, own)
     }
+}
+
+/// Whether one of the choices delivers the same message.
+fn is_repeated(flight: &Flight<Message>, later: &[Choice<Message>]) -> bool {
+    later.iter().any(|choice| match choice {
+        Choice::Deliver(own) => {
+            (own.to, own.local, &own.msg) == (flight.to, flight.local, &flight.msg)
+        }
+        _ => false,
+    })
 }
 
 /// Whether a pending message has this content.

@@ -67,10 +67,19 @@ impl Engines<'_> {
         let task =
             Task { session, reference, bounds, plain, declared, supervisor, unhandled, memory };
         let mut known = Vec::new();
-        let findings = match task.refines(claims, &mut known, self.generated.is_none())? {
+        let mut findings = match task.refines(claims, &mut known, self.generated.is_none())? {
             Some(findings) => findings,
             None => task.search(claims, known, self.generated)?,
         };
+        // A refinement is compared in the environment of the search.
+        let has_refinement = claims.iter().any(|claim| matches!(claim, Claim::Refinement(_)));
+        findings.is_for_any_network &= !has_refinement;
+        let is_covered = |(_, status): &(Claim, Status)| matches!(status, Status::Covered);
+        if findings.found.is_none() && findings.limit.is_none() {
+            // A refinement is only covered if no time passes in some run.
+            let is_late = findings.claims.iter().any(is_covered);
+            findings.limit = is_late.then_some((Limit::Standstill, findings.coverage));
+        }
         Ok((findings, task.plain))
     }
 }
@@ -133,10 +142,11 @@ impl Task<'_> {
         Ok(Findings {
             claims: known,
             found,
+            is_contradicted: false,
             unshown,
             limit,
             coverage,
-            by_processes,
+            is_for_any_network: by_processes,
             alone,
             symmetry,
             survey,
@@ -213,7 +223,7 @@ impl Task<'_> {
 
     /// What a search may have missed although it visited every state: with timed delays, there may
     /// be runs in which no time passes.
-    fn standstill(
+    pub(crate) fn standstill(
         &self,
         system: &System<DifferentialProcess>,
         monitor: &ClaimMonitor,

@@ -218,9 +218,6 @@ impl<'a> Task<'a> {
                 Verdict::Verified | Verdict::Incomplete(_) if monitor.wants_more => continue,
                 Verdict::Verified | Verdict::Incomplete(_) => {}
             }
-            if monitor.wants_more {
-                monitor.give_up();
-            }
             let found = nearest.map(|found| found.beside(&report.coverage));
             return Ok((report, found));
         }

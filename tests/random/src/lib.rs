@@ -5,6 +5,7 @@
 #![allow(clippy::indexing_slicing, reason = "only tests use it, and a wrong index shall end them")]
 
 mod choices;
+mod claims;
 mod classes;
 mod exprs;
 mod protocols;

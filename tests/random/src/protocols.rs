@@ -3,6 +3,8 @@
 
 use evc_runtime::rng::Rng;
 
+use crate::claims::Claims;
+
 /// What `evc verify` is given.
 pub struct Protocol {
     /// The text of the specification.
@@ -222,7 +224,9 @@ impl Writer<'_> {
             parts.push(format!("({begin} >>= Sub)"));
         }
         for claim in 0..1 + u64::from(self.once_in(5)) {
-            lines.push(self.claim(&format!("c{claim}")));
+            let name = format!("c{claim}");
+            let claim = if self.once_in(2) { self.claim(&name) } else { self.proposition(&name) };
+            lines.push(claim);
         }
         if !is_timed && self.once_in(3) {
             parts.push(self.action(&mut lines));
@@ -307,6 +311,15 @@ impl Writer<'_> {
         format!("{class} observes {value} @ {event}")
     }
 
+    /// A claim of any form.
+    fn proposition(&mut self, name: &str) -> String {
+        let (mut lines, proposition) = Claims::write(self.rng, self.values, name);
+        self.promises = true;
+        lines.push(format!("let {name} = {proposition} ;;\nguarantee {name}"));
+        lines.join("\n")
+    }
+
+    /// A claim as people write them.
     fn claim(&mut self, name: &str) -> String {
         let class = match self.rng.below(8) {
             0 => "K k".to_owned(),

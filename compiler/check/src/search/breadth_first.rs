@@ -52,6 +52,9 @@ const FEW: u64 = 100_000;
 /// How often a search by transactions starts again, because the observer has seen something new.
 const MISLED_MAX: usize = 8;
 
+/// The maximum number of steps for which partial-order reduction postpones a choice.
+const POSTPONED_MAX: u32 = 100;
+
 /// The number of states in the first batch.
 const FIRST: usize = 256;
 
@@ -499,7 +502,7 @@ impl<'a, 's, P: Process<Msg: Sync> + Sync> Search<'a, 's, P> {
         }
         self.visited.begin(&sources);
         self.leap(&sources)?;
-        let only = self.enough(&sources);
+        let only = self.enough(&sources, depth);
         let (late, harvests) = self.harvests.split_last_mut().expect("one is for what is late");
         let field = ExpansionContext {
             places: &self.places,
@@ -566,9 +569,10 @@ impl<'a, 's, P: Process<Msg: Sync> + Sync> Search<'a, 's, P> {
     }
 
     /// With partial-order reduction, for each state a sufficient subset of its choices, or `None`
-    /// if all are needed.
-    fn enough(&mut self, sources: &[StateId]) -> Option<Vec<Option<Vec<Chosen>>>> {
-        let ample = self.ample.as_mut()?;
+    /// if all are needed. On an endless path, no state repeats that would end the postponement of
+    /// a choice, so at some depths all choices are explored.
+    fn enough(&mut self, sources: &[StateId], depth: u32) -> Option<Vec<Option<Vec<Chosen>>>> {
+        let ample = self.ample.as_mut().filter(|_| !(depth + 1).is_multiple_of(POSTPONED_MAX))?;
         let enough = |source: &StateId| {
             let row = self.visited.row(*source);
             ample.enough(&mut self.known, &self.places, row, &mut *self.watcher)

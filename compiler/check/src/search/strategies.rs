@@ -334,7 +334,10 @@ impl<P: Process> Wanderer<'_, '_, P> {
         {
             return ControlFlow::Break(End::Violated(Violation::Due(mark), None));
         }
-        for (event, row) in events.iter().zip(rows.chunks_exact(row.len())) {
+        // A row is empty if no node takes steps.
+        let width = row.len();
+        for (at, event) in events.iter().enumerate() {
+            let row = &rows[at * width..(at + 1) * width];
             self.coverage.transitions += u64::from(is_new);
             if let Some(fault) = self.ground.fault(*event) {
                 self.coverage.faults += u64::from(is_new);

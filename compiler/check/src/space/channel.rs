@@ -18,6 +18,12 @@ pub(crate) fn arrived<P: Process>(
     message: MessageId,
 ) -> Vec<u32> {
     let node = NodeState::of(&row);
+    let again = known.again(message);
+    let delivered = messages(&row).position(|own| Some(own) == again);
+    if let Some(at) = delivered {
+        // Once sent again, it has to be delivered again.
+        row.remove(at + 1);
+    }
     let count = messages(&row).filter(|own| *own == message).count();
     if !known.takes(node.process()) || count > 0 && count >= known.copies(message) as usize {
         return row;
@@ -41,7 +47,7 @@ pub(crate) fn next<P: Process>(
     let is_next = |(_, message): &(usize, MessageId)| {
         let last = before.replace(*message);
         match known.turn(*message) {
-            DeliveryConstraint::Free => last != Some(*message),
+            DeliveryConstraint::Free | DeliveryConstraint::Again => last != Some(*message),
             DeliveryConstraint::Link(_) => {
                 last.and_then(|last| known.link(last)) != known.link(*message)
             }
@@ -105,7 +111,7 @@ pub(crate) fn pause<P: Process>(
     row: &[u32],
 ) -> Option<u64> {
     let left = messages(row).map(|message| match known.turn(message) {
-        DeliveryConstraint::Free | DeliveryConstraint::Link(_) => 0,
+        DeliveryConstraint::Free | DeliveryConstraint::Again | DeliveryConstraint::Link(_) => 0,
         DeliveryConstraint::Later(ms) => ms,
     });
     let own = NodeState::of(row);

@@ -74,7 +74,8 @@ impl<'s, P: Process> StateExpander<'s, P> {
     pub(crate) fn due(&self, event: EventId, watcher: &dyn Observer<P>) -> Option<MessageId> {
         let event = self.places.event(event);
         let is_due = match event.kind {
-            Kind::Boot | Kind::Deliver => true,
+            Kind::Boot => true,
+            Kind::Deliver => self.known.turn(event.pending) != DeliveryConstraint::Again,
             Kind::Act => watcher.is_fair(&self.known.message(event.pending)),
             Kind::Offer | Kind::Duplicate | Kind::Lose | Kind::Crash | Kind::Lie => false,
         };

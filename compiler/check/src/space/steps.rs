@@ -373,7 +373,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     pub(crate) fn link(&self, pending: MessageId) -> Option<Loc> {
         match self.turn(pending) {
             DeliveryConstraint::Link(from) => Some(from),
-            DeliveryConstraint::Free | DeliveryConstraint::Later(_) => None,
+            DeliveryConstraint::Free | DeliveryConstraint::Again | DeliveryConstraint::Later(_) => {
+                None
+            }
         }
     }
 
@@ -384,6 +386,27 @@ impl<'a, P: Process> TransitionCache<'a, P> {
                 self.pend(Pending::Flight(to, Flight { turn, ..flight }))
             }
             _ => pending,
+        }
+    }
+
+    /// The number of a message after its delivery, if it stays in flight.
+    pub(crate) fn delivered(&mut self, pending: MessageId) -> Option<MessageId> {
+        let turn = self.system.network.turn_again(self.turn(pending));
+        self.keeps(pending).then(|| self.turned(pending, turn))
+    }
+
+    /// The number of the same message after its first delivery, if it stays in flight and has been
+    /// delivered in some state.
+    pub(crate) fn again(&self, pending: MessageId) -> Option<MessageId> {
+        let turn = self.system.network.turn_again(self.turn(pending));
+        if turn == self.turn(pending) || !self.keeps(pending) {
+            return None;
+        }
+        match Pending::clone(self.pending.get(pending)) {
+            Pending::Flight(to, flight) => {
+                self.pending.find(&Arc::new(Pending::Flight(to, Flight { turn, ..flight })))
+            }
+            _ => None,
         }
     }
 

@@ -282,13 +282,12 @@ fn every_set_of_reductions_gives_the_same_verdicts() {
         for soup in soups.into_iter().flatten() {
             let matters = |sight| pairs.iter().any(|(one, other)| sight == *one || sight == *other);
             let order = |sight| if matters(sight) { Visibility::Free } else { Visibility::Unseen };
-            let worth: Vec<ObservationClass> =
+            let worth: Vec<Visibility> =
                 (0..3 * SIGHTS as u32).map(|sight| order(SightId::new(sight))).collect();
             let quotient = Bisimulation::new(&soup, &worth);
             for (set, states) in states.iter_mut().enumerate().skip(1) {
-                let orders = worth.iter().map(|worth| worth.order).collect();
                 let quotient = Some(&quotient).filter(|_| set & 2 == 2);
-                let mut ample = Ample::new(&soup, quotient, orders).filter(|_| set & 1 == 1);
+                let mut ample = Ample::new(&soup, quotient, worth.clone()).filter(|_| set & 1 == 1);
                 let mut symmetry = (set & 4 == 4)
                     .then(|| Symmetry::new(&system, quotient, &mut Eye::default(), &mut freely));
                 let (ample, symmetry) = (ample.as_mut(), symmetry.as_mut());

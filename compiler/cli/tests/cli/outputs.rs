@@ -153,7 +153,7 @@ fn what_remembers_outputs_is_judged_on_runs() {
         table.push_str(&format!("{of_run}; {of_all}\n"));
     }
     expect![[r#"
-        violated; not evaluated: it observes a class that remembers outputs, and a search does not record outputs
+        violated; violated
         not evaluated: it depends on the order of outputs of which one is sent with a delay; not evaluated: it depends on the order of outputs of which one is sent with a delay
     "#]].assert_eq(&table);
 }

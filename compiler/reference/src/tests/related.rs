@@ -284,7 +284,13 @@ fn work_grows_with_the_events() {
             let verdicts = reference.judge_by(&run, &claims, (300 * rounds, tries_all));
             verdicts.iter().map(|verdict| format!("{verdict}\n")).collect::<String>()
         };
-        assert_eq!(verdicts(false), "held\n".repeat(claims.len()));
+        let expected = [
+            "held\n".repeat(4),
+            // The events are never at one location.
+            "vacuous: it applies to no event of this run\n".to_owned(),
+            "held\n".repeat(claims.len() - 5),
+        ];
+        assert_eq!(verdicts(false), expected.concat());
         let spent = "not evaluated: it takes too much work for a run of this length\n";
         assert_eq!(verdicts(true), spent.repeat(claims.len()));
     }

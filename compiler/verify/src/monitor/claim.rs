@@ -14,8 +14,14 @@ use super::residuals::{Goal, Residuals};
 /// The maximum number of steps between residuals that are computed for a claim.
 const WORK_MAX: u64 = 20_000_000;
 
+/// Why a claim with too many residuals is not evaluated.
+pub(super) const TOO_MANY: &str = "it has too many different observations to compare them all";
+
 /// The maximum number of response properties of which a claim consists.
-const PROMISES_MAX: usize = 10_000;
+const PROMISES_MAX: usize = 1_000;
+
+/// The maximum number of sequences of residuals that are tried to find them.
+const WAYS_MAX: usize = 20_000;
 
 /// What a claim can observe in a step: the location, the values of the observed classes, and the
 /// observed messages that leave the system.
@@ -129,6 +135,18 @@ impl MonitoredClaim {
         self.residuals.all.iter().any(|own| own.now == Truth::False && own.at_end != Truth::False)
     }
 
+    /// Whether a residual is a violation. The analysis of single processes does not know when a run
+    /// is complete, so all counts that would be one if nothing more happened.
+    pub(super) fn is_violation(&self, residual: usize) -> bool {
+        let own = &self.residuals.all[residual];
+        own.now != Truth::False || self.is_hasty && own.at_end != Truth::False
+    }
+
+    /// Whether a run without events may violate it.
+    pub(super) fn begins_open(&self) -> bool {
+        (0..self.residuals.first).any(|own| self.is_violation(own))
+    }
+
     /// Whether it is violated before any event.
     pub fn begins_false(&self) -> bool {
         self.residuals.all.iter().take(self.residuals.first).any(|own| own.now == Truth::True)
@@ -144,12 +162,17 @@ impl MonitoredClaim {
         self.residuals.samples.clone().into_iter().collect()
     }
 
-    /// Judges residuals again that depend on the values that occur. Returns whether any has become a
-    /// violation.
-    pub(super) fn judge_again(&mut self) -> bool {
-        let is_changed = self.residuals.judge_again(&mut self.automaton);
+    /// Takes all values into account that have occurred so far.
+    pub(super) fn refine(&mut self) {
+        if self.obstacle.is_none() {
+            match self.residuals.refine(&mut self.automaton) {
+                Ok(true) => (self.marks, self.always) = (Vec::new(), Vec::new()),
+                Ok(false) => {}
+                Err(_) => self.obstacle = Some(TOO_MANY.to_owned()),
+            }
+        }
+        self.residuals.judge_again(&mut self.automaton);
         self.doubt();
-        is_changed
     }
 
     /// Gives the claim up if some run cannot be judged.
@@ -194,8 +217,9 @@ impl MonitoredClaim {
         if let Some(letter) = letter.filter(|_| !self.is_certain && self.obstacle.is_none()) {
             let added = self.residuals.add(&mut self.automaton, letter, sight);
             if added.is_err() {
-                let reason = "it has too many different observations to compare them all";
-                self.obstacle = Some(reason.to_owned());
+                self.obstacle = Some(TOO_MANY.to_owned());
+            } else if self.residuals.are_many() {
+                self.refine();
             }
             self.doubt();
         }
@@ -225,18 +249,24 @@ impl MonitoredClaim {
     }
 
     fn see_application(&mut self) {
-        let applies = |own: &Box<(Automaton, Residuals)>| {
-            own.1.all.iter().any(|residual| residual.now != Truth::False)
+        let applies = |residuals: &Residuals| {
+            residuals.all.iter().any(|residual| residual.now != Truth::False)
         };
-        self.application = self.application.take().filter(|own| !applies(own));
+        self.application = self.application.take().filter(|own| !applies(&own.1));
     }
 
     /// Among which other sights the order of its sights matters.
     pub(super) fn visibility(&self) -> Visibility {
-        let residuals = self.residuals.all.iter().enumerate();
-        let is_left = residuals
+        let all = &self.residuals.all;
+        // A violation stays one, so it does not matter what a step that leads to it leaves.
+        let is_violated = |next: &usize| all[*next].now != Truth::False;
+        let leaves =
+            |at: usize, after: &Vec<usize>| !after.contains(&at) && !after.iter().any(is_violated);
+        let is_left = all
+            .iter()
+            .enumerate()
             .filter(|(_, own)| own.now == Truth::False)
-            .any(|(at, own)| own.after.values().any(|after| !after.contains(&at)));
+            .any(|(at, own)| own.after.values().any(|after| leaves(at, after)));
         if is_left || self.obstacle.is_some() {
             return Visibility::Global;
         }
@@ -245,6 +275,19 @@ impl MonitoredClaim {
             (true, Reading::Irrelevant) => Visibility::Local,
             (true, _) => Visibility::Global,
         }
+    }
+
+    /// Adds the samples on which another analysis of the same claim depends.
+    pub(crate) fn learn_samples(&mut self, other: &Self) {
+        for (ty, count) in &other.residuals.samples {
+            let known = self.residuals.samples.entry(ty.clone()).or_default();
+            *known = (*known).max(*count);
+        }
+    }
+
+    /// Whether no run with a last event violates the claim.
+    pub(crate) fn needs_later_events(&self) -> bool {
+        self.automaton.needs_later_events()
     }
 
     /// Whether the events of a violation happen at one location.
@@ -259,14 +302,16 @@ impl MonitoredClaim {
         let mut found = Vec::new();
         let mut recurs = false;
         let mut ways: Vec<Vec<usize>> = (0..self.residuals.first).map(|own| vec![own]).collect();
+        let mut tried = 0;
         while let Some(way) = ways.pop() {
+            tried += 1;
             let last = way[way.len() - 1];
             let own = &all[last];
             recurs |= self.automaton.recurs(own.formula);
             if own.at_end == Truth::True || own.now == Truth::True {
                 found.push(self.promise(&way));
             }
-            if found.len() + ways.len() > PROMISES_MAX {
+            if found.len() + ways.len() > PROMISES_MAX || tried > WAYS_MAX {
                 return (None, recurs);
             }
             let next: BTreeSet<usize> = own.after.values().flatten().copied().collect();

@@ -8,6 +8,9 @@ use evc_claims::{Automaton, Formula, Letter, Samples, Truth};
 /// The maximum number of residuals of a claim.
 const RESIDUALS_MAX: usize = 10_000;
 
+/// The number of residuals that a claim may have before they are refined.
+const MANY: usize = 32;
+
 /// What a run comes to by some steps.
 #[derive(Clone, Debug)]
 pub(super) struct Residual {
@@ -47,6 +50,8 @@ pub(super) struct Residuals {
     goal: Goal,
     /// How many steps may still be computed.
     work: u64,
+    /// The number of residuals from which on it is worthwhile to refine them.
+    many: usize,
     /// The types of which only some values were tried.
     pub(super) samples: Samples,
 }
@@ -64,6 +69,7 @@ impl Residuals {
             letters: Vec::new(),
             goal,
             work,
+            many: MANY,
             samples: Samples::new(),
         };
         for formula in automaton.initial() {
@@ -71,6 +77,35 @@ impl Residuals {
         }
         residuals.first = residuals.all.len();
         residuals
+    }
+
+    /// Whether there are so many residuals that it is worthwhile to refine them.
+    pub(super) fn are_many(&self) -> bool {
+        self.all.len() > self.many
+    }
+
+    /// Begins again if more values are known, among which a violation can choose. Then there is a
+    /// residual for each value rather than for each set of values. Returns whether it did.
+    ///
+    /// # Errors
+    /// If there are too many residuals.
+    pub(super) fn refine(&mut self, automaton: &mut Automaton) -> Result<bool, TooMany> {
+        let mut is_refined = false;
+        loop {
+            let first = automaton.initial();
+            let known = self.all.iter().take(self.first).map(|own| own.formula);
+            if known.eq(first) {
+                self.many = 2 * self.all.len() + MANY;
+                return Ok(is_refined);
+            }
+            is_refined = true;
+            let mut finer = Self::new(automaton, self.goal, self.work);
+            finer.many = usize::MAX;
+            for (letter, sight) in std::mem::take(&mut self.letters) {
+                finer.add(automaton, letter, sight)?;
+            }
+            *self = finer;
+        }
     }
 
     /// The index of a residual, which is added if it is new.
@@ -111,18 +146,13 @@ impl Residuals {
         }
     }
 
-    /// Judges residuals again whose verdicts depend on which values occur. Returns whether any has
-    /// become a violation.
-    pub(super) fn judge_again(&mut self, automaton: &mut Automaton) -> bool {
-        let mut is_changed = false;
+    /// Judges residuals again whose verdicts depend on which values occur.
+    pub(super) fn judge_again(&mut self, automaton: &mut Automaton) {
         for number in 0..self.all.len() {
             if self.all[number].is_sampled {
-                let before = self.is_goal(number);
                 self.judge(automaton, number);
-                is_changed |= before != self.is_goal(number);
             }
         }
-        is_changed
     }
 
     /// Whether a residual is a violation, or may be one.

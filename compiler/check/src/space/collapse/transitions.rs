@@ -125,7 +125,11 @@ impl CollapsedStates {
         let next = next(known, row);
         let is_ready = known.is_ready(own);
         for (at, flight) in next.iter().filter(|_| is_ready) {
-            let left = if known.keeps(*flight) { row.to_vec() } else { without(*at) };
+            let left = match known.delivered(*flight) {
+                Some(same) if same == *flight => row.to_vec(),
+                Some(again) => arrived(known, without(*at), again),
+                None => without(*at),
+            };
             found.push(self.step((node, Kind::Deliver), left, *flight, known, watcher));
         }
         if is_ready {

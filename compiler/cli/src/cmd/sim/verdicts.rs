@@ -35,7 +35,7 @@ impl Claims {
         if named.is_empty() && (only || has_none) {
             return Ok(None);
         }
-        let reference = Reference::new(hir, &session.analysis.sources, &session.values);
+        let reference = session.reference();
         let reference = reference.map_err(input)?;
         let mut claims = claims(&reference, named)?;
         if only {

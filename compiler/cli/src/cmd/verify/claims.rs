@@ -46,8 +46,7 @@ pub fn verify(
 
 /// The evaluator for the claims of a deployment.
 pub fn reference(session: &Deployment) -> Outcome<Reference> {
-    let (hir, sources) = (&session.analysis.hir, &session.analysis.sources);
-    Reference::new(hir, sources, &session.values).map_err(input)
+    session.reference().map_err(input)
 }
 
 /// Searches for violations.

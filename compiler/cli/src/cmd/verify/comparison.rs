@@ -11,32 +11,33 @@
 //!
 //! Each disagreement is printed with the commands that reproduce it; their files are kept.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::Parser;
-use evc_check::{Delays, Limit, Links, Network};
-use evc_deployment::{Deployment, machines};
+use evc_check::{Limit, Network};
+use evc_deployment::Deployment;
 use evc_driver::Disk;
-use evc_interp::{Machine, Messages, Program};
+use evc_interp::Program;
 use evc_random::{Protocol, protocol};
 use evc_reference::{Claim, Reference};
 use evc_runtime::rng::Rng;
-use evc_runtime::sim::{Offered, Options, Pending, Schedule, Step, World};
-use evc_runtime::trace::{Choice, Trace};
-use evc_runtime::{Header, Loc};
+use evc_runtime::trace::Trace;
 use evc_verify::{End, Findings, Length, Status, judge};
 
+use self::runs::Player;
 use super::Arguments;
 use super::claims::{find, reference};
 use super::limits::now;
 use crate::cmd::sim::verdicts::claims;
-use crate::failure::{Failure, Outcome, input};
+use crate::failure::{Failure, Outcome};
 use crate::output::{self, Output};
 use crate::session::deploy;
+
+mod runs;
 
 /// The number of protocols in the ordinary tests.
 const PROTOCOLS: u64 = 120;
@@ -44,7 +45,10 @@ const PROTOCOLS: u64 = 120;
 /// The limit for visited states, so that each protocol takes little time.
 const STATES_MAX: &str = "600";
 
-/// The number of simulated runs for each protocol, and the greatest number of steps of each.
+/// The maximum number of steps in all runs of a protocol, if all of them are judged.
+const STEPS_MAX: usize = 600;
+
+/// The number of random runs of other protocols, and the maximum number of steps of each.
 const RUNS: (u64, usize) = (8, 40);
 
 #[derive(Parser)]
@@ -130,6 +134,9 @@ impl Case {
         if all.iter().any(|said| said.steps.is_none()) {
             all.iter_mut().for_each(|said| said.steps = None);
         }
+        if own.0.is_contradicted || plain.0.is_contradicted {
+            return Err("a random run violates what the search has verified".to_owned());
+        }
         let [ours, mut theirs] = all;
         if plain.0.limit.is_some() {
             // If time may stand still, analysing processes individually can prove more than the
@@ -138,6 +145,12 @@ impl Case {
                 if theirs == "covered" && ["held", "vacuous"].contains(&ours.as_str()) {
                     theirs.clone_from(ours);
                 }
+            }
+        }
+        for (ours, theirs) in ours.claims.iter().zip(&mut theirs.claims) {
+            // A reduced search can evaluate more within the same limits, or less.
+            if ours == "not evaluated" || theirs == "not evaluated" {
+                theirs.clone_from(ours);
             }
         }
         // Of two claims with equally short counterexamples, either may be reported.
@@ -159,26 +172,21 @@ impl Case {
         (reference, findings): (&Reference, &Findings),
     ) -> Outcome<Result<(), String>> {
         let is_held = |status: &Status| match status {
-            // If `before` means "earlier" in the claim, a single run does not decide it.
-            Status::Held { is_strict, .. } => !is_strict,
+            // A single run does not decide the claim if `before` means "earlier" there, or if it
+            // was checked only for the values that occur.
+            Status::Held { is_strict, samples } => !is_strict && samples.is_empty(),
             Status::Vacuous { .. } => true,
             _ => false,
         };
         let held = findings.claims.iter().filter(|(_, status)| is_held(status));
         let held: Vec<Claim> = held.map(|(claim, _)| *claim).collect();
         let is_possible = self.protocol.options.iter().any(|option| option == "possible");
-        // The simulator has no limit for equal messages.
+        // The simulator has no limit for equal messages, and its nodes do not stop.
         let is_free = network.copies == u32::MAX;
         if held.is_empty() || !is_free || self.protocol.promises && is_possible {
             return Ok(Ok(()));
         }
-        let (runs, steps_max) = RUNS;
-        for run in 0..runs {
-            let rng = &mut Rng::new(seed.wrapping_mul(runs).wrapping_add(run));
-            let (trace, is_over) = simulated(session, program, network, steps_max, rng)?;
-            if self.protocol.promises && !is_over {
-                continue;
-            }
+        for trace in self.runs(seed, &Player::new(session, program, network)?)? {
             for claim in &held {
                 if let Ok(falsity) = judge(reference, *claim, &trace)? {
                     let (name, run) = (reference.name(*claim), trace.to_json_lines());
@@ -188,118 +196,30 @@ impl Case {
         }
         Ok(Ok(()))
     }
-}
 
-/// A run in which the environment makes arbitrary choices within the limits of a network. Also
-/// returns whether the run is complete.
-fn simulated(
-    session: &Deployment,
-    program: &Program,
-    network: Network,
-    steps_max: usize,
-    rng: &mut Rng,
-) -> Outcome<(Trace, bool)> {
-    let config = &session.config;
-    let schedule = match network.delays {
-        Delays::Any => Schedule::Fifo,
-        Delays::Timed => Schedule::Timed,
-    };
-    let options = Options { schedule, ..Options::calm(config.boot) };
-    let nodes = machines(program, config.internal())?;
-    let mut world = World::new(program.schema(), nodes, config.external().collect(), options);
-    for (to, msg) in session.messages(&program.schema())? {
-        world.post(to, msg);
-    }
-    let is_fair = session.analysis.hir.messages.iter().any(|message| message.fair);
-    let (mut records, mut incidents) = (Vec::new(), Vec::new());
-    let mut left = [network.drop, network.duplicate, network.crash];
-    let mut is_over = false;
-    for _ in 0..steps_max {
-        let Next { pending, offered } = next(&world, network);
-        let place = rng.below((pending.len() + offered.len()) as u64) as usize;
-        let Some(own) = pending.get(place) else {
-            // Only a fair action has to happen in the end.
-            let action = offered.get(place - pending.len());
-            let goes_on = |_: &&Offered| is_fair || !pending.is_empty() || rng.below(2) == 0;
-            let Some(action) = action.filter(goes_on) else {
-                is_over = true;
-                break;
-            };
-            let taken = world.choose(Choice::Act(action.at, action.place)).map_err(input)?;
-            if let Step::Event(record) = taken {
-                records.push(*record);
-            }
-            continue;
-        };
-        let is_linked = network.links == Links::Fifo && own.linked;
-        let is_remote = own.from != Some(own.to) && !is_boot(own);
-        let [lost, duplicated, crashed] = &mut left;
-        let steps = match rng.below(6) {
-            0 if *lost > 0 && is_remote => {
-                *lost -= 1;
-                vec![Choice::Lose(own.message)]
-            }
-            1 if *duplicated > 0 && is_remote && !is_linked => {
-                *duplicated -= 1;
-                vec![Choice::Duplicate(own.message), Choice::Deliver(own.message)]
-            }
-            2 if *crashed > 0 => {
-                *crashed -= 1;
-                vec![Choice::Crash(own.to), Choice::Recover(own.to, network.recovery)]
-            }
-            _ => vec![Choice::Deliver(own.message)],
-        };
-        for step in steps {
-            match world.choose(step).map_err(input)? {
-                Step::Event(record) => records.push(*record),
-                Step::Incident(incident) => incidents.push(incident),
-            }
+    /// All complete runs if there are few, otherwise some of them.
+    fn runs(&self, seed: u64, player: &Player) -> Outcome<Vec<Trace>> {
+        if let Some(all) = player.all(STEPS_MAX)? {
+            return Ok(all);
         }
+        let (runs, steps_max) = RUNS;
+        let rng = &mut Rng::new(seed);
+        let mut some = Vec::new();
+        for _ in 0..runs {
+            let (trace, is_complete) = player.at_random(steps_max, rng)?;
+            some.extend(Some(trace).filter(|_| is_complete || !self.protocol.promises));
+        }
+        Ok(some)
     }
-    Ok((Trace::new(records, world.summary()).with_incidents(incidents), is_over))
-}
-
-fn is_boot(own: &Pending) -> bool {
-    own.header == Header::boot()
-}
-
-/// What can happen next.
-struct Next {
-    /// The messages that can be delivered.
-    pending: Vec<Pending>,
-    /// The actions that can be taken.
-    offered: Vec<Offered>,
-}
-
-fn next(world: &World<Machine, Messages>, network: Network) -> Next {
-    let mut pending = world.pending();
-    // A node that has restarted refuses the messages that it sent to itself before, and its old
-    // boot message.
-    pending.retain(|own| world.clone().choose(Choice::Deliver(own.message)).is_ok());
-    let boots: BTreeSet<Loc> =
-        pending.iter().filter(|own| is_boot(own)).map(|own| own.to).collect();
-    let mut offered = world.offered();
-    offered.retain(|own| !boots.contains(&own.at));
-    let next_ms = pending.iter().map(|own| own.due_ms).min().unwrap_or_default();
-    let now_ms = if boots.is_empty() { next_ms.max(world.now_ms()) } else { world.now_ms() };
-    let all = pending.clone();
-    pending.retain(|own| {
-        let is_behind =
-            network.links == Links::Fifo && all.iter().any(|other| own.is_behind(other));
-        (is_boot(own) || !boots.contains(&own.to))
-            && (network.delays == Delays::Any || own.due_ms <= now_ms)
-            && !is_behind
-    });
-    Next { pending, offered }
 }
 
 fn verdict_words(findings: &Findings) -> Said {
     let word = |status: &Status| match status {
         Status::Held { .. } => "held".to_owned(),
-        Status::Covered => "covered".to_owned(),
-        Status::Vacuous { .. } => "vacuous".to_owned(),
+        // Something else is violated, or a limit ended the search.
+        Status::Covered | Status::Unasked => "covered".to_owned(),
+        Status::Vacuous { .. } | Status::Unsupposed(_) => "vacuous".to_owned(),
         Status::Violated => "violated".to_owned(),
-        Status::Unasked => "unasked".to_owned(),
         Status::NotEvaluated(_) => "not evaluated".to_owned(),
     };
     let found = findings.found.as_ref();

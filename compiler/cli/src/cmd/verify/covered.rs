@@ -122,7 +122,12 @@ fn up_to(count: u32, what: &str) -> String {
 /// properties have to hold without them. If `is_any` holds, the verdict on safety does not depend
 /// on the number of failures.
 pub fn conditions(network: Network, stops: u32, is_any: bool) -> Vec<String> {
-    let Network { delays, drop, duplicate, crash, .. } = network;
+    let Network { links, delays, drop, duplicate, crash, copies, .. } = network;
+    let ordered = (is_any && links == Links::Fifo).then(|| "links keep the order".to_owned());
+    let timed = (is_any && delays == Delays::Timed)
+        .then(|| "messages take the time that the links need".to_owned());
+    let few = (is_any && copies < u32::MAX && duplicate != Network::ANY)
+        .then(|| format!("at most {copies} equal messages are in flight to a node"));
     let lost = (is_any || !network.waits()).then(|| up_to(drop, "lost"));
     let duplicated = is_any.then(|| up_to(duplicate, "duplicated"));
     let stopped = (delays == Delays::Any).then(|| match stops {
@@ -135,5 +140,5 @@ pub fn conditions(network: Network, stops: u32, is_any: bool) -> Vec<String> {
         1 => "at most 1 node crashes".to_owned(),
         crash => format!("nodes crash at most {crash} times"),
     });
-    [lost, duplicated, stopped, crashed].into_iter().flatten().collect()
+    [ordered, timed, few, lost, duplicated, stopped, crashed].into_iter().flatten().collect()
 }

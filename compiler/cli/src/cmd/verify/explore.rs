@@ -256,7 +256,9 @@ impl<'a> Explorer<'a> {
                 DeliveryConstraint::Link(from) if !choices.iter().any(is_next) => {
                     format!("for earlier messages of {from}")
                 }
-                DeliveryConstraint::Free | DeliveryConstraint::Link(_) => return None,
+                DeliveryConstraint::Free
+                | DeliveryConstraint::Again
+                | DeliveryConstraint::Link(_) => return None,
             };
             let mut message = self.message("wait", flight.to, &flight.msg);
             merge(&mut message, json!({"waits": waits}));

@@ -55,7 +55,7 @@ impl Printer<'_> {
         text.push('\n');
         findings.symmetry.iter().for_each(|said| text.push_str(&format!("{said}\n")));
         let nodes: Vec<Loc> = self.session.config.internal().collect();
-        text.push_str(&failures(self.bounds.network, &nodes, findings.by_processes));
+        text.push_str(&failures(self.bounds.network, &nodes, findings.is_for_any_network));
         findings
             .lying
             .iter()
@@ -85,6 +85,9 @@ impl Printer<'_> {
         }
         if let Some(found) = found {
             text.push_str(&self.run(found, &findings.claims)?);
+            if findings.is_contradicted {
+                text.push_str("The search missed this run, a random one: please report that.\n");
+            }
         } else if let Some(fault) = &findings.unshown {
             text.push_str(&format!(
                 "a step of some run faults ({fault}), and a limit ended the search for that run\n"
@@ -323,7 +326,7 @@ impl Printer<'_> {
                 format!("incomplete: every state was visited, {environment}{promises}, but {why}\n")
             }
             (None, None) => {
-                let covered = match findings.by_processes {
+                let covered = match findings.is_for_any_network {
                     true => "for any loss, duplication, delay and crash".into(),
                     false => format!("in every state, {environment}"),
                 };
@@ -346,7 +349,7 @@ impl Printer<'_> {
     /// The limits for failures under which liveness properties have to hold, as far as safety
     /// properties have to hold without them.
     fn conditions(&self, findings: &Findings) -> Vec<String> {
-        conditions(self.bounds.lossy(), self.bounds.stops, findings.by_processes)
+        conditions(self.bounds.lossy(), self.bounds.stops, findings.is_for_any_network)
     }
 
     /// Under which conditions liveness properties hold, if there are any.
@@ -434,7 +437,9 @@ fn has_unknown(claims: &[(Claim, Status)]) -> bool {
 
 /// Whether there are claims, but no event of any run concerns one of them.
 fn is_vacuous(claims: &[(Claim, Status)]) -> bool {
-    !claims.is_empty() && claims.iter().all(|(_, own)| matches!(own, Status::Vacuous { .. }))
+    let is_vacuous =
+        |status: &Status| matches!(status, Status::Vacuous { .. } | Status::Unsupposed(_));
+    !claims.is_empty() && claims.iter().all(|(_, own)| is_vacuous(own))
 }
 
 /// Describes the status of a claim.
@@ -446,6 +451,7 @@ pub fn verdict_words(status: &Status) -> String {
         Status::Vacuous { samples } => {
             format!("vacuous: it applies to no event{}", tried(samples))
         }
+        Status::Unsupposed(reason) => format!("vacuous: {reason}"),
         Status::NotEvaluated(reason) => format!("not evaluated: {reason}"),
         Status::Held { samples, is_strict } => {
             let strict = match is_strict {

@@ -77,7 +77,7 @@ impl Judge<'_> {
             if Past::new(loc).install(self.reference)? {
                 continue;
             }
-            if self.goes_on(loc, received)? {
+            if !self.run.is_ended() && self.goes_on(loc, received)? {
                 return Err(Trouble::Unfinished(0));
             }
             states.push((loc, self.after(class, loc, received)?));
