@@ -20,7 +20,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("evc-ir", &["evc-base"]),
     ("evc-lower", &["evc-base", "evc-hir", "evc-ir"]),
     ("evc-reference", &["evc-base", "evc-hir", "evc-runtime"]),
-    ("evc-claims", &["evc-hir", "evc-reference", "evc-runtime"]),
+    ("evc-claims", &["evc-base", "evc-hir", "evc-reference", "evc-runtime"]),
     ("evc-interp", &["evc-base", "evc-ir", "evc-runtime"]),
     ("evc-codegen", &["evc-base", "evc-ir"]),
     ("evc-check", &["evc-runtime"]),
@@ -57,6 +57,18 @@ const MAY_USE: &[(&str, &[&str])] = &[
         ],
     ),
     (
+        "evc-liars",
+        &[
+            "evc-ir",
+            "evc-lower",
+            "evc-interp",
+            "evc-analysis",
+            "evc-deployment",
+            "evc-check",
+            "evc-runtime",
+        ],
+    ),
+    (
         "evc-verify",
         &[
             "evc-base",
@@ -70,13 +82,14 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "evc-chart",
             "evc-deployment",
             "evc-check",
+            "evc-liars",
             "evc-runtime",
             "evc-net",
         ],
     ),
     (
         "evc-node",
-        &["evc-ir", "evc-interp", "evc-deployment", "evc-verify", "evc-runtime", "evc-net"],
+        &["evc-ir", "evc-interp", "evc-deployment", "evc-liars", "evc-runtime", "evc-net"],
     ),
     ("evc-allocator", &[]),
     (

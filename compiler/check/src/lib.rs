@@ -40,6 +40,7 @@
 
 mod automaton;
 mod bijection;
+mod flight;
 mod ids;
 mod lies;
 mod liveness;
@@ -58,11 +59,13 @@ mod tests;
 mod threads;
 
 pub use automaton::Automaton;
+pub use flight::{DeliveryConstraint, Flight};
 pub use ids::SightId;
 pub use lies::{Fact, Learning, Lie, Lies};
-pub use liveness::check::{Breach, LivenessCheck};
+pub use liveness::check::LivenessCheck;
 pub use liveness::convergence::StateJudge;
-pub use liveness::response::{Keeping, ResponseProperty};
+pub use liveness::response::Keeping;
+pub use liveness::runs::{Breach, StateGraph};
 pub use liveness::zeno::has_zeno_run;
 pub use model::{Delays, Links, Model, ModelError, Network, Outputs};
 pub use observer::Visibility;
@@ -78,8 +81,8 @@ pub use report::{
 };
 pub use search::alone::{Endless, alone};
 pub use search::breadth_first::refinement::refine;
-pub use search::breadth_first::{Options, Reduction, explore, watch};
+pub use search::breadth_first::{Options, Orders, Reduction, explore, watch};
 pub use search::minimize::shorten;
 pub use search::strategies::{Strategy, explore_with};
-pub use state::{DeliveryConstraint, Flight, Output, State};
-pub use system::{Choice, System, Taken};
+pub use state::{Output, State};
+pub use system::{Choice, Colouring, System, Taken};

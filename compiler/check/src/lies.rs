@@ -40,7 +40,7 @@ pub struct Lies<M> {
     learns: Arc<Learning<M>>,
     need_facts: bool,
     /// The messages that have the same effect on a node as a lie, each with that of the lie.
-    alike: BTreeMap<(Loc, M), M>,
+    alike: Arc<BTreeMap<(Loc, M), M>>,
     /// The lies by destination and message, if they replace messages in flight.
     replacing: BTreeSet<(Loc, M)>,
 }
@@ -49,14 +49,14 @@ impl<M> Lies<M> {
     /// These lies, each with the facts that it needs. `learns` returns the facts in a message.
     pub fn new(all: Vec<(Lie<M>, BTreeSet<Fact>)>, learns: Arc<Learning<M>>) -> Self {
         let need_facts = all.iter().any(|(_, needs)| !needs.is_empty());
-        Self { all, learns, need_facts, alike: BTreeMap::new(), replacing: BTreeSet::new() }
+        Self { all, learns, need_facts, alike: Arc::default(), replacing: BTreeSet::new() }
     }
 
     /// The same lies, which also stand for other messages: each of these has the same effect on a
     /// node, whatever its state is, as the lie whose message belongs to it.
     #[must_use]
     pub fn standing_for(self, alike: BTreeMap<(Loc, M), M>) -> Self {
-        Self { alike, ..self }
+        Self { alike: alike.into(), ..self }
     }
 
     /// Whether a lie stands for a message to its node.
@@ -65,6 +65,16 @@ impl<M> Lies<M> {
         M: Clone + Ord,
     {
         told == msg || self.alike.get(&(*to, msg.clone())) == Some(told)
+    }
+
+    /// Some of the lies, by index.
+    #[must_use]
+    pub fn only(&self, indices: impl IntoIterator<Item = usize>) -> Self
+    where
+        M: Clone,
+    {
+        let all = indices.into_iter().map(|index| self.all[index].clone()).collect();
+        Self { alike: self.alike.clone(), ..Self::new(all, self.learns.clone()) }
     }
 
     /// No liars.

@@ -2,6 +2,8 @@
 
 pub(crate) mod check;
 pub(crate) mod convergence;
+pub(crate) mod product;
 pub(crate) mod response;
+pub(crate) mod runs;
 pub(crate) mod state_graph;
 pub(crate) mod zeno;

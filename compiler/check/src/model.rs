@@ -5,7 +5,7 @@ use std::fmt;
 use evc_runtime::sim::Recovery;
 use evc_runtime::{Loc, Process};
 
-use crate::state::{DeliveryConstraint, Flight};
+use crate::flight::{DeliveryConstraint, Flight};
 
 /// The order in which messages from one node to another, or to itself, are delivered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,11 +125,18 @@ impl Network {
 
     /// Whether the steps of a node can be postponed: nothing that happens elsewhere prevents them.
     pub(crate) fn postpones(self) -> bool {
+        self.crash == 0 && self.exchanges()
+    }
+
+    /// Whether two steps of which neither causes the other can be exchanged in every run.
+    pub fn exchanges(self) -> bool {
         let is_free = self.links == Links::Unordered && self.duplicate == Self::ANY;
         // If an equal message in flight replaces another one, it matters when it arrives, unless it
         // stays in flight.
         let is_counted = self.copies < u32::MAX && !is_free;
-        self.crash == 0 && self.delays == Delays::Any && !is_counted
+        // A crash frees the messages that other nodes have put on its links until then.
+        let cuts_links = self.crash > 0 && self.links == Links::Fifo;
+        self.delays == Delays::Any && !is_counted && !cuts_links
     }
 
     /// Whether the network loses or duplicates messages, or nodes crash. Only then do messages to

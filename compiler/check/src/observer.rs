@@ -35,6 +35,11 @@ pub trait Observer<P: Process> {
     /// alarms and the sights that end marks may be added with every new sight.
     fn rules(&self) -> &Monitor;
 
+    /// Adds the step from a stage with a sight to a [lazy](Monitor::lazy) monitor.
+    fn extend(&mut self, _stage: u32, _sight: SightId) {
+        panic!("only an observer with a lazy monitor is asked for steps");
+    }
+
     /// Whether the search should stop after visiting `states` states, because a new search with
     /// other marks would be more useful.
     fn has_enough(&self, _states: u64) -> bool {
@@ -110,6 +115,9 @@ pub struct Monitor {
     /// For each sight, the steps that it takes there, in order; `None` stands for a step that is
     /// never possible.
     taken: IdVec<SightId, Vec<Option<u32>>>,
+    /// The steps of an automaton that is computed during the search instead, each with the stage
+    /// after it; `None` stands for a step that the automaton refuses.
+    lazy: Option<BTreeMap<(u32, SightId), Option<u32>>>,
     /// The number of nodes that may stop for good. A run can be complete although messages to them
     /// are in flight.
     stops: usize,
@@ -161,8 +169,8 @@ impl Monitor {
         self.sights.entries().flat_map(of).collect()
     }
 
-    /// Declares that a mark must not be set when a run is complete. Only
-    /// [`explore_with`](crate::explore_with) checks that.
+    /// Declares that a mark must not be set when a run is complete, or stay set for ever. Only
+    /// [`explore_with`](crate::explore_with) and [`StateGraph`](crate::StateGraph) check that.
     pub fn due(&mut self, mark: usize) {
         self.due.push(mark);
     }
@@ -179,10 +187,35 @@ impl Monitor {
         self.taken.push(steps)
     }
 
-    /// The state of the refined specification after some sights; `None` if it does not allow them.
-    pub(crate) fn refined(&self, state: u32, sights: &[SightId]) -> Option<u32> {
+    /// A monitor for a deterministic automaton whose steps the observer
+    /// [computes](Observer::extend) when [`refine`](crate::refine) needs them. The first stage is
+    /// 0, and a step of the system has at most one sight.
+    pub fn lazy() -> Self {
+        Self { lazy: Some(BTreeMap::new()), ..Self::default() }
+    }
+
+    /// Adds a step to a lazy monitor; `after` is `None` if the automaton refuses it.
+    pub fn add_step(&mut self, stage: u32, sight: SightId, after: Option<u32>) {
+        self.lazy.as_mut().expect("the monitor is lazy").insert((stage, sight), after);
+    }
+
+    pub(crate) fn is_lazy(&self) -> bool {
+        self.lazy.is_some()
+    }
+
+    /// Whether a lazy monitor has a step.
+    pub fn knows_step(&self, stage: u32, sight: SightId) -> bool {
+        self.lazy.as_ref().is_some_and(|steps| steps.contains_key(&(stage, sight)))
+    }
+
+    /// The stage after some sights; `None` if the automaton refuses them, or a lazy monitor does
+    /// not have their step.
+    pub(crate) fn refined(&self, stage: u32, sights: &[SightId]) -> Option<u32> {
+        if let Some(steps) = &self.lazy {
+            return sights.iter().try_fold(stage, |stage, sight| *steps.get(&(stage, *sight))?);
+        }
         let steps = sights.iter().flat_map(|sight| &self.taken[*sight]);
-        steps.copied().try_fold(state, |state, step| self.refined.after(state, step?))
+        steps.copied().try_fold(stage, |stage, step| self.refined.after(stage, step?))
     }
 
     /// Lets up to `nodes` nodes stop for good: a run can then be complete although messages to them
@@ -196,9 +229,9 @@ impl Monitor {
         self.stops
     }
 
-    /// Whether there are marks that must not be set when a run is complete.
-    pub(crate) fn has_due(&self) -> bool {
-        !self.due.is_empty()
+    /// The marks that must not be set when a run is complete.
+    pub(crate) fn all_due(&self) -> &[usize] {
+        &self.due
     }
 
     /// The first mark that is set and must not be when a run is complete.
@@ -278,9 +311,24 @@ impl Monitor {
         sights.iter().all(ignores)
     }
 
-    /// Whether sights are steps of the refined specification.
-    pub(crate) fn takes(&self, sights: &[SightId]) -> bool {
-        sights.iter().any(|sight| !self.taken[*sight].is_empty())
+    /// The marks that follow from one mark at a step with these sights. `None` stands for the
+    /// condition that always holds.
+    pub(crate) fn after(&self, mark: Option<usize>, sights: &[SightId]) -> Vec<Option<usize>> {
+        let rules = sights.iter().filter_map(|sight| self.sights.get(*sight));
+        let set = rules.flat_map(|rules| &rules.sets).filter(|(after, _)| *after == mark);
+        let stays = mark.is_none_or(|mark| !self.clears(mark, sights));
+        stays.then_some(mark).into_iter().chain(set.map(|(_, next)| Some(*next))).collect()
+    }
+
+    /// Whether one of these sights clears a mark.
+    pub(crate) fn clears(&self, mark: usize, sights: &[SightId]) -> bool {
+        sights.iter().any(|sight| self.marks[mark].until.contains(sight))
+    }
+
+    /// Whether one of these sights is an alarm after a mark.
+    pub(crate) fn is_alarm(&self, mark: Option<usize>, sights: &[SightId]) -> bool {
+        let mut rules = sights.iter().filter_map(|sight| self.sights.get(*sight));
+        rules.any(|rules| rules.alarms.contains(&mark))
     }
 
     /// The number of rules that a sight has. It grows when the observer adds one.
@@ -289,17 +337,13 @@ impl Monitor {
         own.map_or(0, |own| own.sets.len() + own.ends.len() + own.alarms.len())
     }
 
-    /// The marks that can lead to a mark, and this one, nearest first.
-    pub(crate) fn leading_to(&self, mark: usize) -> Vec<usize> {
-        let mut found = vec![mark];
-        let mut at = 0;
-        while let Some(mark) = found.get(at) {
-            for (after, _) in &self.marks[*mark].from.clone() {
-                if let Some(after) = after.filter(|after| !found.contains(after)) {
-                    found.push(after);
-                }
-            }
-            at += 1;
+    /// The marks that can lead to a mark, and this one.
+    pub(crate) fn leading_to(&self, mark: usize) -> BTreeSet<usize> {
+        let mut found = BTreeSet::from([mark]);
+        let mut left = vec![mark];
+        while let Some(mark) = left.pop() {
+            let before = self.marks[mark].from.iter().filter_map(|(after, _)| *after);
+            left.extend(before.filter(|before| found.insert(*before)));
         }
         found
     }

@@ -73,6 +73,10 @@ pub enum Limit {
     Stopped,
     /// The observer asked to stop.
     Observer,
+    /// A reduction turned out to be wrong, and is corrected for the next search.
+    Misled,
+    /// The reduction of orders cannot give the result.
+    Reduced,
     /// Every state was visited, but response properties were checked only on runs that end.
     Endless,
     /// Every state was visited, but in some run infinitely many steps take no time while messages
@@ -147,7 +151,9 @@ impl fmt::Display for Limit {
                  ends after that are not explored",
             ),
             Self::Vain(steps) => write!(f, "the last {steps} steps found no new state"),
-            Self::Stopped | Self::Observer => f.write_str("the search was stopped"),
+            Self::Stopped | Self::Observer | Self::Misled | Self::Reduced => {
+                f.write_str("the search was stopped")
+            }
         }
     }
 }

@@ -8,59 +8,11 @@ use std::sync::Arc;
 
 use evc_runtime::{Fault, Loc, Process};
 
+use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::{IdVec, NodeId};
 use crate::lies::Fact;
+use crate::model::Network;
 use crate::offers::offers;
-
-/// When a message can be delivered.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum DeliveryConstraint {
-    /// At any time.
-    Free,
-    /// At any time, but it has been delivered before, and need not be delivered again.
-    Again,
-    /// After all messages that this node sent to the same node before, except lost ones.
-    Link(Loc),
-    /// At any time after this many milliseconds.
-    Later(u64),
-}
-
-impl DeliveryConstraint {
-    /// The constraint after `ms` milliseconds have passed.
-    pub(crate) fn after(self, ms: u64) -> Self {
-        match self {
-            Self::Later(left) if left > ms => Self::Later(left - ms),
-            Self::Later(_) => Self::Free,
-            Self::Free | Self::Again | Self::Link(_) => self,
-        }
-    }
-}
-
-/// A message in flight.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Flight<M> {
-    /// The node it goes to.
-    pub to: Loc,
-    /// The message.
-    pub msg: M,
-    /// Whether the node sent it to itself, so that it cannot be lost or duplicated. Never set if
-    /// the network does neither, because then it makes no difference.
-    pub local: bool,
-    /// When it can be delivered. Always `Free` with unordered links and untimed delays.
-    pub turn: DeliveryConstraint,
-}
-
-impl<M> Flight<M> {
-    /// The FIFO link on which it is: its receiver and its sender.
-    fn link(&self) -> Option<(Loc, Loc)> {
-        match self.turn {
-            DeliveryConstraint::Link(from) => Some((self.to, from)),
-            DeliveryConstraint::Free | DeliveryConstraint::Again | DeliveryConstraint::Later(_) => {
-                None
-            }
-        }
-    }
-}
 
 /// A message that was sent to a location that is not a node.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -101,18 +53,25 @@ impl<M: Ord> InFlight<M> {
         }
     }
 
-    /// Adds a message, unless there are `copies` of it already.
-    pub(crate) fn add(&mut self, flight: Flight<M>, copies: u32) {
+    /// Adds a message, unless the network has as many copies of it as it allows.
+    pub(crate) fn send(&mut self, flight: Flight<M>, network: Network) {
+        // A message that stays is there once with each of its colours.
+        let stays = network.keeps(&flight);
         let is_same = |own: &Flight<M>| {
             (own.to, own.local, &own.msg) == (flight.to, flight.local, &flight.msg)
+                && (!stays || own.colours == flight.colours)
         };
         // Once sent again, it has to be delivered again.
         self.0.retain(|(own, _)| own.turn != DeliveryConstraint::Again || !is_same(own));
-        let alike = self.0.iter().filter(|(own, _)| **own == flight);
+        let alike = self.0.iter().filter(|(own, _)| is_same(own) && own.turn == flight.turn);
         let count: u64 = alike.map(|(_, count)| count).sum();
-        if count > 0 && count >= copies.into() {
-            return;
+        if count == 0 || count < network.copies_of(flight.local, flight.turn).into() {
+            self.add(flight);
         }
+    }
+
+    /// Adds a message.
+    pub(crate) fn add(&mut self, flight: Flight<M>) {
         let link = flight.link();
         let index = self.0.partition_point(|(own, _)| match (own.link(), link) {
             (None, None) => **own < flight,
@@ -147,25 +106,19 @@ impl<M: Ord> InFlight<M> {
     }
 }
 
-/// The maximum number of equal messages in flight, given whether their node sent them to itself,
-/// and when they can be delivered.
-pub(crate) trait Copies: Fn(bool, DeliveryConstraint) -> u32 {}
-
-impl<F: Fn(bool, DeliveryConstraint) -> u32> Copies for F {}
-
 impl<M: Ord + Clone> InFlight<M> {
     /// Changes when the `index`-th distinct message can be delivered, which stays in flight.
     pub(crate) fn stay(&mut self, index: usize, turn: DeliveryConstraint) {
         let flight = Flight::clone(&self.0[index].0);
         if flight.turn != turn {
             self.remove(index);
-            self.add(Flight { turn, ..flight }, 1);
+            self.add(Flight { turn, ..flight });
         }
     }
 
     /// Cuts the links between a node and others: the messages on them lose their order.
-    pub(crate) fn cut(&mut self, loc: Loc, copies: impl Copies) {
-        self.turn(copies, |flight| match flight.turn {
+    pub(crate) fn cut(&mut self, loc: Loc, network: Network) {
+        self.turn(network, |flight| match flight.turn {
             DeliveryConstraint::Link(from) if (from == loc) != (flight.to == loc) => {
                 DeliveryConstraint::Free
             }
@@ -174,23 +127,22 @@ impl<M: Ord + Clone> InFlight<M> {
     }
 
     /// If no message can be delivered, lets time pass until one can.
-    pub(crate) fn wait(&mut self, copies: impl Copies) {
+    pub(crate) fn wait(&mut self, network: Network) {
         let left = self.0.iter().map(|(flight, _)| match flight.turn {
             DeliveryConstraint::Free | DeliveryConstraint::Again | DeliveryConstraint::Link(_) => 0,
             DeliveryConstraint::Later(ms) => ms,
         });
         let Some(passed) = left.min().filter(|ms| *ms > 0) else { return };
-        self.turn(copies, |flight| flight.turn.after(passed));
+        self.turn(network, |flight| flight.turn.after(passed));
     }
 
     /// Changes the delivery constraints of messages.
-    fn turn(&mut self, copies: impl Copies, turn: impl Fn(&Flight<M>) -> DeliveryConstraint) {
+    fn turn(&mut self, network: Network, turn: impl Fn(&Flight<M>) -> DeliveryConstraint) {
         for (flight, count) in
             self.0.extract_if(.., |(own, _)| turn(own) != own.turn).collect::<Vec<_>>()
         {
             let turn = turn(&flight);
-            let copies = copies(flight.local, turn);
-            (0..count).for_each(|_| self.add(Flight { turn, ..Flight::clone(&flight) }, copies));
+            (0..count).for_each(|_| self.send(Flight { turn, ..Flight::clone(&flight) }, network));
         }
     }
 }
@@ -257,6 +209,21 @@ impl<P: Process> State<P> {
     /// a process, or whose process has halted, are not kept, because they have no effect.
     pub fn in_flight(&self) -> impl Iterator<Item = (&Flight<P::Msg>, u64)> {
         self.in_flight.iter().map(|(flight, count)| (&**flight, *count))
+    }
+
+    /// Renames the colours of the messages in flight. Different sets of them may become equal.
+    pub fn recolour(&mut self, network: Network, renamed: impl Fn(u64) -> u64) {
+        let all = std::mem::replace(&mut self.in_flight, InFlight::new()).0;
+        // A message that has to be delivered replaces an equal one that need not.
+        let (again, due): (Vec<_>, Vec<_>) =
+            all.into_iter().partition(|(flight, _)| flight.turn == DeliveryConstraint::Again);
+        for (flight, count) in again.into_iter().chain(due) {
+            let flight = Flight { colours: renamed(flight.colours), ..Flight::clone(&flight) };
+            match network.keeps(&flight) {
+                true => self.in_flight.send(flight, network),
+                false => (0..count).for_each(|_| self.in_flight.add(flight.clone())),
+            }
+        }
     }
 
     /// The messages sent to locations that are not nodes; empty if the model does not keep them.

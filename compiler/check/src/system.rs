@@ -6,16 +6,17 @@ use std::sync::Arc;
 use evc_runtime::sim::Recovery;
 use evc_runtime::{Effects, Fault, Loc, Process, Send};
 
+use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::NodeId;
 use crate::lies::{Lie, Lies};
 use crate::model::{Delays, Model, ModelError, Network, Outputs};
-use crate::state::{DeliveryConstraint, Flight, InFlight, Node, Output, State};
+use crate::state::{InFlight, Node, Output, State};
 
 #[cfg(test)]
 mod tests;
 
 /// A choice of the environment.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Choice<M> {
     /// The node handles its boot message.
     Boot(Loc),
@@ -36,6 +37,17 @@ pub enum Choice<M> {
     Lie(Lie<M>),
 }
 
+impl<M> Choice<M> {
+    /// The node at which it happens, or to which the message goes.
+    pub fn loc(&self) -> Loc {
+        match self {
+            Self::Boot(loc) | Self::Act(loc, _) | Self::Offer(loc) | Self::Crash(loc) => *loc,
+            Self::Deliver(flight) | Self::Duplicate(flight) | Self::Lose(flight) => flight.to,
+            Self::Lie(lie) => lie.to,
+        }
+    }
+}
+
 /// The result of a choice.
 #[derive(Clone)]
 pub struct Taken<P: Process> {
@@ -46,6 +58,9 @@ pub struct Taken<P: Process> {
     /// The fault of the process step, if it faulted.
     pub fault: Option<Fault>,
 }
+
+/// Sees a step of a process, and returns the colours of the messages that it sends.
+pub type Colouring<'a, M> = dyn FnMut(Loc, &M, &mut Vec<Send<M>>) -> u64 + 'a;
 
 /// A choice, by the node or the index of the message in flight in the state in which it is made.
 #[derive(Clone, Copy)]
@@ -69,12 +84,13 @@ pub(crate) enum Move {
 }
 
 /// A valid model as a transition system.
+#[derive(Clone)]
 pub struct System<P: Process> {
     initial: State<P>,
     pub(crate) boot: Option<P::Msg>,
     pub(crate) network: Network,
     pub(crate) outputs: Outputs,
-    pub(crate) lies: Lies<P::Msg>,
+    pub(crate) lies: Arc<Lies<P::Msg>>,
 }
 
 impl<P: Process> System<P> {
@@ -115,12 +131,14 @@ impl<P: Process> System<P> {
         };
         for (to, msg) in initial {
             if state.nodes.iter().any(|node| node.loc == to && node.listens()) {
-                let flight = Flight { to, msg, local: false, turn: DeliveryConstraint::Free };
-                let copies = if network.keeps(&flight) { 1 } else { u32::MAX };
-                state.in_flight.add(flight, copies);
+                let flight = Flight::new(to, msg, false, DeliveryConstraint::Free);
+                match network.keeps(&flight) {
+                    true => state.in_flight.send(flight, network),
+                    false => state.in_flight.add(flight),
+                }
             }
         }
-        Ok(Self { initial: state, boot, network, outputs, lies: Lies::none() })
+        Ok(Self { initial: state, boot, network, outputs, lies: Lies::none().into() })
     }
 
     /// The same system, with liars. They know what is in the initial messages.
@@ -137,7 +155,7 @@ impl<P: Process> System<P> {
         }
         // If lies are counted, the messages of honest processes must not count as such.
         let is_free = self.network.lies == Network::ANY && !self.network.expects;
-        self.lies = if is_free { lies.replacing() } else { lies };
+        self.lies = Arc::new(if is_free { lies.replacing() } else { lies });
         if self.lies.need_facts() {
             let initial = self.initial.in_flight.iter();
             let facts = initial.flat_map(|(flight, _)| self.lies.learned(&flight.msg));
@@ -175,8 +193,26 @@ impl<P: Process> System<P> {
         let matches = |made: &Move| self.choice(state, *made) == *choice;
         let made = self.moves(state).into_iter().find(matches)?;
         let mut sends = Vec::new();
-        let (state, fault) = self.apply(state, made, &mut |send| sends.push(send.clone()));
+        let mut see = |_: Loc, _: &P::Msg, sent: &mut Vec<Send<P::Msg>>| {
+            sends.clone_from(sent);
+            0
+        };
+        let (state, fault) = self.apply(state, made, &mut see);
         Some(Taken { state, sends, fault })
+    }
+
+    /// The state after the choice with that index among [`System::choices`].
+    ///
+    /// If a process takes a step that does not fault, `see` gets its location, its message and what
+    /// it sends. It may remove messages, and returns the *colours* that the others carry: a set of
+    /// bits, by which a search can tell which earlier events are causes of their receipt.
+    pub fn take_coloured(
+        &self,
+        state: &State<P>,
+        index: usize,
+        see: &mut Colouring<'_, P::Msg>,
+    ) -> State<P> {
+        self.apply(state, self.moves(state)[index], see).0
     }
 
     /// The choices in a state, by index and in order.
@@ -226,13 +262,13 @@ impl<P: Process> System<P> {
         moves
     }
 
-    /// The result of one of the state's [`System::moves`]. `sent` is called with each message that
-    /// the process sends.
+    /// The result of one of the state's [`System::moves`]. `see` is called as by
+    /// [`System::take_coloured`].
     pub(crate) fn apply(
         &self,
         state: &State<P>,
         made: Move,
-        sent: &mut dyn FnMut(&Send<P::Msg>),
+        see: &mut Colouring<'_, P::Msg>,
     ) -> (State<P>, Option<Fault>) {
         let mut next = state.clone();
         let fault = match made {
@@ -241,7 +277,7 @@ impl<P: Process> System<P> {
                 node.boots = false;
                 let loc = node.loc;
                 let boot = self.boot.clone().expect("nodes boot only if there is a boot message");
-                self.deliver(&mut next, loc, boot, sent)
+                self.deliver(&mut next, loc, boot, see)
             }
             Move::Deliver(flight) => {
                 let Flight { to, msg, turn, .. } = in_flight(state, flight).clone();
@@ -249,17 +285,17 @@ impl<P: Process> System<P> {
                     true => next.in_flight.stay(flight, self.network.turn_again(turn)),
                     false => next.in_flight.remove(flight),
                 }
-                self.deliver(&mut next, to, msg, sent)
+                self.deliver(&mut next, to, msg, see)
             }
             Move::Act(node, action) => {
                 let action = taken_action(state, node, action);
-                self.deliver(&mut next, state.nodes[node].loc, action, sent)
+                self.deliver(&mut next, state.nodes[node].loc, action, see)
             }
             Move::Offer(node) => state.nodes[node].offers().err(),
             Move::Duplicate(flight) => {
                 let Flight { to, msg, .. } = in_flight(state, flight).clone();
                 next.duplicated += 1;
-                self.deliver(&mut next, to, msg, sent)
+                self.deliver(&mut next, to, msg, see)
             }
             Move::Lose(flight) => {
                 next.in_flight.remove(flight);
@@ -272,21 +308,21 @@ impl<P: Process> System<P> {
                     next.in_flight.remove_to(loc, true);
                     next.nodes[node] = self.initial.nodes[node].clone();
                 }
-                next.in_flight.cut(loc, |local, turn| self.network.copies_of(local, turn));
+                next.in_flight.cut(loc, self.network);
                 next.crashed += 1;
                 None
             }
             Move::Lie(lie) => {
                 let (Lie { to, msg, .. }, _) = self.lies.all()[lie].clone();
                 next.lied += u32::from(self.network.lies != Network::ANY);
-                self.deliver(&mut next, to, msg, sent)
+                self.deliver(&mut next, to, msg, see)
             }
         };
         // An action that can be taken is not late either.
         let acts = |node: &Node<P>| node.offers().is_ok_and(|actions| !actions.is_empty());
         let is_timed = self.network.delays == Delays::Timed;
         if is_timed && !next.nodes.iter().any(|node| node.boots || acts(node)) {
-            next.in_flight.wait(|local, turn| self.network.copies_of(local, turn));
+            next.in_flight.wait(self.network);
         }
         (next, fault)
     }
@@ -296,7 +332,7 @@ impl<P: Process> System<P> {
         state: &mut State<P>,
         loc: Loc,
         msg: P::Msg,
-        sent: &mut dyn FnMut(&Send<P::Msg>),
+        see: &mut Colouring<'_, P::Msg>,
     ) -> Option<Fault> {
         let node = state.nodes.iter_mut().find(|node| node.loc == loc);
         let process = node.and_then(|node| node.process.as_mut());
@@ -304,7 +340,7 @@ impl<P: Process> System<P> {
         // Step a copy, so that a fault leaves the state unchanged, whatever the process has done.
         let mut process = P::clone(shared);
         let mut fx = Effects::new();
-        if let Err(fault) = process.step(msg, &mut fx) {
+        if let Err(fault) = process.step(msg.clone(), &mut fx) {
             return Some(fault);
         }
         let halted = process.halted();
@@ -312,14 +348,15 @@ impl<P: Process> System<P> {
         if halted && !self.network.forgets() {
             state.in_flight.remove_to(loc, false);
         }
-        for send in fx.drain() {
-            sent(&send);
-            self.route(state, loc, send);
+        let mut sends = fx.drain().collect();
+        let colours = see(loc, &msg, &mut sends);
+        for send in sends {
+            self.route(state, loc, send, colours);
         }
         None
     }
 
-    fn route(&self, state: &mut State<P>, from: Loc, send: Send<P::Msg>) {
+    fn route(&self, state: &mut State<P>, from: Loc, send: Send<P::Msg>, colours: u64) {
         let Send { to, msg, delay_ms } = send;
         if self.lies.need_facts() {
             Arc::make_mut(&mut state.facts).extend(self.lies.learned(&msg));
@@ -331,8 +368,7 @@ impl<P: Process> System<P> {
             Some(node) if node.listens() || self.network.forgets() => {
                 let local = to == from && self.network.is_harmful();
                 let turn = self.network.turn(from, delay_ms);
-                let copies = self.network.copies_of(local, turn);
-                state.in_flight.add(Flight { to, msg, local, turn }, copies);
+                state.in_flight.send(Flight { to, msg, local, turn, colours }, self.network);
             }
             Some(_) => {}
             None if self.outputs == Outputs::Kept => {

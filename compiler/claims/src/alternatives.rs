@@ -3,7 +3,10 @@
 //! A run violates a claim if it satisfies one of the alternatives. A search follows each on its
 //! own, so it guesses which events violate the claim, and paths that meet share what they need.
 
+use evc_hir::LocalId;
+
 use crate::formula::{Events, Formula, Formulas, Node};
+use crate::term::Constant;
 
 /// The maximum number of alternatives into which a conjunction is split.
 const SPLIT_MAX: usize = 64;
@@ -29,33 +32,37 @@ impl Formulas {
                 let parts = self.split(*body).into_iter();
                 parts.map(|part| self.event(Events::Some, *variable, part)).collect()
             }
-            Node::Value { is_some: true, variable, others, body }
-                if !others.is_empty() || self.contents(*body).every =>
-            {
-                let (variable, body) = (*variable, *body);
-                let mut met = self.variables[&variable].met.clone();
-                met.retain(|own| others.binary_search(own).is_err());
-                let mut all = [&others[..], &met].concat();
-                all.sort_unstable();
-                let rest = self.unlike(body, variable, &all);
-                let rest = match self.mentions(rest, variable) {
-                    true => self.intern(Node::Value {
-                        is_some: true,
-                        variable,
-                        others: all.into(),
-                        body: rest,
-                    }),
-                    false => rest,
-                };
-                let mut found = vec![rest];
-                for own in met {
-                    let instance = self.with(body, variable, own);
-                    found.extend(self.split(instance));
+            Node::Value { is_some: true, variable, others, body } => match &self.split(*body)[..] {
+                [_] if self.contents(*body).every => self.split_values(*variable, others, *body),
+                [_] => vec![formula],
+                parts => {
+                    let mut found = Vec::new();
+                    for part in parts {
+                        let part = self.value(true, *variable, others, *part);
+                        found.extend(self.split(part));
+                    }
+                    found
                 }
-                found
-            }
+            },
             _ => vec![formula],
         }
+    }
+
+    /// An alternative for each value with which a variable was compared, and one for all others.
+    fn split_values(
+        &mut self,
+        variable: LocalId,
+        others: &[Constant],
+        body: Formula,
+    ) -> Vec<Formula> {
+        let mut met = self.variables[&variable].met.clone();
+        met.retain(|own| others.binary_search(own).is_err());
+        let mut found = vec![self.remainder(true, variable, [others, &met].concat(), body)];
+        for own in met {
+            let instance = self.with(body, variable, own);
+            found.extend(self.split(instance));
+        }
+        found
     }
 
     /// The combinations of the alternatives of all parts, if there are few.

@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use evc_hir::LocalId;
 use evc_reference::datum::Datum;
 
-use crate::formula::{Atom, Events, Formula, Formulas, Node};
-use crate::term::Constant;
+use crate::formula::{Atom, Events, Formula, Formulas, Node, Range};
+use crate::refused::Refused;
+use crate::term::{Constant, Term};
 
 /// A truth value, if it is known.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -16,7 +17,7 @@ pub enum Truth {
     /// It is true.
     True,
     /// It is not known, for this reason.
-    Unknown(String),
+    Unknown(Refused),
 }
 
 /// The types of which only some values were tried, with the number of these.
@@ -34,7 +35,7 @@ impl Formulas {
         match &*self.node(formula).clone() {
             Node::False => Truth::False,
             Node::True => Truth::True,
-            Node::Unknown(reason) => Truth::Unknown(self.reason(*reason).to_owned()),
+            Node::Unknown(reason) => Truth::Unknown(self.reason(*reason).clone()),
             Node::All(parts) => {
                 let parts = parts.iter().map(|part| self.decide(*part, is_over, samples));
                 together(Truth::False, Truth::True, parts)
@@ -64,75 +65,58 @@ impl Formulas {
         is_over: bool,
         samples: &mut Samples,
     ) -> Truth {
-        let own = self.variables[&variable].clone();
-        let is_complete = own.domain.is_some();
-        let candidates = match own.domain {
-            Some(domain) => Some(domain),
-            None => self.universe.values(&self.reference, own.ty).map(|values| {
-                values.into_iter().map(|value| self.values.constant(value)).collect()
-            }),
-        };
-        let ty = self.reference.hir().types.show(own.ty);
-        let count = candidates.as_ref().map_or(0, Vec::len);
-        let mut found = Vec::new();
-        for value in candidates.into_iter().flatten() {
-            if others.contains(&value) {
-                continue;
+        let range = self.variables[&variable].range.clone();
+        let candidates = match &range {
+            Range::Few(all) => all.clone(),
+            Range::Many { ty, .. } => {
+                let occurring = self.universe.values(&self.reference, *ty).into_iter().flatten();
+                occurring.map(|value| self.values.constant(value)).collect()
             }
-            let instance = self.with(body, variable, value);
-            found.push(self.decide(instance, is_over, samples));
-        }
-        let (decisive, neutral) =
-            if is_some { (Truth::True, Truth::False) } else { (Truth::False, Truth::True) };
-        let known = together(decisive.clone(), neutral.clone(), found.into_iter());
-        if is_complete || known != neutral {
+        };
+        let mut instance = |formulas: &mut Self, value| {
+            let instance = formulas.with(body, variable, value);
+            formulas.decide(instance, is_over, samples)
+        };
+        let decisive = if is_some { Truth::True } else { Truth::False };
+        let neutral = if is_some { Truth::False } else { Truth::True };
+        let tried = candidates.iter().filter(|value| !others.contains(value));
+        let known = together(decisive, neutral.clone(), tried.map(|value| instance(self, *value)));
+        let Range::Many { ty, span, is_existential } = range else { return known };
+        if known != neutral {
             return known;
         }
-        // No value that occurs decides it.
-        let rest = match self.computes_with(body, variable) {
-            true => None,
-            false => {
-                let fresh = self.values.constant(Datum::fresh(variable.0 as usize));
-                let instance = self.with(body, variable, fresh);
-                Some(self.decide(instance, is_over, samples))
+        if !self.computes_with(body, variable) {
+            let fresh = self.values.constant(Datum::fresh(variable.0 as usize));
+            let rest = instance(self, fresh);
+            // For `forall` in the text, the definition tries no other value, so it cannot confirm
+            // a violation that needs one.
+            if rest == neutral || !is_some || is_existential {
+                return rest;
             }
-        };
-        match rest {
-            Some(rest) if rest == neutral => neutral,
-            Some(rest) if !is_some => rest,
-            _ if is_some => {
-                samples.insert(ty, count);
-                neutral
-            }
-            _ if count == 0 => {
-                Truth::Unknown(format!("it quantifies over all values of the type `{ty}`"))
-            }
-            _ => Truth::Unknown(format!(
-                "it depends on more than the {count} values of type `{ty}` that occur"
-            )),
         }
+        let ty = self.reference.hir().types.show(ty);
+        if is_some && !is_existential && !candidates.is_empty() {
+            samples.insert(ty, candidates.len());
+            return neutral;
+        }
+        let reason = format!("it depends on all values of the type `{ty}`: take them from events");
+        Truth::Unknown(Refused::at(&self.reference, span, reason))
     }
 
     /// Whether the value of a variable matters, not only with which other values it is equal.
     fn computes_with(&self, formula: Formula, variable: LocalId) -> bool {
-        if !self.mentions(formula, variable) {
-            return false;
-        }
-        let computes = |term| crate::term::Term::computes_with(term, &self.values, variable);
-        match &**self.node(formula) {
-            Node::False | Node::True | Node::Unknown(_) => false,
-            Node::All(parts) | Node::Any(parts) => {
-                parts.iter().any(|part| self.computes_with(*part, variable))
-            }
-            Node::Event(_, _, body) | Node::Value { body, .. } => {
-                self.computes_with(*body, variable)
-            }
-            Node::Literal(Atom::Equal(a, b), _) => computes(a) || computes(b),
-            Node::Literal(Atom::Holds(_), _) => true,
-            Node::Literal(Atom::Observes { value, .. }, _) => computes(value),
-            Node::Literal(Atom::At(_, here), _) => computes(here),
-            Node::Literal(Atom::Before { .. } | Atom::Same(..), _) => false,
-        }
+        let computes = |term: &Term| term.computes_with(&self.values, variable);
+        // A value that occurs nowhere is unequal to every constant, but not to every result.
+        let is_result = |own: &Term, other: &Term| {
+            *own == Term::Variable(variable)
+                && !matches!(other, Term::Constant(_) | Term::Variable(_))
+        };
+        self.has_atom(formula, &|atom, _| match atom {
+            Atom::Equal(a, b) => computes(a) || computes(b) || is_result(a, b) || is_result(b, a),
+            Atom::Holds(term) => computes(term) || *term == Term::Variable(variable),
+            Atom::Observes { value, .. } | Atom::At(_, value) => computes(value),
+            Atom::Before { .. } | Atom::Coloured(..) | Atom::Same(..) => false,
+        })
     }
 }
 

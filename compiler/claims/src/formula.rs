@@ -4,13 +4,16 @@
 //! there, an event determines the value. Equal formulas are one, so that a search can compare and
 //! number them.
 
+use std::fmt::Display;
 use std::sync::Arc;
 
+use evc_base::Span;
 use evc_hir::LocalId;
 use evc_hir::ty::TyId;
 use evc_reference::Reference;
 use evc_reference::datum::Universe;
 
+use crate::refused::Refused;
 use crate::term::{Constant, Table, Term, Values};
 
 /// A formula, by its number in [`Formulas`]. Equal formulas have equal numbers.
@@ -44,6 +47,8 @@ pub(crate) enum Atom {
     /// An event comes before another one: as its cause, or if `here` is the location of the second
     /// one, at this location.
     Before { first: LocalId, second: LocalId, here: Option<Term> },
+    /// The event has the colour of an earlier one, which is thus its cause.
+    Coloured(u32, LocalId),
     /// Both are the same event.
     Same(LocalId, LocalId),
     /// The event happens at the location.
@@ -78,6 +83,17 @@ pub(crate) enum Node {
     Literal(Atom, bool),
 }
 
+impl Node {
+    /// The formulas in it.
+    pub(crate) fn parts(&self) -> &[Formula] {
+        match self {
+            Self::All(parts) | Self::Any(parts) => parts,
+            Self::Event(_, _, body) | Self::Value { body, .. } => std::slice::from_ref(body),
+            Self::False | Self::True | Self::Unknown(_) | Self::Literal(..) => &[],
+        }
+    }
+}
+
 /// What a formula contains.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Contents {
@@ -85,28 +101,28 @@ pub(crate) struct Contents {
     pub(crate) some: bool,
     /// A quantifier over all events.
     pub(crate) every: bool,
-    /// A quantifier that requires an event for each of several events or values.
-    pub(crate) again: bool,
-}
-
-impl Contents {
-    fn and(self, other: Self) -> Self {
-        Self {
-            some: self.some || other.some,
-            every: self.every || other.every,
-            again: self.again || other.again,
-        }
-    }
+    /// The colours of its atoms.
+    pub(crate) colours: u64,
 }
 
 /// A variable for values.
 #[derive(Clone)]
 pub(crate) struct Variable {
-    pub(crate) ty: TyId,
-    /// All its values, if there are few.
-    pub(crate) domain: Option<Vec<Constant>>,
+    pub(crate) range: Range,
+    /// The variable of the text that it stands for, if there is one.
+    pub(crate) origin: Option<LocalId>,
     /// The values with which it was compared.
     pub(crate) met: Vec<Constant>,
+}
+
+/// The values of a variable.
+#[derive(Clone)]
+pub(crate) enum Range {
+    /// These are all.
+    Few(Vec<Constant>),
+    /// They are those of a type, and the text introduces the variable at that place. After
+    /// `exists`, the definition of the language also tries a value that does not occur in the run.
+    Many { ty: TyId, span: Span, is_existential: bool },
 }
 
 /// A table of formulas.
@@ -123,9 +139,11 @@ pub struct Formulas {
     /// For each formula, its free variables and its contents.
     facts: Vec<(Box<[LocalId]>, Contents)>,
     numbers: Table<Arc<Node>, Formula>,
-    reasons: Vec<String>,
+    reasons: Vec<Refused>,
     /// Results of substitutions.
     substituted: Table<(Formula, LocalId, Constant), Formula>,
+    /// The normal forms of quantifiers over values.
+    quantified: Table<Node, Formula>,
 }
 
 impl Formulas {
@@ -141,6 +159,7 @@ impl Formulas {
             numbers: Table::default(),
             reasons: Vec::new(),
             substituted: Table::default(),
+            quantified: Table::default(),
         };
         let constants = [formulas.intern(Node::False), formulas.intern(Node::True)];
         assert_eq!(constants, [Formula::FALSE, Formula::TRUE], "they are numbered first");
@@ -164,6 +183,18 @@ impl Formulas {
         self.free(formula).binary_search(&variable).is_ok()
     }
 
+    /// Whether a formula has a literal of some kind.
+    pub(crate) fn has_atom(
+        &self,
+        formula: Formula,
+        is_wanted: &dyn Fn(&Atom, bool) -> bool,
+    ) -> bool {
+        match &**self.node(formula) {
+            Node::Literal(atom, truth) => is_wanted(atom, *truth),
+            node => node.parts().iter().any(|part| self.has_atom(*part, is_wanted)),
+        }
+    }
+
     pub(crate) fn intern(&mut self, node: Node) -> Formula {
         if let Some(known) = self.numbers.get(&node) {
             return *known;
@@ -178,30 +209,32 @@ impl Formulas {
     }
 
     fn facts_of(&self, node: &Node) -> (Box<[LocalId]>, Contents) {
-        let (mut free, mut contents) = (Vec::new(), Contents::default());
-        let mut add = |part: &Formula| {
+        let mut free = Vec::new();
+        let mut contents = Contents::default();
+        for part in node.parts() {
+            let own = self.contents(*part);
             free.extend(self.free(*part));
-            contents = contents.and(self.contents(*part));
-        };
+            contents.some |= own.some;
+            contents.every |= own.every;
+            contents.colours |= own.colours;
+        }
         match node {
-            Node::False | Node::True | Node::Unknown(_) => {}
-            Node::All(parts) | Node::Any(parts) => parts.iter().for_each(add),
-            Node::Event(events, variable, body) => {
-                add(body);
+            Node::False | Node::True | Node::Unknown(_) | Node::All(_) | Node::Any(_) => {}
+            Node::Event(Events::Some, variable, _) => {
                 free.retain(|own| own != variable);
-                match events {
-                    Events::Some => contents.some = true,
-                    Events::Every | Events::EverySoFar => {
-                        contents = Contents { every: true, again: contents.some, ..contents };
-                    }
+                contents.some = true;
+            }
+            Node::Event(Events::Every | Events::EverySoFar, variable, _) => {
+                free.retain(|own| own != variable);
+                contents.every = true;
+            }
+            Node::Value { variable, .. } => free.retain(|own| own != variable),
+            Node::Literal(atom, _) => {
+                atom.variables(&self.values, &mut free);
+                if let Atom::Coloured(colour, _) = atom {
+                    contents.colours = 1 << colour;
                 }
             }
-            Node::Value { is_some, variable, body, .. } => {
-                add(body);
-                free.retain(|own| own != variable);
-                contents.again |= !is_some && contents.some;
-            }
-            Node::Literal(atom, _) => atom.variables(&self.values, &mut free),
         }
         free.sort_unstable();
         free.dedup();
@@ -209,8 +242,8 @@ impl Formulas {
     }
 
     /// A formula with an unknown truth value.
-    pub(crate) fn unknown(&mut self, reason: impl ToString) -> Formula {
-        let reason = reason.to_string();
+    pub(crate) fn unknown(&mut self, reason: impl Display) -> Formula {
+        let reason = Refused::new(reason);
         let known = self.reasons.iter().position(|own| *own == reason);
         let number = known.unwrap_or_else(|| {
             self.reasons.push(reason);
@@ -219,7 +252,7 @@ impl Formulas {
         self.intern(Node::Unknown(number as u32))
     }
 
-    pub(crate) fn reason(&self, number: u32) -> &str {
+    pub(crate) fn reason(&self, number: u32) -> &Refused {
         &self.reasons[number as usize]
     }
 
@@ -234,7 +267,8 @@ impl Formulas {
         is_all: bool,
         parts: impl IntoIterator<Item = Formula>,
     ) -> Formula {
-        let (decisive, neutral) = (Self::is(!is_all), Self::is(is_all));
+        let decisive = Self::is(!is_all);
+        let neutral = Self::is(is_all);
         let mut found = Vec::new();
         for part in parts {
             match &**self.node(part) {
@@ -396,49 +430,57 @@ impl Formulas {
         others: &[Constant],
         body: Formula,
     ) -> Formula {
-        let (domain, met) = {
-            let own = &self.variables[&variable];
-            (own.domain.clone(), own.met.clone())
-        };
+        let key = Node::Value { is_some, variable, others: others.into(), body };
+        if let Some(known) = self.quantified.get(&key) {
+            return *known;
+        }
         let mut new = Vec::new();
         self.compared(body, variable, &mut new);
         // Events can exclude some values of a small type, or bring them about one by one.
         let contents = self.contents(body);
         let recurs = if is_some { contents.every } else { contents.some };
-        if recurs {
-            new.extend(domain.iter().flatten());
+        let own = self.variables.get_mut(&variable).expect("each variable is declared");
+        if let (Range::Few(all), true) = (&own.range, recurs) {
+            new.extend(all);
         }
-        new.retain(|own| !others.contains(own));
+        new.retain(|value| !others.contains(value));
         new.sort_unstable();
         new.dedup();
-        let mut all = [others, &new].concat();
-        all.sort_unstable();
-        let mut met: Vec<Constant> = met.into_iter().chain(new.iter().copied()).collect();
-        met.sort_unstable();
-        met.dedup();
-        self.variables.get_mut(&variable).expect("it was found before").met = met;
-        let is_exhausted =
-            domain.is_some_and(|domain| domain.iter().all(|own| all.binary_search(own).is_ok()));
-        let rest = match is_exhausted {
-            true => Self::is(!is_some),
-            false => {
-                let rest = self.unlike(body, variable, &all);
-                match self.mentions(rest, variable) {
-                    true => self.intern(Node::Value {
-                        is_some,
-                        variable,
-                        others: all.into(),
-                        body: rest,
-                    }),
-                    false => rest,
-                }
-            }
-        };
-        let mut parts = vec![rest];
-        for own in new {
-            parts.push(self.with(body, variable, own));
+        own.met.extend(&new);
+        own.met.sort_unstable();
+        own.met.dedup();
+        let mut parts = vec![self.remainder(is_some, variable, [others, &new].concat(), body)];
+        for value in new {
+            parts.push(self.with(body, variable, value));
         }
-        self.join(!is_some, parts)
+        let found = self.join(!is_some, parts);
+        self.quantified.insert(key, found);
+        found
+    }
+
+    /// Some or every value except others, which include all that the body compares it with.
+    pub(crate) fn remainder(
+        &mut self,
+        is_some: bool,
+        variable: LocalId,
+        mut others: Vec<Constant>,
+        body: Formula,
+    ) -> Formula {
+        others.sort_unstable();
+        let is_other = |value: &Constant| others.binary_search(value).is_ok();
+        if matches!(&self.variables[&variable].range, Range::Few(all) if all.iter().all(is_other)) {
+            return Self::is(!is_some);
+        }
+        let body = self.map(body, variable, &mut |_, atom, truth| match atom {
+            Atom::Equal(Term::Variable(_), Term::Constant(value)) if is_other(value) => {
+                Some(Self::is(!truth))
+            }
+            _ => None,
+        });
+        match self.mentions(body, variable) {
+            true => self.intern(Node::Value { is_some, variable, others: others.into(), body }),
+            false => body,
+        }
     }
 
     /// Adds the values with which a formula compares a variable, also by way of another variable
@@ -447,43 +489,24 @@ impl Formulas {
         if !self.mentions(formula, variable) {
             return;
         }
-        match &**self.node(formula) {
-            Node::False | Node::True | Node::Unknown(_) => {}
-            Node::All(parts) | Node::Any(parts) => {
-                parts.iter().for_each(|part| self.compared(*part, variable, found));
-            }
-            Node::Event(_, _, body) => self.compared(*body, variable, found),
-            Node::Value { others, body, .. } => {
-                found.extend(others);
-                self.compared(*body, variable, found);
+        let node = &**self.node(formula);
+        match node {
+            Node::Value { variable: inner, others, body, .. } if !others.is_empty() => {
+                let both = [variable.min(*inner), variable.max(*inner)].map(Term::Variable);
+                let is_link =
+                    |atom: &Atom, _| matches!(atom, Atom::Equal(a, b) if [a, b] == both.each_ref());
+                if self.has_atom(*body, &is_link) {
+                    found.extend(others);
+                }
             }
             Node::Literal(Atom::Equal(Term::Variable(own), Term::Constant(value)), _)
                 if *own == variable =>
             {
                 found.push(*value);
             }
-            Node::Literal(..) => {}
+            _ => {}
         }
-    }
-
-    /// A formula for a variable that is none of these values.
-    pub(crate) fn unlike(
-        &mut self,
-        formula: Formula,
-        variable: LocalId,
-        others: &[Constant],
-    ) -> Formula {
-        if !self.mentions(formula, variable) {
-            return formula;
-        }
-        self.map(formula, &mut |_, part| match part {
-            Node::Literal(Atom::Equal(Term::Variable(own), Term::Constant(value)), truth)
-                if *own == variable && others.binary_search(value).is_ok() =>
-            {
-                Some(Self::is(!truth))
-            }
-            _ => None,
-        })
+        node.parts().iter().for_each(|part| self.compared(*part, variable, found));
     }
 
     /// A formula with a value for a variable.
@@ -495,18 +518,16 @@ impl Formulas {
         if let Some(known) = self.substituted.get(&key) {
             return *known;
         }
-        let found = self.map(formula, &mut |formulas, part| match part {
-            Node::Literal(atom, truth) => {
-                Some(formulas.literal_with(atom, *truth, variable, value))
-            }
-            _ => None,
-        });
+        let found = match &*self.node(formula).clone() {
+            Node::Literal(atom, truth) => self.literal_with(atom, *truth, variable, value),
+            _ => self.rebuilt(formula, &mut |formulas, part| formulas.with(part, variable, value)),
+        };
         self.substituted.insert(key, found);
         found
     }
 
     /// An atom with a value for a variable.
-    pub(crate) fn literal_with(
+    fn literal_with(
         &mut self,
         atom: &Atom,
         truth: bool,
@@ -531,7 +552,7 @@ impl Formulas {
                 .values
                 .with_value(here, variable, value)
                 .map(|here| Atom::Before { first: *first, second: *second, here: Some(here) }),
-            Atom::Before { .. } | Atom::Same(..) => Ok(atom.clone()),
+            Atom::Before { .. } | Atom::Coloured(..) | Atom::Same(..) => Ok(atom.clone()),
         };
         match atom {
             Ok(atom) => self.literal(atom, truth),
@@ -539,34 +560,39 @@ impl Formulas {
         }
     }
 
-    /// Builds a formula again, with other parts where `change` returns one.
+    /// A formula in which `change` has replaced each literal with a variable.
     pub(crate) fn map(
         &mut self,
         formula: Formula,
-        change: &mut dyn FnMut(&mut Self, &Node) -> Option<Formula>,
+        variable: LocalId,
+        change: &mut dyn FnMut(&mut Self, &Atom, bool) -> Option<Formula>,
+    ) -> Formula {
+        if !self.mentions(formula, variable) {
+            return formula;
+        }
+        match &*self.node(formula).clone() {
+            Node::Literal(atom, truth) => change(self, atom, *truth).unwrap_or(formula),
+            _ => self.rebuilt(formula, &mut |formulas, part| formulas.map(part, variable, change)),
+        }
+    }
+
+    /// A formula with the parts that `change` returns for its own.
+    pub(crate) fn rebuilt(
+        &mut self,
+        formula: Formula,
+        change: &mut dyn FnMut(&mut Self, Formula) -> Formula,
     ) -> Formula {
         let node = self.node(formula).clone();
-        if let Some(changed) = change(self, &node) {
-            return changed;
-        }
+        let parts: Vec<Formula> = node.parts().iter().map(|part| change(self, *part)).collect();
         match &*node {
+            _ if parts == node.parts() => formula,
+            Node::All(_) => self.join(true, parts),
+            Node::Any(_) => self.join(false, parts),
+            Node::Event(events, variable, _) => self.event(*events, *variable, parts[0]),
+            Node::Value { is_some, variable, others, .. } => {
+                self.value(*is_some, *variable, others, parts[0])
+            }
             Node::False | Node::True | Node::Unknown(_) | Node::Literal(..) => formula,
-            Node::All(parts) => {
-                let parts: Vec<_> = parts.iter().map(|part| self.map(*part, change)).collect();
-                self.join(true, parts)
-            }
-            Node::Any(parts) => {
-                let parts: Vec<_> = parts.iter().map(|part| self.map(*part, change)).collect();
-                self.join(false, parts)
-            }
-            Node::Event(events, variable, body) => {
-                let body = self.map(*body, change);
-                self.event(*events, *variable, body)
-            }
-            Node::Value { is_some, variable, others, body } => {
-                let body = self.map(*body, change);
-                self.value(*is_some, *variable, others, body)
-            }
         }
     }
 }
@@ -583,6 +609,7 @@ impl Atom {
                 found.extend([*first, *second]);
                 here.iter().for_each(|here| here.variables(values, found));
             }
+            Self::Coloured(_, event) => found.push(*event),
             Self::Same(a, b) => found.extend([*a, *b]),
             Self::At(event, here) => {
                 found.push(*event);

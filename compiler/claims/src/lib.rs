@@ -1,10 +1,18 @@
 //! What a search has to look for to find a violation of a claim.
 //!
 //! A claim is a statement of first-order logic about the events of a run. `statement` and `normal`
-//! translate its negation to a formula; `formula` has the normal form. The search observes single
-//! steps: `residual` says what is left to be true after one, and `decision` whether the run
-//! violates the claim. `alternatives` splits this into states that paths can share, and
-//! [`Automaton`] puts all of it together.
+//! translate its negation to a formula, whose normal form `formula` defines. A search observes
+//! single steps: `residual` says what is left to be true after one, and `decision` whether the run
+//! violates the claim. [`Automaton`] puts these together.
+//!
+//! | term | is |
+//! |---|---|
+//! | event | a receipt or an output, with the values that the observed classes have there |
+//! | step | a receipt, followed by the outputs that it sends |
+//! | letter | the steps that a claim cannot tell apart |
+//! | residual | a formula that the rest of a run has to satisfy to violate the claim |
+//! | colour | a mark on an event that messages and locations pass on, so that its effects have it |
+//! | instance | a claim with given values for the arguments of its classes |
 //!
 //! This crate knows nothing of searches, and evaluates expressions on values only by the definition
 //! of the language ([`evc_reference`]).
@@ -17,18 +25,28 @@
 
 mod alternatives;
 mod automaton;
+mod colours;
 mod decision;
+mod form;
 mod formula;
+mod instance;
+mod linearizable;
 mod normal;
-mod order;
+mod refused;
 mod residual;
 mod statement;
+mod step;
 mod term;
 #[cfg(test)]
 mod tests;
 
-pub use automaton::{Automaton, Letter, is_promise, observed};
+pub use automaton::{Automaton, Letter};
+pub use colours::{NEW_COLOUR, Renaming};
 pub use decision::{Samples, Truth};
+pub use form::{Form, Reading};
 pub use formula::Formula;
-pub use normal::{Observed, Refused};
-pub use order::Reading;
+pub use instance::{Arguments, Candidates, instantiate};
+pub use linearizable::Linearizable;
+pub use refused::Refused;
+pub use statement::Statement;
+pub use step::{Observed, Seen};

@@ -4,46 +4,30 @@
 //! they stand for. What cannot be seen through is refused with a reason, never guessed.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 
-use evc_hir::semantics::depends_on_events;
+use evc_base::Span;
+use evc_hir::semantics::{depends_on_events, is_linearizable};
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{
     Builtin, Connective, DefKind, Expr, ExprKind, Hir, LocalId, Pat, PatKind, Quantifier,
 };
-use evc_reference::datum::{Datum, NoDatum};
 
-use crate::formula::{Atom, Events, Formula, Formulas, Variable};
-use crate::term::Term;
+use crate::formula::{Atom, Formula, Formulas};
+use crate::refused::Refused;
+use crate::step::Observed;
+
+mod atoms;
+mod variables;
 
 /// The maximum depth of definitions in each other.
 const DEPTH_MAX: u32 = 500;
 
+/// The maximum number of parts that a claim has when its definitions are replaced.
+const PARTS_MAX: u32 = 200_000;
+
 /// Why a class with variable arguments cannot be observed.
-pub(crate) const ARGUMENTS: &str = "it observes a class whose arguments are variables: `forall` \
-                                    can introduce them before all events";
-
-/// Why a claim cannot be translated.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("{0}")]
-pub struct Refused(String);
-
-impl Refused {
-    pub(crate) fn new(reason: impl Into<String>) -> Self {
-        Self(reason.into())
-    }
-}
-
-/// A class that a claim observes.
-#[derive(Clone, Debug)]
-pub struct Observed {
-    /// The class, an expression without variables.
-    pub class: Arc<Expr>,
-    /// Whether the claim uses its values before the event, rather than after it.
-    pub before: bool,
-    /// Identifies the class.
-    key: String,
-}
+pub(crate) const ARGUMENTS: &str = "it observes a class whose arguments are variables: begin the \
+                                    claim with `forall` for them";
 
 /// The meaning of local variables: expressions whose own variables are those of quantifiers.
 pub(crate) type Scope = BTreeMap<LocalId, Expr>;
@@ -58,85 +42,114 @@ pub(crate) struct Translation<'a> {
     pub(crate) observed: Vec<Observed>,
     /// Whether `forall` speaks of the events so far, as in an assumption.
     pub(crate) is_so_far: bool,
+    /// If the translation only looks for variables in the arguments of classes: the variable of the
+    /// text for each of them, if there is one.
+    pub(crate) arguments: Option<Vec<Option<LocalId>>>,
     /// The variables for events.
     events: BTreeSet<LocalId>,
-    /// The first number of a variable of a quantifier: each gets one of its own.
-    first: u32,
+    /// The number of the next variable of a quantifier. Each gets one that the text does not have.
     next: u32,
+    /// The innermost enclosing proposition outside the library.
+    place: Option<Span>,
     depth: u32,
+    parts: u32,
 }
 
 impl<'a> Translation<'a> {
     pub(crate) fn new(hir: &'a Hir, formulas: &'a mut Formulas) -> Self {
-        let (events, first) = (BTreeSet::new(), hir.locals.len() as u32);
-        let (observed, is_so_far) = (Vec::new(), false);
-        Self { hir, formulas, observed, is_so_far, events, first, next: first, depth: 0 }
+        Self {
+            hir,
+            formulas,
+            observed: Vec::new(),
+            is_so_far: false,
+            arguments: None,
+            events: BTreeSet::new(),
+            next: hir.locals.len() as u32,
+            place: None,
+            depth: 0,
+            parts: 0,
+        }
+    }
+
+    /// A place in the user's text: that one, or where the text enters the library.
+    fn own_place(&self, span: Span) -> Span {
+        self.place.filter(|_| self.formulas.reference.is_library(span)).unwrap_or(span)
+    }
+
+    fn refuse<T>(&self, span: Span, reason: &str) -> Built<T> {
+        Err(Refused::at(&self.formulas.reference, self.own_place(span), reason))
     }
 
     /// The formula that says that a proposition has this truth value.
     pub(crate) fn proposition(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
-        if self.depth == DEPTH_MAX {
-            return Err(Refused::new("its definitions are nested too deeply"));
+        self.parts += 1;
+        if self.depth == DEPTH_MAX || self.parts > PARTS_MAX {
+            return self.refuse(expr.span, "it is too large when its definitions are written out");
         }
+        let outer = self.place.replace(self.own_place(expr.span));
         self.depth += 1;
         let built = self.form(expr, truth, scope);
         self.depth -= 1;
+        self.place = outer;
         built
     }
 
     fn form(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
         match &expr.kind {
-            ExprKind::Logic(connective, a, b) => self.logic(*connective, (a, b), truth, scope),
+            ExprKind::Logic(connective, a, b) => self.logic(*connective, a, b, truth, scope),
+            ExprKind::And(a, b) => self.logic(Connective::And, a, b, truth, scope),
+            ExprKind::Or(a, b) => self.logic(Connective::Or, a, b, truth, scope),
+            // A false `forall` is an `exists` of the false body, and the reverse.
             ExprKind::Quantified(quantifier, variables, body) => {
-                self.quantified(*quantifier, variables, body, truth, scope)
+                let is_existential = *quantifier == Quantifier::Exists;
+                let mut made = Vec::new();
+                let scope = self.declare(variables, is_existential, scope, &mut made)?;
+                let body = self.proposition(body, truth, &scope)?;
+                Ok(self.quantify(truth == is_existential, &made, body))
             }
             ExprKind::Observes(class, value, event) => {
-                let value = self.resolved(value, scope);
-                self.observes(&self.resolved(class, scope), &value, event, truth, scope)
+                let event = self.event(event, scope)?;
+                self.observes(&resolved(class, scope), false, &resolved(value, scope), event, truth)
             }
-            ExprKind::Holds(inner) => self.boolean(inner, truth, scope),
+            ExprKind::Holds(inner) => self.proposition(inner, truth, scope),
             ExprKind::Bool(value) => Ok(Formulas::is(*value == truth)),
+            // The condition has one of two values, and the branch for this value decides.
             ExprKind::If(condition, yes, no) => {
                 let mut parts = Vec::new();
                 for (is_met, branch) in [(true, yes), (false, no)] {
-                    let condition = self.boolean(condition, is_met, scope)?;
+                    let condition = self.proposition(condition, is_met, scope)?;
                     let branch = self.proposition(branch, truth, scope)?;
                     parts.push(self.formulas.join(true, [condition, branch]));
                 }
                 Ok(self.formulas.join(false, parts))
             }
+            // A boolean that knows at most the locations of events is a value like any other.
+            _ if self.is(expr.ty, &Con::Bool) => self.boolean(expr, truth, scope),
+            // Expressions have no effects, so a name can be replaced by its value.
             ExprKind::Let(pat, value, body) => {
-                let value = self.resolved(value, scope);
-                self.proposition(body, truth, &bound(self.hir, pat, value, scope))
+                self.proposition(body, truth, &bound(self.hir, pat, resolved(value, scope), scope))
             }
             ExprKind::LetRec(local, function, body) => {
-                let itself =
+                let name =
                     Expr { kind: ExprKind::Local(*local, Vec::new()), ..(**function).clone() };
-                let function = ExprKind::LetRec(
-                    *local,
-                    self.resolved(function, scope).into(),
-                    itself.clone().into(),
-                );
+                let kind =
+                    ExprKind::LetRec(*local, resolved(function, scope).into(), name.clone().into());
                 let mut scope = scope.clone();
-                scope.insert(*local, Expr { kind: function, ..itself });
+                scope.insert(*local, Expr { kind, ..name });
                 self.proposition(body, truth, &scope)
             }
-            ExprKind::Case(value, arms) => {
-                let value = self.resolved(value, scope);
-                self.case(&value, arms, truth, scope)
-            }
-            ExprKind::Apply(..) | ExprKind::Local(..) | ExprKind::Global(..) => {
-                self.application(expr, truth, scope)
-            }
-            _ if self.is(expr.ty, &Con::Bool) => self.boolean(expr, truth, scope),
-            _ => Err(Refused::new("it contains a proposition that a search cannot see through")),
+            ExprKind::Case(value, arms) => self.case(&resolved(value, scope), arms, truth, scope),
+            // Whatever else there is: it is replaced by what it stands for, has nothing to do with
+            // events, or is refused.
+            _ => self.application(expr, truth, scope),
         }
     }
 
     fn logic(
         &mut self,
         connective: Connective,
-        (a, b): (&Expr, &Expr),
+        a: &Expr,
+        b: &Expr,
         truth: bool,
         scope: &Scope,
     ) -> Built {
@@ -158,177 +171,23 @@ impl<'a> Translation<'a> {
         Ok(self.formulas.join(is_all, parts))
     }
 
-    fn quantified(
-        &mut self,
-        quantifier: Quantifier,
-        variables: &[LocalId],
-        body: &Expr,
-        truth: bool,
-        scope: &Scope,
-    ) -> Built {
-        let (mut scope, mut made) = (scope.clone(), Vec::new());
-        for local in variables {
-            let own = &self.hir[*local];
-            let expr = Expr {
-                kind: ExprKind::Local(*local, Vec::new()),
-                ty: own.scheme.ty,
-                span: own.span,
-            };
-            let variable = self.variable(&expr, &mut made)?;
-            scope.insert(*local, variable);
-        }
-        let body = self.proposition(body, truth, &scope)?;
-        Ok(self.quantify(truth == (quantifier == Quantifier::Exists), &made, body))
-    }
-
-    /// Binds variables: there are some, or for all, values and events.
-    pub(crate) fn quantify(&mut self, is_some: bool, made: &[LocalId], body: Formula) -> Formula {
-        let events = match is_some {
-            true => Events::Some,
-            false if self.is_so_far => Events::EverySoFar,
-            false => Events::Every,
-        };
-        made.iter().rev().fold(body, |body, own| {
-            if !self.events.contains(own) {
-                return self.formulas.value(is_some, *own, &[], body);
-            }
-            let (location, here) = (self.formulas.locations[own], self.location(*own));
-            let body = match self.formulas.mentions(body, location) {
-                true => {
-                    let at = self.formulas.literal(Atom::At(*own, here), is_some);
-                    let body = self.formulas.join(is_some, [at, body]);
-                    self.formulas.value(is_some, location, &[], body)
-                }
-                false => body,
-            };
-            self.formulas.event(events, *own, body)
-        })
-    }
-
-    /// The location of an event.
-    pub(crate) fn location(&self, event: LocalId) -> Term {
-        Term::Variable(self.formulas.locations[&event])
-    }
-
-    /// A new variable for an event.
-    pub(crate) fn new_event(&mut self, made: &mut Vec<LocalId>) -> LocalId {
-        let [event, location] = [0, 1].map(|more| LocalId(self.next + more));
-        self.next += 2;
-        made.push(event);
-        self.events.insert(event);
-        let domain = self
-            .formulas
-            .reference
-            .locations()
-            .map(|own| own.into_iter().map(|loc| self.formulas.values.constant(loc)).collect());
-        let ty = self.hir.main.as_ref().expect("a specification that runs has one").ty;
-        self.formulas.variables.insert(location, Variable { ty, domain, met: Vec::new() });
-        self.formulas.locations.insert(event, location);
-        event
-    }
-
-    /// New variables for a value of a type, which is that of `like`. Each component of a tuple gets
-    /// one of its own, so that patterns can take the tuple apart.
-    pub(crate) fn variable(&mut self, like: &Expr, made: &mut Vec<LocalId>) -> Built<Expr> {
-        let types = &self.hir.types;
-        let expr = |kind| Expr { kind, ty: like.ty, span: like.span };
-        match types.view(like.ty) {
-            View::Con(Con::Unit, _) => return Ok(expr(ExprKind::Unit)),
-            View::Con(Con::Product, _) => {
-                let mut parts = Vec::new();
-                for ty in types.components(like.ty) {
-                    parts.push(self.variable(&Expr { ty, ..like.clone() }, made)?);
-                }
-                return Ok(expr(ExprKind::Tuple(parts)));
-            }
-            _ => {}
-        }
-        if self.is(like.ty, &Con::Event) {
-            return Ok(expr(ExprKind::Local(self.new_event(made), Vec::new())));
-        }
-        let is_odd = |view: View<'_>| match view {
-            View::Con(con, _) => matches!(
-                con,
-                Con::Event | Con::Arrow | Con::Deq | Con::Class | Con::Prop | Con::Type
-            ),
-            View::Var | View::Generic(_) => true,
-        };
-        if types.any(like.ty, &is_odd) {
-            let ty = types.show(like.ty);
-            return Err(Refused::new(format!("it quantifies over all values of the type `{ty}`")));
-        }
-        let id = LocalId(self.next);
-        self.next += 1;
-        made.push(id);
-        let domain = self.formulas.reference.all_values(like.ty).map(|values| {
-            values.into_iter().map(|value| self.formulas.values.constant(value)).collect()
-        });
-        self.formulas.variables.insert(id, Variable { ty: like.ty, domain, met: Vec::new() });
-        Ok(expr(ExprKind::Local(id, Vec::new())))
-    }
-
-    /// Whether a class produces a value at an event.
-    pub(crate) fn observes(
-        &mut self,
-        class: &Expr,
-        value: &Expr,
-        event: &Expr,
-        truth: bool,
-        scope: &Scope,
-    ) -> Built {
-        let event = self.event(event, scope)?;
-        let class = self.observed_class(class, false)?;
-        let atom = match self.term(value)? {
-            Ok(value) => Atom::Observes { class, value, event },
-            Err(reason) => return Ok(self.formulas.unknown(reason)),
-        };
-        Ok(self.formulas.literal(atom, truth))
-    }
-
-    /// The number of a class among the observed ones.
-    pub(crate) fn observed_class(&mut self, class: &Expr, before: bool) -> Built<u32> {
-        if !self.free(class).is_empty() {
-            return Err(Refused::new(ARGUMENTS));
-        }
-        let key = key(class).unwrap_or_else(|| format!("{:?}", class.kind));
-        let is_it = |own: &Observed| own.before == before && own.key == key;
-        let known = self.observed.iter().position(is_it);
-        let number = known.unwrap_or_else(|| {
-            let class = self.formulas.reference.adopt(class.clone());
-            self.observed.push(Observed { class, before, key });
-            self.observed.len() - 1
-        });
-        Ok(number as u32)
-    }
-
-    /// The variable of an event.
-    fn event(&self, expr: &Expr, scope: &Scope) -> Built<LocalId> {
-        match self.resolved(expr, scope).kind {
-            ExprKind::Local(id, _) if self.events.contains(&id) => Ok(id),
-            _ => Err(Refused::new("it computes events: `exists` and `forall` can name them")),
-        }
-    }
-
     /// A choice by patterns: some arm matches, no earlier one does, and its proposition has the
     /// truth value.
     fn case(&mut self, value: &Expr, arms: &[(Pat, Expr)], truth: bool, scope: &Scope) -> Built {
         let mut parts = Vec::new();
         for (at, (pat, body)) in arms.iter().enumerate() {
-            let bool = |value| Expr { kind: ExprKind::Bool(value), ..value_like(body) };
+            let like = |kind| Expr { kind, ty: body.ty, span: body.span };
+            let bool = |value| like(ExprKind::Bool(value));
             let mut tests: Vec<_> =
                 arms.iter().take(at).map(|(pat, _)| (pat.clone(), bool(false))).collect();
             tests.push((pat.clone(), bool(true)));
             tests.push((Pat { kind: PatKind::Wild, ..pat.clone() }, bool(false)));
-            let kind = ExprKind::Case(value.clone().into(), tests);
-            let matches = Expr { kind, ..value_like(body) };
-            let matches = self.boolean(&matches, true, &Scope::new())?;
+            let matches = self.holds(&like(ExprKind::Case(value.clone().into(), tests)), true)?;
             let mut inner = scope.clone();
             pat.each_variable(&mut |id| {
-                let own = &self.hir[id];
-                let (ty, span) = (own.scheme.ty, own.span);
-                let part = Expr { kind: ExprKind::Local(id, Vec::new()), ty, span };
-                let kind = ExprKind::Case(value.clone().into(), vec![(pat.clone(), part)]);
-                inner.insert(id, Expr { kind, ty, span });
+                let kind =
+                    ExprKind::Case(value.clone().into(), vec![(pat.clone(), name(self.hir, id))]);
+                inner.insert(id, Expr { kind, ..name(self.hir, id) });
             });
             let body = self.proposition(body, truth, &inner)?;
             parts.push(self.formulas.join(true, [matches, body]));
@@ -344,251 +203,96 @@ impl<'a> Translation<'a> {
                 return self.proposition(operand, !truth, scope);
             }
             (ExprKind::Builtin(order @ (Builtin::Before | Builtin::LocallyBefore)), [a, b]) => {
-                let (first, second) = (self.event(a, scope)?, self.event(b, scope)?);
+                let first = self.event(a, scope)?;
+                let second = self.event(b, scope)?;
                 let here = (*order == Builtin::LocallyBefore).then(|| self.location(second));
                 return Ok(self.formulas.literal(Atom::Before { first, second, here }, truth));
             }
-            (ExprKind::Builtin(_), _) => return self.boolean(expr, truth, scope),
+            _ if is_linearizable(self.hir, head) => {
+                args.iter().for_each(|arg| self.note_arguments(&resolved(arg, scope)));
+                let reason = "`linearizable` is a part of it: make that a claim of its own";
+                return self.refuse(expr.span, reason);
+            }
             _ => {}
         }
-        match self.reduced(expr, Vec::new(), scope)? {
-            Some((body, scope)) => self.proposition(&body, truth, &scope),
-            None if self.is(expr.ty, &Con::Bool) => self.boolean(expr, truth, scope),
-            None => {
-                let resolved = self.resolved(expr, scope);
-                if depends_on_events(self.hir, &resolved) {
-                    let reason = "it calls a predicate that a search cannot see through";
-                    return Err(Refused::new(reason));
-                }
-                match self.term(&resolved)? {
-                    Ok(term) => Ok(self.formulas.literal(Atom::Holds(term), truth)),
-                    Err(reason) => Ok(self.formulas.unknown(reason)),
-                }
-            }
+        if let Some((body, scope)) = self.reduced(expr, Vec::new(), scope) {
+            return self.proposition(&body, truth, &scope);
         }
+        let expr = resolved(expr, scope);
+        if depends_on_events(self.hir, &expr) {
+            let reason = "it computes a proposition about events, with recursion or a fold: write \
+                          it with `forall` and `exists`";
+            return self.refuse(expr.span, reason);
+        }
+        self.holds(&expr, truth)
     }
 
     /// What an application stands for: the body of the function, with its arguments in the scope.
-    /// `None` if the function is recursive or built in.
-    fn reduced(
-        &mut self,
-        head: &Expr,
-        mut args: Vec<Expr>,
-        scope: &Scope,
-    ) -> Built<Option<(Expr, Scope)>> {
+    /// `args` are further arguments, the last one first. `None` if the function is recursive or
+    /// built in.
+    fn reduced(&self, head: &Expr, mut args: Vec<Expr>, scope: &Scope) -> Option<(Expr, Scope)> {
+        let continued = |body: &Expr, args: Vec<Expr>, scope: Scope| match args.is_empty() {
+            true => Some((body.clone(), scope)),
+            false => self.reduced(body, args, &scope),
+        };
         match &head.kind {
             ExprKind::Apply(function, arg) => {
-                args.push(self.resolved(arg, scope));
+                args.push(resolved(arg, scope));
                 self.reduced(function, args, scope)
             }
             ExprKind::Global(id, _) if self.hir[*id].kind != DefKind::LetRec => {
-                let body = &self.hir[*id].body;
-                match (&body.kind, args.is_empty()) {
-                    (ExprKind::Lambda(..), true) => Ok(None),
-                    (_, true) => Ok(Some((body.clone(), Scope::new()))),
-                    _ => self.reduced(body, args, &Scope::new()),
-                }
+                continued(&self.hir[*id].body, args, Scope::new())
             }
-            ExprKind::Local(id, _) => match scope.get(id).cloned() {
-                Some(own) if args.is_empty() => match own.kind {
-                    ExprKind::Local(..) => Ok(None),
-                    _ => Ok(Some((own, Scope::new()))),
-                },
-                Some(own) => self.reduced(&own, args, &Scope::new()),
-                None => Ok(None),
-            },
-            ExprKind::Lambda(pat, body) => match args.pop() {
-                Some(arg) => {
-                    let scope = bound(self.hir, pat, arg, scope);
-                    match args.is_empty() {
-                        true => Ok(Some(((**body).clone(), scope))),
-                        false => self.reduced(body, args, &scope),
-                    }
-                }
-                None => Ok(None),
-            },
+            ExprKind::Local(id, _) => continued(scope.get(id)?, args, Scope::new()),
+            ExprKind::Lambda(pat, body) => {
+                let scope = bound(self.hir, pat, args.pop()?, scope);
+                continued(body, args, scope)
+            }
             ExprKind::Let(pat, value, body) => {
-                let scope = bound(self.hir, pat, self.resolved(value, scope), scope);
-                self.reduced(body, args, &scope)
+                continued(body, args, bound(self.hir, pat, resolved(value, scope), scope))
             }
-            _ => Ok(None),
+            // `not` and `before` can be arguments, too.
+            ExprKind::Builtin(Builtin::Negation | Builtin::Before | Builtin::LocallyBefore)
+                if !args.is_empty() =>
+            {
+                let apply = |function: Expr, arg: Expr| {
+                    let View::Con(Con::Arrow, [_, ty]) = self.hir.types.view(function.ty) else {
+                        panic!("the type checker accepts only functions here");
+                    };
+                    Expr {
+                        ty: *ty,
+                        span: function.span,
+                        kind: ExprKind::Apply(function.into(), arg.into()),
+                    }
+                };
+                Some((args.into_iter().rev().fold(head.clone(), apply), Scope::new()))
+            }
+            _ => None,
         }
     }
 
     /// The formula that says that an expression of type `Bool` has this truth value.
     fn boolean(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
-        match &expr.kind {
-            ExprKind::Bool(value) => return Ok(Formulas::is(*value == truth)),
-            ExprKind::And(a, b) | ExprKind::Or(a, b) => {
-                let is_and = matches!(expr.kind, ExprKind::And(..));
-                let parts = [self.boolean(a, truth, scope)?, self.boolean(b, truth, scope)?];
-                return Ok(self.formulas.join(is_and == truth, parts));
+        let (head, args) = expr.spine();
+        match (&head.kind, &args[..]) {
+            (ExprKind::Builtin(Builtin::Not), [operand]) => {
+                return self.proposition(operand, !truth, scope);
             }
-            ExprKind::If(condition, yes, no) => {
-                let mut parts = Vec::new();
-                for (is_met, branch) in [(true, yes), (false, no)] {
-                    let condition = self.boolean(condition, is_met, scope)?;
-                    let branch = self.boolean(branch, truth, scope)?;
-                    parts.push(self.formulas.join(true, [condition, branch]));
-                }
-                return Ok(self.formulas.join(false, parts));
-            }
-            ExprKind::Apply(..) => {
-                let (head, args) = expr.spine();
-                match (&head.kind, &args[..]) {
-                    (ExprKind::Builtin(Builtin::Not), [operand]) => {
-                        return self.boolean(operand, !truth, scope);
-                    }
-                    (ExprKind::Builtin(own @ (Builtin::Equal | Builtin::Unequal)), [a, b]) => {
-                        let truth = truth == (*own == Builtin::Equal);
-                        if let Some(equal) = self.equation((a, b), truth, scope)? {
-                            return Ok(equal);
-                        }
-                    }
-                    _ => {}
+            (ExprKind::Builtin(own @ (Builtin::Equal | Builtin::Unequal)), [a, b]) => {
+                let is_equal = truth == (*own == Builtin::Equal);
+                if let Some(formula) =
+                    self.equation(&resolved(a, scope), &resolved(b, scope), is_equal)?
+                {
+                    return Ok(formula);
                 }
             }
             _ => {}
         }
-        let resolved = self.resolved(expr, scope);
-        if self.has_event_values(&resolved) {
-            return match self.reduced(expr, Vec::new(), scope)? {
-                Some((body, scope)) => self.boolean(&body, truth, &scope),
-                None => Err(Refused::new(
-                    "it computes with events: `observes`, `before` and `=` can compare them",
-                )),
-            };
+        let value = resolved(expr, scope);
+        match self.has_events(&value).then(|| self.reduced(expr, Vec::new(), scope)).flatten() {
+            Some((body, scope)) => self.proposition(&body, truth, &scope),
+            None => self.holds(&value, truth),
         }
-        match self.term(&resolved)? {
-            Ok(term) => Ok(self.formulas.literal(Atom::Holds(term), truth)),
-            Err(reason) => Ok(self.formulas.unknown(reason)),
-        }
-    }
-
-    /// An equation of events or of values that are compared by their structure.
-    fn equation(
-        &mut self,
-        (a, b): (&Expr, &Expr),
-        truth: bool,
-        scope: &Scope,
-    ) -> Built<Option<Formula>> {
-        let (a, b) = (self.resolved(a, scope), self.resolved(b, scope));
-        if let (ExprKind::Local(one, _), ExprKind::Local(other, _)) = (&a.kind, &b.kind)
-            && self.events.contains(one)
-            && self.events.contains(other)
-        {
-            return Ok(Some(self.formulas.literal(Atom::Same(*one, *other), truth)));
-        }
-        // The equality of a declared type may differ from that of structures.
-        let declared = |view: View<'_>| matches!(view, View::Con(Con::Named(..), _));
-        let is_declared = [&a, &b].iter().any(|own| self.hir.types.any(own.ty, &declared));
-        if is_declared || self.has_event_values(&a) || self.has_event_values(&b) {
-            return Ok(None);
-        }
-        Ok(Some(match (self.term(&a)?, self.term(&b)?) {
-            (Ok(a), Ok(b)) => self.formulas.equation(a, b, truth),
-            (Err(reason), _) | (_, Err(reason)) => self.formulas.unknown(reason),
-        }))
-    }
-
-    /// The term of an expression whose variables are those of quantifiers, or why it has no value.
-    pub(crate) fn term(&mut self, expr: &Expr) -> Built<Result<Term, NoDatum>> {
-        let term = match &expr.kind {
-            ExprKind::Local(id, _) if id.0 >= self.first => {
-                if self.events.contains(id) {
-                    return Err(Refused::new(
-                        "it uses an event as a value: `observes` gives the values at an event",
-                    ));
-                }
-                Term::Variable(*id)
-            }
-            ExprKind::Apply(function, event)
-                if matches!(function.kind, ExprKind::Builtin(Builtin::Location))
-                    && matches!(event.kind, ExprKind::Local(..)) =>
-            {
-                self.location(self.event(event, &Scope::new())?)
-            }
-            ExprKind::Unit => Term::Constant(self.formulas.values.constant(Datum::unit())),
-            ExprKind::ToInt(inner) => return self.term(inner),
-            ExprKind::Tuple(parts) => {
-                let mut terms = Vec::new();
-                for part in parts {
-                    match self.term(part)? {
-                        Ok(term) => terms.push(term),
-                        Err(reason) => return Ok(Err(reason)),
-                    }
-                }
-                self.formulas.values.tuple(terms)
-            }
-            ExprKind::Apply(function, inner)
-                if matches!(function.kind, ExprKind::Builtin(Builtin::Inl | Builtin::Inr)) =>
-            {
-                let is_left = matches!(function.kind, ExprKind::Builtin(Builtin::Inl));
-                match self.term(inner)? {
-                    Ok(inner) => self.formulas.values.injected(is_left, inner),
-                    Err(reason) => return Ok(Err(reason)),
-                }
-            }
-            _ => {
-                let mut expr = expr.clone();
-                self.name_locations(&mut expr);
-                let free = self.free(&expr).into_iter().collect();
-                let expr = self.formulas.reference.adopt(expr);
-                let code = self.formulas.values.code(expr, free);
-                return Ok(self.formulas.values.computed(code, [].into()));
-            }
-        };
-        Ok(Ok(term))
-    }
-
-    /// Replaces the locations of events by variables.
-    fn name_locations(&self, expr: &mut Expr) {
-        expr.each_mut(&mut |part| {
-            if let ExprKind::Apply(function, event) = &part.kind
-                && let ExprKind::Builtin(Builtin::Location) = function.kind
-                && let ExprKind::Local(event, _) = &event.kind
-                && let Some(location) = self.formulas.locations.get(event)
-            {
-                part.kind = ExprKind::Local(*location, Vec::new());
-            }
-        });
-    }
-
-    /// The variables of quantifiers in an expression.
-    fn free(&self, expr: &Expr) -> BTreeSet<LocalId> {
-        let mut found = BTreeSet::new();
-        expr.each(&mut |part| {
-            if let ExprKind::Local(id, _) = part.kind
-                && id.0 >= self.first
-            {
-                found.insert(id);
-            }
-        });
-        found
-    }
-
-    /// Whether an expression uses more of an event than its location.
-    fn has_event_values(&self, expr: &Expr) -> bool {
-        match &expr.kind {
-            ExprKind::Local(id, _) => self.events.contains(id),
-            ExprKind::Apply(function, operand)
-                if matches!(function.kind, ExprKind::Builtin(Builtin::Location)) =>
-            {
-                !matches!(operand.kind, ExprKind::Local(..)) && self.has_event_values(operand)
-            }
-            _ => {
-                let mut found = false;
-                expr.each_child(&mut |child| found |= self.has_event_values(child));
-                found
-            }
-        }
-    }
-
-    /// An expression in which only variables of quantifiers are left.
-    pub(crate) fn resolved(&self, expr: &Expr, scope: &Scope) -> Expr {
-        let mut expr = expr.clone();
-        expr.substitute(scope);
-        expr
     }
 
     fn is(&self, ty: TyId, con: &Con) -> bool {
@@ -596,13 +300,20 @@ impl<'a> Translation<'a> {
     }
 }
 
-/// The place and type of an expression, for another one.
-fn value_like(expr: &Expr) -> Expr {
-    Expr { kind: ExprKind::Unit, ty: expr.ty, span: expr.span }
+/// An expression in which only variables of quantifiers are left.
+pub(crate) fn resolved(expr: &Expr, scope: &Scope) -> Expr {
+    let mut expr = expr.clone();
+    expr.substitute(scope);
+    expr
+}
+
+/// The expression that is a variable of the text.
+fn name(hir: &Hir, id: LocalId) -> Expr {
+    Expr { kind: ExprKind::Local(id, Vec::new()), ty: hir[id].scheme.ty, span: hir[id].span }
 }
 
 /// A scope with the variables of a pattern that matches every value.
-pub(crate) fn bound(hir: &Hir, pat: &Pat, value: Expr, scope: &Scope) -> Scope {
+fn bound(hir: &Hir, pat: &Pat, value: Expr, scope: &Scope) -> Scope {
     let mut scope = scope.clone();
     bind(hir, pat, value, &mut scope);
     scope
@@ -627,22 +338,9 @@ fn bind(hir: &Hir, pat: &Pat, value: Expr, scope: &mut Scope) {
             }
         }
         _ => pat.each_variable(&mut |id| {
-            let (ty, span) = (hir[id].scheme.ty, hir[id].span);
-            let itself = Expr { kind: ExprKind::Local(id, Vec::new()), ty, span };
-            let kind = ExprKind::Let(pat.clone().into(), value.clone().into(), itself.into());
-            scope.insert(id, Expr { kind, ty, span });
+            let kind =
+                ExprKind::Let(pat.clone().into(), value.clone().into(), name(hir, id).into());
+            scope.insert(id, Expr { kind, ..name(hir, id) });
         }),
     }
-}
-
-/// Identifies a class that consists of names and their arguments.
-fn key(class: &Expr) -> Option<String> {
-    Some(match &class.kind {
-        ExprKind::Global(id, _) => format!("{id:?}"),
-        ExprKind::Param(id) => format!("{id:?}"),
-        ExprKind::Component(id, component) => format!("{id:?}{component:?}"),
-        ExprKind::Int(value) => value.to_string(),
-        ExprKind::Apply(function, arg) => format!("({} {})", key(function)?, key(arg)?),
-        _ => return None,
-    })
 }

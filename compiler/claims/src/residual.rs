@@ -8,20 +8,21 @@
 
 use evc_hir::LocalId;
 use evc_reference::datum::Datum;
-use evc_runtime::Loc;
 
+use crate::colours::NEW_COLOUR;
 use crate::formula::{Atom, Events, Formula, Formulas, Node};
+use crate::step::{Event, EventKind};
 use crate::term::{Constant, Term};
 
-/// An event as a claim observes it.
-#[derive(Clone, Debug, PartialEq, Eq, Hash)]
-pub(crate) struct Moment {
-    /// Where it happens.
-    pub(crate) loc: Loc,
-    /// For an output: whether it is sent with a delay.
-    pub(crate) output: Option<bool>,
-    /// The values of each observed class.
-    pub(crate) seen: Vec<Vec<Constant>>,
+/// Why the order of some outputs is unknown.
+const DELAYED: &str = "it depends on the order of outputs of which one is sent with a delay";
+
+/// The events of a step that make a difference to a claim, in order.
+#[derive(Clone, Copy)]
+pub(crate) struct Step<'a> {
+    pub(crate) events: &'a [Event<Constant>],
+    /// The colours of each event; `None` if `before` is read as "earlier in the run".
+    pub(crate) colours: Option<&'a [u64]>,
 }
 
 /// The events that variables stand for: one of the current step, by its index, or a later one.
@@ -33,7 +34,7 @@ impl Formulas {
     pub(crate) fn after(
         &mut self,
         formula: Formula,
-        step: &[Moment],
+        step: Step<'_>,
         chosen: &mut Chosen,
     ) -> Formula {
         let contents = self.contents(formula);
@@ -49,12 +50,25 @@ impl Formulas {
             Node::False | Node::True | Node::Unknown(_) => formula,
             Node::All(parts) => self.after_each(true, parts, step, chosen),
             Node::Any(parts) => self.after_each(false, parts, step, chosen),
-            Node::Value { is_some, variable, others, body } => {
-                let body = self.after(*body, step, chosen);
-                self.value(*is_some, *variable, others, body)
+            // The values do not depend on the run. Each alternative chooses its own, so that those
+            // in which nothing has happened stay as they are.
+            Node::Value { is_some: true, variable, others, body } if !contents.every => {
+                let after = self.after(*body, step, chosen);
+                if after == *body {
+                    return formula;
+                }
+                let parts = self.alternatives(after).into_iter();
+                let parts: Vec<_> =
+                    parts.map(|part| self.value(true, *variable, others, part)).collect();
+                self.join(false, parts)
             }
+            Node::Value { .. } => {
+                self.rebuilt(formula, &mut |formulas, body| formulas.after(body, step, chosen))
+            }
+            // The event is a later one, or one of the step. Each quantifier tries all of them, so
+            // one event can have several roles.
             Node::Event(events, variable, body) => {
-                let mut parts = Vec::with_capacity(step.len() + 1);
+                let mut parts = Vec::with_capacity(step.events.len() + 1);
                 chosen.push((*variable, None));
                 parts.push(match stays && !self.contents(*body).some {
                     true => formula,
@@ -64,7 +78,7 @@ impl Formulas {
                     }
                 });
                 chosen.pop();
-                for at in 0..step.len() {
+                for at in 0..step.events.len() {
                     chosen.push((*variable, Some(at)));
                     parts.push(self.after(*body, step, chosen));
                     chosen.pop();
@@ -76,11 +90,16 @@ impl Formulas {
     }
 
     /// A formula with an event for a variable, in which quantifiers stay as they are.
-    pub(crate) fn at(&mut self, formula: Formula, variable: LocalId, moment: &Moment) -> Formula {
-        let (step, chosen) = (std::slice::from_ref(moment), vec![(variable, Some(0))]);
-        self.map(formula, &mut |formulas, part| match part {
-            Node::Literal(atom, truth) => Some(formulas.atom_after(atom, *truth, step, &chosen)),
-            _ => None,
+    pub(crate) fn at(
+        &mut self,
+        formula: Formula,
+        variable: LocalId,
+        event: &Event<Constant>,
+    ) -> Formula {
+        let step = Step { events: std::slice::from_ref(event), colours: None };
+        let chosen = vec![(variable, Some(0))];
+        self.map(formula, variable, &mut |formulas, atom, truth| {
+            Some(formulas.atom_after(atom, truth, step, &chosen))
         })
     }
 
@@ -88,7 +107,7 @@ impl Formulas {
         &mut self,
         is_all: bool,
         parts: &[Formula],
-        step: &[Moment],
+        step: Step<'_>,
         chosen: &mut Chosen,
     ) -> Formula {
         let mut found = Vec::with_capacity(parts.len());
@@ -102,96 +121,102 @@ impl Formulas {
         self.join(is_all, found)
     }
 
-    fn atom_after(
-        &mut self,
-        atom: &Atom,
-        truth: bool,
-        step: &[Moment],
-        chosen: &Chosen,
-    ) -> Formula {
+    /// An atom that has a truth value, as far as a step decides it.
+    fn atom_after(&mut self, atom: &Atom, truth: bool, step: Step<'_>, chosen: &Chosen) -> Formula {
         let event = |variable: &LocalId| {
             let own = chosen.iter().rev().find(|(own, _)| own == variable);
             own.map(|(_, event)| *event)
         };
         match atom {
-            Atom::Observes { class, value, event: at } => match event(at) {
-                Some(Some(at)) => {
-                    let seen = step[at].seen[*class as usize].clone().into_iter();
-                    let equal = seen.map(|own| (value.clone(), Term::Constant(own)));
-                    let equal: Vec<Formula> =
-                        equal.map(|(value, own)| self.equation(value, own, truth)).collect();
-                    self.join(!truth, equal)
-                }
-                _ => self.literal(atom.clone(), truth),
-            },
+            // The value is one of those that the class has there.
+            Atom::Observes { class, value, event: at } if let Some(Some(at)) = event(at) => {
+                let values = step.events[at].values[*class as usize].iter();
+                let equal =
+                    |own: &Constant| self.equation(value.clone(), Term::Constant(*own), truth);
+                let equal: Vec<Formula> = values.map(equal).collect();
+                self.join(!truth, equal)
+            }
+            Atom::At(at, here) if let Some(Some(at)) = event(at) => {
+                let loc = self.location(&step.events[at]);
+                self.equation(here.clone(), loc, truth)
+            }
+            Atom::Coloured(colour, at) if let Some(Some(at)) = event(at) => {
+                let colours = step.colours.expect("only coloured steps lead to colours");
+                Self::is((colours[at] >> colour & 1 == 1) == truth)
+            }
+            // An event of this step is no later one.
+            Atom::Same(a, b)
+                if let (Some(a), Some(b)) = (event(a), event(b))
+                    && a.or(b).is_some() =>
+            {
+                Self::is((a == b) == truth)
+            }
             Atom::Before { first, second, here } => match (event(first), event(second)) {
-                (Some(Some(a)), Some(Some(b))) => self.order(a, b, here.is_some(), truth, step),
-                (Some(Some(a)), Some(None)) => {
-                    self.before_later(&step[a], *second, here.as_ref(), truth)
-                }
+                (Some(Some(a)), Some(Some(b))) => self.within(step, a, b, here.is_some(), truth),
+                (Some(Some(a)), Some(None)) => self.before_later(step, a, *second, here, truth),
                 // A later event causes no earlier one.
                 (Some(None), Some(Some(_))) => Self::is(!truth),
                 _ => self.literal(atom.clone(), truth),
             },
-            Atom::Same(a, b) => match (event(a), event(b)) {
-                (Some(None), Some(None)) | (None, _) | (_, None) => {
-                    self.literal(atom.clone(), truth)
-                }
-                (a, b) => Self::is((a == b) == truth),
-            },
-            Atom::At(at, here) => match event(at) {
-                Some(Some(at)) => {
-                    let loc = self.values.constant(Datum::loc(step[at].loc));
-                    self.equation(here.clone(), Term::Constant(loc), truth)
-                }
-                _ => self.literal(atom.clone(), truth),
-            },
-            Atom::Equal(..) | Atom::Holds(_) => self.literal(atom.clone(), truth),
+            // Its events have not come, or it is about values.
+            Atom::Observes { .. }
+            | Atom::At(..)
+            | Atom::Coloured(..)
+            | Atom::Same(..)
+            | Atom::Equal(..)
+            | Atom::Holds(_) => self.literal(atom.clone(), truth),
         }
     }
 
-    /// Whether an event of a step comes before another one. Only the receipt causes others; outputs
-    /// to the same location are in order.
-    fn order(
+    /// Whether an event of a step comes before another one of it. Only the receipt causes others;
+    /// outputs to the same location are in order.
+    fn within(
         &mut self,
+        step: Step<'_>,
         first: usize,
         second: usize,
         is_local: bool,
         truth: bool,
-        step: &[Moment],
     ) -> Formula {
-        let is_here = step[first].loc == step[second].loc;
-        let earlier = &step[first.min(second)];
-        if is_here && first != second && earlier.output == Some(true) {
+        let is_here = step.events[first].loc == step.events[second].loc;
+        if is_here && first != second && step.events[first.min(second)].kind == EventKind::Delayed {
             return self.unknown(DELAYED);
         }
-        let is_cause = step[first].output.is_none() && !is_local;
+        let is_cause = step.events[first].kind == EventKind::Receipt && !is_local;
         Self::is((first < second && (is_here || is_cause)) == truth)
     }
 
-    /// Whether an event of a step comes before a later one. If a process takes part, "earlier in
-    /// the run" counts as "before".
+    /// Whether an event of a step comes before a later one, at its location if that is `here`.
     fn before_later(
         &mut self,
-        first: &Moment,
+        step: Step<'_>,
+        first: usize,
         second: LocalId,
-        here: Option<&Term>,
+        here: &Option<Term>,
         truth: bool,
     ) -> Formula {
-        let loc = Term::Constant(self.values.constant(Datum::loc(first.loc)));
-        let is_here = match here {
-            Some(here) => self.equation(here.clone(), loc, truth),
-            // An external location causes nothing elsewhere.
-            None if first.output.is_some() => self.literal(Atom::At(second, loc), truth),
-            None => return Self::is(truth),
+        let first = &step.events[first];
+        let loc = self.location(first);
+        let is_before = match (here, first.kind, step.colours) {
+            (Some(here), ..) => self.equation(here.clone(), loc, truth),
+            // An external location sends nothing, so an output causes only later ones there.
+            (None, EventKind::Output | EventKind::Delayed, _) => {
+                self.literal(Atom::At(second, loc), truth)
+            }
+            (None, EventKind::Receipt, Some(_)) => {
+                self.literal(Atom::Coloured(NEW_COLOUR, second), truth)
+            }
+            // `Reading` says when this finds every violation.
+            (None, EventKind::Receipt, None) => Self::is(truth),
         };
-        if first.output == Some(true) {
-            let unknown = self.unknown(DELAYED);
-            return self.join(truth, [is_here, unknown]);
+        if first.kind != EventKind::Delayed {
+            return is_before;
         }
-        is_here
+        let unknown = self.unknown(DELAYED);
+        self.join(truth, [is_before, unknown])
+    }
+
+    fn location(&mut self, event: &Event<Constant>) -> Term {
+        Term::Constant(self.values.constant(Datum::loc(event.loc)))
     }
 }
-
-/// Why the order of some outputs is unknown.
-const DELAYED: &str = "it depends on the order of outputs of which one is sent with a delay";

@@ -9,14 +9,16 @@ use evc_hir::{Expr, ExprKind, LocalId, ParamId, Pat, PatKind, Property, Property
 use evc_reference::Claim;
 
 use crate::formula::{Atom, Formula};
-use crate::normal::{ARGUMENTS, Built, Refused, Scope, Translation};
+use crate::normal::{Built, Scope, Translation, resolved};
+use crate::refused::Refused;
 
 /// What is said of a claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Statement {
+pub enum Statement {
     /// A run violates it.
     Violation,
-    /// A run violates it if its conclusion is false, so it says something of this run.
+    /// A run violates it if its conclusion is false, so it says something of this run. A claim
+    /// without such runs is vacuous.
     Application,
 }
 
@@ -62,9 +64,6 @@ impl Translation<'_> {
         if property.kind == PropertyKind::Convergence {
             return Err(Refused::new("it is about the end of a run"));
         }
-        if !property.variables.is_empty() {
-            return Err(Refused::new(ARGUMENTS));
-        }
         let (params, single) = suppositions(self.hir, property);
         let mut parts =
             vec![self.constraints(&params)?, self.assumed(property.assumptions.iter())?];
@@ -79,9 +78,10 @@ impl Translation<'_> {
     fn single_valued(&mut self, class: &Expr) -> Built {
         let mut made = Vec::new();
         let event = self.new_event(&mut made);
-        let [one, other] = [self.produced(class, &mut made)?, self.produced(class, &mut made)?];
-        let [a, b] =
-            [self.sees(class, &one, event, false)?, self.sees(class, &other, event, false)?];
+        let one = self.produced(class, &mut made)?;
+        let other = self.produced(class, &mut made)?;
+        let a = self.observes(class, false, &one, event, false)?;
+        let b = self.observes(class, false, &other, event, false)?;
         let equal = match (self.term(&one)?, self.term(&other)?) {
             (Ok(one), Ok(other)) => self.formulas.equation(one, other, true),
             (Err(reason), _) | (_, Err(reason)) => self.formulas.unknown(reason),
@@ -96,23 +96,32 @@ impl Translation<'_> {
     /// That the events of a property happen, and its body is false.
     fn violation(&mut self, property: &Property, statement: Statement) -> Built {
         let Property { class, kind, .. } = property;
-        let (mut scope, mut made, mut parts) = (Scope::new(), Vec::new(), Vec::new());
+        let mut made = Vec::new();
+        let mut parts = Vec::new();
+        let mut scope = self.declare(&property.variables, false, &Scope::new(), &mut made)?;
+        let class = &resolved(class, &scope);
         let first = self.new_event(&mut made);
         let with = property.with.as_ref();
         if let (PropertyKind::Memory, Some(with)) = (kind, with) {
             let input = self.pattern(with.pattern.as_ref(), &with.class, &mut scope, &mut made)?;
-            parts.push(self.sees(&with.class, &input, first, true)?);
+            parts.push(self.observes(
+                &resolved(&with.class, &scope),
+                false,
+                &input,
+                first,
+                true,
+            )?);
         }
         let value = self.pattern(Some(&property.first), class, &mut scope, &mut made)?;
-        parts.push(self.sees(class, &value, first, true)?);
+        parts.push(self.observes(class, false, &value, first, true)?);
         if *kind != PropertyKind::Invariant {
             let last = self.new_event(&mut made);
             let second = property.second.as_ref().unwrap_or(&property.first);
             let value = self.pattern(Some(second), class, &mut scope, &mut made)?;
-            parts.push(self.sees(class, &value, last, true)?);
+            parts.push(self.observes(class, false, &value, last, true)?);
             parts.push(self.before(first, last));
             if let (PropertyKind::Progress, Some(_)) = (kind, with) {
-                parts.push(self.progress(property, first, last)?);
+                parts.push(self.progress(property, first, last, &scope)?);
             }
         }
         if statement == Statement::Violation {
@@ -123,25 +132,33 @@ impl Translation<'_> {
     }
 
     /// That an event between two others is progress.
-    fn progress(&mut self, property: &Property, first: LocalId, last: LocalId) -> Built {
+    fn progress(
+        &mut self,
+        property: &Property,
+        first: LocalId,
+        last: LocalId,
+        scope: &Scope,
+    ) -> Built {
         let with = property.with.as_ref().expect("progress is about a class");
-        let (mut scope, mut made) = (Scope::new(), Vec::new());
+        let mut scope = scope.clone();
+        let mut made = Vec::new();
         let event = self.new_event(&mut made);
         let input = self.pattern(with.pattern.as_ref(), &with.class, &mut scope, &mut made)?;
-        let mut parts = vec![self.sees(&with.class, &input, event, true)?];
-        // A `State` changes at the event, a `Memory` after it.
+        let mut parts =
+            vec![self.observes(&resolved(&with.class, &scope), false, &input, event, true)?];
+        // A `State` changes at the event, so that may be the last one; a `Memory` changes after it.
+        let after_first = self.before(first, event);
+        let before_last = self.before(event, last);
         let edge = if property.is_state { last } else { first };
         let at_edge = self.formulas.literal(Atom::Same(event, edge), true);
-        let (after, before) = (self.before(first, event), self.before(event, last));
-        let (sure, other) = if property.is_state { (after, before) } else { (before, after) };
-        parts.extend([sure, self.formulas.join(false, [other, at_edge])]);
+        parts.extend(match property.is_state {
+            true => [after_first, self.formulas.join(false, [before_last, at_edge])],
+            false => [before_last, self.formulas.join(false, [after_first, at_edge])],
+        });
         if let Some((pat, condition)) = &with.condition {
             let state = self.pattern(Some(pat), &property.class, &mut scope, &mut made)?;
-            let class = self.observed_class(&property.class, property.is_state)?;
-            parts.push(match self.term(&state)? {
-                Ok(value) => self.formulas.literal(Atom::Observes { class, value, event }, true),
-                Err(reason) => self.formulas.unknown(reason),
-            });
+            let class = resolved(&property.class, &scope);
+            parts.push(self.observes(&class, property.is_state, &state, event, true)?);
             parts.push(self.proposition(condition, true, &scope)?);
         }
         let progress = self.formulas.join(true, parts);
@@ -153,22 +170,13 @@ impl Translation<'_> {
         self.formulas.literal(Atom::Before { first, second, here }, true)
     }
 
-    /// Whether a class produces a value at an event.
-    fn sees(&mut self, class: &Expr, value: &Expr, event: LocalId, truth: bool) -> Built {
-        let class = self.observed_class(class, false)?;
-        Ok(match self.term(value)? {
-            Ok(value) => self.formulas.literal(Atom::Observes { class, value, event }, truth),
-            Err(reason) => self.formulas.unknown(reason),
-        })
-    }
-
     /// New variables for a value of a class.
     fn produced(&mut self, class: &Expr, made: &mut Vec<LocalId>) -> Built<Expr> {
         let View::Con(Con::Class, [ty]) = self.hir.types.view(class.ty) else {
             panic!("the type checker accepts only classes here");
         };
         let ty = *ty;
-        self.variable(&Expr { ty, ..class.clone() }, made)
+        self.variable(&Expr { kind: ExprKind::Unit, ty, span: class.span }, false, made)
     }
 
     /// The value that a pattern matches, with new variables for those of the pattern.
@@ -181,26 +189,17 @@ impl Translation<'_> {
     ) -> Built<Expr> {
         match pat {
             None => self.produced(class, made),
-            Some(pat) => self.matched(pat, class, scope, made),
+            Some(pat) => self.matched(pat, scope, made),
         }
     }
 
-    fn matched(
-        &mut self,
-        pat: &Pat,
-        like: &Expr,
-        scope: &mut Scope,
-        made: &mut Vec<LocalId>,
-    ) -> Built<Expr> {
-        let like = Expr { ty: pat.ty, span: pat.span, ..like.clone() };
+    fn matched(&mut self, pat: &Pat, scope: &mut Scope, made: &mut Vec<LocalId>) -> Built<Expr> {
+        let like = Expr { kind: ExprKind::Unit, ty: pat.ty, span: pat.span };
         if let PatKind::Tuple(pats) = &pat.kind {
-            let mut parts = Vec::new();
-            for pat in pats {
-                parts.push(self.matched(pat, &like, scope, made)?);
-            }
-            return Ok(Expr { kind: ExprKind::Tuple(parts), ..like });
+            let parts = pats.iter().map(|pat| self.matched(pat, scope, made));
+            return Ok(Expr { kind: ExprKind::Tuple(parts.collect::<Built<_>>()?), ..like });
         }
-        let value = self.variable(&like, made)?;
+        let value = self.variable(&like, false, made)?;
         if let PatKind::Var(id) = &pat.kind {
             scope.insert(*id, value.clone());
         }

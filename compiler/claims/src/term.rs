@@ -47,8 +47,8 @@ pub(crate) struct Values {
 
 impl Values {
     pub(crate) fn new(reference: &Reference) -> Self {
-        let (constants, numbers, codes) = (Vec::new(), Table::default(), Vec::new());
-        Self { reference: reference.clone(), constants, numbers, codes }
+        let reference = reference.clone();
+        Self { reference, constants: Vec::new(), numbers: Table::default(), codes: Vec::new() }
     }
 
     /// The number of a value.

@@ -1,10 +1,14 @@
-//! Claims as text, and what their form says.
+//! Claims as text, with their forms and residuals.
 
 use evc_base::SourceMap;
 use evc_reference::Reference;
+use evc_runtime::{Loc, Value};
 use evc_sema::{Includes, Library, Others};
+use expect_test::expect;
 
-use crate::{is_promise, observed};
+use crate::{Automaton, Form, Reading, Samples, Seen, Truth};
+
+mod show;
 
 /// A specification that must be free of errors.
 fn reference(text: &str) -> Reference {
@@ -21,45 +25,115 @@ fn reference(text: &str) -> Reference {
     let (hir, found) = evc_sema::analyse_with(&program, others);
     findings.extend(found);
     assert!(findings.is_empty(), "{findings:#?}");
-    Reference::new(&hir, &sources, &[]).unwrap()
+    Reference::new(&hir, &sources, &[]).unwrap().at(["a", "b"].map(Loc::new))
+}
+
+/// The automaton of the violation of a proposition about `send` and `deliver`.
+fn automaton(definitions: &str) -> Automaton {
+    let messages = "specification posts input send : Int internal deliver : Int";
+    let reference = reference(&format!("{messages} {definitions} main Null"));
+    Automaton::of_violation(&reference, reference.claim("claim").unwrap()).unwrap()
+}
+
+fn form(proposition: &str) -> Form {
+    automaton(&format!("let claim = {proposition} ;;")).form
+}
+
+/// The residuals of a proposition about one class after each of its values, and whether they are
+/// violations then.
+fn residuals(proposition: &str, values: &[i64]) -> String {
+    let mut automaton = automaton(&format!("let claim = {proposition} ;;"));
+    let mut states = automaton.initial();
+    let mut text = String::new();
+    for value in values {
+        let seen =
+            Seen { loc: Loc::new("a"), values: vec![vec![Value::Int(*value)]], outputs: vec![] };
+        if let Some(letter) = automaton.letter(&seen).unwrap() {
+            states =
+                states.iter().flat_map(|state| automaton.after(*state, letter).to_vec()).collect();
+        }
+        states.sort_unstable();
+        states.dedup();
+        text += &format!("after {value}:\n");
+        for state in &states {
+            let is_violated = automaton.is_true_now(*state, &mut Samples::new()) == Truth::True;
+            let mark = if is_violated { " (violation)" } else { "" };
+            text += &format!("  {}{mark}\n", automaton.formulas.show(*state));
+        }
+    }
+    text
 }
 
 #[test]
 fn only_complete_runs_violate_what_later_events_can_fulfil() {
-    let text = "specification posts
-         input send : Int
-         internal deliver : Int
-         let past = forall e : Event. forall n : Int. deliver'base observes n @ e =>
-           (exists d : Event. (d before e) /\\ send'base observes n @ d) ;;
-         let now = forall e : Event. forall n : Int. deliver'base observes n @ e =>
-           (exists d : Event. (d l-before e \\/ d = e) /\\ send'base observes n @ d) ;;
-         let later = forall e : Event. forall n : Int. send'base observes n @ e =>
-           (exists d : Event. (e before d) /\\ deliver'base observes n @ d) ;;
-         let ever = forall e : Event. forall n : Int. send'base observes n @ e =>
-           (exists d : Event. deliver'base observes n @ d) ;;
-         let some = exists e : Event. exists n : Int. send'base observes n @ e ;;
-         let never = not (exists e : Event. exists n : Int. send'base observes n @ e) ;;
-         let same = forall d e : Event. forall m n : Int.
-           send'base observes m @ d /\\ send'base observes n @ e => m = n ;;
-         let named = later ;;
-         main Null";
-    let reference = reference(text);
-    let is_promise = |name: &&str| is_promise(&reference, reference.claim(name).unwrap()).unwrap();
-    let all = ["past", "now", "later", "ever", "some", "never", "same", "named"];
-    let promises: Vec<_> = all.into_iter().filter(is_promise).collect();
-    assert_eq!(promises, ["later", "ever", "some", "named"]);
+    let each = |rest: &str| {
+        form(&format!(
+            r"forall e : Event. forall n : Int. send'base observes n @ e =>
+              exists d : Event. deliver'base observes n @ d {rest}"
+        ))
+    };
+    assert!(!each(r"/\ d before e").is_liveness);
+    assert!(!each(r"/\ (d l-before e \/ d = e)").is_liveness);
+    assert!(each(r"/\ e before d").is_liveness);
+    assert!(each("").is_liveness);
+    assert!(form("exists e : Event. send'base observes 1 @ e").is_liveness);
+    assert!(!form("not (exists e : Event. send'base observes 1 @ e)").is_liveness);
+    assert!(!form(r"1 = 1 \/ 1 = 2").is_liveness);
+}
+
+#[test]
+fn the_order_of_a_run_stands_for_causes_only_around_one_event() {
+    let reading = |body: &str| form(&format!("forall e : Event. {body}")).reading;
+    assert_eq!(reading("forall d : Event. not (d before e)"), Reading::Complete);
+    assert_eq!(reading("exists d : Event. d before e"), Reading::Causes);
+    assert_eq!(reading("exists d : Event. e before d"), Reading::Effects);
+    assert_eq!(reading(r"exists d : Event. d before e \/ e before d"), Reading::Incomplete);
 }
 
 #[test]
 fn predicates_with_parameters_are_seen_through() {
-    let text = "specification posts
-         input send : Int
-         internal deliver : Int
-         let sent n e = exists d : Event. (d before e) /\\ send'base observes n @ d ;;
-         let all = forall e : Event. forall n : Int. deliver'base observes n @ e => sent n e ;;
-         let both = forall e : Event. if location e = location e then all else all ;;
-         main Null";
-    let reference = reference(text);
-    let count = |name| observed(&reference, reference.claim(name).unwrap()).unwrap().len();
-    assert_eq!([count("all"), count("both")], [2, 2]);
+    let automaton = automaton(
+        r"let sent n e = exists d : Event. (d before e) /\ send'base observes n @ d ;;
+        let claim = forall e : Event. forall n : Int.
+          deliver'base observes n @ e => (if n > 0 then sent n e else sent 0 e) ;;",
+    );
+    assert_eq!(automaton.observed.len(), 2);
+    expect![[""]]
+        .assert_eq(&automaton.formulas.show(automaton.formula).replace("∨ (¬f", "∨\n  (¬f"));
+}
+
+#[test]
+fn each_event_that_may_be_the_first_of_a_pair_leaves_a_residual() {
+    let rising = r"forall d e : Event. forall m n : Int.
+        send'base observes m @ d /\ send'base observes n @ e /\ d before e => m < n";
+    expect![[r#"
+        after 1:
+          ∃e355. ∃e357. (e355<e357 ∧ ∃v359. (C0(v359, e355) ∧ ∃v360. (C0(v360, e357) ∧ ¬f())))
+          ∃e357. ∃v360. (C0(v360, e357) ∧ ¬f(1))
+        after 3:
+          ∃e355. ∃e357. (e355<e357 ∧ ∃v359. (C0(v359, e355) ∧ ∃v360. (C0(v360, e357) ∧ ¬f())))
+          ∃e357. ∃v360. (C0(v360, e357) ∧ ¬f(1))
+          ∃e357. ∃v360. (C0(v360, e357) ∧ ¬f(3))
+        after 2:
+          true (violation)
+          ∃e355. ∃e357. (e355<e357 ∧ ∃v359. (C0(v359, e355) ∧ ∃v360. (C0(v360, e357) ∧ ¬f())))
+          ∃e357. ∃v360. (C0(v360, e357) ∧ ¬f(1))
+          ∃e357. ∃v360. (C0(v360, e357) ∧ ¬f(2))
+    "#]]
+    .assert_eq(&residuals(rising, &[1, 3, 2]));
+}
+
+#[test]
+fn a_value_that_is_chosen_first_is_ruled_out_by_events() {
+    let one_value = r"exists v : Int. forall e : Event. forall n : Int.
+        send'base observes n @ e => n = v";
+    expect![[r#"
+        after 1:
+          ∃e355. ∃v357≠1. C0(v357, e355)
+        after 1:
+          ∃e355. ∃v357≠1. C0(v357, e355)
+        after 2:
+          true (violation)
+    "#]]
+    .assert_eq(&residuals(one_value, &[1, 1, 2]));
 }

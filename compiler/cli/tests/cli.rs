@@ -56,6 +56,8 @@ mod saved;
 mod silence;
 #[path = "cli/simulations.rs"]
 mod simulations;
+#[path = "cli/soundness.rs"]
+mod soundness;
 #[path = "cli/states.rs"]
 mod states;
 #[path = "cli/statuses.rs"]

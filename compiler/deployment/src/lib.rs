@@ -16,9 +16,12 @@ use evc_net::config::ConfigError;
 use evc_reference::Reference;
 use evc_runtime::{Fault, Function, Header, Loc, Schema, Value};
 
+mod filter;
 mod liars;
 mod nodes;
 pub mod service;
+
+pub use filter::MessageFilter;
 
 /// Why a specification cannot run with a configuration. The user can correct all of these.
 #[derive(Debug, thiserror::Error)]

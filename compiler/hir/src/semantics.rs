@@ -20,7 +20,9 @@ use evc_syntax::ast::{self, ItemKind, PatternKind};
 use smol_str::SmolStr;
 
 use crate::ty::{Con, View};
-use crate::{Def, DefId, Expr, ExprKind, Hir, IncludeId, ParamId, Property, Refinement};
+use crate::{
+    Def, DefId, DefKind, Expr, ExprKind, Hir, IncludeId, ParamId, Property, Quantifier, Refinement,
+};
 use dependencies::Dependencies;
 pub use hypotheses::without_conclusion;
 use statement::Statement;
@@ -64,6 +66,27 @@ pub fn parameters<'h>(hir: &'h Hir, claims: impl IntoIterator<Item = &'h Expr>) 
 /// Whether an expression says something of events, directly or through definitions.
 pub fn depends_on_events(hir: &Hir, expr: &Expr) -> bool {
     Dependencies::of(hir, [expr]).events
+}
+
+/// Whether an expression is the library's `linearizable`.
+pub fn is_linearizable(hir: &Hir, expr: &Expr) -> bool {
+    let ExprKind::Constant(id, _) = expr.kind else { return false };
+    hir[id].library && hir[id].name == "linearizable"
+}
+
+/// The arguments of `linearizable`, if a claim says nothing else, perhaps for all values of some
+/// variables.
+pub fn linearizability<'h>(hir: &'h Hir, claim: &'h Expr) -> Option<[&'h Expr; 4]> {
+    match &claim.kind {
+        ExprKind::Global(id, _) if hir[*id].kind != DefKind::LetRec => {
+            linearizability(hir, &hir[*id].body)
+        }
+        ExprKind::Quantified(Quantifier::Forall, _, body) => linearizability(hir, body),
+        _ => {
+            let (head, args) = claim.spine();
+            args.try_into().ok().filter(|_| is_linearizable(hir, head))
+        }
+    }
 }
 
 /// The hypotheses of a property besides its assumptions: the parameters whose constraints hold, and

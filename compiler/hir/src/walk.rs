@@ -1,6 +1,6 @@
 //! Traversals of expressions and patterns.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::Span;
 
@@ -186,6 +186,30 @@ impl Expr {
     pub fn each_mut(&mut self, visit: &mut dyn FnMut(&mut Self)) {
         visit(self);
         self.children_mut().into_iter().for_each(|child| child.each_mut(visit));
+    }
+
+    /// The variables that it uses and does not bind.
+    pub fn free_variables(&self) -> BTreeSet<LocalId> {
+        let mut used = BTreeSet::new();
+        let mut bound = BTreeSet::new();
+        let mut bind = |id| {
+            bound.insert(id);
+        };
+        self.each(&mut |part| match &part.kind {
+            ExprKind::Local(id, _) => {
+                used.insert(*id);
+            }
+            ExprKind::Lambda(pat, _) | ExprKind::Let(pat, ..) | ExprKind::ClassRec(pat, ..) => {
+                pat.each_variable(&mut bind);
+            }
+            ExprKind::Case(_, arms) => {
+                arms.iter().for_each(|(pat, _)| pat.each_variable(&mut bind))
+            }
+            ExprKind::LetRec(id, ..) => bind(*id),
+            ExprKind::Quantified(_, variables, _) => variables.iter().copied().for_each(&mut bind),
+            _ => {}
+        });
+        &used - &bound
     }
 
     /// The body inside all leading lambdas, and their number.

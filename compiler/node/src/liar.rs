@@ -10,14 +10,13 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use evc_deployment::Deployment;
+use evc_deployment::{Deployment, Unfit};
 use evc_interp::{Machine, Message, Messages};
 use evc_ir::System;
 use evc_runtime::effects::Send;
 use evc_runtime::rng::Rng;
 use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{Effects, Fault, Fixed, Loc, Process, Schema, Signed, Storage, Value};
-use evc_verify::{Outcome, Trouble};
 
 use crate::lies::{Knowledge, Lies, answers};
 
@@ -51,9 +50,9 @@ pub fn with_liars(
     nodes: Vec<(Loc, Option<Machine>)>,
     liars: &[Loc],
     seed: u64,
-) -> Outcome<Vec<(Loc, Option<Actor>)>> {
+) -> Result<Vec<(Loc, Option<Actor>)>, Unfit> {
     if let Some(absent) = liars.iter().find(|liar| nodes.iter().all(|(loc, _)| loc != *liar)) {
-        return Err(Trouble::Other(format!("`{absent}` does not run here, so it cannot lie")));
+        return Err(Unfit::Liars(format!("`{absent}` does not run here, so it cannot lie")));
     }
     let schema = deployment.program(system)?.schema();
     let lying = deployment.with_liars(liars);

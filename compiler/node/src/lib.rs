@@ -6,12 +6,11 @@
 mod liar;
 mod lies;
 
-use evc_deployment::Deployment;
+use evc_deployment::{Deployment, Unfit};
 use evc_interp::{Machine, Messages};
 use evc_ir::System;
 use evc_net::{Config, Options, RunError};
 use evc_runtime::Loc;
-use evc_verify::Outcome;
 
 use liar::Actor;
 pub use lies::{Knowledge, Lie, Lies, answers};
@@ -39,7 +38,7 @@ impl Nodes {
         nodes: Vec<(Loc, Option<Machine>)>,
         liars: &[Loc],
         seed: u64,
-    ) -> Outcome<Self> {
+    ) -> Result<Self, Unfit> {
         let nodes = liar::with_liars(deployment, system, nodes, liars, seed)?;
         Ok(Self { nodes, liars: liars.to_vec() })
     }

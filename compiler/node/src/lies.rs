@@ -2,14 +2,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_deployment::Deployment;
+use evc_deployment::{Deployment, Unfit};
 use evc_ir::System;
+use evc_liars::signatures;
 use evc_runtime::canonical::each_signed;
 use evc_runtime::effects::Send;
 use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
 use evc_runtime::{Effects, Fixed, Loc, Process, Value};
-use evc_verify::{Outcome, signatures};
 
 /// The number of bodies that liars try for each header.
 const BODIES_MAX: usize = 500;
@@ -42,14 +42,18 @@ impl Lies {
     ///
     /// # Errors
     /// If the runs without liars cannot be explored.
-    pub fn new(deployment: &Deployment, system: &System, tellers: &[Loc]) -> Outcome<Fixed<Self>> {
+    pub fn new(
+        deployment: &Deployment,
+        system: &System,
+        tellers: &[Loc],
+    ) -> Result<Fixed<Self>, Unfit> {
         let liars = deployment.liars.clone();
         let mut facts = BTreeMap::new();
         let mut number = |value| {
             let next = facts.len();
             *facts.entry(value).or_insert(next)
         };
-        let all = evc_verify::lies(deployment, system, BODIES_MAX)?.into_iter();
+        let all = evc_liars::lies(deployment, system, BODIES_MAX)?.into_iter();
         let all = all.filter(|(by, ..)| tellers.contains(by)).map(|(by, to, msg)| {
             let needs = signatures(&msg.body, &liars, false).into_iter().map(&mut number);
             Lie { by, to, needs: needs.collect(), msg }

@@ -1,17 +1,19 @@
-//! Values and expressions for those who reason about claims without a run.
+//! Values and expressions outside of a run.
 //!
-//! They evaluate expressions on values that classes have produced, and need to know which of these
-//! values are equal.
+//! The analysis of claims evaluates expressions on values that classes have produced, and needs to
+//! know which of these values are equal.
 
 use std::cmp::Ordering;
 use std::sync::{Arc, PoisonError};
 
+use evc_base::Span;
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Expr, LocalId};
 use evc_runtime::value::Msg;
 use evc_runtime::{Fault, Loc, Value};
 
 use crate::judge::{self, Occurring, WORK_MAX};
+use crate::linearizability::Effect;
 use crate::meaning::{Env, Meaning};
 use crate::past::{Here, Past};
 use crate::run::{Output, Run};
@@ -20,7 +22,7 @@ use crate::{Reference, boundary, equality, stack};
 /// A value of a specification. Equal values have equal structures.
 #[derive(Clone, Debug)]
 pub struct Datum {
-    meaning: Meaning,
+    pub(crate) meaning: Meaning,
     structure: Value,
 }
 
@@ -53,7 +55,7 @@ pub enum Unseen {
 }
 
 impl Datum {
-    fn new(meaning: Meaning) -> Option<Self> {
+    pub(crate) fn new(meaning: Meaning) -> Option<Self> {
         let structure = equality::structure(&meaning)?;
         Some(Self { meaning, structure })
     }
@@ -111,6 +113,12 @@ impl Datum {
         let (firsts, rest) = parts.split_at_checked(count.checked_sub(1)?)?;
         let rest = (!rest.is_empty()).then(|| Meaning::rest(rest))?;
         firsts.iter().cloned().chain([rest]).map(Self::new).collect()
+    }
+
+    /// The first component of a tuple, and all remaining ones.
+    pub fn pair(&self) -> Option<(Self, Self)> {
+        let (first, rest) = self.meaning.as_pair()?;
+        Self::new(first).zip(Self::new(rest))
     }
 
     /// The content of a left or right injection, and whether it is a left one.
@@ -183,6 +191,43 @@ impl Reference {
         Datum::new(meaning).ok_or(NoDatum::Function)
     }
 
+    /// What the function of a sequential object returns for an operation and a state.
+    ///
+    /// Must run inside [`Reference::at_ease`].
+    ///
+    /// # Errors
+    /// If it has no value.
+    pub fn perform(
+        &self,
+        function: &Expr,
+        operation: &Datum,
+        state: &Datum,
+    ) -> Result<Effect<Datum>, NoDatum> {
+        stack::allow(WORK_MAX);
+        let meaning = self.eval(function, &Env::default()).map_err(NoDatum::Fault)?;
+        let effect = self.effect(&meaning, operation, state, function.span);
+        effect.map_err(NoDatum::Fault)?.ok_or(NoDatum::Function)
+    }
+
+    /// The result and the next state that a function returns for an operation and a state; `None`
+    /// if they contain functions.
+    pub(crate) fn effect(
+        &self,
+        function: &Meaning,
+        operation: &Datum,
+        state: &Datum,
+        span: Span,
+    ) -> Result<Option<Effect<Datum>>, Fault> {
+        let args = [operation.meaning.clone(), state.meaning.clone()];
+        let pair = Datum::new(self.apply_all(function.clone(), args, span)?);
+        Ok(pair.and_then(|pair| pair.pair()).map(|(result, state)| Effect { result, state }))
+    }
+
+    /// A value of that type as processes have it; `None` if it contains a function.
+    pub fn exported(&self, datum: &Datum, ty: TyId, span: Span) -> Option<Value> {
+        self.leave(&datum.meaning, ty, span)
+    }
+
     /// A value that a class of that type has produced; `None` if it is not of the type.
     pub fn produced(&self, class: TyId, value: &Value) -> Option<Datum> {
         let View::Con(Con::Class, [ty]) = self.program.hir.types.view(class) else { return None };
@@ -235,12 +280,17 @@ impl Universe {
         Self { occurring: Occurring::of(reference, &run) }
     }
 
-    /// Adds a value that a class of that type has produced. Returns whether it is new.
-    pub fn add(&mut self, reference: &Reference, class: TyId, value: &Datum) -> bool {
+    /// Adds a value that a class of that type has produced.
+    pub fn add(&mut self, reference: &Reference, class: TyId, value: &Datum) {
         let View::Con(Con::Class, [ty]) = reference.program.hir.types.view(class) else {
-            return false;
+            panic!("the type checker accepts only classes here");
         };
-        self.occurring.add(reference, &value.meaning, *ty)
+        self.occurring.add(reference, &value.meaning, *ty);
+    }
+
+    /// Adds the body of a message.
+    pub fn add_message(&mut self, reference: &Reference, msg: &Msg) {
+        self.occurring.message(reference, msg);
     }
 
     /// The values of a type; `None` if none occurs, or they cannot be compared.

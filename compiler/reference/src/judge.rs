@@ -6,7 +6,7 @@
 //! location.
 //!
 //! - `property` has the statements of the kinds of property, `supposition` what they all suppose,
-//!   `proposition` decides propositions.
+//!   `proposition` decides propositions, and `linearizable` the one of the library.
 //! - `range` says over which values a quantifier goes. If the proposition itself bounds a variable,
 //!   as `X observes n @ e => …` does, its values are those that are observed there. Otherwise it
 //!   has all events of the run, or all values of a type with few. Of other types only the values
@@ -15,9 +15,10 @@
 //!
 //! The work for each property is limited. A property that exceeds the limit is not evaluated.
 
+mod compared;
 mod conflict;
 mod index;
-mod instance;
+mod linearizable;
 mod property;
 mod proposition;
 mod range;
@@ -31,7 +32,7 @@ use std::ptr::from_ref;
 use std::sync::{Arc, PoisonError};
 
 use evc_base::Span;
-use evc_hir::semantics::{parameters, without_conclusion};
+use evc_hir::semantics::{linearizability, parameters, without_conclusion};
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{
     Connective, DefId, Expr, ExprKind, LocalId, ParamId, Property, PropertyId, PropertyKind,
@@ -46,7 +47,6 @@ use crate::past::{Here, Past};
 use crate::run::{Happened, Life, Run};
 use crate::{Program, Reference, stack};
 
-pub use instance::{Candidates, instantiate};
 use proposition::Truth;
 pub(crate) use range::Occurring;
 use related::Relations;
@@ -92,6 +92,27 @@ pub enum NoClaim {
         /// Its type, as evml text.
         ty: String,
     },
+}
+
+/// The verdicts on the claims of a run.
+pub struct Judged {
+    /// One for each claim.
+    pub verdicts: Vec<Verdict>,
+    /// The number of expressions that were evaluated for them.
+    pub work: u64,
+}
+
+/// How claims are judged.
+#[derive(Clone, Copy)]
+pub(crate) struct Effort {
+    /// The maximum number of expressions per claim.
+    pub(crate) work_max: u64,
+    /// Whether quantifiers try all events one by one.
+    pub(crate) tries_all: bool,
+}
+
+impl Effort {
+    pub(crate) const USUAL: Self = Self { work_max: WORK_MAX, tries_all: false };
 }
 
 impl Reference {
@@ -155,7 +176,7 @@ impl Reference {
             Claim::Property(id) => (hir[id].include, &hir[id].name),
             Claim::Definition(id) => (hir[id].include, &hir[id].name),
             Claim::Refinement(at) => return self.refinement(at).name.to_string(),
-            Claim::Guarantee(_) => match self.guaranteed(claim).map(|expr| &expr.kind) {
+            Claim::Guarantee(_) => match self.proposition(claim).map(|expr| &expr.kind) {
                 Some(ExprKind::Global(id, _)) => (hir[*id].include, &hir[*id].name),
                 Some(ExprKind::Param(id)) => (None, &hir[*id].name),
                 Some(ExprKind::Constant(id, _)) => (None, &hir[*id].name),
@@ -163,6 +184,16 @@ impl Reference {
             },
         };
         include.map_or_else(|| name.to_string(), |id| format!("{}_{name}", hir[id].name))
+    }
+
+    /// The proposition of a guarantee or a definition.
+    pub fn proposition(&self, claim: Claim) -> Option<&Expr> {
+        let hir = &self.program.hir;
+        match claim {
+            Claim::Guarantee(at) => hir.guarantees.get(at as usize),
+            Claim::Definition(id) => Some(&hir[id].body),
+            Claim::Property(_) | Claim::Refinement(_) => None,
+        }
     }
 
     /// Whether a claim says what holds from some time on.
@@ -224,7 +255,7 @@ impl Reference {
                 });
                 Err(steps.collect::<Vec<_>>().join(" and "))
             }
-            Claim::Guarantee(_) => match self.guaranteed(claim) {
+            Claim::Guarantee(_) => match self.proposition(claim) {
                 Some(Expr { kind: ExprKind::Global(id, _), .. }) => Ok(&hir[*id].body),
                 Some(expr) => Ok(expr),
                 None => Err(String::new()),
@@ -243,31 +274,20 @@ impl Reference {
         refinements.get(at as usize).expect("a claim of this specification")
     }
 
-    fn guaranteed(&self, claim: Claim) -> Option<&Expr> {
-        let Claim::Guarantee(at) = claim else { return None };
-        self.program.hir.guarantees.get(at as usize)
-    }
-
     /// Checks some claims on a finished run.
     ///
     /// # Panics
     /// If a claim comes from another specification.
     pub fn judge(&self, run: &Run, claims: &[Claim]) -> Vec<Verdict> {
-        self.judge_within(run, claims, WORK_MAX)
+        self.judge_by(run, claims, Effort::USUAL).verdicts
     }
 
-    /// The same with a limit on the number of expressions per claim.
-    pub(crate) fn judge_within(&self, run: &Run, claims: &[Claim], work: u64) -> Vec<Verdict> {
-        self.judge_by(run, claims, (work, false))
+    /// The same, with the work that it took.
+    pub fn judge_measured(&self, run: &Run, claims: &[Claim]) -> Judged {
+        self.judge_by(run, claims, Effort::USUAL)
     }
 
-    /// The same, with a flag for trying all events one by one.
-    pub(crate) fn judge_by(
-        &self,
-        run: &Run,
-        claims: &[Claim],
-        (work, tries_all): (u64, bool),
-    ) -> Vec<Verdict> {
+    pub(crate) fn judge_by(&self, run: &Run, claims: &[Claim], effort: Effort) -> Judged {
         // Claims that observe the same outputs share their events.
         let mut alike: BTreeMap<BTreeSet<Header>, Vec<Claim>> = BTreeMap::new();
         for claim in claims {
@@ -276,19 +296,21 @@ impl Reference {
             alike.entry(outputs).or_default().push(*claim);
         }
         let mut verdicts = BTreeMap::new();
+        let mut work = 0;
         for (headers, claims) in alike {
             let outputs = (!headers.is_empty()).then(|| run.with_outputs(&headers));
             stack::ample(|| {
                 let mut judge = Judge::new(self, outputs.as_ref().unwrap_or(run));
-                judge.tries_all = tries_all;
+                judge.tries_all = effort.tries_all;
                 for claim in claims {
-                    stack::allow(work);
+                    stack::allow(effort.work_max);
                     verdicts.insert(claim, judge.claim(claim));
+                    work += effort.work_max - stack::allowed();
                 }
             });
         }
         let verdict = |claim| verdicts.get(claim).cloned().expect("every claim was judged");
-        claims.iter().map(verdict).collect()
+        Judged { verdicts: claims.iter().map(verdict).collect(), work }
     }
 
     /// The headers of the outputs that a claim observes.
@@ -303,8 +325,9 @@ impl Reference {
                 });
                 named_messages(hir, [class, body].into_iter().chain(with).chain(assumptions))
             }
-            Claim::Guarantee(_) => named_messages(hir, self.guaranteed(claim)),
-            Claim::Definition(id) => named_messages(hir, [&hir[id].body]),
+            Claim::Guarantee(_) | Claim::Definition(_) => {
+                named_messages(hir, self.proposition(claim))
+            }
             Claim::Refinement(at) => {
                 named_messages(hir, self.refinement(at).steps.iter().map(|step| &step.class))
             }
@@ -399,6 +422,10 @@ struct Judge<'a> {
     samples: BTreeMap<String, usize>,
     /// The variables of `forall` for which the last proposition was false.
     counterexample: Vec<(LocalId, Meaning)>,
+    /// The calls for which the last `linearizable` was false.
+    conflict: Violation,
+    /// Whether a `linearizable` of this claim has observed an answer.
+    has_answers: bool,
     /// The results of the assumptions.
     assumed: BTreeMap<DefId, Assumed>,
     /// Whether only the values of the observed classes are known of the run.
@@ -424,6 +451,8 @@ impl<'a> Judge<'a> {
             occurring: None,
             samples: BTreeMap::new(),
             counterexample: Vec::new(),
+            conflict: Violation::default(),
+            has_answers: false,
             assumed: BTreeMap::new(),
             is_excerpt: false,
             states: None,
@@ -432,14 +461,16 @@ impl<'a> Judge<'a> {
 
     fn claim(&mut self, claim: Claim) -> Verdict {
         self.samples.clear();
+        self.conflict = Violation::default();
+        self.has_answers = false;
         let hir = &self.reference.program.hir;
         let verdict = match claim {
             Claim::Property(id) => self.property(&hir[id]),
-            Claim::Guarantee(_) => {
-                let expr = self.reference.guaranteed(claim).expect("a claim of this specification");
+            Claim::Guarantee(_) | Claim::Definition(_) => {
+                let expr =
+                    self.reference.proposition(claim).expect("a claim of this specification");
                 self.proposition(expr)
             }
-            Claim::Definition(id) => self.proposition(&hir[id].body),
             Claim::Refinement(at) => self.refinement(self.reference.refinement(at)),
         };
         verdict.unwrap_or_else(|trouble| Verdict::NotEvaluated(trouble.into()))
@@ -469,6 +500,9 @@ impl<'a> Judge<'a> {
     /// If finding that out takes too much work, it counts as saying something.
     fn is_vacuous(&mut self, expr: &Expr) -> Decided<bool> {
         let Program { hir, hypotheses, .. } = &*self.reference.program;
+        if linearizability(hir, expr).is_some() {
+            return Ok(!self.has_answers);
+        }
         let mut known = hypotheses.lock().unwrap_or_else(PoisonError::into_inner);
         let bare = known
             .entry(from_ref(expr).addr())
@@ -500,9 +534,10 @@ impl<'a> Judge<'a> {
 
     /// The violation of the last proposition.
     fn violation(&mut self) -> Violation {
+        let mut violation = std::mem::take(&mut self.conflict);
         let variables = std::mem::take(&mut self.counterexample);
-        let variables = variables.into_iter().map(|(id, value)| self.variable(id, &value));
-        Violation { variables: variables.collect(), ..Violation::default() }
+        violation.variables.extend(variables.iter().map(|(id, value)| self.variable(*id, value)));
+        violation
     }
 
     fn variable(&self, id: LocalId, value: &Meaning) -> (String, Shown) {

@@ -41,6 +41,7 @@ mod halting;
 mod heard;
 pub mod judge;
 mod library;
+pub mod linearizability;
 mod meaning;
 mod offers;
 mod operate;
@@ -307,8 +308,14 @@ impl Reference {
         Fault::new(kind, self.site(span))
     }
 
-    /// The place of a fault: for one in the library, the place where the specification calls it.
-    fn site(&self, span: Span) -> Site {
+    /// Whether a place is in the library.
+    pub fn is_library(&self, span: Span) -> bool {
+        self.program.sources.is_library(span)
+    }
+
+    /// A place as messages cite it: for one in the library, the place where the specification calls
+    /// it.
+    pub fn site(&self, span: Span) -> Site {
         let cited = self.program.sources.cited(self.own_place(span));
         cited.map_or(Site::UNKNOWN, |(file, at)| Site::of(file, at.line, at.column))
     }

@@ -27,7 +27,8 @@ impl Reference {
         args: Vec<Meaning>,
         span: Span,
     ) -> Evaluated {
-        if args.len() < primitive.arity() {
+        // A proposition is decided on a whole run.
+        if args.len() < primitive.arity() || primitive == Primitive::Linearizable {
             return Ok(Meaning::Operator(Operator::Primitive(primitive), args.into()));
         }
         match (primitive, &args[..]) {

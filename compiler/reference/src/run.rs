@@ -27,7 +27,7 @@ pub struct Run {
     lives: Vec<Life>,
     /// The outputs.
     outputs: Vec<(Sent, Output)>,
-    /// Further messages of the original runs, for an excerpt.
+    /// Further messages whose values count as occurring.
     others: Vec<Msg>,
     /// The liars. Messages to them are no outputs, because claims are about honest locations.
     liars: BTreeSet<Loc>,
@@ -138,6 +138,13 @@ impl Run {
         self
     }
 
+    /// The same run, in which the values of some messages occur even if these are not received.
+    #[must_use]
+    pub fn knowing(mut self, messages: Vec<Msg>) -> Self {
+        self.others = messages;
+        self
+    }
+
     /// The same run as one that stays as it is, or returns to its last state for ever. The messages
     /// in flight never arrive there, because these nodes have stopped.
     #[must_use]
@@ -213,11 +220,12 @@ impl Run {
     pub(crate) fn with_outputs(&self, headers: &BTreeSet<Header>) -> Self {
         let outputs = self.outputs.iter().filter(|(_, own)| headers.contains(&own.msg.header));
         let mut outputs = outputs.peekable();
-        let (lives, end) = (self.lives.clone(), self.end.clone());
-        let mut run = Self { lives, end, ..Self::default() };
+        let mut run = Self { lives: self.lives.clone(), end: self.end.clone(), ..Self::default() };
+        run.others.clone_from(&self.others);
         run.outputs.clone_from(&self.outputs);
         // Maps the events of this run to the other one, with the lives of external locations.
-        let (mut places, mut outside) = (Vec::new(), BTreeMap::new());
+        let mut places = Vec::new();
+        let mut outside = BTreeMap::new();
         for (at, event) in self.events.iter().enumerate() {
             let cause = event.cause.and_then(|cause| places.get(cause as usize)).copied();
             places.push(run.events.len() as u64);

@@ -114,6 +114,11 @@ pub(crate) fn allow(work: u64) {
     change(|depth| depth.work = work);
 }
 
+/// The number of expressions that this thread may still evaluate.
+pub(crate) fn allowed() -> u64 {
+    DEPTH.get().work
+}
+
 /// Counts as the evaluation of this number of expressions.
 pub(crate) fn spend(work: u64) {
     change(|depth| depth.work = depth.work.saturating_sub(work));

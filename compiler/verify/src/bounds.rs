@@ -48,6 +48,14 @@ impl Bounds {
         Network { drop: self.drop, copies, expects: true, ..self.network }
     }
 
+    /// Whether large searches count what a node does unnoticed as one step with the next one. Other
+    /// reductions of orders do not know liars.
+    pub(crate) fn has_transactions(&self) -> bool {
+        self.lies.is_some()
+            && self.reductions.contains(&ReductionKind::Order)
+            && self.options().allow_transactions(self.network)
+    }
+
     /// The options for `evc_check`.
     pub fn options(&self) -> Options {
         let Self { states_max, depth_max, memory_max_bytes, threads, faults, .. } = *self;

@@ -1,184 +1,88 @@
-//! Refinements of distributed specifications: whether every run is one of another specification
-//! whose processes send messages to each other.
+//! A refined specification whose processes send messages to each other, as a deterministic
+//! automaton.
 //!
-//! The steps of the other specification depend on the values that classes of this one have, so a
-//! first search collects them. Then the other specification is explored with these steps. The last
-//! search compares both, as for a specification that is one process. All of this is repeated with a
-//! greater depth until a violation is found or every state has been visited.
+//! Its steps are the values that classes of the refining specification have, so its states are
+//! computed when a search reaches them.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, BTreeSet};
 
-use evc_check::{
-    Automaton, Faults, Limit, Monitor, Observer, Options, Progress, Reduction, Report, SightId,
-    System, Verdict,
-};
-use evc_hir::{Direction, Refinement, Step};
-use evc_interp::{Machine, Message, Program};
-use evc_runtime::{Effects, Loc, Process, Send};
+use evc_claims::{Refused, Seen};
+use evc_hir::{Direction, MessageId, Refinement};
+use evc_interp::{Machine, Message};
+use evc_runtime::{Effects, Fault, Loc, Process, Send};
+use foldhash::fast::FixedState;
+use indexmap::IndexSet;
 
-use crate::process::DifferentialProcess;
-use crate::steps::taken;
-use crate::supervisor::Meter;
-use crate::task::{Task, reason};
-use crate::trouble::{Outcome, input};
+use crate::task::Task;
+use crate::trouble::Outcome;
 
-/// The maximum number of states of a refined specification, times the number of distinct steps.
-const PAIRS_MAX: usize = 20_000_000;
-
-/// The depth of the first search. A violation is often near, and there may be no end of states.
-const DEPTH_FIRST: u32 = 16;
-
-/// The steps that a specification takes in the refined one at an event: there, and in that order.
-type Taken = (Loc, Vec<Message>);
-
-/// The result of a comparison, and whether the system takes no step in the refined specification.
-pub(crate) type Compared = (Report<Message>, bool);
-
-/// Sees the steps that a system takes in a distributed specification.
-struct DistributedSteps<'a> {
-    /// The number of declared messages; messages with greater numbers are observations.
-    declared: usize,
-    steps: &'a [Step],
-    /// The steps at an event, as they are numbered in the automaton of the refined specification.
-    known: BTreeMap<Taken, u32>,
-    sights: BTreeMap<Taken, SightId>,
-    rules: Monitor,
-}
-
-impl Task<'_> {
-    /// Compares a system with a distributed specification.
-    pub(crate) fn compare_distributed(
-        &self,
-        system: &System<DifferentialProcess>,
-        (refinement, declared): (&Refinement, usize),
-        meter: &mut dyn Meter,
-    ) -> Outcome<Result<Compared, String>> {
-        let program = match evc_lower::lower(&refinement.spec, &refinement.name) {
-            Ok(refined) => self.session.program(&refined)?,
-            Err(found) => return Ok(Err(reason(found))),
-        };
-        let own = self.bounds.options();
-        let mut depth = DEPTH_FIRST;
-        loop {
-            let depth_max = Some(own.depth_max.map_or(depth, |own| own.min(depth)));
-            let options = Options { depth_max, ..own };
-            let steps = |known, rules| {
-                let (steps, sights) = (&refinement.steps[..], BTreeMap::new());
-                DistributedSteps { declared, steps, known, sights, rules }
-            };
-            let mut seen = steps(BTreeMap::new(), Monitor::default());
-            // Steps that fault are reported by the next search.
-            let all = Options { faults: Faults::Allowed, ..options };
-            let mut progress = |progress: &Progress| meter.watch(progress);
-            let report = evc_check::watch(system, &mut seen, Reduction::NONE, &all, &mut progress);
-            let is_over = match report.map_err(input)?.verdict {
-                Verdict::Verified => true,
-                Verdict::Incomplete(Limit::Depth(_)) => depth_max == own.depth_max,
-                _ => return Ok(Err("a limit ended its search".to_owned())),
-            };
-            let taken: Vec<_> = seen.sights.into_keys().collect();
-            let automaton = match (Refined { refinement, program: &program }).explore(&taken, meter)
-            {
-                Ok(automaton) => automaton,
-                Err(reason) => return Ok(Err(reason)),
-            };
-            let mut watcher =
-                steps(taken.into_iter().zip(0..).collect(), Monitor::refining(automaton));
-            let mut progress = |progress: &Progress| meter.watch(progress);
-            let report =
-                evc_check::refine(system, None, false, &mut watcher, &options, &mut progress);
-            let report = report.map_err(input)?;
-            if is_over || !matches!(report.verdict, Verdict::Incomplete(Limit::Depth(_))) {
-                return Ok(Ok((report, watcher.sights.is_empty())));
-            }
-            depth *= 2;
-        }
-    }
-}
-
-impl Observer<DifferentialProcess> for DistributedSteps<'_> {
-    fn see(&mut self, loc: Loc, _: &Message, sends: &mut Vec<Send<Message>>) -> Vec<SightId> {
-        let taken = taken(self.declared, self.steps, sends);
-        if taken.is_empty() {
-            return Vec::new();
-        }
-        let known = self.sights.entry((loc, taken));
-        let sight =
-            known.or_insert_with_key(|taken| self.rules.take(vec![self.known.get(taken).copied()]));
-        vec![*sight]
-    }
-
-    fn rules(&self) -> &Monitor {
-        &self.rules
-    }
+/// The refined specification.
+pub(crate) struct Distributed {
+    /// The message for each observed class.
+    actions: Vec<MessageId>,
+    /// The direction of each of its messages.
+    directions: Vec<Direction>,
+    /// Its states; the initial one is first.
+    states: IndexSet<State, FixedState>,
 }
 
 /// A state of the refined specification.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, PartialEq, Eq, Hash)]
 struct State {
-    /// The processes that have taken a step.
     nodes: BTreeMap<Loc, Option<Machine>>,
     /// The messages that were sent, each with its destination.
     sent: BTreeSet<(Loc, Message)>,
 }
 
-/// The refined specification.
-struct Refined<'a> {
-    refinement: &'a Refinement,
-    program: &'a Program,
+/// The steps that a refined specification takes at an event, in order, given its message for each
+/// observed class.
+pub(crate) fn taken(actions: &[MessageId], seen: &Seen) -> impl Iterator<Item = Message> {
+    actions.iter().zip(&seen.values).flat_map(|(action, values)| {
+        values.iter().map(|body| Message {
+            index: Some(action.0),
+            body: body.clone(),
+            authentic: false,
+        })
+    })
 }
 
-impl Refined<'_> {
-    /// The automaton of all states to which these steps lead, which are its actions.
-    fn explore(&self, steps: &[Taken], meter: &mut dyn Meter) -> Result<Automaton, String> {
-        let mut first = State { nodes: BTreeMap::new(), sent: BTreeSet::new() };
-        for (loc, _) in steps {
-            let process = self.program.at(*loc).map_err(|fault| fault.to_string())?;
-            first.nodes.insert(*loc, process);
-        }
-        let mut numbers = BTreeMap::from([(first.clone(), 0)]);
-        let (mut left, mut automaton) = (VecDeque::from([first]), Automaton::default());
-        while let Some(state) = left.pop_front() {
-            if numbers.len() * steps.len() > PAIRS_MAX || meter.heed().is_break() {
-                let (name, count) = (&self.refinement.name, numbers.len());
-                return Err(format!("a limit ended the search of `{name}` after {count} states"));
-            }
-            let mut after = Vec::new();
-            for ((loc, steps), action) in steps.iter().zip(0..) {
-                let Some(next) = self.follow(state.clone(), *loc, steps)? else { continue };
-                let number = numbers.len() as u32;
-                let number = *numbers.entry(next).or_insert_with_key(|next| {
-                    left.push_back(next.clone());
-                    number
-                });
-                after.push((action, number));
-            }
-            automaton.push(after.into_iter());
-        }
-        Ok(automaton)
+impl Distributed {
+    /// The specification with a process at each node of a deployment, or why it cannot run.
+    pub(crate) fn new(task: &Task<'_>, refinement: &Refinement) -> Outcome<Result<Self, Refused>> {
+        let program = match evc_lower::lower(&refinement.spec, &refinement.name) {
+            Ok(system) => task.deployment.program(&system)?,
+            Err(found) => return Ok(Err(task.refusal(found))),
+        };
+        let nodes = task.deployment.config.internal().map(|loc| Ok((loc, program.at(loc)?)));
+        let nodes: Result<_, Fault> = nodes.collect();
+        Ok(nodes.map_err(Refused::new).map(|nodes| Self {
+            actions: refinement.steps.iter().map(|step| step.action).collect(),
+            directions: refinement.spec.messages.iter().map(|own| own.direction).collect(),
+            states: [State { nodes, sent: BTreeSet::new() }].into_iter().collect(),
+        }))
     }
 
-    /// The state after some steps at a location; `None` if they are not possible.
-    fn follow(&self, state: State, loc: Loc, steps: &[Message]) -> Result<Option<State>, String> {
-        let mut state = state;
-        for step in steps {
-            let Some(msg) = self.possible(&state, loc, step)? else { return Ok(None) };
-            let process = state.nodes.get_mut(&loc).expect("all its locations have an entry");
+    /// The number of the state after the steps of an event; `None` if they are not possible.
+    pub(crate) fn after(&mut self, state: u32, seen: &Seen) -> Result<Option<u32>, Refused> {
+        let mut state = self.states[state as usize].clone();
+        for step in taken(&self.actions, seen) {
+            let possible = self.possible(&state, seen.loc, &step).map_err(Refused::new)?;
+            let Some(msg) = possible else { return Ok(None) };
+            let process = state.nodes.get_mut(&seen.loc).expect("each node has an entry");
             let Some(process) = process.as_mut().filter(|process| !process.halted()) else {
                 continue;
             };
             let mut fx = Effects::new();
-            process.step(msg, &mut fx).map_err(|fault| fault.to_string())?;
+            process.step(msg, &mut fx).map_err(Refused::new)?;
             state.sent.extend(fx.drain().map(|Send { to, msg, .. }| (to, msg)));
         }
-        Ok(Some(state))
+        Ok(Some(self.states.insert_full(state).0 as u32))
     }
 
     /// The message with which a process takes a step, if it can.
-    fn possible(&self, state: &State, loc: Loc, step: &Message) -> Result<Option<Message>, String> {
+    fn possible(&self, state: &State, loc: Loc, step: &Message) -> Result<Option<Message>, Fault> {
         let index = step.index.expect("steps are declared messages");
-        let message = &self.refinement.spec.messages[index as usize];
-        let is_possible = match message.direction {
+        let is_possible = match self.directions[index as usize] {
             Direction::Input => true,
             Direction::Internal => {
                 let is_same = |own: &Message| own.index == step.index && own.body == step.body;
@@ -188,8 +92,7 @@ impl Refined<'_> {
             Direction::Action => {
                 let mut offers = Effects::new();
                 let process = state.nodes[&loc].as_ref().filter(|process| !process.halted());
-                let offered = process.map_or(Ok(()), |process| process.offer(&mut offers));
-                offered.map_err(|fault| fault.to_string())?;
+                process.map_or(Ok(()), |process| process.offer(&mut offers))?;
                 offers.sends().iter().any(|send| send.msg == *step)
             }
             Direction::Output => panic!("processes receive no outputs"),

@@ -1,155 +1,292 @@
-//! The results of a search.
+//! Verdicts. Rounds only report evidence; this is the one place that makes a verdict of it.
 
 use std::sync::Arc;
 
-use evc_chart::history::Journal;
-use evc_check::{Choice, Coverage, Lies, Limit};
+use evc_check::{Coverage, Lies, Limit};
+use evc_claims::{Refused, Samples};
 use evc_interp::Message;
+use evc_liars::Lying;
 use evc_reference::Claim;
-use evc_reference::judge::Violation as Falsity;
 use evc_runtime::Fault;
-use evc_runtime::trace::Trace;
 
-use crate::lying::Lying;
-use crate::occurring::Occurring;
+use crate::counterexample::Found;
+use crate::observations::Occurring;
+use crate::round::Reason;
 
-/// What the search has found out about a claim.
+/// The runs for which a verdict was shown. Each kind has fewer than the one before.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Environment {
+    /// All runs with any loss, duplication, delay and crash.
+    AnyNetwork,
+    /// All runs on the network of the bounds.
+    #[default]
+    Searched,
+    /// The complete runs with the losses and stops that the bounds allow.
+    CompleteRuns,
+}
+
+/// The verdict on a claim.
 #[derive(Clone, Debug)]
+pub struct Judgement {
+    /// The claim.
+    pub claim: Claim,
+    /// What is known of it.
+    pub status: Status,
+    /// The runs of which that is known.
+    pub environment: Environment,
+}
+
+/// What is known of a claim. Of two instances, the later status is that of their claim.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Status {
-    /// No run violates it.
-    Held {
-        /// The types of which only some values were tried, with their number.
-        samples: Vec<(String, usize)>,
-        /// Whether `before` was interpreted as "earlier in the run".
-        is_strict: bool,
-    },
+    /// No event of any run is of the kind that it is about. Of some types, only so many values were
+    /// tried.
+    Vacuous(Samples),
+    /// It is vacuous because an assumption is violated, according to this reason.
+    Unsupposed(String),
+    /// No run violates it. Of some types, only so many values were tried.
+    Held(Samples),
     /// No explored run violates it, but not all runs were explored.
     Covered,
-    /// No event of any run is of the kind that it is about.
-    Vacuous {
-        /// The types of which only some values were tried, with their number.
-        samples: Vec<(String, usize)>,
-    },
-    /// An assumption on which it depends is violated, according to this reason.
-    Unsupposed(String),
-    /// The run that was found violates it.
-    Violated,
-    /// It is a liveness property that was not checked, because another claim is violated.
+    /// It was not checked, because something else is violated.
     Unasked,
     /// It could not be evaluated, for this reason.
     NotEvaluated(String),
+    /// A run violates it.
+    Violated,
 }
 
-/// How a violating run continues.
+/// What a verification has shown in all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
-    /// In any way; it remains a violation.
-    Any,
-    /// It ends: no message is in flight.
-    Over,
-    /// Its last steps repeat for ever.
-    Repeated {
-        /// How many steps repeat.
-        steps: usize,
-        /// Whether other steps could fulfil the property at any time.
-        could_keep: bool,
-    },
+pub enum Conclusion {
+    /// A run violates a claim, or a step faults.
+    Violated,
+    /// A limit ended a search with this coverage.
+    Cut(Limit, Coverage),
+    /// A claim was not evaluated.
+    Undecided,
+    /// Liars could send more than they have tried.
+    MoreLies,
+    /// All claims are vacuous.
+    Vacuous,
+    /// No claim is violated, or there is none.
+    Verified,
 }
 
-/// How short a violating run is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Length {
-    /// No shorter run violates anything.
-    Shortest,
-    /// Each of its steps is necessary for the violation.
-    Needed,
-    /// There was no time to remove unnecessary steps.
-    Any,
+/// How a search has ended.
+pub(crate) enum Ending {
+    /// It has to be repeated.
+    Again(Reason),
+    Done(Box<Searched>),
 }
 
-/// A violating run, replayed by the simulator.
-pub struct Found {
-    /// The choices of the environment.
-    pub choices: Vec<Choice<Message>>,
-    /// The run.
-    pub trace: Trace,
-    /// The states of the processes during the run.
-    pub journal: Journal,
-    /// How short the run is.
-    pub length: Length,
-    /// How the run continues.
-    pub end: End,
-    /// The violated claim, with the reason; `None` if a step faults.
-    pub claim: Option<(Claim, Falsity)>,
+/// The result of a search.
+#[derive(Default)]
+pub(crate) struct Searched {
+    pub(crate) claims: Vec<(Claim, Evidence)>,
+    /// The runs that it is about.
+    pub(crate) environment: Environment,
+    /// A run that violates something.
+    pub(crate) found: Option<Found>,
+    /// The limit that has ended it.
+    pub(crate) limit: Option<Limit>,
+    pub(crate) coverage: Coverage,
+    pub(crate) role: Role,
+    pub(crate) occurring: Occurring,
 }
 
-impl Found {
-    /// The same run after a search for shorter ones with this coverage.
-    pub(crate) fn beside(mut self, coverage: &Coverage) -> Self {
-        if (coverage.depth_covered as usize) + 1 < self.choices.len() {
-            self.length = Length::Any;
-        }
-        self
-    }
+/// What a search adds to a report besides verdicts.
+#[derive(Default)]
+pub(crate) enum Role {
+    /// Nothing: its limit only concerns its claims.
+    #[default]
+    Aside,
+    /// It visits the states for a refinement, and says whether that shows that no step faults.
+    Refinement { is_free_of_faults: bool },
+    /// It visits the states for faults and safety properties.
+    Safety(Remarks),
+    /// It visits the states for liveness properties, or convergences. Each violation is reported,
+    /// not only the first.
+    Liveness,
 }
 
-/// The results of all searches together.
-pub struct Findings {
-    /// The claims with their status, in order.
-    pub claims: Vec<(Claim, Status)>,
-    /// A run that violates something, if one was found.
-    pub found: Option<Found>,
-    /// Whether the definition of the language found this run, although the search had verified the
-    /// claim.
-    pub is_contradicted: bool,
-    /// The fault of a step in some run, if a limit ended the search for this run.
-    pub unshown: Option<Fault>,
-    /// The limit that made the search incomplete, if any, with the coverage at that point.
-    pub limit: Option<(Limit, Coverage)>,
-    /// The coverage of the last search.
-    pub coverage: Coverage,
-    /// Whether the verdicts on all safety properties hold on any network, because the analysis of
-    /// single processes proved them.
-    pub is_for_any_network: bool,
+/// Remarks on the search for faults and safety properties.
+#[derive(Default)]
+pub struct Remarks {
     /// The number of local transitions, if known.
     pub alone: Option<u64>,
     /// The interchangeable locations, or why there are none, if that is worth reporting.
     pub symmetry: Option<String>,
-    /// The coverage of the liveness check, if there was one.
+    /// The fault of a step in some run, if a limit ended the search for this run.
+    pub unshown: Option<Fault>,
+}
+
+/// What a search has found out about a claim.
+pub(crate) enum Evidence {
+    /// The definition of the language has confirmed that a run violates it.
+    Violated,
+    /// No run of the search violates it.
+    Unviolated {
+        /// Whether some run has events to which it applies.
+        applies: bool,
+        /// The types of which only some values were tried.
+        samples: Samples,
+    },
+    /// Only complete runs can show whether it holds.
+    NeedsCompleteRuns,
+    /// Only a search that follows causes and single residuals can show that. There is a reason
+    /// unless the search has found no violation.
+    NeedsCauses(Option<Refused>),
+    /// No search can show that.
+    Unknown(Refused),
+}
+
+impl From<Searched> for Ending {
+    fn from(searched: Searched) -> Self {
+        Self::Done(searched.into())
+    }
+}
+
+impl Searched {
+    /// The result if nothing is searched, because these claims cannot be judged.
+    pub(crate) fn refused(claims: &[Claim], reason: &Refused) -> Self {
+        let claims = claims.iter().map(|claim| (*claim, Evidence::Unknown(reason.clone())));
+        Self { claims: claims.collect(), ..Self::default() }
+    }
+}
+
+/// The results of all searches together.
+#[derive(Default)]
+pub struct Findings {
+    /// The verdicts on the claims, in order.
+    pub claims: Vec<Judgement>,
+    /// A run that violates something, if one was found.
+    pub found: Option<Found>,
+    /// Whether this is a random run that violates a claim which a search had verified.
+    pub is_contradicted: bool,
+    /// The limit that made a search incomplete, if any, with the coverage at that point.
+    pub limit: Option<(Limit, Coverage)>,
+    /// The coverage of the search for faults and safety properties.
+    pub coverage: Coverage,
+    /// Remarks on that search.
+    pub remarks: Remarks,
+    /// The greatest coverage of a search for liveness properties, if there was one.
     pub survey: Option<Coverage>,
-    /// The messages and class values that occur in some run.
-    pub occurring: Occurring,
-    /// Whether they come from the analysis of single processes, and so may include some that never
-    /// occur.
-    pub is_guess: bool,
     /// What liars have tried, if there are any.
     pub lying: Option<Lying>,
     /// What they can send.
     pub lies: Option<Arc<Lies<Message>>>,
+    /// The runs in which no step faults.
+    faults: Environment,
+    /// Whether a search for a refinement has shown that.
+    pub(crate) is_free_of_faults: bool,
 }
 
 impl Findings {
-    /// The results of a search that ended with a violating run.
-    pub(crate) fn of_run(
-        claims: Vec<(Claim, Status)>,
-        found: Option<Found>,
-        coverage: Coverage,
-    ) -> Self {
-        Self {
-            claims,
-            found,
-            is_contradicted: false,
-            unshown: None,
-            limit: None,
-            coverage,
-            is_for_any_network: false,
-            alone: None,
-            symmetry: None,
-            survey: None,
-            occurring: Occurring::default(),
-            is_guess: false,
-            lying: None,
-            lies: None,
+    /// The findings before any search.
+    pub(crate) fn new(claims: &[Claim]) -> Self {
+        let environment = Environment::Searched;
+        let unasked =
+            |claim: &Claim| Judgement { claim: *claim, status: Status::Unasked, environment };
+        Self { claims: claims.iter().map(unasked).collect(), ..Self::default() }
+    }
+
+    /// Makes verdicts of the evidence of a search. A claim holds only if the search was complete.
+    pub(crate) fn record(&mut self, searched: Searched) {
+        let Searched { claims, environment, found, limit, coverage, role, .. } = searched;
+        let is_complete = limit.is_none() && (found.is_none() || matches!(role, Role::Liveness));
+        for (claim, evidence) in claims {
+            let status = match evidence {
+                Evidence::Violated => Status::Violated,
+                Evidence::Unviolated { .. } if !is_complete => Status::Covered,
+                Evidence::Unviolated { applies: true, samples } => Status::Held(samples),
+                Evidence::Unviolated { applies: false, samples } => Status::Vacuous(samples),
+                Evidence::NeedsCompleteRuns => Status::Unasked,
+                Evidence::NeedsCauses(None) => Status::Covered,
+                Evidence::NeedsCauses(Some(reason)) | Evidence::Unknown(reason) => {
+                    Status::NotEvaluated(reason.to_string())
+                }
+            };
+            let own = self.claims.iter_mut().find(|own| own.claim == claim);
+            *own.expect("rounds judge the claims of the plan") =
+                Judgement { claim, status, environment };
+        }
+        self.found = found;
+        let limit = limit.map(|limit| (limit, coverage));
+        match role {
+            Role::Aside => {}
+            Role::Refinement { is_free_of_faults } => {
+                self.coverage = coverage;
+                self.is_free_of_faults = is_free_of_faults;
+            }
+            Role::Safety(remarks) => {
+                // A proof visits fewer states than the search for a refinement before it.
+                if environment != Environment::AnyNetwork || self.coverage.states < coverage.states
+                {
+                    self.coverage = coverage;
+                }
+                self.remarks = remarks;
+                self.faults = environment;
+                self.limit = limit;
+            }
+            Role::Liveness => {
+                self.survey =
+                    self.survey.filter(|own| own.states > coverage.states).or(Some(coverage));
+                self.limit = self.limit.or(limit);
+            }
+        }
+    }
+
+    /// Records what liars have tried. A violation ends the rounds in which they get more values, so
+    /// no other claim is known to hold then.
+    pub(crate) fn record_lies(&mut self, lying: Lying) {
+        for own in self.claims.iter_mut().filter(|_| self.found.is_some()) {
+            own.status = own.status.clone().max(Status::Covered);
+        }
+        self.lying = Some(lying);
+    }
+
+    /// Whether the verdicts so far depend on time passing in every run.
+    pub(crate) fn needs_time(&self) -> bool {
+        let mut all = self.claims.iter().map(|own| own.environment).chain([self.faults]);
+        self.limit.is_none() && all.any(|own| own != Environment::AnyNetwork)
+    }
+
+    /// Takes back the verdicts that need every run, if the searches have missed some for that
+    /// reason.
+    pub(crate) fn miss(&mut self, reason: Option<Limit>) {
+        let Some(limit) = reason else { return };
+        self.limit = Some((limit, self.survey.unwrap_or(self.coverage)));
+        for own in self.claims.iter_mut().filter(|own| own.environment != Environment::AnyNetwork) {
+            own.status = own.status.clone().max(Status::Covered);
+        }
+    }
+
+    /// The runs for which all safety properties, and the absence of faults, were shown. If there
+    /// are only liveness properties, they are those of the bounds.
+    pub fn environment(&self) -> Environment {
+        let all = self.claims.iter().map(|own| own.environment);
+        match all.filter(|own| *own != Environment::CompleteRuns).max() {
+            _ if self.found.is_some() && self.survey.is_none() => Environment::Searched,
+            None if self.claims.is_empty() => self.faults,
+            None => Environment::Searched,
+            Some(weakest) => weakest.max(self.faults),
+        }
+    }
+
+    /// What was shown in all: no more than for the weakest claim.
+    pub fn conclusion(&self) -> Conclusion {
+        let weakest = self.claims.iter().map(|own| &own.status).max();
+        match (weakest, self.limit) {
+            _ if self.found.is_some() => Conclusion::Violated,
+            (_, Some((limit, coverage))) => Conclusion::Cut(limit, coverage),
+            (Some(Status::Violated), _) => panic!("a violated claim has a counterexample"),
+            (Some(Status::Covered | Status::Unasked | Status::NotEvaluated(_)), _) => {
+                Conclusion::Undecided
+            }
+            _ if self.lying.as_ref().is_some_and(|own| !own.is_complete()) => Conclusion::MoreLies,
+            (Some(Status::Vacuous(_) | Status::Unsupposed(_)), _) => Conclusion::Vacuous,
+            (Some(Status::Held(_)) | None, _) => Conclusion::Verified,
         }
     }
 }

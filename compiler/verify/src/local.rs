@@ -1,174 +1,175 @@
-//! Analyses that run before a search, so that it need not visit every state.
+//! The analysis of single processes, which proves claims and finds reductions before a search.
 //!
-//! They only shorten the search, so they give up if they take too much effort; the search then
-//! finds the same results without them.
+//! It only shortens the search, so it gives up if it takes too much effort; the search then finds
+//! the same results without it.
 
+use std::collections::BTreeSet;
 use std::ops::ControlFlow;
+use std::rc::Rc;
 
 use evc_check::{
-    Ample, Bisimulation, Faults, Limit, LocalReachability, Observer, Options, Progress, Reduction,
-    Report, Strategy, Symmetry, System, Verdict, Visibility,
+    Ample, BadTransition, Bisimulation, Faults, LocalReachability, Network, Observer, Options,
+    Progress, Reduction, System, Verdict,
 };
-use evc_interp::Message;
 
-use crate::bounds::ReductionKind;
+use crate::bounds::{Bounds, ReductionKind};
 use crate::monitor::ClaimMonitor;
 use crate::process::DifferentialProcess;
 use crate::supervisor::Meter;
-use crate::task::Task;
+use crate::task::Unobserving;
 
-/// The limits for analysing processes on their own: the number of process steps, and the number of
-/// steps between residuals that are computed for each claim.
-const ALONE_MAX: (u64, u64) = (8_000, 200_000);
+/// The limits of the analysis.
+#[derive(Clone, Copy)]
+struct Effort {
+    /// The number of process steps.
+    steps: u64,
+    /// The number of steps between residuals for each claim.
+    work: u64,
+    bytes: u64,
+}
 
-/// These limits if the system has at most [`FEW_STATES`] states.
-const ALONE_MAX_OF_FEW: (u64, u64) = (500, 10_000);
+/// The usual limits. A larger analysis costs more than it saves.
+const USUAL: Effort = Effort { steps: 8_000, work: 200_000, bytes: BYTES_MAX };
+
+/// The limits if the system has at most [`FEW_STATES`] states.
+const SMALL: Effort = Effort { steps: 500, work: 10_000, bytes: 4 << 20 };
+
+/// The usual memory limit of an analysis before a search.
+pub(crate) const BYTES_MAX: u64 = 128 << 20;
 
 /// Visiting this many states is faster than analysing the processes.
 const FEW_STATES: u64 = 500;
 
-/// The memory limit for this analysis, in bytes. A larger analysis costs more than it saves.
-const ALONE_BYTES_MAX: u64 = 128 << 20;
-
-/// This limit if the system has few states.
-const ALONE_BYTES_MAX_OF_FEW: u64 = 4 << 20;
-
-/// The maximum number of states visited to find out whether claims are vacuous.
-const GLANCE_MAX: u64 = 2_000;
-
-/// The analysis of single processes, with the claims' observations in it.
-pub(crate) struct Alone<'s> {
-    pub(crate) soup: LocalReachability<'s, DifferentialProcess>,
-    pub(crate) hasty: ClaimMonitor,
+/// What each process can do on its own, with the observations of claims there.
+pub(crate) struct Local {
+    pub(crate) reachability: Rc<LocalReachability<DifferentialProcess>>,
+    pub(crate) monitor: ClaimMonitor,
 }
 
-impl Alone<'_> {
-    /// The visibility of each sight, given the current status of the claims.
-    pub(crate) fn worth(&self, monitor: &ClaimMonitor) -> Vec<Visibility> {
-        self.hasty.worth(&monitor.claims)
-    }
+/// Says whether an analysis that only shortens a search may continue, given its memory.
+pub(crate) fn within(
+    bounds: &Bounds,
+    bytes_max: u64,
+    meter: &mut dyn Meter,
+) -> impl FnMut(u64) -> ControlFlow<()> {
+    let bytes_max = bytes_max.min(bounds.memory_max_bytes / 4);
+    move |bytes| if bytes > bytes_max { ControlFlow::Break(()) } else { meter.heed() }
 }
 
-impl Task<'_> {
-    /// Whether an analysis that only shortens the search may continue, given its memory.
-    pub(crate) fn within(
-        &self,
-        bytes_max: u64,
-        meter: &mut dyn Meter,
-    ) -> impl FnMut(u64) -> ControlFlow<()> {
-        let bytes_max = bytes_max.min(self.bounds.memory_max_bytes / 4);
-        move |bytes| if bytes > bytes_max { ControlFlow::Break(()) } else { meter.heed() }
-    }
-
-    /// Analyses each process on its own. Finds the claims that hold whatever messages arrive, in
-    /// any order and number, and the differences that do not matter. Returns `None` if this takes
-    /// too much effort.
-    pub(crate) fn analyse_locally<'s>(
-        &self,
-        system: &'s System<DifferentialProcess>,
-        monitor: &mut ClaimMonitor,
-        meter: &mut dyn Meter,
-    ) -> Option<Alone<'s>> {
-        if self.bounds.reductions.is_empty() {
-            return None;
-        }
-        let memory_max_bytes = ALONE_BYTES_MAX.min(self.bounds.memory_max_bytes);
-        let few = Options { states_max: Some(FEW_STATES), memory_max_bytes, ..Options::SAFE };
-        // It removes observations from the sent messages.
-        let mut counting = monitor.in_haste(1);
-        let mut on = |_: &Progress| meter.heed();
-        let report = evc_check::watch(system, &mut counting, Reduction::NONE, &few, &mut on);
-        let is_few = report.is_ok_and(|report| report.verdict == Verdict::Verified);
-        let ((steps_max, judged_max), bytes_max) = match self.bounds.local_max {
-            Some(steps) => ((steps, steps.max(ALONE_MAX.1)), u64::MAX),
-            None if is_few => (ALONE_MAX_OF_FEW, ALONE_BYTES_MAX_OF_FEW),
-            None => (ALONE_MAX, ALONE_BYTES_MAX),
-        };
-        let mut goes_on = self.within(bytes_max, meter);
-        let mut hasty = monitor.in_haste(judged_max);
-        let soup = LocalReachability::new(system, &mut hasty, steps_max, &mut goes_on);
-        let alone = soup.map(|soup| self.prove(soup, hasty, monitor));
-        let proves = self.bounds.reductions.contains(&ReductionKind::Proof);
-        if let Some(own) = alone.as_ref().filter(|_| proves)
-            && monitor.claims.iter().all(|claim| claim.is_certain)
-        {
-            let may_fault = self.bounds.faults == Faults::Allowed;
-            monitor.nothing_faults = own.soup.faults() == 0 || may_fault;
-            return alone;
-        }
-        let mut hasty = monitor.in_haste(judged_max);
-        let soup = LocalReachability::exact(system, &mut hasty, steps_max, &mut goes_on);
-        soup.map(|soup| self.prove(soup, hasty, monitor)).or(alone)
-    }
-
-    /// Marks the claims that this analysis proves.
-    fn prove<'s>(
-        &self,
-        soup: LocalReachability<'s, DifferentialProcess>,
-        mut hasty: ClaimMonitor,
-        monitor: &mut ClaimMonitor,
-    ) -> Alone<'s> {
-        hasty.prepare();
-        let alarms = soup.alarms(hasty.rules());
-        let excused = evc_check::excused(&soup, &hasty.excusable());
-        let proved = hasty.proved(&alarms, &excused);
-        for (claim, own) in monitor.claims.iter_mut().zip(&hasty.claims) {
-            claim.learn_samples(own);
-        }
-        for (claim, is_certain) in monitor.claims.iter_mut().zip(proved) {
-            claim.is_certain |=
-                is_certain && self.bounds.reductions.contains(&ReductionKind::Proof);
-            // A proof covers complete runs, too.
-            claim.is_put_off &= !claim.is_certain;
-        }
-        Alone { soup, hasty }
-    }
-
-    /// Visits a few states depth first to find out whether the proved claims are vacuous. If none
-    /// is, and no violation is possible, no search is needed.
-    pub(crate) fn glance(
-        &self,
+impl Local {
+    /// Analyses each process, and marks the claims that hold whatever messages arrive, in any order
+    /// and number. Returns `None` if this takes too much effort.
+    pub(crate) fn analyse(
+        bounds: &Bounds,
         system: &System<DifferentialProcess>,
         monitor: &mut ClaimMonitor,
         meter: &mut dyn Meter,
-    ) -> Option<Report<Message>> {
-        let has_certain = monitor.claims.iter().any(|claim| claim.is_certain);
-        if !has_certain || self.bounds.route.is_some() {
+    ) -> Option<Self> {
+        if bounds.reductions.is_empty() {
             return None;
         }
-        let states_max = self.bounds.states_max.unwrap_or(GLANCE_MAX).min(GLANCE_MAX);
-        let options = Options { states_max: Some(states_max), ..self.bounds.options() };
-        let mut on = |_: &Progress| meter.heed();
-        let report =
-            evc_check::explore_with(system, monitor, (Strategy::Depth, 0), &options, &mut on);
-        (report.verdict == Verdict::Incomplete(Limit::Observer)).then_some(report)
+        let effort = match bounds.local_max {
+            Some(steps) => Effort { steps, work: steps.max(USUAL.work), bytes: u64::MAX },
+            None if has_few_states(bounds, system, monitor, meter) => SMALL,
+            None => USUAL,
+        };
+        let proves = bounds.reductions.contains(&ReductionKind::Proof);
+        let mut goes_on = within(bounds, effort.bytes, meter);
+        let mut observers =
+            [monitor.for_proof(effort.work), monitor.for_proof(effort.work)].into_iter();
+        let mut analyse = |is_exact: bool, monitor: &mut ClaimMonitor| {
+            let mut observer = observers.next().expect("there are two analyses");
+            let explore = if is_exact { LocalReachability::exact } else { LocalReachability::new };
+            let reachability = explore(system, &mut observer, effort.steps, &mut goes_on)?.into();
+            let mut local = Self { reachability, monitor: observer };
+            if proves {
+                local.prove(monitor);
+            }
+            Some(local)
+        };
+        let local = analyse(false, monitor);
+        match &local {
+            Some(own) if proves && monitor.claims.iter().all(|claim| claim.is_proved) => {
+                monitor.is_proved =
+                    own.reachability.faults() == 0 || bounds.faults == Faults::Allowed;
+                local
+            }
+            // It proves more, but only for the budgets of this network.
+            _ => analyse(true, monitor).or(local),
+        }
+    }
+
+    /// Marks the claims that this analysis proves.
+    fn prove(&mut self, monitor: &mut ClaimMonitor) {
+        self.monitor.prepare();
+        let rules = self.monitor.rules();
+        // The sights of which one must precede an alarm, if nothing else can prevent it.
+        let excuses = |alarm: &BadTransition| {
+            let mark = &rules.marks()[alarm.after?];
+            (mark.is_first && mark.from.is_empty()).then_some((alarm.at, &mark.until))
+        };
+        let alarms = rules.all_alarms();
+        let excusable: Vec<_> = alarms.iter().filter_map(excuses).collect();
+        let excused = evc_check::excused(&self.reachability, &excusable);
+        let is_excused =
+            |alarm: &&BadTransition| excuses(alarm).is_some() && excused.contains(&alarm.at);
+        let claim_of = |alarm: &BadTransition| self.monitor.alarmed(*alarm);
+        let possible: BTreeSet<usize> =
+            alarms.iter().filter(|alarm| !is_excused(alarm)).map(claim_of).collect();
+        let at_one_node: BTreeSet<usize> =
+            self.reachability.alarms(rules).iter().map(claim_of).collect();
+        for (number, (claim, own)) in
+            monitor.claims.iter_mut().zip(&self.monitor.claims).enumerate()
+        {
+            let residuals = &own.violation;
+            let form = residuals.automaton.form;
+            // Several nodes can send outputs to one location.
+            let is_local = form.is_single || form.is_local && !residuals.automaton.has_outputs();
+            let is_safe = !possible.contains(&number) || is_local && !at_one_node.contains(&number);
+            let is_proved = is_safe
+                && own.obstacle.is_none()
+                && own.is_read_exactly(Network::RELIABLE)
+                && !residuals.first().iter().any(|first| residuals.is_alarm(first))
+                && !residuals.all.iter().any(|residual| residual.recurs);
+            if is_proved && !claim.is_proved {
+                claim.is_proved = true;
+                claim.violation.samples.clone_from(&residuals.samples);
+            }
+            claim.postpone(own.needs_complete_runs());
+        }
+    }
+
+    /// The processes with the same future behaviour, as far as the claims of a monitor can tell.
+    pub(crate) fn quotient(&self, monitor: &ClaimMonitor) -> Rc<Bisimulation<DifferentialProcess>> {
+        Bisimulation::new(&self.reachability, &self.monitor.visibility(&monitor.claims)).into()
     }
 
     /// Partial-order reduction, if it is enabled and sound.
-    pub(crate) fn ample<'s>(
+    pub(crate) fn ample(
         &self,
-        alone: &'s Alone<'s>,
-        quotient: Option<&'s Bisimulation<'s, DifferentialProcess>>,
+        bounds: &Bounds,
+        quotient: Option<Rc<Bisimulation<DifferentialProcess>>>,
         monitor: &ClaimMonitor,
-    ) -> Option<Ample<'s, DifferentialProcess>> {
+    ) -> Option<Ample<DifferentialProcess>> {
         // If a message is not sent because an equal one is in flight, the time of delivery matters.
-        let is_free = self.bounds.network.copies == u32::MAX;
-        let is_wanted = is_free && self.bounds.reductions.contains(&ReductionKind::Order);
-        is_wanted.then(|| Ample::new(&alone.soup, quotient, alone.worth(monitor)))?
+        let is_free = bounds.network.copies == u32::MAX;
+        let is_wanted = is_free && bounds.reductions.contains(&ReductionKind::Order);
+        let visibility = self.monitor.visibility(&monitor.claims);
+        is_wanted.then(|| Ample::new(&self.reachability, quotient, visibility))?
     }
+}
 
-    /// Symmetry reduction, if it is enabled and useful.
-    pub(crate) fn symmetry<'s>(
-        &self,
-        system: &'s System<DifferentialProcess>,
-        quotient: Option<&'s Bisimulation<'s, DifferentialProcess>>,
-        monitor: &mut ClaimMonitor,
-        meter: &mut dyn Meter,
-    ) -> Option<Symmetry<DifferentialProcess>> {
-        let is_wanted = self.bounds.reductions.contains(&ReductionKind::Symmetry);
-        // If no violation is possible, the search ends as soon as no claim is vacuous.
-        let is_over = self.bounds.route.is_some() || monitor.nothing_faults;
-        let mut goes_on = self.within(ALONE_BYTES_MAX, meter);
-        (is_wanted && !is_over).then(|| Symmetry::new(system, quotient, monitor, &mut goes_on))
-    }
+/// Whether a system has at most [`FEW_STATES`] states.
+fn has_few_states(
+    bounds: &Bounds,
+    system: &System<DifferentialProcess>,
+    monitor: &ClaimMonitor,
+    meter: &mut dyn Meter,
+) -> bool {
+    let memory_max_bytes = BYTES_MAX.min(bounds.memory_max_bytes);
+    let few = Options { states_max: Some(FEW_STATES), memory_max_bytes, ..Options::SAFE };
+    let mut blind = Unobserving::new(Some(monitor.observations.clone()));
+    let mut on = |_: &Progress| meter.heed();
+    let report = evc_check::watch(system, &mut blind, Reduction::NONE, &few, &mut on);
+    report.is_ok_and(|report| report.verdict == Verdict::Verified)
 }

@@ -11,12 +11,11 @@ use std::fmt::{self, Display, Formatter};
 use std::hash::{Hash, Hasher};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use evc_deployment::machines;
+use evc_deployment::{MessageFilter, machines};
 use evc_interp::{Machine, Message, Messages, Program};
 use evc_net::remote::{self, Remote, RemoteState};
 use evc_runtime::{Effects, Fault, FaultKind, Header, Loc, Process, Schema, Send, Site, Value};
 
-use crate::filter::MessageFilter;
 use crate::interpreted::Interpreted;
 use crate::trouble::{Outcome, input};
 

@@ -1,146 +1,148 @@
-//! Random runs against which verdicts are checked.
+//! The last round: random runs, against which verdicts are checked.
 //!
 //! A search judges claims by what it observes in single steps. Before a claim counts as verified,
-//! the definition of the language judges it on complete random runs in the same environment. This
-//! shares neither the observations nor the order of the search.
+//! the definition of the language judges it on whole runs in the environment of its verdict. This
+//! shares neither the translation of claims nor the reductions with the searches.
 
-use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
-use evc_check::{Choice, Keeping, Network, System};
+use evc_check::{Choice, Keeping, Network};
 use evc_interp::Message;
 use evc_reference::{Claim, Run, Verdict};
 use evc_runtime::Schema;
 use evc_runtime::rng::Rng;
 
-use crate::findings::{End, Findings, Found, Status};
-use crate::process::DifferentialProcess;
+use crate::counterexample::{End, Suspect};
+use crate::findings::{Environment, Findings, Judgement, Status};
+use crate::replay::Stage;
 use crate::system::Setup;
-use crate::task::{Suspect, Task};
-use crate::trouble::{Outcome, input};
+use crate::task::Task;
+use crate::trouble::Outcome;
 
 /// The number of random runs.
 const RUNS: u64 = 50;
 
-/// The maximum number of choices in a run. A longer run does not count, because it is not complete.
-const LENGTH_MAX: usize = 200;
+/// The least and the greatest limit for the number of choices in a run.
+const LENGTHS: RangeInclusive<u64> = 4..=200;
 
-/// The maximum number of choices in all runs together, so that this takes little time beside the
-/// search.
-const CHOICES_MAX: usize = 1_000;
+/// The limit of the first run, which shows how much work a choice is.
+const FIRST_LENGTH: u64 = 16;
 
-/// How many messages are duplicated if the network may duplicate any number.
-const DUPLICATES: u32 = 2;
+/// The work for all runs together, in expressions that the definition evaluates: about a tenth of a
+/// second. Each run may take a quarter of what is left.
+const WORK: u64 = 1_500_000;
 
-impl Task<'_> {
-    /// Replaces the verdict on a claim that a random run violates.
-    pub(crate) fn check_by_random_runs(&self, findings: &mut Findings) -> Outcome {
-        if findings.found.is_some() || findings.limit.is_some() {
-            return Ok(());
+/// The work of simulating one choice.
+const CHOICE_WORK: u64 = 300;
+
+/// How many messages are duplicated, and how many lies are told, if there may be any number.
+const REPETITIONS: u32 = 2;
+
+/// The number of lies among which the liars of one run choose.
+const LIES: usize = 4;
+
+/// Replaces the verdict on a claim that a random run violates.
+pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
+    let lossy = Network { copies: task.bounds.network.copies, ..task.bounds.lossy() };
+    let harsh = Network { duplicate: REPETITIONS, crash: 1, expects: true, ..Network::RELIABLE };
+    let is_proved = findings.claims.iter().all(|own| own.environment == Environment::AnyNetwork);
+    let mut work = 0;
+    let mut made = 0;
+    for seed in 0..RUNS {
+        if task.supervisor.is_over() {
+            break;
         }
-        let claims: Vec<Claim> = findings.claims.iter().map(|(claim, _)| *claim).collect();
-        let mut unsupposed = BTreeMap::new();
-        let found = self.random_violation(&claims, &mut unsupposed)?;
-        for (claim, status) in &mut findings.claims {
-            if let (Status::Vacuous { .. }, Some(reason)) = (&*status, unsupposed.remove(claim)) {
-                *status = Status::Unsupposed(reason);
-            }
-        }
-        let Some(found) = found else { return Ok(()) };
-        let violated = found.claim.as_ref().map(|(claim, _)| *claim);
-        for (claim, status) in &mut findings.claims {
-            if Some(*claim) == violated {
-                findings.is_contradicted = match &*status {
-                    Status::Held { is_strict, samples } => !*is_strict && samples.is_empty(),
-                    status => matches!(status, Status::Vacuous { .. }),
-                };
-                *status = Status::Violated;
-            }
-        }
-        findings.found = Some(found);
-        Ok(())
-    }
-
-    /// A random run that violates one of the claims. Also determines which claims depend on an
-    /// assumption that a run violates, with the reason.
-    fn random_violation(
-        &self,
-        claims: &[Claim],
-        unsupposed: &mut BTreeMap<Claim, String>,
-    ) -> Outcome<Option<Found>> {
-        let lossy = self.bounds.lossy();
-        let duplicate = match lossy.duplicate {
-            Network::ANY => DUPLICATES,
-            duplicate => duplicate,
+        let rng = &mut Rng::new(seed);
+        let network = if is_proved && seed % 2 == 1 { harsh } else { lossy };
+        let affordable = (WORK.saturating_sub(work) / 4 * made).checked_div(work);
+        let length_max = affordable.unwrap_or(FIRST_LENGTH).clamp(*LENGTHS.start(), *LENGTHS.end());
+        let network = Network {
+            duplicate: network.duplicate.min(REPETITIONS),
+            lies: network.lies.min(REPETITIONS),
+            ..network
         };
-        let network = Network { duplicate, ..lossy };
-        let setup = Setup { lies: None, memory: None, ..self.setup(network) };
-        let (system, followed) = setup.system(None)?;
-        let mut left = CHOICES_MAX;
-        for seed in 0..RUNS {
-            if left == 0 || self.supervisor.is_over() {
-                break;
-            }
-            let length_max = left.min(LENGTH_MAX);
-            let (choices, is_complete) = self.random_run(&system, length_max, &mut Rng::new(seed));
-            left -= choices.len();
-            followed.iter().try_for_each(|followed| followed.check())?;
-            if !is_complete {
-                continue;
-            }
-            let trace = setup.trace(&choices)?;
-            let run = Run::of(&trace).map_err(input)?;
-            for (claim, verdict) in claims.iter().zip(self.reference.judge(&run, claims)) {
-                match verdict {
-                    Verdict::Violated(_) => {}
-                    Verdict::Vacuous(reason) if reason.violation().is_some() => {
-                        unsupposed.insert(*claim, reason.to_string());
+        let (choices, run, is_complete) = random_run(task, network, length_max as usize, rng)?;
+        let is_complete = is_complete && task.cuts_runs().is_none();
+        let is_judged = |own: &&mut Judgement| is_complete || is_safety(own);
+        let judged: Vec<&mut Judgement> = findings.claims.iter_mut().filter(is_judged).collect();
+        let claims: Vec<Claim> = judged.iter().map(|own| own.claim).collect();
+        let judgement = task.reference.judge_measured(&run, &claims);
+        made += choices.len() as u64;
+        work += judgement.work + choices.len() as u64 * CHOICE_WORK;
+        for (own, verdict) in judged.into_iter().zip(judgement.verdicts) {
+            match (verdict, &own.status) {
+                (Verdict::Vacuous(reason), Status::Vacuous(_)) if reason.violation().is_some() => {
+                    own.status = Status::Unsupposed(reason.to_string());
+                }
+                (Verdict::Violated(_), status) => {
+                    let end = if is_safety(own) { End::Any } else { End::Over };
+                    let claim = Some(own.claim);
+                    let suspect =
+                        Suspect { network, claim, end, choices: &choices, is_shortest: false };
+                    let Ok(found) = task.confirm(&suspect)? else {
+                        own.status =
+                            Status::NotEvaluated("a random run seems to violate it".into());
                         continue;
-                    }
-                    _ => continue,
+                    };
+                    findings.found = Some(found);
+                    findings.is_contradicted = match status {
+                        Status::Held(samples) | Status::Vacuous(samples) => samples.is_empty(),
+                        status => matches!(status, Status::Unsupposed(_)),
+                    };
+                    own.status = Status::Violated;
+                    return Ok(());
                 }
-                let of = (Some(*claim), End::Over);
-                let suspect = Suspect { network, of, choices: &choices, is_nearest: false };
-                if let Ok(found) = self.found(&suspect)? {
-                    return Ok(Some(found));
-                }
+                _ => {}
             }
         }
-        Ok(None)
     }
+    Ok(())
+}
 
-    /// Random choices of the environment, and whether the run is complete: no message is in flight,
-    /// and no fair action can happen.
-    fn random_run(
-        &self,
-        system: &System<DifferentialProcess>,
-        length_max: usize,
-        rng: &mut Rng,
-    ) -> (Vec<Choice<Message>>, bool) {
-        let (fair, schema) = (self.fair(), self.plain.schema());
-        let has_to_happen = |choice: &Choice<Message>| match choice {
-            Choice::Boot(_) | Choice::Deliver(_) => true,
-            Choice::Act(_, action) => fair.contains(schema.header(action)),
-            Choice::Offer(_)
-            | Choice::Duplicate(_)
-            | Choice::Lose(_)
-            | Choice::Crash(_)
-            | Choice::Lie(_) => false,
-        };
-        let (mut state, mut choices) = (system.initial().clone(), Vec::new());
-        while choices.len() < length_max {
-            let mut possible = system.choices(&state);
-            possible.retain(|choice| !matches!(choice, Choice::Offer(_)));
-            let is_complete = !possible.iter().any(has_to_happen);
-            // What can still happen may fulfil a property that only has to stay possible.
-            let may_end = self.bounds.keeping == Keeping::Always && rng.below(2) == 0;
-            if is_complete && (possible.is_empty() || may_end) {
-                return (choices, true);
-            }
-            let choice = possible.swap_remove(rng.below(possible.len() as u64) as usize);
-            let taken = system.take(&state, &choice).expect("the state has this choice");
-            state = taken.state;
-            choices.push(choice);
+/// Whether a verdict says that no beginning of a run violates its claim.
+fn is_safety(judgement: &Judgement) -> bool {
+    judgement.environment != Environment::CompleteRuns && judgement.status < Status::Covered
+}
+
+/// Random choices of the environment, their run, and whether it is complete: no message is in
+/// flight, and no fair action can happen.
+fn random_run(
+    task: &Task<'_>,
+    network: Network,
+    length_max: usize,
+    rng: &mut Rng,
+) -> Outcome<(Vec<Choice<Message>>, Run, bool)> {
+    let lies = task.bounds.lies.as_deref().filter(|lies| !lies.all().is_empty());
+    let lies =
+        lies.map(|lies| lies.only((0..LIES).map(|_| rng.below(lies.all().len() as u64) as usize)));
+    let setup = Setup { lies: lies.as_ref(), ..task.setup(network) };
+    let mut stage = Stage::new(&setup, &[])?;
+    let fair = task.fair();
+    let schema = task.plain.schema();
+    let has_to_happen = |choice: &Choice<Message>| match choice {
+        Choice::Boot(_) | Choice::Deliver(_) => true,
+        Choice::Act(_, action) => fair.contains(schema.header(action)),
+        Choice::Offer(_)
+        | Choice::Duplicate(_)
+        | Choice::Lose(_)
+        | Choice::Crash(_)
+        | Choice::Lie(_) => false,
+    };
+    let mut choices = Vec::new();
+    let is_complete = loop {
+        let mut possible = stage.choices();
+        possible.retain(|choice| !matches!(choice, Choice::Offer(_)));
+        // What can still happen may fulfil a property that only has to stay possible.
+        let may_end =
+            possible.is_empty() || task.bounds.keeping == Keeping::Always && rng.below(2) == 0;
+        let is_complete = may_end && !possible.iter().any(has_to_happen);
+        if is_complete || choices.len() == length_max {
+            break is_complete;
         }
-        (choices, false)
-    }
+        let choice = possible.swap_remove(rng.below(possible.len() as u64) as usize);
+        stage.make(&choice, &[])?.expect("the state has this choice");
+        choices.push(choice);
+    };
+    let run = task.run(&stage.trace())?;
+    Ok((choices, run, is_complete))
 }

@@ -1,29 +1,35 @@
-//! Checks refinements: whether every run is one of another specification.
+//! The rounds for a claim that a deterministic automaton decides: that every run is one of another
+//! specification, or is linearizable.
 //!
-//! Usually the other specification is one process (see `distributed` for others), which takes the
-//! steps that the classes of this one see. It is explored on its own first. Then a search visits
-//! the pairs of a state of the system and one of that process. A step that the process does not
-//! offer is a violation.
+//! A search visits the pairs of a state of the system and one of the automaton. A step that the
+//! automaton refuses is a violation. Usually the other specification is one process, which takes
+//! the steps that the classes of this one see; it is explored on its own first. The states of a
+//! distributed specification, and the histories of calls, are computed when the search reaches
+//! them.
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use evc_check::{
-    Automaton, Bisimulation, Coverage, Endless, Faults, Limit, LocalReachability, Monitor,
-    Observer, Options, Progress, Report, SightId, System, Verdict, Visibility,
+    Automaton, Bisimulation, Endless, Faults, Limit, LocalReachability, Monitor, Observer, Options,
+    Progress, Report, SightId, Verdict, Visibility,
 };
-use evc_hir::{self as hir, Step};
+use evc_claims::{Linearizable, Observed, Refused, Samples, Seen};
+use evc_hir::{self as hir, MessageId};
 use evc_interp::Message;
-use evc_lower::observe::Observation;
-use evc_reference::Claim;
-use evc_runtime::{Loc, Send};
+use evc_reference::{Claim, Reference};
+use evc_runtime::{Header, Loc, Send};
 
 use crate::bounds::ReductionKind;
-use crate::distributed::Compared;
-use crate::findings::{End, Findings, Found, Status};
+use crate::counterexample::{End, Suspect};
+use crate::distributed::{Distributed, taken};
+use crate::findings::{Ending, Evidence, Role, Searched};
+use crate::local::within;
+use crate::observations::Observations;
 use crate::process::DifferentialProcess;
-use crate::steps::taken;
+use crate::round::{Method, Reason, Round};
 use crate::supervisor::Meter;
-use crate::task::{Suspect, Task, reason};
+use crate::task::{Observable, Task};
 use crate::trouble::{Outcome, input};
 
 /// The maximum number of states of a refined specification.
@@ -32,63 +38,241 @@ const STATES_MAX: u64 = 4_000_000;
 /// The maximum number of steps for which the processes of a system are explored alone.
 const ALONE_MAX: u64 = 400_000;
 
-/// This limit if the system has at most [`FEW_STATES`] states.
-const ALONE_MAX_OF_FEW: u64 = 4_000;
-
-/// Visiting this many states is faster than exploring large processes alone.
-const FEW_STATES: u64 = 10_000;
+/// This limit in a trial.
+const ALONE_MAX_OF_TRIAL: u64 = 4_000;
 
 /// The maximum memory for that, in bytes.
 const ALONE_BYTES_MAX: u64 = 512 << 20;
 
-/// What is known of a refinement.
-struct Refinement {
-    status: Status,
-    /// A run that violates it.
-    found: Option<Found>,
-    coverage: Coverage,
+/// What the rounds share.
+pub(crate) struct Refinement {
+    observable: Observable,
+    steps: Steps,
+}
+
+/// Sees the steps that a system takes in an automaton.
+struct Steps {
+    observations: Observations,
+    /// The headers of the outputs that the claim observes.
+    headers: Vec<Header>,
+    /// The distinct steps, by their sights, and these by the steps.
+    seen: Vec<Seen>,
+    sights: BTreeMap<Seen, SightId>,
+    /// `None` if the steps are only numbered.
+    specification: Option<Specification>,
+    rules: Monitor,
+    /// Why the automaton cannot go on, if so.
+    obstacle: Option<Refused>,
+}
+
+/// The numbers of the actions of an automaton, with their values.
+type ActionNumbers = BTreeMap<Message, u32>;
+
+/// What says which steps are allowed.
+enum Specification {
+    /// One process, whose automaton is in the monitor: the action for each observed class, and
+    /// their numbers.
+    Single(Vec<MessageId>, ActionNumbers),
+    Distributed(Box<Distributed>),
+    Linearizable(Box<Linearizable>),
 }
 
 impl Refinement {
-    fn unknown(reason: String) -> Self {
-        let (status, coverage) = (Status::NotEvaluated(reason), Coverage::default());
-        Self { status, found: None, coverage }
+    /// The classes that a claim observes.
+    pub(crate) fn observed(reference: &Reference, claim: Claim) -> Result<Vec<Observed>, Refused> {
+        let Claim::Refinement(at) = claim else {
+            return Ok(Linearizable::new(reference, claim)?.observed.into());
+        };
+        let steps = reference.hir().refinements[at as usize].steps.iter();
+        Ok(steps.map(|step| Observed { class: step.class.clone().into(), before: false }).collect())
+    }
+
+    /// Whether a search merges processes with the same future behaviour.
+    pub(crate) fn merges(task: &Task<'_>) -> bool {
+        // One process alone is the whole system, a crash undoes what a process has done, and
+        // exploring processes alone that can hear every lie at any time takes longer than
+        // transactions.
+        task.bounds.reductions.contains(&ReductionKind::Alike)
+            && task.deployment.config.internal().nth(1).is_some()
+            && task.bounds.network.crash == 0
+            && !task.bounds.has_transactions()
+    }
+
+    /// Takes a round.
+    pub(crate) fn round(
+        kept: &mut Option<Self>,
+        task: &Task<'_>,
+        round: &Round,
+        meter: &mut dyn Meter,
+    ) -> Outcome<Ending> {
+        let claim = round.claims[0];
+        let own = match kept {
+            Some(own) => own,
+            None => match Self::new(task, claim, meter)? {
+                Ok(own) => kept.insert(own),
+                Err(reason) => return Ok(Searched::refused(&[claim], &reason).into()),
+            },
+        };
+        let quotient = Self::merges(task).then(|| own.quotient(task, round, meter)).flatten();
+        let Self { observable, steps } = own;
+        let options = round.options(&task.bounds);
+        let transactions = round.method == Method::Transactions;
+        let mut progress = |progress: &Progress| meter.watch(progress);
+        let report = evc_check::refine(
+            &observable.system,
+            quotient.as_ref(),
+            transactions,
+            steps,
+            &options,
+            &mut progress,
+        );
+        let Report { verdict, coverage } = report.map_err(input)?;
+        observable.check()?;
+        let mut searched =
+            Searched { coverage, occurring: steps.observations.occurring(), ..Searched::default() };
+        let evidence = match verdict {
+            _ if let Some(obstacle) = steps.obstacle.take() => Evidence::Unknown(obstacle),
+            Verdict::Verified => {
+                Evidence::Unviolated { applies: steps.apply(), samples: Samples::new() }
+            }
+            Verdict::Incomplete(Limit::Reduced) => {
+                return Ok(Ending::Again(Reason::NoTransactions));
+            }
+            Verdict::Incomplete(limit) | Verdict::Unshown(_, limit) => {
+                searched.limit = Some(limit);
+                Evidence::Unknown(Refused::new("a limit ended its search"))
+            }
+            Verdict::Violated(run) => {
+                let suspect = Suspect {
+                    network: task.bounds.network,
+                    claim: Some(claim),
+                    end: End::Any,
+                    choices: &run.choices,
+                    is_shortest: run.is_shortest,
+                };
+                task.confirm(&suspect)?.map_or_else(Evidence::Unknown, |found| {
+                    searched.found = Some(found);
+                    Evidence::Violated
+                })
+            }
+        };
+        let has_all =
+            matches!(evidence, Evidence::Unviolated { .. }) && task.bounds.route.is_none();
+        searched.role = Role::Refinement { is_free_of_faults: has_all && coverage.faults == 0 };
+        searched.claims = vec![(claim, evidence)];
+        Ok(searched.into())
+    }
+
+    fn new(task: &Task<'_>, claim: Claim, meter: &mut dyn Meter) -> Outcome<Result<Self, Refused>> {
+        let lowered =
+            Self::observed(&task.reference, claim).and_then(|observed| task.lower(&observed));
+        let observable = match lowered {
+            Ok(system) => task.observable(&system, task.bounds.network)?,
+            Err(reason) => return Ok(Err(reason)),
+        };
+        let mut steps = Steps::new(observable.observations.clone(), Vec::new());
+        steps.rules = Monitor::lazy();
+        let specification = match claim {
+            Claim::Refinement(at) => {
+                let refinement = &task.deployment.analysis.hir.refinements[at as usize];
+                match refinement.is_distributed() {
+                    true => Distributed::new(task, refinement)?
+                        .map(|own| Specification::Distributed(own.into())),
+                    false => explore(task, refinement, meter)?.map(|(automaton, actions)| {
+                        steps.rules = Monitor::refining(automaton);
+                        Specification::Single(
+                            refinement.steps.iter().map(|step| step.action).collect(),
+                            actions,
+                        )
+                    }),
+                }
+            }
+            _ => Linearizable::new(&task.reference, claim)
+                .map(|own| Specification::Linearizable(own.into())),
+        };
+        if let Ok(Specification::Linearizable(_)) = specification {
+            steps.headers.extend(task.reference.observed_headers(claim));
+        }
+        Ok(specification
+            .map(|own| Self { observable, steps: Steps { specification: Some(own), ..steps } }))
+    }
+
+    /// The processes with the same future behaviour, if they can be explored alone.
+    fn quotient(
+        &self,
+        task: &Task<'_>,
+        round: &Round,
+        meter: &mut dyn Meter,
+    ) -> Option<Bisimulation<DifferentialProcess>> {
+        let steps_max = if round.trial.is_some() { ALONE_MAX_OF_TRIAL } else { ALONE_MAX };
+        let system = &self.observable.system;
+        let mut steps =
+            Steps::new(self.observable.observations.clone(), self.steps.headers.clone());
+        let mut goes_on = within(&task.bounds, ALONE_BYTES_MAX, meter);
+        let reachability = LocalReachability::new(system, &mut steps, steps_max, &mut goes_on)
+            .or_else(|| LocalReachability::exact(system, &mut steps, steps_max, &mut goes_on))?;
+        // Each sight takes other steps, so none stands for another.
+        Some(Bisimulation::new(&Rc::new(reachability), &vec![Visibility::Global; steps.seen.len()]))
     }
 }
 
-/// The steps of a refined specification: its messages, as they are numbered in its automaton.
-type Actions = BTreeMap<Message, u32>;
+impl Steps {
+    fn new(observations: Observations, headers: Vec<Header>) -> Self {
+        Self {
+            observations,
+            headers,
+            seen: Vec::new(),
+            sights: BTreeMap::new(),
+            specification: None,
+            rules: Monitor::default(),
+            obstacle: None,
+        }
+    }
 
-/// Sees the steps that a system takes in a specification that it refines.
-struct Steps<'a> {
-    refined: Actions,
-    /// The number of declared messages; messages with greater numbers are observations.
-    declared: usize,
-    steps: &'a [Step],
-    sights: BTreeMap<Vec<Message>, SightId>,
-    rules: Monitor,
-}
-
-impl Steps<'_> {
-    /// The same observer, before it has seen anything.
-    fn anew(&self) -> Self {
-        let Self { refined, declared, steps, .. } = self;
-        let (sights, rules) = (BTreeMap::new(), Monitor::default());
-        Self { refined: refined.clone(), declared: *declared, steps, sights, rules }
+    /// Whether the claim says something of the steps so far.
+    fn apply(&self) -> bool {
+        match &self.specification {
+            Some(Specification::Linearizable(calls)) => calls.has_answers,
+            _ => !self.seen.is_empty(),
+        }
     }
 }
 
-impl Observer<DifferentialProcess> for Steps<'_> {
-    fn see(&mut self, _: Loc, _: &Message, sends: &mut Vec<Send<Message>>) -> Vec<SightId> {
-        let taken = taken(self.declared, self.steps, sends);
-        if taken.is_empty() {
+impl Observer<DifferentialProcess> for Steps {
+    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<SightId> {
+        let mut seen = self.observations.take(loc, msg, sends);
+        seen.outputs.retain(|output| self.headers.contains(&output.msg.header));
+        if seen.outputs.is_empty() && seen.values.iter().all(Vec::is_empty) {
             return Vec::new();
         }
-        let number = |step: &Message| self.refined.get(step).copied();
-        let known = self.sights.entry(taken);
-        let sight =
-            known.or_insert_with_key(|taken| self.rules.take(taken.iter().map(number).collect()));
+        let sight = self.sights.entry(seen).or_insert_with_key(|seen| {
+            if let Some(Specification::Single(actions, numbers)) = &self.specification {
+                let taken = taken(actions, seen);
+                self.rules.take(taken.map(|step| numbers.get(&step).copied()).collect());
+            }
+            self.seen.push(seen.clone());
+            SightId::new(self.seen.len() as u32 - 1)
+        });
         vec![*sight]
+    }
+
+    fn extend(&mut self, stage: u32, sight: SightId) {
+        if self.rules.knows_step(stage, sight) {
+            return;
+        }
+        let seen = &self.seen[sight.index()];
+        let after = match &mut self.specification {
+            Some(Specification::Distributed(processes)) => processes.after(stage, seen),
+            Some(Specification::Linearizable(calls)) => calls.after(stage, seen),
+            Some(Specification::Single(..)) | None => panic!("its monitor is not lazy"),
+        };
+        // The search ends at a step that is refused, and the obstacle takes the place of the
+        // violation.
+        let after = after.unwrap_or_else(|reason| {
+            self.obstacle = Some(reason);
+            None
+        });
+        self.rules.add_step(stage, sight, after);
     }
 
     fn rules(&self) -> &Monitor {
@@ -96,209 +280,45 @@ impl Observer<DifferentialProcess> for Steps<'_> {
     }
 }
 
-impl Task<'_> {
-    /// Checks the refinements among some claims, and adds their status to `known`. Returns the
-    /// findings if a run violates one, or if nothing is left to be searched for. `is_enough` says
-    /// whether visiting every state once is enough.
-    pub(crate) fn refines(
-        &self,
-        claims: &[Claim],
-        known: &mut Vec<(Claim, Status)>,
-        is_enough: bool,
-    ) -> Outcome<Option<Findings>> {
-        let mut covered = None;
-        for claim in claims.iter().filter(|claim| matches!(claim, Claim::Refinement(_))) {
-            let Refinement { status, found, coverage } = self.refine(*claim)?;
-            let is_known = matches!(status, Status::Held { .. } | Status::Vacuous { .. });
-            covered = Some(coverage).filter(|own| is_known && own.faults == 0);
-            known.push((*claim, status));
-            if found.is_some() {
-                let status = |claim: &Claim| {
-                    let known = known.extract_if(.., |(known, _)| known == claim).next();
-                    known.unwrap_or((*claim, Status::Unasked))
-                };
-                let claims = claims.iter().map(status).collect();
-                return Ok(Some(Findings::of_run(claims, found, coverage)));
-            }
+/// The automaton of a refined specification that is one process, and the numbers of its actions; or
+/// why it has none.
+fn explore(
+    task: &Task<'_>,
+    refinement: &hir::Refinement,
+    meter: &mut dyn Meter,
+) -> Outcome<Result<(Automaton, ActionNumbers), Refused>> {
+    // It is one process, wherever its main class would place some.
+    let mut spec = refinement.spec.clone();
+    if let Some(main) = &mut spec.main {
+        let nothing = hir::Expr { kind: hir::ExprKind::Null, ..main.clone() };
+        // A class that does not halt.
+        main.kind = hir::ExprKind::Form(hir::ClassForm::Prior, nothing.into());
+    }
+    let program = match evc_lower::lower(&spec, &refinement.name) {
+        Ok(system) => task.deployment.program(&system)?,
+        Err(found) => return Ok(Err(task.refusal(found))),
+    };
+    let loc = Loc::new(&refinement.name);
+    let process = match program.at(loc) {
+        Ok(process) => process.expect("its main class is everywhere"),
+        Err(fault) => return Ok(Err(Refused::new(fault))),
+    };
+    let states_max = Some(task.bounds.states_max.map_or(STATES_MAX, |own| own.min(STATES_MAX)));
+    let options =
+        Options { states_max, depth_max: None, faults: Faults::Allowed, ..task.bounds.options() };
+    let mut progress = |progress: &Progress| meter.watch(progress);
+    let explored =
+        evc_check::alone(loc, DifferentialProcess::interpreted(process), &options, &mut progress);
+    // Without merging, each state of a system that forgets something would be paired with many
+    // equivalent states of the refined specification.
+    let merges = task.bounds.reductions.contains(&ReductionKind::Alike);
+    Ok(match explored {
+        Ok((automaton, actions)) => {
+            Ok((if merges { automaton.merged() } else { automaton }, actions))
         }
-        // The search for a refinement visits every state. If no step faults and there is no other
-        // claim, another search would find out nothing.
-        let is_all = known.len() == claims.len() && self.bounds.route.is_none();
-        let covered = covered.filter(|_| is_enough && is_all);
-        Ok(covered.map(|covered| Findings::of_run(std::mem::take(known), None, covered)))
-    }
-
-    /// Checks a refinement in every reachable state.
-    fn refine(&self, claim: Claim) -> Outcome<Refinement> {
-        let Claim::Refinement(at) = claim else { panic!("only a refinement is one") };
-        let hir = &self.session.analysis.hir;
-        let refinement = &hir.refinements[at as usize];
-        let mut meter = self.supervisor.begin();
-        let meter = &mut *meter;
-        let observed = refinement.steps.iter();
-        let observed = observed.map(|step| Observation { class: &step.class, before: false });
-        let observed: Vec<_> = observed.collect();
-        let system = evc_analysis::lower_observed(&self.session.analysis, &observed);
-        let system = match system {
-            Ok(system) => system,
-            Err(found) => return Ok(Refinement::unknown(reason(found))),
-        };
-        let declared = system.messages.len() - observed.len();
-        let program = self.program(&system)?;
-        let network = self.bounds.network;
-        let (system, beside) = self.system(&program, network, None)?;
-        let compared = match refinement.is_distributed() {
-            true => self.compare_distributed(&system, (refinement, declared), meter)?,
-            false => self.compare(&system, (refinement, declared), meter)?,
-        };
-        let (Report { verdict, coverage }, is_idle) = match compared {
-            Ok(compared) => compared,
-            Err(reason) => return Ok(Refinement::unknown(reason)),
-        };
-        meter.end(&coverage);
-        beside.check()?;
-        let (status, found) = match verdict {
-            Verdict::Violated(run) => {
-                let (of, is_nearest) = ((Some(claim), End::Any), run.is_shortest);
-                let suspect = Suspect { network, of, choices: &run.choices, is_nearest };
-                match self.found(&suspect)? {
-                    Ok(found) => (Status::Violated, Some(found)),
-                    Err(verdict) => (Status::NotEvaluated(verdict), None),
-                }
-            }
-            Verdict::Verified if is_idle => (Status::Vacuous { samples: Vec::new() }, None),
-            Verdict::Verified if self.may_stand_still(meter)? => (Status::Covered, None),
-            Verdict::Verified => (Status::Held { samples: Vec::new(), is_strict: false }, None),
-            Verdict::Incomplete(_) | Verdict::Unshown(..) => {
-                (Status::NotEvaluated("a limit ended its search".into()), None)
-            }
-        };
-        Ok(Refinement { status, found, coverage })
-    }
-
-    /// Whether the search may have missed runs, because no time passes in others.
-    fn may_stand_still(&self, meter: &mut dyn Meter) -> Outcome<bool> {
-        let (monitor, program) = self.monitor(&[])?;
-        let (system, _) = self.system(&program, self.bounds.network, None)?;
-        Ok(self.standstill(&system, &monitor, meter).is_some())
-    }
-
-    /// Compares a system with a refined specification that is one process. Also returns whether the
-    /// system takes no step there.
-    fn compare(
-        &self,
-        system: &System<DifferentialProcess>,
-        (refinement, declared): (&hir::Refinement, usize),
-        meter: &mut dyn Meter,
-    ) -> Outcome<Result<Compared, String>> {
-        let (automaton, refined) = match self.refined(refinement, meter)? {
-            Ok(refined) => refined,
-            Err(reason) => return Ok(Err(reason)),
-        };
-        // Otherwise a system that forgets something is paired with all that this one remembers.
-        let merges = self.bounds.reductions.contains(&ReductionKind::Alike);
-        let rules = Monitor::refining(if merges { automaton.merged() } else { automaton });
-        let (steps, sights) = (&refinement.steps[..], BTreeMap::new());
-        let mut watcher = Steps { refined, declared, steps, sights, rules };
-        let report = self.pairs(system, &mut watcher, meter)?;
-        Ok(Ok((report, watcher.sights.is_empty())))
-    }
-
-    /// Visits the pairs of a state of the system and one of the refined specification.
-    fn pairs(
-        &self,
-        system: &System<DifferentialProcess>,
-        watcher: &mut Steps<'_>,
-        meter: &mut dyn Meter,
-    ) -> Outcome<Report<Message>> {
-        let uses = |reduction| self.bounds.reductions.contains(&reduction);
-        let options = self.bounds.options();
-        // Exploring processes alone that can hear every lie at any time takes longer.
-        let transactions = self.bounds.lies.is_some()
-            && uses(ReductionKind::Order)
-            && options.allow_transactions(self.bounds.network);
-        // One process alone is the whole system, and a crash undoes what a process has done.
-        let is_useful =
-            self.bounds.network.crash == 0 && system.initial().processes().nth(1).is_some();
-        if transactions || !(uses(ReductionKind::Alike) && is_useful) {
-            let mut progress = |progress: &Progress| meter.watch(progress);
-            let report =
-                evc_check::refine(system, None, transactions, watcher, &options, &mut progress);
-            return report.map_err(input);
+        Err(Endless::Fault(fault)) => Err(Refused::new(fault)),
+        Err(Endless::Limit(_, states)) => {
+            Err(Refused::new(format!("a limit ended the search of `{loc}` after {states} states")))
         }
-        let few = options.states_max.map_or(FEW_STATES, |max| max.min(FEW_STATES));
-        let few = Options { states_max: Some(few), ..options };
-        let report = self.reduced(system, watcher, (ALONE_MAX_OF_FEW, &few), meter)?;
-        let is_over = options.states_max.is_some_and(|max| max <= FEW_STATES);
-        match report.verdict {
-            Verdict::Incomplete(Limit::States(_)) if !is_over => {
-                self.reduced(system, watcher, (ALONE_MAX, &options), meter)
-            }
-            _ => Ok(report),
-        }
-    }
-
-    /// The same, where processes with the same future behaviour count as one if they can be
-    /// explored alone in so many steps.
-    fn reduced(
-        &self,
-        system: &System<DifferentialProcess>,
-        watcher: &mut Steps<'_>,
-        (steps_max, options): (u64, &Options),
-        meter: &mut dyn Meter,
-    ) -> Outcome<Report<Message>> {
-        let mut alone = watcher.anew();
-        let soup = {
-            let mut goes_on = self.within(ALONE_BYTES_MAX, meter);
-            let mut explore = |is_exact: bool| match is_exact {
-                false => LocalReachability::new(system, &mut alone, steps_max, &mut goes_on),
-                true => LocalReachability::exact(system, &mut alone, steps_max, &mut goes_on),
-            };
-            explore(false).or_else(|| explore(true))
-        };
-        // Each sight takes other steps, so none stands for another.
-        let worth = vec![Visibility::Global; alone.sights.len()];
-        let quotient = soup.as_ref().map(|soup| Bisimulation::new(soup, &worth));
-        let mut progress = |progress: &Progress| meter.watch(progress);
-        let report =
-            evc_check::refine(system, quotient.as_ref(), false, watcher, options, &mut progress);
-        report.map_err(input)
-    }
-
-    /// Explores a refined specification. Returns why if it has no finite description.
-    fn refined(
-        &self,
-        refinement: &hir::Refinement,
-        meter: &mut dyn Meter,
-    ) -> Outcome<Result<(Automaton, Actions), String>> {
-        // It is one process, wherever its main class would place some.
-        let mut spec = refinement.spec.clone();
-        if let Some(main) = &mut spec.main {
-            let nothing = hir::Expr { kind: hir::ExprKind::Null, ..main.clone() };
-            // A class that does not halt.
-            main.kind = hir::ExprKind::Form(hir::ClassForm::Prior, nothing.into());
-        }
-        let system = match evc_lower::lower(&spec, &refinement.name) {
-            Ok(system) => system,
-            Err(found) => return Ok(Err(reason(found))),
-        };
-        let program = self.session.program(&system)?;
-        let loc = Loc::new(&refinement.name);
-        let process = match program.at(loc) {
-            Ok(process) => process.expect("its main class is everywhere"),
-            Err(fault) => return Ok(Err(fault.to_string())),
-        };
-        let mut options = self.bounds.options();
-        options.states_max = Some(options.states_max.map_or(STATES_MAX, |own| own.min(STATES_MAX)));
-        (options.depth_max, options.faults) = (None, Faults::Allowed);
-        let mut progress = |progress: &Progress| meter.watch(progress);
-        let process = DifferentialProcess::interpreted(process);
-        let known = evc_check::alone(loc, process, &options, &mut progress);
-        Ok(known.map_err(|endless| match endless {
-            Endless::Fault(fault) => fault.to_string(),
-            Endless::Limit(_, states) => {
-                format!("a limit ended the search of `{loc}` after {states} states")
-            }
-        }))
-    }
+    })
 }

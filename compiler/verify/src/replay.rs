@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use evc_chart::history::Journal;
-use evc_check::{Choice, Delays, DeliveryConstraint, Flight, Lie, Lies, Links, State, System};
+use evc_check::{Choice, Delays, DeliveryConstraint, Flight, Lie, Links, State, System};
 use evc_deployment::machines;
 use evc_interp::{Machine, Message, Messages};
 use evc_runtime::sim::{Options, Pending, Schedule, Step, World};
@@ -28,6 +28,27 @@ pub struct Replayed {
     pub choices: Vec<Choice<Message>>,
     /// Whether no message is in flight at the end.
     pub is_over: bool,
+    /// Whether a message waits for time to pass at the end.
+    pub(crate) waits: bool,
+    /// Wherever equal messages had different causes, which of them was chosen.
+    copies: Vec<CopyChoice>,
+}
+
+/// The choice among equal messages with different causes.
+#[derive(Clone, Copy)]
+struct CopyChoice {
+    chosen: usize,
+    count: usize,
+}
+
+impl Replayed {
+    /// The next way to choose among equal messages, if this was not the last one.
+    pub(crate) fn next_copies(&self) -> Option<Vec<usize>> {
+        let last = self.copies.iter().rposition(|own| own.chosen + 1 < own.count)?;
+        let mut next: Vec<usize> = self.copies[..=last].iter().map(|own| own.chosen).collect();
+        next[last] += 1;
+        Some(next)
+    }
 }
 
 impl Setup<'_> {
@@ -36,7 +57,17 @@ impl Setup<'_> {
     /// # Errors
     /// If some of the choices are impossible.
     pub fn replay(&self, choices: &[Choice<Message>]) -> Outcome<Replayed> {
-        let replayed = self.try_replay(choices)?;
+        self.replay_with(choices, &[])
+    }
+
+    /// The run with these choices. Wherever equal messages have different causes, `copies` says
+    /// which of them is meant; when it ends, the oldest.
+    pub(crate) fn replay_with(
+        &self,
+        choices: &[Choice<Message>],
+        copies: &[usize],
+    ) -> Outcome<Replayed> {
+        let replayed = self.try_replay(choices, copies)?;
         match choices.get(replayed.choices.len()) {
             None => Ok(replayed),
             Some(_) => Err(input(
@@ -46,79 +77,69 @@ impl Setup<'_> {
     }
 
     /// The run with those of the choices that are possible.
-    pub(crate) fn try_replay(&self, choices: &[Choice<Message>]) -> Outcome<Replayed> {
-        let mut stage = Stage::new(self)?;
+    pub(crate) fn try_replay(
+        &self,
+        choices: &[Choice<Message>],
+        copies: &[usize],
+    ) -> Outcome<Replayed> {
+        let mut stage = Stage::new(self, copies)?;
         let mut journal = Journal::new(stage.world.states(), self.session.remembered());
         let is_timed = self.network.delays == Delays::Timed;
-        let (trace, choices, is_over) =
-            self.follow(&mut stage, choices, &mut |stage, step| match step {
-                Step::Event(record) => {
-                    let time_ms = is_timed.then_some(record.time_ms);
-                    journal.enter(record.loc, stage.variables(record.loc), time_ms);
-                }
-                Step::Incident(incident) => {
-                    if let Happening::Recovered(loc, _) = incident.happening {
-                        journal.begin_anew(loc, stage.variables(loc));
-                    }
-                }
-            })?;
-        Ok(Replayed { trace, journal, choices, is_over })
-    }
-
-    /// The trace of a run, without the states of the processes.
-    pub(crate) fn trace(&self, choices: &[Choice<Message>]) -> Outcome<Trace> {
-        let (trace, ..) = self.follow(&mut Stage::new(self)?, choices, &mut |_, _| {})?;
-        Ok(trace)
-    }
-
-    /// Makes those of the choices that are possible. Returns the trace, these choices, and whether
-    /// no message is in flight at the end.
-    fn follow(
-        &self,
-        stage: &mut Stage<'_>,
-        choices: &[Choice<Message>],
-        see: &mut dyn FnMut(&Stage<'_>, &Step),
-    ) -> Outcome<(Trace, Vec<Choice<Message>>, bool)> {
-        let (mut records, mut incidents, mut made) = (Vec::new(), Vec::new(), Vec::new());
+        let mut made = Vec::new();
         for (at, choice) in choices.iter().enumerate() {
-            let Some(steps) = stage.make(choice, &choices[at + 1..])? else { continue };
+            let Some(first) = stage.make(choice, &choices[at + 1..])? else { continue };
             made.push(choice.clone());
-            for step in steps {
-                see(stage, &step);
+            for step in &stage.steps[first..] {
                 match step {
-                    Step::Event(record) => records.push(*record),
-                    Step::Incident(incident) => incidents.push(incident),
+                    Step::Event(record) => {
+                        let time_ms = is_timed.then_some(record.time_ms);
+                        journal.enter(record.loc, stage.variables(record.loc), time_ms);
+                    }
+                    Step::Incident(incident) => {
+                        if let Happening::Recovered(loc, _) = incident.happening {
+                            journal.begin_anew(loc, stage.variables(loc));
+                        }
+                    }
                 }
             }
         }
-        let trace = Trace::new(records, stage.world.summary()).with_incidents(incidents);
-        let trace = trace.with_liars(self.session.liars.clone());
         let boots = stage.state.processes().any(|(loc, _)| stage.state.boots(loc));
-        let is_due =
-            |(flight, _): (&Flight<Message>, u64)| flight.turn != DeliveryConstraint::Again;
-        let is_over = !boots && !stage.state.in_flight().any(is_due);
-        Ok((trace, made, is_over))
+        let turns: Vec<_> = stage.state.in_flight().map(|(flight, _)| flight.turn).collect();
+        Ok(Replayed {
+            trace: stage.trace(),
+            journal,
+            choices: made,
+            is_over: !boots && turns.iter().all(|turn| *turn == DeliveryConstraint::Again),
+            waits: turns.iter().any(|turn| matches!(turn, DeliveryConstraint::Later(_))),
+            copies: stage.copies,
+        })
     }
 }
 
 /// A simulated world that follows given choices, with the system that says which are possible.
-struct Stage<'a> {
-    lies: Option<&'a Lies<Message>>,
+pub(crate) struct Stage<'a> {
+    setup: Setup<'a>,
     /// What processes have sent, if there are lies.
     said: BTreeSet<Message>,
     system: System<DifferentialProcess>,
     state: State<DifferentialProcess>,
     world: World<Machine, Messages>,
+    /// The steps of the simulator so far.
+    steps: Vec<Step>,
     /// The time in the system, in milliseconds. The simulator advances its time only when a message
     /// arrives.
     now_ms: u64,
     /// The messages that are in flight in the simulator but not in the system.
     gone: BTreeSet<u64>,
+    /// The choices among equal messages that are asked for, and those that were made.
+    wanted: &'a [usize],
+    copies: Vec<CopyChoice>,
 }
 
 impl<'a> Stage<'a> {
-    fn new(setup: &Setup<'a>) -> Outcome<Self> {
-        let Setup { session, program, network, lies, .. } = *setup;
+    /// The world before any step. `copies` is as for [`Setup::replay_with`].
+    pub(crate) fn new(setup: &Setup<'a>, copies: &'a [usize]) -> Outcome<Self> {
+        let Setup { session, program, network, .. } = *setup;
         let config = &session.config;
         let nodes = machines(program, config.internal())?;
         let schema = program.schema();
@@ -133,11 +154,39 @@ impl<'a> Stage<'a> {
             world.post(to, msg);
         }
         let (system, _) = setup.system(None)?;
-        let state = system.initial().clone();
-        let (said, gone) = (BTreeSet::new(), BTreeSet::new());
-        let mut stage = Self { lies, said, system, state, world, now_ms: 0, gone };
+        let mut stage = Self {
+            setup: *setup,
+            said: BTreeSet::new(),
+            state: system.initial().clone(),
+            system,
+            world,
+            steps: Vec::new(),
+            now_ms: 0,
+            gone: BTreeSet::new(),
+            wanted: copies,
+            copies: Vec::new(),
+        };
         stage.compare();
         Ok(stage)
+    }
+
+    /// The choices that are possible next.
+    pub(crate) fn choices(&self) -> Vec<Choice<Message>> {
+        self.system.choices(&self.state)
+    }
+
+    /// Takes the run so far.
+    pub(crate) fn trace(&mut self) -> Trace {
+        let mut records = Vec::new();
+        let mut incidents = Vec::new();
+        for step in self.steps.drain(..) {
+            match step {
+                Step::Event(record) => records.push(*record),
+                Step::Incident(incident) => incidents.push(incident),
+            }
+        }
+        let trace = Trace::new(records, self.world.summary()).with_incidents(incidents);
+        trace.with_liars(self.setup.session.liars.clone())
     }
 
     /// The state variables at a location; without a process, it has none.
@@ -145,12 +194,13 @@ impl<'a> Stage<'a> {
         self.world.process(loc).map(Process::state).unwrap_or_default()
     }
 
-    /// Takes a choice, if it is possible. `later` are the choices after it.
-    fn make(
+    /// Takes a choice, if it is possible, and returns the index of its first step. `later` are the
+    /// choices after it.
+    pub(crate) fn make(
         &mut self,
         choice: &Choice<Message>,
         later: &[Choice<Message>],
-    ) -> Outcome<Option<Vec<Step>>> {
+    ) -> Outcome<Option<usize>> {
         let Some(taken) = self.system.take(&self.state, choice) else { return Ok(None) };
         let mut steps = Vec::new();
         if let Choice::Lie(lie) = choice {
@@ -164,18 +214,21 @@ impl<'a> Stage<'a> {
                 self.leave_out(record.event, &taken.sends);
             }
         }
-        if self.lies.is_some() {
+        if self.setup.lies.is_some() {
             self.said.extend(taken.sends.into_iter().map(|send| send.msg));
         }
         self.state = taken.state;
         self.compare();
-        Ok(Some(steps))
+        let first = self.steps.len();
+        self.steps.extend(steps);
+        Ok(Some(first))
     }
 
     /// Lets a liar say something. A lie can stand for others, of which perhaps only one is possible
     /// in this run: what an honest process has signed, liars can only pass on.
     fn tell(&mut self, lie: &Lie<Message>) -> Outcome<Step> {
-        let is_meant = |own: &&Message| self.lies.is_some_and(|lies| lies.stands_for(lie, own));
+        let is_meant =
+            |own: &&Message| self.setup.lies.is_some_and(|lies| lies.stands_for(lie, own));
         let heard: Vec<Message> = self.said.iter().filter(is_meant).cloned().collect();
         let sent = heard.iter().chain([&lie.msg]).find_map(|msg| self.sent(lie.to, msg));
         let step = match sent {
@@ -189,7 +242,7 @@ impl<'a> Stage<'a> {
     }
 
     /// The simulator's choices for a choice of the system.
-    fn told(&self, choice: &Choice<Message>, later: &[Choice<Message>]) -> Vec<trace::Choice> {
+    fn told(&mut self, choice: &Choice<Message>, later: &[Choice<Message>]) -> Vec<trace::Choice> {
         match choice {
             // In the simulator, a message that stays in flight is duplicated if it is needed again.
             Choice::Deliver(flight)
@@ -236,13 +289,35 @@ impl<'a> Stage<'a> {
         let schema = self.world.schema();
         let mut gone =
             self.world.pending().into_iter().filter(|own| self.gone.contains(&own.message));
-        gone.find(|own| own.to == to && is(schema, msg, own)).map(|own| own.message)
+        // What a node sends to itself, it forgets when it restarts.
+        let is_meant = |own: &Pending| own.to == to && own.from != Some(to) && is(schema, msg, own);
+        gone.find(is_meant).map(|own| own.message)
     }
 
-    /// The number of a message in flight; of equal ones, the first.
-    fn find(&self, flight: &Flight<Message>) -> u64 {
-        let own = self.pending().into_iter().find(|own| self.is_same(flight, own));
-        own.expect("the world has every message that is in flight in the system").message
+    /// The number of a message in flight.
+    fn find(&mut self, flight: &Flight<Message>) -> u64 {
+        let mut all = self.pending();
+        // The system has a message that stays only once, however often it was sent.
+        if self.system.network().keeps(flight) {
+            all.extend(
+                self.world.pending().into_iter().filter(|own| self.gone.contains(&own.message)),
+            );
+        }
+        let mut causes = BTreeSet::new();
+        all.retain(|own| {
+            self.is_same(flight, own) && causes.insert(own.cause.map(|own| own.event))
+        });
+        let mut chosen = 0;
+        if all.len() > 1 && !matches!(flight.turn, DeliveryConstraint::Link(_)) {
+            chosen = self
+                .wanted
+                .get(self.copies.len())
+                .map_or(0, |wanted| *wanted.min(&(all.len() - 1)));
+            self.copies.push(CopyChoice { chosen, count: all.len() });
+        }
+        all.get(chosen)
+            .expect("the world has every message that is in flight in the system")
+            .message
     }
 
     /// Records the messages of an event that only the simulator has sent, because `[verify.only]`

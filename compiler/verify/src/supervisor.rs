@@ -7,9 +7,11 @@ use std::ops::ControlFlow;
 
 use evc_check::{Coverage, Limit, Progress};
 
+use crate::round::Round;
+
 /// Supervises all searches for a verdict.
 pub trait Supervisor: Sync {
-    /// Begins the supervision of a search.
+    /// Begins the supervision of the searches.
     fn begin(&self) -> Box<dyn Meter + '_>;
 
     /// Whether there is no time left for anything optional.
@@ -20,8 +22,11 @@ pub trait Supervisor: Sync {
     fn suspect(&self, what: Option<String>);
 }
 
-/// Supervises one search.
+/// Supervises one search after the other.
 pub trait Meter {
+    /// Receives a round before it begins.
+    fn round(&mut self, round: &Round);
+
     /// Receives the progress of the search, and decides whether it continues.
     fn watch(&mut self, progress: &Progress) -> ControlFlow<()>;
 
@@ -31,6 +36,6 @@ pub trait Meter {
     /// Replaces the limit that ended a search by the actual reason, such as the time.
     fn reason(&self, limit: Limit) -> Limit;
 
-    /// Receives the final coverage of the search.
+    /// Receives the coverage of the last round for a question.
     fn end(&mut self, coverage: &Coverage);
 }

@@ -3,12 +3,11 @@
 use std::sync::Arc;
 
 use evc_check::{Lies, Model, Network, Outputs, System};
-use evc_deployment::Deployment;
+use evc_deployment::{Deployment, MessageFilter};
 use evc_interp::{Message, Program};
 use evc_net::remote::Remote;
 use evc_runtime::Schema;
 
-use crate::filter::MessageFilter;
 use crate::memory::Memory;
 use crate::process::{DifferentialProcess, EnginePair, Unhandled, processes};
 use crate::trouble::{Outcome, input};

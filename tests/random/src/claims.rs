@@ -1,5 +1,5 @@
-//! Random propositions about the events of a run: quantifiers in any order, predicates with
-//! parameters, `if`, and local definitions.
+//! Random claims about the protocols of `protocols`: as people write them, or with quantifiers in
+//! any order, predicates with parameters, `if`, `case`, lambdas and local definitions.
 
 use evc_runtime::rng::Rng;
 
@@ -7,43 +7,69 @@ use evc_runtime::rng::Rng;
 const EVENTS_MAX: u32 = 3;
 
 /// What a proposition can observe: classes that produce numbers.
-const CLASSES: [&str; 9] = ["go'base", "x'base", "x'base", "y'base", "z'base", "S", "T", "G", "H"];
+const CLASSES: [&str; 11] =
+    ["go'base", "x'base", "x'base", "y'base", "z'base", "out'base", "out'base", "S", "T", "G", "H"];
 
 /// The variables that a proposition can use.
 #[derive(Clone, Default)]
 struct Known {
     events: Vec<String>,
     numbers: Vec<String>,
+    locations: Vec<String>,
+    booleans: Vec<String>,
 }
 
-/// Writes propositions, and the predicates that they use.
+/// Writes claims, and the definitions that they use.
 pub(crate) struct Claims<'r> {
     rng: &'r mut Rng,
     /// How many numbers there are in states and messages.
     values: u64,
-    /// The number of variables and predicates.
+    /// The number of variables and definitions.
     count: u32,
-    /// The number of quantifiers over events.
+    /// The number of quantifiers over events in the current claim.
     events: u32,
-    predicates: Vec<String>,
+    lines: Vec<String>,
 }
 
 impl<'r> Claims<'r> {
-    /// A proposition, after the predicates that it uses. All names begin with `prefix`.
-    pub(crate) fn write(rng: &'r mut Rng, values: u64, prefix: &str) -> (Vec<String>, String) {
-        let mut claims = Self { rng, values, count: 0, events: 0, predicates: Vec::new() };
-        let depth = 2 + claims.rng.below(3) as u32;
-        let proposition = claims.proposition(depth, &Known::default(), prefix);
-        (claims.predicates, proposition)
+    /// The lines of so many claims. An assumption may come before the last ones.
+    pub(crate) fn write(rng: &'r mut Rng, values: u64, count: u64) -> Vec<String> {
+        let mut claims = Self { rng, values, count: 0, events: 0, lines: Vec::new() };
+        let assumed = claims.rng.below(4 * count);
+        for number in 0..count {
+            claims.events = 0;
+            if number == assumed {
+                claims.events = EVENTS_MAX - 2;
+                let assumption = claims.proposition(2, &Known::default());
+                claims
+                    .lines
+                    .push(format!("let assumed = true /\\ {assumption} ;;\nassume assumed"));
+            }
+            let name = format!("c{number}");
+            let claim = match claims.rng.below(12) {
+                0..3 => claims.property(&name),
+                3..6 => guarantee(&name, &claims.usual()),
+                6 => guarantee(&name, &claims.linearizable()),
+                _ => {
+                    let depth = 2 + claims.rng.below(3) as u32;
+                    guarantee(&name, &claims.proposition(depth, &Known::default()))
+                }
+            };
+            claims.lines.push(claim);
+        }
+        claims.lines
     }
 
-    fn pick<'a>(&mut self, all: &'a [String]) -> Option<&'a str> {
-        let place = self.rng.below(all.len().max(1) as u64) as usize;
-        all.get(place).map(String::as_str)
+    fn pick(&mut self, all: &[String]) -> Option<String> {
+        all.get(self.rng.below(all.len().max(1) as u64) as usize).cloned()
     }
 
     fn word(&mut self, all: &[&'static str]) -> &'static str {
         all[self.rng.below(all.len() as u64) as usize]
+    }
+
+    fn relation(&mut self) -> &'static str {
+        self.word(&["=", "=", "<>", "<", "<=", ">="])
     }
 
     fn name(&mut self, kind: &str) -> String {
@@ -53,69 +79,99 @@ impl<'r> Claims<'r> {
 
     fn number(&mut self, known: &Known) -> String {
         match self.pick(&known.numbers) {
-            Some(name) if self.rng.below(4) > 0 => name.to_owned(),
+            Some(name) if self.rng.below(4) > 0 => name,
             _ => self.rng.below(self.values).to_string(),
         }
     }
 
     fn comparison(&mut self, known: &Known) -> String {
-        let (one, other) = (self.number(known), self.number(known));
-        format!("{one} {} {other}", self.word(&["=", "=", "<>", "<", "<="]))
+        let comparison =
+            format!("{} {} {}", self.number(known), self.relation(), self.number(known));
+        match self.pick(&known.booleans) {
+            Some(boolean) if self.rng.below(2) == 0 => format!("({comparison}) = {boolean}"),
+            _ => comparison,
+        }
+    }
+
+    /// A class that produces numbers, which may have a known location or boolean as its argument.
+    fn class(&mut self, known: &Known) -> String {
+        match (self.pick(&known.locations), self.pick(&known.booleans), self.rng.below(4)) {
+            (Some(location), _, 0) => format!("(At {location})"),
+            (_, Some(boolean), 1) => format!("(Either {boolean})"),
+            _ => self.word(&CLASSES).to_owned(),
+        }
     }
 
     fn atom(&mut self, known: &Known) -> String {
-        let (Some(one), Some(other)) =
-            (self.pick(&known.events).map(str::to_owned), self.pick(&known.events))
-        else {
-            return self.comparison(known);
-        };
-        match self.rng.below(9) {
-            0..3 => {
-                let (class, number) = (self.word(&CLASSES), self.number(known));
-                format!("{class} observes {number} @ {one}")
-            }
-            3 | 4 if one != other => format!("{one} before {other}"),
-            5 if one != other => format!("{one} l-before {other}"),
-            6 if one != other => format!("{one} = {other}"),
-            7 => format!("location {one} = home"),
+        let Some(one) = self.pick(&known.events) else { return self.comparison(known) };
+        let other = self.pick(&known.events).filter(|other| *other != one);
+        match (self.rng.below(12), other, self.pick(&known.locations)) {
+            (0..3, ..) => format!("{} observes {} @ {one}", self.class(known), self.number(known)),
+            (3..6, Some(other), _) => format!("{one} before {other}"),
+            (6, Some(other), _) => format!("{one} l-before {other}"),
+            (7, Some(other), _) => format!("{one} = {other}"),
+            (8, Some(other), _) => format!("location {one} = location {other}"),
+            (7..10, _, Some(location)) => format!("location {one} = {location}"),
+            (9, ..) => format!("location {one} = home"),
             _ => self.comparison(known),
         }
     }
 
-    fn proposition(&mut self, depth: u32, known: &Known, prefix: &str) -> String {
+    fn proposition(&mut self, depth: u32, known: &Known) -> String {
         if depth == 0 {
             return self.atom(known);
         }
-        if self.events < EVENTS_MAX && (known.events.is_empty() || self.rng.below(2) == 0) {
-            return self.observation(depth, known, prefix);
+        if self.rng.below(8) == 0 {
+            return self.few(depth, known);
         }
-        let part = |this: &mut Self| this.proposition(depth - 1, known, prefix);
-        match self.rng.below(11) {
+        if self.events < EVENTS_MAX && (known.events.is_empty() || self.rng.below(2) == 0) {
+            return self.observation(depth, known);
+        }
+        let part = |this: &mut Self| this.proposition(depth - 1, known);
+        match self.rng.below(13) {
             0 | 1 => format!("({} /\\ {})", part(self), part(self)),
             2 | 3 => format!("({} \\/ {})", part(self), part(self)),
             4 | 5 => format!("({} => {})", part(self), part(self)),
             6 => format!("(not (true /\\ {}))", part(self)),
-            7 => {
+            7 => format!("({} <=> {})", part(self), part(self)),
+            8 => {
                 let condition = self.comparison(known);
-                format!("(if {condition} then {} else {})", part(self), part(self))
+                format!(
+                    "(if {condition} then true /\\ {} else true /\\ {})",
+                    part(self),
+                    part(self)
+                )
             }
-            8 => self.local(depth, known, prefix),
-            9 => self.predicate(depth, known, prefix),
+            9 | 10 => self.local(depth, known),
+            11 => self.predicate(depth, known),
             _ => self.atom(known),
         }
     }
 
+    /// A quantifier over locations or booleans.
+    fn few(&mut self, depth: u32, known: &Known) -> String {
+        let quantifier = self.word(&["forall", "exists"]);
+        let ty = self.word(&["Loc", "Bool"]);
+        let name = self.name("v");
+        let mut inner = known.clone();
+        let variables = if ty == "Loc" { &mut inner.locations } else { &mut inner.booleans };
+        variables.push(name.clone());
+        format!("({quantifier} {name} : {ty}. {})", self.proposition(depth, &inner))
+    }
+
     /// A class at a new event, with its value as a new variable. The quantifiers are in any order,
     /// and mostly of the same kind.
-    fn observation(&mut self, depth: u32, known: &Known, prefix: &str) -> String {
+    fn observation(&mut self, depth: u32, known: &Known) -> String {
         self.events += 1;
-        let (event, number, class) = (self.name("e"), self.name("n"), self.word(&CLASSES));
+        let event = self.name("e");
+        let number = self.name("n");
+        let class = self.class(known);
         let kind = self.word(&["forall", "exists"]);
         let other = if self.rng.below(6) == 0 { self.word(&["forall", "exists"]) } else { kind };
         let mut inner = known.clone();
         inner.events.push(event.clone());
         inner.numbers.push(number.clone());
-        let body = self.proposition(depth - 1, &inner, prefix);
+        let body = self.proposition(depth - 1, &inner);
         let quantifiers = match self.rng.below(3) {
             0 => format!("{other} {number} : Int. {kind} {event} : Event."),
             _ => format!("{kind} {event} : Event. {other} {number} : Int."),
@@ -124,22 +180,122 @@ impl<'r> Claims<'r> {
         format!("({quantifiers} {class} observes {number} @ {event} {connective} {body})")
     }
 
-    fn local(&mut self, depth: u32, known: &Known, prefix: &str) -> String {
-        let (name, value) = (self.name("m"), self.number(known));
+    /// A proposition with a new name for a number.
+    fn local(&mut self, depth: u32, known: &Known) -> String {
+        let name = self.name("m");
+        let value = self.number(known);
         let mut inner = known.clone();
         inner.numbers.push(name.clone());
-        format!("(let {name} = {value} in {})", self.proposition(depth - 1, &inner, prefix))
+        let body = format!("(true /\\ {})", self.proposition(depth - 1, &inner));
+        match self.rng.below(4) {
+            0 => format!("(let {name} = {value} in {body})"),
+            1 => format!("({body} where {name} = {value})"),
+            2 => format!("((\\{name}. {body}) {value})"),
+            _ => {
+                let condition = self.comparison(known);
+                let other = self.atom(known);
+                let chosen = format!("if {condition} then inl {value} else inr ()");
+                format!("(case {chosen} of inl {name} => {body} of inr _ => (true /\\ {other}))")
+            }
+        }
     }
 
     /// A predicate of a number and an event.
-    fn predicate(&mut self, depth: u32, known: &Known, prefix: &str) -> String {
-        let Some(event) = self.pick(&known.events).map(str::to_owned) else {
-            return self.atom(known);
-        };
-        let (name, argument) = (format!("{prefix}-{}", self.name("p")), self.number(known));
-        let inner = Known { events: vec!["e".to_owned()], numbers: vec!["n".to_owned()] };
-        let body = self.proposition(depth - 1, &inner, prefix);
-        self.predicates.push(format!("let {name} (n : Int) (e : Event) = true /\\ {body} ;;"));
+    fn predicate(&mut self, depth: u32, known: &Known) -> String {
+        let Some(event) = self.pick(&known.events) else { return self.atom(known) };
+        let name = self.name("p");
+        let argument = self.number(known);
+        let inner =
+            Known { events: vec!["e".into()], numbers: vec!["n".into()], ..Known::default() };
+        let body = self.proposition(depth - 1, &inner);
+        self.lines.push(format!("let {name} (n : Int) (e : Event) = true /\\ {body} ;;"));
         format!("({name} {argument} {event})")
     }
+
+    /// A property of one of the six forms. Its body may speak of other events.
+    fn property(&mut self, name: &str) -> String {
+        let class = self.word(&["K k", "F k", "x'base", "out'base", "S", "T", "G", "H"]);
+        let relation = self.relation();
+        let number = self.rng.below(self.values);
+        let mut body = |usual: String, numbers: &[&str]| {
+            let numbers = numbers.iter().map(ToString::to_string).collect();
+            self.events = EVENTS_MAX - 1;
+            let other = self.proposition(2, &Known { numbers, ..Known::default() });
+            if self.rng.below(4) == 0 { other } else { usual }
+        };
+        let one = body(format!("x {relation} {number}"), &["x"]);
+        let two = body(format!("x {relation} y"), &["x", "y"]);
+        let state = self.word(&["S", "T", "K k"]);
+        match self.rng.below(8) {
+            0 | 1 => format!("invariant {name} on x in {class} == {one} ;;"),
+            2 => format!("ordering {name} on x then y in {class} == {two} ;;"),
+            3 => format!("consistency {name} on x and y in {class} == {two} ;;"),
+            4 => format!("memory {name} on x then y in {class} with n in G == n {relation} y ;;"),
+            5 => {
+                let condition = self.word(&["true", "n > s", "n = s"]);
+                format!(
+                    "progress {name} on x then y in {state} with n in H and condition (s). {condition} == {two} ;;"
+                )
+            }
+            6 => format!("convergence {name} on x in {state} == x {relation} {number} ;;"),
+            _ => format!("convergence {name} on x and y in {state} == x {relation} y ;;"),
+        }
+    }
+
+    /// Something that is seen at an event.
+    fn seen(&mut self, value: &str, event: &str) -> String {
+        let class = match self.rng.below(8) {
+            0 => self.word(&["(K k)", "(F k)"]),
+            _ => self.word(&CLASSES),
+        };
+        format!("{class} observes {value} @ {event}")
+    }
+
+    /// A proposition as people write them.
+    fn usual(&mut self) -> String {
+        let relation = self.relation();
+        let first = self.seen("x", "e1");
+        let second = self.seen("y", "e2");
+        let third = self.seen("x", "e2");
+        let order = self.word(&["e2 before e1", "e2 before e1", "e1 before e2", "e2 l-before e1"]);
+        let every = format!("forall e1 : Event. forall x : Int. {first} =>");
+        let pairs = format!("forall e1 e2 : Event. forall x y : Int. {first} /\\ {second} =>");
+        let statement = match self.rng.below(12) {
+            0 | 1 => format!("{every} exists e2 : Event. {third} /\\ {order}"),
+            2 => format!(
+                "{every} forall e3 : Event. forall y : Int. H observes y @ e3 /\\ e1 l-before e3 => \
+                 exists e2 : Event. {third} /\\ e1 l-before e2 /\\ e2 l-before e3"
+            ),
+            3 => format!("{every} exists e2 : Event. {third}"),
+            4 => format!("{every} exists e2 : Event. exists y : Int. {second} /\\ x {relation} y"),
+            5 => {
+                format!("exists e1 e2 : Event. exists x y : Int. {first} /\\ {second} /\\ {order}")
+            }
+            6 => format!("exists y : Int. {every} x = y"),
+            7 => format!("exists l : Loc. {every} location e1 = l"),
+            8 => format!("{pairs} x <> y \\/ e1 = e2"),
+            9 => format!("{pairs} e1 = e2 \\/ e1 before e2 \\/ e2 before e1"),
+            10 => format!("{pairs} {order} => x {relation} y"),
+            _ => format!("{pairs} x {relation} y"),
+        };
+        if statement.contains(" k)") { format!("forall k : Int. {statement}") } else { statement }
+    }
+
+    /// That some messages are the calls of an object, and others their answers.
+    fn linearizable(&mut self) -> String {
+        let requests = self.name("Requests");
+        let answers = self.name("Answers");
+        let answered = self.word(&["x'base", "y'base", "G", "H"]);
+        let result = self.word(&["0", "n", "s"]);
+        self.lines.push(format!("class {requests} = (\\slf. \\n. {{(n, n)}}) o go'base ;;"));
+        self.lines.push(format!(
+            "class {answers} = (\\slf. \\n. \\s. {{(n, {result})}}) o ({answered}, S) ;;"
+        ));
+        let perform = self.word(&["(0, s)", "(n, s)", "(s, n)", "(s, wrap (s + 1))"]);
+        format!("linearizable {requests} {answers} 0 (\\n. \\s. {perform})")
+    }
+}
+
+fn guarantee(name: &str, proposition: &str) -> String {
+    format!("let {name} : Prop = {proposition} ;;\nguarantee {name}")
 }

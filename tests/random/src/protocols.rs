@@ -15,19 +15,21 @@ pub struct Protocol {
     pub configuration: String,
     /// The options that say what the environment may do.
     pub options: Vec<String>,
-    /// Whether its claims may speak of what comes later, so that only whole runs can break them.
-    pub promises: bool,
 }
 
 /// The messages, in an order in which each leads to later ones if every run is to end.
 const MESSAGES: [&str; 4] = ["go", "x", "y", "z"];
 
+/// The number of claims about a protocol, besides a refinement.
+const CLAIMS: u64 = 8;
+
 /// A random protocol.
 pub fn protocol(rng: &mut Rng) -> Protocol {
     let nodes = if rng.below(3) == 0 { 3 } else { 2 };
     let values = 2 + rng.below(2);
-    let (goes_on, has_home) = (rng.below(3) == 0, rng.below(2) == 0);
-    let mut writer = Writer { rng, values, goes_on, has_home, promises: false };
+    let goes_on = rng.below(6) == 0;
+    let has_home = rng.below(2) == 0;
+    let mut writer = Writer { rng, values, goes_on, has_home };
     let options = writer.options();
     let mut specification = writer.specification(options.contains(&"timed".to_owned()));
     let configuration = writer.configuration(nodes);
@@ -37,7 +39,7 @@ pub fn protocol(rng: &mut Rng) -> Protocol {
         specification.insert_str(main, &format!("refines g with step from {step} ;;\n"));
         writer.refined()
     });
-    Protocol { specification, refined, configuration, options, promises: writer.promises }
+    Protocol { specification, refined, configuration, options }
 }
 
 struct Writer<'r> {
@@ -48,7 +50,6 @@ struct Writer<'r> {
     goes_on: bool,
     /// Whether one of the nodes is special.
     has_home: bool,
-    promises: bool,
 }
 
 impl Writer<'_> {
@@ -74,8 +75,15 @@ impl Writer<'_> {
         if self.once_in(3) {
             add("--drop", "1".to_owned());
         }
-        if self.once_in(3) {
-            add("--dup", (1 + self.rng.below(2)).to_string());
+        if self.once_in(4) {
+            add(
+                "--dup",
+                self.pick(&["1", "1", "2", if is_timed { "1" } else { "any" }]).to_owned(),
+            );
+        }
+        if !is_timed && self.once_in(8) {
+            add("--byzantine", "b".to_owned());
+            add("--lies", self.pick(&["1", "1", "2", "any"]).to_owned());
         }
         if !is_timed && self.once_in(6) {
             add("--crashes", "1".to_owned());
@@ -159,7 +167,7 @@ impl Writer<'_> {
     fn sends(&mut self, at: usize) -> String {
         let first = if self.goes_on && !self.once_in(3) { 1 } else { at + 1 };
         let Some(messages) = MESSAGES.get(first..).filter(|left| !left.is_empty()) else {
-            return "{}".to_owned();
+            return format!("{{{}}}", self.output());
         };
         if self.once_in(5) {
             return format!("{}'broadcast nodes ({})", self.pick(messages), self.number());
@@ -167,13 +175,23 @@ impl Writer<'_> {
         let count = 1 + usize::from(self.once_in(4));
         let mut sends = Vec::new();
         for _ in 0..count {
-            let (message, place, number) = (self.pick(messages), self.place(), self.number());
-            sends.push(match self.rng.below(5) {
+            let message = self.pick(messages);
+            let place = self.place();
+            let number = self.number();
+            sends.push(match self.rng.below(6) {
+                5 => self.output(),
                 0 => format!("{message}''send {} {place} ({number})", self.pick(&["10", "20"])),
                 _ => format!("{message}'send {place} ({number})"),
             });
         }
         format!("{{{}}}", sends.join("; "))
+    }
+
+    /// One or two outputs.
+    fn output(&mut self) -> String {
+        let send = self.pick(&["out'send", "out'send", "out'send", "out''send 10"]);
+        let output = format!("{send} {} ({})", self.pick(&["ann", "ann", "bob"]), self.number());
+        if self.once_in(4) { format!("{output}; {}", self.output()) } else { output }
     }
 
     /// What a node does with the message of that place.
@@ -182,7 +200,8 @@ impl Writer<'_> {
         let condition = if at == 0 { "true".to_owned() } else { self.condition() };
         let sends = self.sends(at);
         let other = if self.once_in(4) { self.sends(at) } else { "{}".to_owned() };
-        let (state, message) = (self.pick(&["S", "S", "T"]), MESSAGES[at]);
+        let state = self.pick(&["S", "S", "T"]);
+        let message = MESSAGES[at];
         format!(
             "(\\slf. \\n. \\s. if {condition} then {sends} else {other}) o ({message}'base, {state})"
         )
@@ -193,10 +212,14 @@ impl Writer<'_> {
         let values = self.values;
         let mut lines = vec![
             "specification f".to_owned(),
+            "import linearizable".to_owned(),
             "parameter nodes : Loc Bag".to_owned(),
             "parameter home : Loc".to_owned(),
             "parameter next : Loc -> Loc".to_owned(),
+            "parameter ann : Loc".to_owned(),
+            "parameter bob : Loc".to_owned(),
             "input go : Int".to_owned(),
+            "output out : Int".to_owned(),
         ];
         lines.extend(MESSAGES.iter().skip(1).map(|message| format!("internal {message} : Int")));
         lines.push(format!("let wrap n = if n >= {values} then n - {values} else n ;;"));
@@ -205,30 +228,35 @@ impl Writer<'_> {
         lines.push(format!("class K k = {} ;;", self.state(Some("k"))));
         let filters = [("F k", "n = k", "S"), ("G", "true", "T"), ("H", "true", "S")];
         for (name, condition, state) in filters {
-            let (own, number, base) = (self.condition(), self.number(), self.base());
+            let own = self.condition();
+            let number = self.number();
+            let base = self.base();
             lines.push(format!(
                 "class {name} = (\\slf. \\n. \\s. if {condition} & {own} then {{{number}}} else \
                  {{}}) o ({base}, {state}) ;;"
             ));
         }
+        lines.push(
+            "class At l = (\\slf. \\n. if next slf = l then {n} else {}) o x'base ;;".to_owned(),
+        );
+        lines.push(
+            "class Either b = (\\slf. \\n. if (n > 0) = b then {n} else {}) o go'base ;;"
+                .to_owned(),
+        );
         let mut parts: Vec<String> = Vec::new();
         for at in 0..MESSAGES.len() {
             let handler = self.handler(at);
             lines.push(format!("class H{at} = {handler} ;;"));
             parts.push(format!("H{at}"));
         }
-        if self.once_in(4) {
+        if self.once_in(8) {
             lines.push(self.process());
             let begin = self.pick(&["go'base", "H", "G"]);
             let begin = if self.goes_on { "go'base" } else { begin };
             parts.push(format!("({begin} >>= Sub)"));
         }
-        for claim in 0..1 + u64::from(self.once_in(5)) {
-            let name = format!("c{claim}");
-            let claim = if self.once_in(2) { self.claim(&name) } else { self.proposition(&name) };
-            lines.push(claim);
-        }
-        if !is_timed && self.once_in(3) {
+        lines.extend(Claims::write(self.rng, values, CLAIMS));
+        if !is_timed && self.once_in(5) {
             parts.push(self.action(&mut lines));
         }
         lines.push(self.main(&parts));
@@ -272,8 +300,10 @@ impl Writer<'_> {
 
     /// A specification with one kind of step, which is possible in most states.
     fn refined(&mut self) -> String {
-        let (values, change) = (self.values, self.number());
-        let (one, other) = (self.condition(), self.condition());
+        let values = self.values;
+        let change = self.number();
+        let one = self.condition();
+        let other = self.condition();
         let all: Vec<_> = (0..values).map(|value| value.to_string()).collect();
         let all = all.join("; ");
         format!(
@@ -288,7 +318,9 @@ impl Writer<'_> {
     /// The class of a sub-process.
     fn process(&mut self) -> String {
         let at = 1 + self.rng.below(2) as usize;
-        let (condition, sends, message) = (self.condition(), self.sends(at), MESSAGES[at]);
+        let condition = self.condition();
+        let sends = self.sends(at);
+        let message = MESSAGES[at];
         let class = format!(
             "(\\slf. \\n. \\s. if n = k or {condition} then {sends} else {{}}) o ({message}'base, S)"
         );
@@ -299,94 +331,6 @@ impl Writer<'_> {
         }
     }
 
-    /// Something that is seen at an event.
-    fn seen(&mut self, value: &str, event: &str) -> String {
-        let class = match self.rng.below(9) {
-            0 => "(K k)".to_owned(),
-            1 => "(F k)".to_owned(),
-            2 => "S".to_owned(),
-            3 | 4 => self.pick(&["G", "H"]).to_owned(),
-            _ => self.base(),
-        };
-        format!("{class} observes {value} @ {event}")
-    }
-
-    /// A claim of any form.
-    fn proposition(&mut self, name: &str) -> String {
-        let (mut lines, proposition) = Claims::write(self.rng, self.values, name);
-        self.promises = true;
-        lines.push(format!("let {name} = {proposition} ;;\nguarantee {name}"));
-        lines.join("\n")
-    }
-
-    /// A claim as people write them.
-    fn claim(&mut self, name: &str) -> String {
-        let class = match self.rng.below(8) {
-            0 => "K k".to_owned(),
-            1 => "F k".to_owned(),
-            2 => self.base(),
-            _ => self.pick(&["S", "T", "G", "H"]).to_owned(),
-        };
-        // Only classes with a name can be spoken of.
-        let relation = self.pick(&["<=", ">=", "=", "<>", "<"]);
-        let number = self.rng.below(self.values);
-        let (first, second, third) =
-            (self.seen("x", "e1"), self.seen("y", "e2"), self.seen("x", "e2"));
-        let kind = self.rng.below(14);
-        let takes_k = [&first, &second, &third].iter().any(|seen| seen.contains(" k)"));
-        let k = if takes_k { " k" } else { "" };
-        self.promises |= matches!(kind, 7..=9);
-        let statement = match kind {
-            0 => return format!("invariant {name} on x in {class} == x {relation} {number} ;;"),
-            1 => return format!("ordering {name} on x then y in {class} == x {relation} y ;;"),
-            2 => return format!("consistency {name} on x and y in {class} == x {relation} y ;;"),
-            3 => {
-                return format!(
-                    "memory {name} on x then y in {class} with n in G == n {relation} y ;;"
-                );
-            }
-            4 => {
-                return format!(
-                    "progress {name} on x then y in {class} with n in H and condition (s). n > s \
-                     == x {relation} y ;;"
-                );
-            }
-            13 => {
-                self.promises = true;
-                let class = self.pick(&["S", "T", "K k"]);
-                let other = self.pick(&["", " and y"]);
-                let second = if other.is_empty() { number.to_string() } else { "y".to_owned() };
-                return format!(
-                    "convergence {name} on x{other} in {class} == x {relation} {second} ;;"
-                );
-            }
-            5 => format!(
-                "forall e1 : Event. forall x{k} : Int. {first} => exists e2 : Event. {third} /\\ e2 \
-                 before e1"
-            ),
-            6 => format!(
-                "forall e1 e3 : Event. forall x y{k} : Int. {first} /\\ H observes y @ e3 /\\ e1 \
-                 l-before e3 => exists e2 : Event. {third} /\\ e1 l-before e2 /\\ e2 l-before e3"
-            ),
-            7 => format!(
-                "forall e1 : Event. forall x{k} : Int. {first} => exists e2 : Event. {third}"
-            ),
-            8 => format!(
-                "forall e1 : Event. forall x{k} : Int. {first} => exists e2 : Event. exists y : \
-                 Int. {second} /\\ x {relation} y"
-            ),
-            9 => format!("forall k : Int. exists e2 : Event. exists x : Int. {third}"),
-            10 => format!(
-                "exists e1 e2 : Event. exists x y{k} : Int. {first} /\\ {second} /\\ e1 = e2"
-            ),
-            _ => format!(
-                "forall e1 e2 : Event. forall x y{k} : Int. {first} /\\ {second} => x {relation} y"
-            ),
-        };
-        self.promises |= kind == 10;
-        format!("let {name} = {statement} ;;\nguarantee {name}")
-    }
-
     fn configuration(&mut self, nodes: usize) -> String {
         let names = &["a", "b", "c"][..nodes];
         let next = if nodes == 2 { "b else a" } else { "b else if l = b then c else a" };
@@ -395,12 +339,16 @@ impl Writer<'_> {
         for (at, name) in names.iter().enumerate() {
             text.push_str(&format!("{name} = \"127.0.0.1:{}\"\n", 7001 + at));
         }
+        text.push_str("ann = \"127.0.0.1:7011\"\nbob = \"127.0.0.1:7012\"\n");
+        text.push_str("[groups]\nexternal = [\"ann\", \"bob\"]\n");
+        text.push_str("[parameters]\nhome = \"a\"\nann = \"ann\"\nbob = \"bob\"\n");
         text.push_str(&format!(
-            "[parameters]\nnodes = \"{{{}}}\"\nhome = \"a\"\nnext = '\\l. if l = a then {next}'\n",
+            "nodes = \"{{{}}}\"\nnext = '\\l. if l = a then {next}'\n",
             names.join("; ")
         ));
-        for _ in 0..1 + self.rng.below(3) {
-            let (to, value) = (self.pick(names), self.rng.below(self.values));
+        for _ in 0..[1, 2, 2, 2, 3][self.rng.below(5) as usize] {
+            let to = self.pick(names);
+            let value = self.rng.below(self.values);
             text.push_str(&format!(
                 "[[messages]]\nto = \"{to}\"\nheader = \"go\"\nvalue = \"{value}\"\n"
             ));

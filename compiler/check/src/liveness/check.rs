@@ -9,12 +9,12 @@
 
 use std::ops::ControlFlow;
 
-use evc_runtime::{Loc, Process};
+use evc_runtime::Process;
 
 use crate::ids::{EventId, Id as _, NodeId, NodeState, component};
 use crate::liveness::convergence::{self, Standings, StateJudge};
-use crate::liveness::response::{self, Broken, Keeping, ResponseProperty};
-use crate::liveness::state_graph::{Edge, Event, Graph};
+use crate::liveness::response::Keeping;
+use crate::liveness::runs::{Breach, StateGraph};
 use crate::model::{Links, Network};
 use crate::observer::Observer;
 use crate::reduce::ample::Ample;
@@ -24,7 +24,7 @@ use crate::space::collapse::Successors;
 use crate::space::collapse::keep;
 use crate::space::expand::StateExpander;
 use crate::space::state_table::StateTable;
-use crate::system::{Choice, System};
+use crate::system::System;
 
 #[cfg(test)]
 mod tests;
@@ -32,35 +32,20 @@ mod tests;
 /// The number of states explored between two progress reports.
 const PROGRESS_STATES: u64 = 1024;
 
-/// A run that violates a property although no message is delayed for ever.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Breach<M> {
-    /// The choices of the environment, in order.
-    pub choices: Vec<Choice<M>>,
-    /// The number of choices at the end that repeat for ever; 0 if the run ends with no message in
-    /// flight.
-    pub repeated: usize,
-    /// Whether other choices could have fulfilled the property at any time.
-    pub could_keep: bool,
-    /// The nodes that stop, so that messages to them need not arrive.
-    pub stopped: Vec<Loc>,
-}
-
 /// The states of a system that were explored within the limits.
-pub struct LivenessCheck<'s, P: Process> {
-    ground: StateExpander<'s, P>,
-    graph: Graph,
+pub struct LivenessCheck<P: Process> {
+    ground: StateExpander<'static, P>,
+    /// The runs through these states. If the check [is reduced](LivenessCheck::is_reduced), no node
+    /// may stop in them.
+    pub runs: StateGraph<P::Msg>,
     coverage: Coverage,
     limit: Option<Limit>,
     /// The states by number.
     rows: StateTable,
-    nodes: Vec<Loc>,
     is_reduced: bool,
-    /// The remaining effort for finding shortest cycles.
-    work: usize,
 }
 
-impl<'s, P: Process> LivenessCheck<'s, P> {
+impl<P: Process> LivenessCheck<P> {
     /// Visits the states of a system breadth first, and lets an observer see all steps. Steps that
     /// fault have no effect, whatever the options say.
     ///
@@ -68,24 +53,22 @@ impl<'s, P: Process> LivenessCheck<'s, P> {
     /// independent messages is explored, if that is sound here; a violating run is then not
     /// necessarily a shortest one. See [`LivenessCheck::is_reduced`].
     pub fn new(
-        system: &'s System<P>,
+        system: &System<P>,
         watcher: &mut dyn Observer<P>,
-        ample: Option<&mut Ample<'s, P>>,
+        ample: Option<&mut Ample<P>>,
         options: &Options,
         progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
     ) -> Self {
         let (ground, row) = StateExpander::new(system);
-        let (graph, coverage) = (Graph::default(), Coverage::default());
-        let work = response::WORK_MAX;
-        let nodes = system.initial().nodes.iter().map(|node| node.loc).collect();
+        let runs = StateGraph::new(system.initial().nodes.iter().map(|node| node.loc).collect());
         let rows = StateTable::new(row.len());
         let network = Network { links: Links::Unordered, expects: false, ..system.network };
         let is_calm = network == Network::RELIABLE;
         let mut ample = ample.filter(|ample| is_calm && ample.is_finite());
         ample.iter_mut().for_each(|ample| ample.begin());
         let is_reduced = ample.is_some();
-        let limit = None;
-        let mut survey = Self { ground, graph, coverage, limit, rows, nodes, is_reduced, work };
+        let coverage = Coverage::default();
+        let mut survey = Self { ground, runs, coverage, limit: None, rows, is_reduced };
         let ended = survey.explore(&row, watcher, ample, options, progress);
         survey.limit = ended.break_value();
         survey
@@ -106,37 +89,6 @@ impl<'s, P: Process> LivenessCheck<'s, P> {
         self.coverage
     }
 
-    /// Whether any run triggers the property.
-    pub fn is_called(&self, promise: &ResponseProperty) -> bool {
-        response::is_called(&self.graph, promise)
-    }
-
-    /// Whether some run never ends, although every message is delivered that can be.
-    pub fn is_endless(&self) -> bool {
-        response::is_endless(&self.graph)
-    }
-
-    /// Whether the effort for shortest runs is used up, so that violating runs found from now on
-    /// are short, but perhaps not shortest.
-    pub fn is_tired(&self) -> bool {
-        self.work == 0
-    }
-
-    /// The shortest run that violates a property, if there is one. Up to `stops` nodes may stop for
-    /// good: from some time on, messages to them never arrive. A
-    /// [reduced](LivenessCheck::is_reduced) graph cannot answer that.
-    pub fn breach(
-        &mut self,
-        promise: &ResponseProperty,
-        keeping: Keeping,
-        stops: u32,
-    ) -> Option<Breach<P::Msg>> {
-        let mut all = Vec::new();
-        let nodes = self.nodes.len() as u32;
-        choose(nodes, stops.min(nodes), &mut Vec::new(), &mut all);
-        self.shortest(all, |graph, work| response::broken(graph, promise, keeping, work))
-    }
-
     /// The shortest run in which from some time on not every state is right, if there is one. Of up
     /// to `stops` nodes that stop for good, the states do not matter.
     pub fn divergence(
@@ -146,13 +98,9 @@ impl<'s, P: Process> LivenessCheck<'s, P> {
         stops: u32,
     ) -> Option<Breach<P::Msg>> {
         let standings = self.standings(judge);
-        let mut all = Vec::new();
-        let nodes = self.nodes.len() as u32;
         // Fewer states matter if more nodes stop, so each number of them has to be tried.
-        for stops in 0..=stops.min(nodes) {
-            choose(nodes, stops, &mut Vec::new(), &mut all);
-        }
-        self.shortest(all, |graph, work| {
+        let stops = 0..=self.runs.nodes.len().min(stops as usize);
+        self.runs.shortest(stops, |graph, work| {
             let wrong = standings.wrong(judge, &graph.stopping);
             convergence::broken(graph, &wrong, keeping, work)
         })
@@ -161,7 +109,7 @@ impl<'s, P: Process> LivenessCheck<'s, P> {
     /// What is observed in each state.
     fn standings(&mut self, judge: &mut dyn StateJudge<P>) -> Standings {
         let (known, places) = self.ground.parts();
-        let mut standings = Standings::new(&self.nodes);
+        let mut standings = Standings::new(&self.runs.nodes);
         for state in 0..self.rows.len() {
             let row = self.rows.get(state as u32);
             let process = |node: NodeId| {
@@ -174,36 +122,11 @@ impl<'s, P: Process> LivenessCheck<'s, P> {
         standings
     }
 
-    /// The shortest of the violating runs that are found when some of the nodes stop.
-    fn shortest(
-        &mut self,
-        all: Vec<Vec<NodeId>>,
-        mut broken: impl FnMut(&Graph, &mut usize) -> Option<Broken>,
-    ) -> Option<Breach<P::Msg>> {
-        let mut best: Option<(Broken, Vec<NodeId>)> = None;
-        for stopping in all {
-            self.graph.stopping = stopping;
-            let found = broken(&self.graph, &mut self.work);
-            let least = best.as_ref().map_or(usize::MAX, |(best, _)| best.edges.len());
-            let found = found.filter(|found| found.edges.len() < least);
-            best = found.map(|found| (found, self.graph.stopping.clone())).or(best);
-            if best.is_some() && self.is_tired() {
-                break;
-            }
-        }
-        let (broken, stopping) = best?;
-        let edges = broken.edges.iter().map(|edge| self.graph.edge(*edge));
-        let choices = edges.map(|edge| self.ground.choice(edge.event)).collect();
-        let stopped = stopping.iter().map(|node| self.nodes[node.index()]).collect();
-        let Broken { repeated, could_keep, .. } = broken;
-        Some(Breach { choices, repeated, could_keep, stopped })
-    }
-
     fn explore(
         &mut self,
         first: &[u32],
         watcher: &mut dyn Observer<P>,
-        mut ample: Option<&mut Ample<'s, P>>,
+        mut ample: Option<&mut Ample<P>>,
         options: &Options,
         progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
     ) -> ControlFlow<Limit> {
@@ -212,7 +135,7 @@ impl<'s, P: Process> LivenessCheck<'s, P> {
         // The depth of the state, and the number of the first state of the next depth.
         let (mut depth, mut level_end) = (0, 1);
         for state in 0.. {
-            self.graph.resize(self.rows.len() as usize);
+            self.runs.graph.resize(self.rows.len() as usize);
             self.coverage.states = self.rows.len();
             self.coverage.unexplored = self.rows.len() - state;
             if state == self.rows.len() {
@@ -253,21 +176,20 @@ impl<'s, P: Process> LivenessCheck<'s, P> {
 
     /// Adds the successors of a state to the graph.
     fn enter(&mut self, found: &Successors, watcher: &dyn Observer<P>) {
-        let width = self.rows.width();
-        let mut edges = Vec::with_capacity(found.events.len());
-        for (row, event) in found.rows.chunks_exact(width).zip(&found.events) {
-            edges.push(Edge { to: self.rows.number(row), event: *event });
-            while self.graph.events.len() <= event.index() {
-                let next = EventId::new(self.graph.events.len() as u32);
+        let mut transitions = Vec::with_capacity(found.events.len());
+        for (row, event) in found.rows.chunks_exact(self.rows.width()).zip(&found.events) {
+            transitions.push((event.number(), self.rows.number(row)));
+            while self.runs.graph.events.len() <= event.index() {
+                let next = EventId::new(self.runs.graph.events.len() as u32);
+                let due = self.ground.due(next, watcher).map(|message| message.number());
                 let sights = self.ground.sights(next).to_vec();
-                let (arrival, node) = (self.ground.due(next, watcher), self.ground.node(next));
-                self.graph.events.push(Event { arrival, node, sights });
+                self.runs.add_event(self.ground.choice(next), due, sights);
             }
         }
-        self.coverage.transitions += edges.len() as u64;
-        self.graph.explore(edges);
-        let last = (self.graph.explored() - 1) as u32;
-        self.coverage.quiescent += u64::from(self.graph.arrivals(last).next().is_none());
+        self.coverage.transitions += transitions.len() as u64;
+        self.runs.add_state(transitions, self.rows.len() as usize);
+        let last = (self.runs.graph.explored() - 1) as u32;
+        self.coverage.quiescent += u64::from(self.runs.graph.arrivals(last).next().is_none());
     }
 
     /// The limit that ends the search, if one is reached.
@@ -280,7 +202,9 @@ impl<'s, P: Process> LivenessCheck<'s, P> {
             let is_new = |row: &&[u32]| self.rows.find(row).is_none();
             let new = found.rows.chunks_exact(self.rows.width()).filter(is_new).count() as u64;
             (self.rows.len() + new > states_max).then_some(Limit::States(states_max))
-        } else if !self.ground.has_room() || !self.rows.has_room(more) || !self.graph.has_room(more)
+        } else if !self.ground.has_room()
+            || !self.rows.has_room(more)
+            || !self.runs.graph.has_room(more)
         {
             Some(Limit::States(self.rows.len()))
         } else if self.bytes() > options.memory_max_bytes {
@@ -293,17 +217,6 @@ impl<'s, P: Process> LivenessCheck<'s, P> {
     /// The memory in use, with what the search for violating runs needs for each state.
     fn bytes(&self) -> u64 {
         let later = self.rows.len() * 40;
-        self.graph.bytes() + self.ground.bytes() + self.rows.bytes() + later
-    }
-}
-
-/// Appends all combinations of `count` of the first `end` nodes, each together with those already
-/// chosen.
-fn choose(end: u32, count: u32, chosen: &mut Vec<NodeId>, all: &mut Vec<Vec<NodeId>>) {
-    let Some(others) = count.checked_sub(1) else { return all.push(chosen.clone()) };
-    for next in others..end {
-        chosen.push(NodeId::new(next));
-        choose(next, others, chosen, all);
-        chosen.pop();
+        self.runs.graph.bytes() + self.ground.bytes() + self.rows.bytes() + later
     }
 }

@@ -8,9 +8,11 @@ use std::collections::BTreeMap;
 use evc_runtime::{Loc, Process};
 
 use crate::ids::{Id as _, NodeId, ProcessId};
+use crate::liveness::product::Product;
 use crate::liveness::response::fairness::SccMap;
-use crate::liveness::response::{Broken, Keeping, Open, ResponseProperty};
+use crate::liveness::response::{Broken, Keeping, Open};
 use crate::liveness::state_graph::Graph;
+use crate::observer::Monitor;
 
 #[cfg(test)]
 mod tests;
@@ -87,17 +89,19 @@ pub(super) fn broken(
         return None;
     }
     let can_settle = can_settle(graph, wrong);
-    let open = Open::new(graph, &ResponseProperty::never());
-    let groups = SccMap::new(&open);
-    let at = |state: u32| state as usize;
-    open.broken(&groups, keeping, work, |state| wrong[at(state)].then(|| can_settle[at(state)]))
+    let product = Product::new(graph, &Monitor::default());
+    let pairs: Vec<u32> = (0..product.pairs.len() as u32).collect();
+    let open = Open::new(graph);
+    let groups = SccMap::new(&open, [0]);
+    let could_keep = |state: u32| wrong[state as usize].then(|| can_settle[state as usize]);
+    open.broken(&product, &pairs, &groups, keeping, work, could_keep)
 }
 
 /// For each state, whether some complete run from there has only right states from some time on, as
 /// far as the graph was explored.
 fn can_settle(graph: &Graph, wrong: &[bool]) -> Vec<bool> {
     let open = Open::without(graph, wrong);
-    let groups = SccMap::new(&open);
+    let groups = SccMap::new(&open, (0..graph.len() as u32).filter(|own| !wrong[*own as usize]));
     let stays = |state: u32| {
         let is_right = !wrong[state as usize];
         !graph.is_explored(state) || is_right && (open.is_over(state) || groups.is_fair(state))

@@ -1,40 +1,23 @@
 //! Response properties, and the runs that violate them.
 //!
-//! A response property says that after some sights, another sight occurs. It is *open* as long as
-//! it is not fulfilled. An open property proves nothing while more can happen, so only *complete*
-//! runs violate it: those that end with no message in flight, and infinite ones in which every
-//! message is delivered that can be. As there are finitely many states, an infinite run finally
-//! stays in a strongly connected component of the state graph, in which each message is delivered
-//! or is not always deliverable.
+//! A response property says that after some sights, another sight occurs. In a monitor, it is a
+//! [due](crate::Monitor::due) mark, and *open* as long as the mark is set. An open property proves
+//! nothing while more can happen, so only *complete* runs violate it: those that end with no
+//! message in flight, and infinite ones in which every message is delivered that can be. As there
+//! are finitely many states, an infinite run finally stays in a strongly connected component of the
+//! state graph, in which each message is delivered or is not always deliverable.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
-use crate::ids::{Id as _, MessageId, SightId};
+use crate::ids::{EventId, IdVec, MessageId, SightId};
+use crate::liveness::product::Product;
 use crate::liveness::state_graph::{Edge, Graph};
+use crate::observer::Monitor;
 use fairness::SccMap;
 
 pub(super) mod fairness;
 #[cfg(test)]
-pub(super) mod tests;
-
-/// A property that requires a reaction whenever some sights have occurred.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ResponseProperty {
-    /// The sights that trigger it: one of each set, in this order.
-    pub calls: Vec<BTreeSet<SightId>>,
-    /// The sights that fulfil it, any of them: before the first trigger, after each trigger and
-    /// before the next one, and after the last one.
-    pub keeps: Vec<BTreeSet<SightId>>,
-    /// Whether only runs that end violate it.
-    pub ends: bool,
-}
-
-impl ResponseProperty {
-    /// The property that something happens that never does: every complete run violates it.
-    pub(super) fn never() -> Self {
-        Self { calls: Vec::new(), keeps: vec![BTreeSet::new()], ends: false }
-    }
-}
+pub(crate) mod tests;
 
 /// When a response property counts as fulfilled.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,193 +47,117 @@ pub(crate) const WORK_MAX: usize = 400_000;
 /// No state and no edge has this number.
 const NONE: u32 = u32::MAX;
 
-/// The shortest complete run that violates a property; infinite runs are measured up to the end of
-/// the first cycle. Once no `work` is left, the run is short, but perhaps not shortest.
+/// The shortest complete run in which a due mark stays set; infinite runs are measured up to the
+/// end of the first cycle. Once no `work` is left, the run is short, but perhaps not shortest.
 pub(crate) fn broken(
     graph: &Graph,
-    promise: &ResponseProperty,
+    product: &Product,
+    rules: &Monitor,
     keeping: Keeping,
     work: &mut usize,
 ) -> Option<Broken> {
-    let open = Open::new(graph, promise);
-    let groups = SccMap::new(&open);
-    open.broken(&groups, keeping, work, |state| Some(groups.can_keep(state)))
+    let mut pairs: BTreeMap<usize, Vec<u32>> =
+        rules.all_due().iter().map(|mark| (*mark, Vec::new())).collect();
+    for (pair, number) in product.pairs.iter().zip(0..) {
+        if let Some(own) = pair.mark().and_then(|mark| pairs.get_mut(&mark)) {
+            own.push(number);
+        }
+    }
+    let mut best: Option<Broken> = None;
+    for (mark, pairs) in pairs.into_iter().filter(|(_, pairs)| !pairs.is_empty()) {
+        if best.is_some() && *work == 0 {
+            break;
+        }
+        let fulfils = graph.events.iter().map(|event| rules.clears(mark, &event.sights)).collect();
+        let open = Open { fulfils, ..Open::new(graph) };
+        let components =
+            SccMap::new(&open, pairs.iter().map(|own| product.pairs[*own as usize].state));
+        let could_keep = |state| Some(components.can_keep(state));
+        let found = open.broken(product, &pairs, &components, keeping, work, could_keep);
+        best = best.into_iter().chain(found).min_by_key(|own| own.edges.len());
+    }
+    best
 }
 
-/// Whether some run never ends, although every message is delivered that can be.
-pub(crate) fn is_endless(graph: &Graph) -> bool {
-    let open = Open::new(graph, &ResponseProperty::never());
-    let groups = SccMap::new(&open);
-    open.order.iter().any(|(state, _)| groups.is_fair(*state))
+/// Whether an infinite run can have one of some sights again and again. Unless nodes may stop,
+/// every message that can be delivered has to be delivered in it.
+pub(crate) fn repeats(graph: &Graph, sights: &BTreeSet<SightId>, may_stop: bool) -> bool {
+    let is_seen = |edge: Edge| graph.events[edge.event].sights.iter().any(|at| sights.contains(at));
+    let open = Open::new(graph);
+    let components = SccMap::new(&open, 0..graph.len() as u32);
+    let mut states = (0..graph.len() as u32).filter(|own| may_stop || components.is_fair(*own));
+    states.any(|state| open.inside(&components, state).any(|(_, edge)| is_seen(edge)))
 }
 
-/// Whether any run triggers the property.
-pub(crate) fn is_called(graph: &Graph, promise: &ResponseProperty) -> bool {
-    let open = Open::new(graph, promise);
-    open.order.iter().any(|(place, _)| open.waiting(*place).is_some())
-}
-
-/// The part of the state graph in which the property is not fulfilled.
-///
-/// A *place* is a state together with the number of triggers that have occurred.
+/// The part of the state graph in which a property is not fulfilled.
 pub(crate) struct Open<'a> {
     graph: &'a Graph,
-    /// The number of triggers.
-    calls: u32,
-    /// For each event and number of triggers: whether the property stays unfulfilled, and whether
-    /// the next trigger occurs.
-    effects: Vec<(bool, bool)>,
-    /// For each place, the place and the edge from which it was first reached.
-    from: Vec<(u32, u32)>,
-    /// The reachable places, nearest first, each with its distance.
-    order: Vec<(u32, u32)>,
+    /// For each event, whether it fulfils the property.
+    fulfils: IdVec<EventId, bool>,
     /// The states that runs must not enter, if there are such.
     barred: &'a [bool],
-    /// Whether only runs that end violate it.
-    ends: bool,
 }
 
 impl<'a> Open<'a> {
-    pub(super) fn new(graph: &'a Graph, promise: &ResponseProperty) -> Self {
-        let mut open = Self::of(graph, promise);
-        open.reach(0, (0, NONE), 0);
-        let mut next = 0;
-        while let Some((place, depth)) = open.order.get(next).copied() {
-            open.leave(place, depth);
-            next += 1;
-        }
-        open
+    /// The whole graph.
+    pub(super) fn new(graph: &'a Graph) -> Self {
+        Self::without(graph, &[])
     }
 
-    /// The parts of the graph without some states, for runs that begin at any other one.
+    /// The graph without some states.
     pub(super) fn without(graph: &'a Graph, barred: &'a [bool]) -> Self {
-        let order = (0..graph.len() as u32).filter(|state| !barred[*state as usize]);
-        let order = order.map(|state| (state, 0)).collect();
-        Self { order, barred, ..Self::of(graph, &ResponseProperty::never()) }
+        Self { graph, fulfils: graph.events.iter().map(|_| false).collect(), barred }
     }
 
-    fn of(graph: &'a Graph, promise: &ResponseProperty) -> Self {
-        let stages = promise.calls.len() + 1;
-        let effect = |event: &crate::liveness::state_graph::Event, stage: usize| {
-            let has =
-                |own: &BTreeSet<SightId>| event.sights.iter().any(|sight| own.contains(sight));
-            let next = promise.calls.get(stage);
-            let is_next = next.is_some_and(&has);
-            (!has(&promise.keeps[stage]), is_next)
-        };
-        let events = graph.events.iter();
-        let effects = events.flat_map(|event| (0..stages).map(move |stage| effect(event, stage)));
-        Self {
-            graph,
-            calls: promise.calls.len() as u32,
-            effects: effects.collect(),
-            from: vec![(NONE, NONE); graph.len() * stages],
-            order: Vec::new(),
-            barred: &[],
-            ends: promise.ends,
-        }
-    }
-
-    /// The shortest complete run that violates the property. It ends in a state, or returns to one
-    /// for ever, for which `could_keep` says whether the property could be fulfilled from there; a
-    /// state for which it says nothing violates nothing.
+    /// The shortest complete run that violates the property, which is open in some pairs of a
+    /// product, nearest first. The run ends in a state, or returns to one for ever, for which
+    /// `could_keep` says whether the property could be fulfilled from there; a state for which it
+    /// says nothing violates nothing.
     pub(super) fn broken(
         &self,
+        product: &Product,
+        pairs: &[u32],
         groups: &SccMap,
         keeping: Keeping,
         work: &mut usize,
         could_keep: impl Fn(u32) -> Option<bool>,
     ) -> Option<Broken> {
         let mut best: Option<Broken> = None;
-        for (place, depth) in &self.order {
+        for number in pairs {
+            let pair = product.pairs[*number as usize];
             let longest = best.as_ref().map_or(usize::MAX, |best| best.edges.len());
-            let Some(state) = self.waiting(*place) else { continue };
-            if *depth as usize >= longest || best.is_some() && *work == 0 {
+            if pair.depth as usize >= longest || best.is_some() && *work == 0 {
                 break;
             }
-            let Some(could_keep) = could_keep(state) else { continue };
+            let Some(could_keep) = could_keep(pair.state) else { continue };
             if keeping == Keeping::Possible && could_keep {
                 continue;
             }
-            let circle = if self.is_over(state) {
+            let circle = if self.is_over(pair.state) {
                 Some(Vec::new())
-            } else if !self.ends && groups.is_fair(state) {
-                let room = longest - *depth as usize;
-                self.circle(groups, state, room, work)
+            } else if groups.is_fair(pair.state) {
+                self.circle(groups, pair.state, longest - pair.depth as usize, work)
             } else {
                 None
             };
             if let Some(circle) = circle {
-                let (mut edges, repeated) = (self.path(*place), circle.len());
-                edges.extend(circle);
+                let repeated = circle.len();
+                let edges = [product.path(*number), circle].concat();
                 best = Some(Broken { edges, repeated, could_keep });
             }
         }
         best
     }
 
-    fn leave(&mut self, place: u32, depth: u32) {
-        let graph = self.graph;
-        let (state, stage) = (place / self.stages(), place % self.stages());
-        for (number, edge) in graph.edges(state) {
-            let (stays, moves) = self.effect(edge, stage);
-            let target = edge.to * self.stages() + stage;
-            if stays {
-                self.reach(target, (place, number), depth + 1);
-            }
-            if moves {
-                self.reach(target + 1, (place, number), depth + 1);
-            }
-        }
-    }
-
-    fn reach(&mut self, place: u32, from: (u32, u32), depth: u32) {
-        let known = &mut self.from[place as usize];
-        if known.0 == NONE {
-            *known = from;
-            self.order.push((place, depth));
-        }
-    }
-
-    fn stages(&self) -> u32 {
-        self.calls + 1
-    }
-
-    fn effect(&self, edge: Edge, stage: u32) -> (bool, bool) {
-        let at = edge.event.index() * self.stages() as usize + stage as usize;
-        self.effects[at]
-    }
-
-    /// The state of a place, if all triggers have occurred there.
-    fn waiting(&self, place: u32) -> Option<u32> {
-        (place % self.stages() == self.calls).then_some(place / self.stages())
-    }
-
-    /// Whether an edge fulfils the triggered property, or leads to a barred state.
+    /// Whether an edge fulfils the property, or leads to a barred state.
     fn keeps(&self, edge: Edge) -> bool {
         let is_barred = self.barred.get(edge.to as usize).is_some_and(|is_barred| *is_barred);
-        is_barred || !self.effect(edge, self.calls).0
+        is_barred || self.fulfils[edge.event]
     }
 
     /// Whether a run that ends in a state is complete: no message is in flight.
     pub(super) fn is_over(&self, state: u32) -> bool {
         self.graph.is_explored(state) && self.graph.arrivals(state).next().is_none()
-    }
-
-    /// The edges that lead to a place.
-    fn path(&self, place: u32) -> Vec<u32> {
-        let mut edges = Vec::new();
-        let mut at = place;
-        loop {
-            let (from, edge) = self.from[at as usize];
-            if edge == NONE {
-                break;
-            }
-            edges.push(edge);
-            at = from;
-        }
-        edges.reverse();
-        edges
     }
 
     /// The edges of a state that stay in its component and do not fulfil the property.

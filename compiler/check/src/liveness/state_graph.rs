@@ -107,11 +107,9 @@ impl Graph {
 
     /// The memory it takes, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        let sights: usize = self.events.iter().map(|event| event.sights.len()).sum();
         let bytes = self.edges.capacity() * size_of::<Edge>()
             + self.ends.capacity() * size_of::<u32>()
-            + self.events.capacity() * size_of::<Event>()
-            + sights * size_of::<SightId>();
+            + self.events.capacity() * size_of::<Event>();
         bytes as u64
     }
 }

@@ -17,6 +17,7 @@
 //!   choices, so that none is postponed for ever.
 
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 use evc_runtime::Process;
 use fixedbitset::FixedBitSet;
@@ -38,10 +39,10 @@ mod tests;
 const MESSAGES_MAX: usize = 3_000;
 
 /// Computes which messages may be handled first.
-pub struct Ample<'a, P: Process> {
-    soup: &'a LocalReachability<'a, P>,
+pub struct Ample<P: Process> {
+    soup: Rc<LocalReachability<P>>,
     /// The equivalence of processes, if it is known.
-    quotient: Option<&'a Bisimulation<'a, P>>,
+    quotient: Option<Rc<Bisimulation<P>>>,
     links: Links,
     /// For each message of the soup, the messages that can result from it.
     descendants: IdVec<MessageId, FixedBitSet>,
@@ -56,14 +57,14 @@ pub struct Ample<'a, P: Process> {
     room: (PackedState, Vec<Chosen>),
 }
 
-impl<'a, P: Process> Ample<'a, P> {
+impl<P: Process> Ample<P> {
     /// Prepares the reduction. Returns `None` if there are too many messages, if there are liars,
     /// or if delays are timed: then all messages on their way must arrive before time passes.
     /// `order` gives the visibility of each sight of the soup. With a quotient of the same soup,
     /// more messages commute.
     pub fn new(
-        soup: &'a LocalReachability<'a, P>,
-        quotient: Option<&'a Bisimulation<'a, P>>,
+        soup: &Rc<LocalReachability<P>>,
+        quotient: Option<Rc<Bisimulation<P>>>,
         order: Vec<Visibility>,
     ) -> Option<Self> {
         let count = soup.known.messages().len();
@@ -88,6 +89,7 @@ impl<'a, P: Process> Ample<'a, P> {
         let conflicts = soup.known.messages().map(|_| None).collect();
         let (numbers, room) = (IdVec::new(), Default::default());
         let order = order.into_iter().collect();
+        let soup = soup.clone();
         Some(Self { soup, quotient, links, descendants, conflicts, order, numbers, room })
     }
 
@@ -182,7 +184,7 @@ impl<'a, P: Process> Ample<'a, P> {
         let messages = &self.soup.messages[node].all;
         let mut conflicts = FixedBitSet::with_capacity(self.descendants.len());
         for process in processes {
-            let Some(outcome) = outcome(self.soup, *process, message) else { continue };
+            let Some(outcome) = outcome(&self.soup, *process, message) else { continue };
             if outcome.effect.sights.iter().any(|sight| self.worth(*sight) == Visibility::Global) {
                 return None;
             }
@@ -197,7 +199,7 @@ impl<'a, P: Process> Ample<'a, P> {
 
     /// Whether both orders of two messages have the same result in a process.
     fn commute(&self, process: ProcessId, one: MessageId, other: MessageId) -> bool {
-        let after = |process, message| outcome(self.soup, process, message);
+        let after = |process, message| outcome(&self.soup, process, message);
         let (Some(a), Some(b)) = (after(process, one), after(process, other)) else {
             // They are never both there.
             return true;
@@ -231,7 +233,7 @@ impl<'a, P: Process> Ample<'a, P> {
     /// The representative of the process that results from a message.
     fn same(&self, message: MessageId, process: ProcessId) -> ProcessId {
         let node = self.soup.known.destination(message);
-        match self.quotient {
+        match &self.quotient {
             Some(quotient) => quotient.same(node, process).expect("it is in the same soup"),
             None => process,
         }
@@ -265,11 +267,11 @@ impl<'a, P: Process> Ample<'a, P> {
     }
 }
 
-fn outcome<'s, P: Process>(
-    soup: &'s LocalReachability<'_, P>,
+fn outcome<P: Process>(
+    soup: &LocalReachability<P>,
     process: ProcessId,
     message: MessageId,
-) -> Option<&'s Outcome> {
+) -> Option<&Outcome> {
     soup.known.step_known(process, message).map(|step| soup.known.outcome(step))
 }
 

@@ -13,6 +13,7 @@
 //! equivalence", 1983).
 
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 use evc_runtime::Process;
 use fixedbitset::FixedBitSet;
@@ -28,8 +29,8 @@ use crate::space::steps::{Equivalence, Outcome, TransitionCache};
 const NEVER: u32 = u32::MAX;
 
 /// The bisimulation quotient of all processes, and the idle messages.
-pub struct Bisimulation<'a, P: Process> {
-    soup: &'a LocalReachability<'a, P>,
+pub struct Bisimulation<P: Process> {
+    soup: Rc<LocalReachability<P>>,
     nodes: IdVec<NodeId, Alike>,
 }
 
@@ -41,9 +42,9 @@ struct Alike {
     idle: Vec<FixedBitSet>,
 }
 
-impl<'a, P: Process> Bisimulation<'a, P> {
+impl<P: Process> Bisimulation<P> {
     /// Computes the quotient. `worth` gives the visibility of each sight of the soup.
-    pub fn new(soup: &'a LocalReachability<'a, P>, worth: &[Visibility]) -> Self {
+    pub fn new(soup: &Rc<LocalReachability<P>>, worth: &[Visibility]) -> Self {
         let worth = worth.iter().copied().collect();
         let mut shown = BTreeMap::new();
         let node = |node| {
@@ -51,7 +52,7 @@ impl<'a, P: Process> Bisimulation<'a, P> {
             let same = table.classes();
             Alike { idle: table.idle(&same), same }
         };
-        Self { soup, nodes: soup.processes.ids().map(node).collect() }
+        Self { soup: soup.clone(), nodes: soup.processes.ids().map(node).collect() }
     }
 
     /// The number of distinct processes, and the number of classes.
@@ -70,7 +71,7 @@ impl<'a, P: Process> Bisimulation<'a, P> {
     }
 }
 
-impl<P: Process> Equivalence<P> for Bisimulation<'_, P> {
+impl<P: Process> Equivalence<P> for Bisimulation<P> {
     fn process(&self, process: &Option<P>) -> Option<ProcessId> {
         self.soup.known.find_process(process)
     }
@@ -119,7 +120,7 @@ type Shown = (bool, Vec<MessageId>, Vec<OutputId>, Vec<Fact>, Vec<SightId>);
 
 impl Table {
     fn new<P: Process>(
-        soup: &LocalReachability<'_, P>,
+        soup: &LocalReachability<P>,
         node: NodeId,
         worth: &IdVec<SightId, Visibility>,
         shown: &mut BTreeMap<Shown, u32>,

@@ -19,7 +19,7 @@ use crate::space::steps::Outcome;
 /// unless one that excuses them has occurred before: at the same location, or at an event that led
 /// to the message being sent.
 pub fn excused<P: Process>(
-    soup: &LocalReachability<'_, P>,
+    soup: &LocalReachability<P>,
     offences: &[(SightId, &BTreeSet<SightId>)],
 ) -> BTreeSet<SightId> {
     PrecedenceAnalysis::new(soup, offences).excused()
@@ -38,8 +38,8 @@ enum Place {
 }
 
 /// What has always happened before a process is in a state, and before a message is sent.
-pub(crate) struct PrecedenceAnalysis<'s, 'a, P: Process> {
-    soup: &'s LocalReachability<'a, P>,
+pub(crate) struct PrecedenceAnalysis<'s, P: Process> {
+    soup: &'s LocalReachability<P>,
     /// Sights, each with those that excuse it.
     offences: &'s [(SightId, &'s BTreeSet<SightId>)],
     /// For each node, the sets of its processes.
@@ -48,9 +48,9 @@ pub(crate) struct PrecedenceAnalysis<'s, 'a, P: Process> {
     messages: IdVec<MessageId, Excused>,
 }
 
-impl<'s, 'a, P: Process> PrecedenceAnalysis<'s, 'a, P> {
+impl<'s, P: Process> PrecedenceAnalysis<'s, P> {
     pub(crate) fn new(
-        soup: &'s LocalReachability<'a, P>,
+        soup: &'s LocalReachability<P>,
         offences: &'s [(SightId, &'s BTreeSet<SightId>)],
     ) -> Self {
         let none = FixedBitSet::with_capacity(offences.len());

@@ -75,8 +75,8 @@ impl Rows {
 }
 
 /// Everything that each process can do on its own.
-pub struct LocalReachability<'a, P: Process> {
-    pub(crate) known: TransitionCache<'a, P>,
+pub struct LocalReachability<P: Process> {
+    pub(crate) known: TransitionCache<'static, P>,
     /// For each node, its reachable processes; the initial one is first.
     pub(crate) processes: IdVec<NodeId, Members<ProcessId>>,
     /// For each node, the messages that it can handle, including its boot message.
@@ -97,12 +97,12 @@ pub struct LocalReachability<'a, P: Process> {
     faults: u64,
 }
 
-impl<'a, P: Process> LocalReachability<'a, P> {
+impl<P: Process> LocalReachability<P> {
     /// Explores every process with every message that any of them can send, and lets the observer
     /// see all steps. Returns `None` after `steps_max` steps, or if `goes_on`, which is called
     /// before each step with the memory in use, asks to stop.
     pub fn new(
-        system: &'a System<P>,
+        system: &System<P>,
         watcher: &mut dyn Observer<P>,
         steps_max: u64,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
@@ -114,7 +114,7 @@ impl<'a, P: Process> LocalReachability<'a, P> {
     /// often as they were sent, unless the network duplicates messages. Also returns `None` if
     /// nodes may crash.
     pub fn exact(
-        system: &'a System<P>,
+        system: &System<P>,
         watcher: &mut dyn Observer<P>,
         steps_max: u64,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
@@ -125,7 +125,7 @@ impl<'a, P: Process> LocalReachability<'a, P> {
     }
 
     fn stirred(
-        system: &'a System<P>,
+        system: &System<P>,
         watcher: &mut dyn Observer<P>,
         (steps_max, is_exact): (u64, bool),
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,

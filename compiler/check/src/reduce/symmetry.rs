@@ -75,9 +75,9 @@ impl<P: Process> Symmetry<P> {
     /// With a quotient, stored values that no longer matter do not distinguish processes. There is
     /// no symmetry if outputs are kept, or if `goes_on`, which is called regularly with the memory
     /// in use, stops the test.
-    pub fn new<'s>(
-        system: &'s System<P>,
-        quotient: Option<&'s Bisimulation<'s, P>>,
+    pub fn new(
+        system: &System<P>,
+        quotient: Option<&Bisimulation<P>>,
         watcher: &mut dyn Observer<P>,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Self {

@@ -46,12 +46,6 @@ const THREADS_MAX: usize = 1 << 10;
 /// The number of components whose actions are computed together.
 const LEAPS: usize = 1 << 12;
 
-/// The number of states that are visited before a search tries transactions.
-const FEW: u64 = 100_000;
-
-/// How often a search by transactions starts again, because the observer has seen something new.
-const MISLED_MAX: usize = 8;
-
 /// The maximum number of steps for which partial-order reduction postpones a choice.
 const POSTPONED_MAX: u32 = 100;
 
@@ -59,21 +53,30 @@ const POSTPONED_MAX: u32 = 100;
 const FIRST: usize = 256;
 
 /// The reductions that a search uses.
-pub struct Reduction<'w, 's, P: Process> {
+pub struct Reduction<'a, P: Process> {
     /// Merges processes with the same future behaviour.
-    pub quotient: Option<&'s Bisimulation<'s, P>>,
-    /// Partial-order reduction.
-    pub ample: Option<&'w mut Ample<'s, P>>,
+    pub quotient: Option<&'a Bisimulation<P>>,
     /// Symmetry reduction. Automorphisms that turn out to be wrong during the search are removed.
-    pub symmetry: Option<&'w mut Symmetry<P>>,
-    /// Whether what a node does until others can notice it counts as one step, where that is sound.
-    pub transactions: bool,
+    pub symmetry: Option<&'a mut Symmetry<P>>,
+    /// Which orders of steps are explored.
+    pub orders: Orders<'a, P>,
 }
 
-impl<P: Process> Reduction<'_, '_, P> {
+/// Which orders of steps a search explores.
+pub enum Orders<'a, P: Process> {
+    /// All of them, so the first violation has a shortest run.
+    All,
+    /// Messages overtake idle ones on ordered links, and partial-order reduction leaves out
+    /// equivalent orders, if it is given. A shorter run than the first one may violate something.
+    Reduced(Option<&'a mut Ample<P>>),
+    /// What a node does until others can notice it counts as one step. The options must
+    /// [allow](Options::allow_transactions) that, and there is no symmetry reduction.
+    Transactions,
+}
+
+impl<P: Process> Reduction<'_, P> {
     /// No reduction: every state is visited.
-    pub const NONE: Self =
-        Self { quotient: None, ample: None, symmetry: None, transactions: false };
+    pub const NONE: Self = Self { quotient: None, symmetry: None, orders: Orders::All };
 }
 
 /// Visits the states of a system breadth first, until all are visited, an invariant is violated, or
@@ -98,128 +101,36 @@ pub fn explore<P: Process<Msg: Sync> + Sync>(
 /// Like [`explore`], but checks what an observer sees: an [alarm](crate::BadTransition) of its
 /// monitor is a violation. With a `reduction`, redundant states are left out.
 ///
+/// This is one search. Its report says if another one is needed: after [`Limit::Misled`] with the
+/// same reduction, and after [`Limit::Reduced`], or a run that need not be the shortest, with
+/// [`Orders::All`].
+///
 /// # Errors
 /// As [`explore`].
-pub fn watch<'w, 's, P: Process<Msg: Sync> + Sync>(
-    system: &'s System<P>,
-    watcher: &'w mut dyn Observer<P>,
-    reduction: Reduction<'w, 's, P>,
-    options: &'w Options,
-    progress: &'w mut dyn FnMut(&Progress) -> ControlFlow<()>,
+pub fn watch<'a, P: Process<Msg: Sync> + Sync>(
+    system: &System<P>,
+    observer: &'a mut dyn Observer<P>,
+    reduction: Reduction<'a, P>,
+    options: &'a Options,
+    progress: &'a mut dyn FnMut(&Progress) -> ControlFlow<()>,
 ) -> Result<Report<P::Msg>, Unrepeatable> {
-    let Reduction { quotient, mut ample, mut symmetry, transactions } = reduction;
-    if transactions && are_useful(system, options) {
-        let few = Options { states_max: Some(FEW), ..*options };
-        let (ample, symmetry) = (ample.as_deref_mut(), symmetry.as_deref_mut());
-        let own = Reduction { quotient, ample, symmetry, transactions };
-        let report = ordinary(system, &mut *watcher, own, &few, &mut *progress)?;
-        if !matches!(report.verdict, Verdict::Incomplete(Limit::States(_)) | Verdict::Unshown(..)) {
-            return Ok(report);
-        }
-        let own = by_transactions(system, quotient, &mut *watcher, options, &mut *progress)?;
-        if let Some(report) = own {
-            return Ok(report);
-        }
-    }
-    let reduction = Reduction { quotient, ample, symmetry, transactions };
-    ordinary(system, watcher, reduction, options, progress)
-}
-
-/// Whether to try transactions, after [`FEW`] states. A run of them need not be the shortest, so
-/// small systems are searched without.
-fn are_useful<P: Process>(system: &System<P>, options: &Options) -> bool {
-    let is_sound = options.allow_transactions(system.network());
-    is_sound && options.states_max.is_none_or(|max| max > FEW)
-}
-
-/// Searches in steps of [`Transactions`]. Returns `None` if there are too many.
-pub(crate) fn by_transactions<'s, P: Process<Msg: Sync> + Sync>(
-    system: &'s System<P>,
-    quotient: Option<&'s Bisimulation<'s, P>>,
-    watcher: &mut dyn Observer<P>,
-    options: &Options,
-    progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
-) -> Result<Option<Report<P::Msg>>, Unrepeatable> {
-    for _ in 0..MISLED_MAX {
-        let search = Search::new(system, quotient, &[], options, &mut *watcher, &mut *progress);
-        let mut search = search.in_transactions();
-        let end = search.run();
-        let is_outdated = search.are_transactions_outdated();
-        match end {
-            _ if search.has_many_transactions() => return Ok(None),
-            ControlFlow::Break(End::Misled) => {}
-            ControlFlow::Continue(()) if is_outdated => {}
-            end => {
-                let report = search.report(end)?;
-                let is_shown = !matches!(report.verdict, Verdict::Unshown(..));
-                return Ok(is_shown.then_some(report));
-            }
-        }
-    }
-    Ok(None)
-}
-
-/// Searches in steps of processes.
-fn ordinary<'w, 's, P: Process<Msg: Sync> + Sync>(
-    system: &'s System<P>,
-    watcher: &'w mut dyn Observer<P>,
-    reduction: Reduction<'w, 's, P>,
-    options: &'w Options,
-    progress: &'w mut dyn FnMut(&Progress) -> ControlFlow<()>,
-) -> Result<Report<P::Msg>, Unrepeatable> {
-    let Reduction { quotient, mut ample, mut symmetry, .. } = reduction;
-    let mut known: Option<Suspicion<P::Msg>> = None;
-    loop {
-        let mut search = Search::new(system, quotient, &[], options, &mut *watcher, &mut *progress);
-        if known.is_some() {
+    let Reduction { quotient, symmetry, orders } = reduction;
+    let mut search = Search::new(system, quotient, &[], options, observer, progress);
+    match orders {
+        Orders::All => {
             search.known.hinder();
+            search.reduce(None, symmetry);
         }
-        search.reduce(ample.as_deref_mut(), symmetry.as_deref_mut());
-        match search.run() {
-            ControlFlow::Break(End::Misled) => {}
-            // With partial-order reduction, or if messages overtake idle ones, the first violation
-            // found need not be the nearest one.
-            ControlFlow::Break(End::Violated { violation, at, last })
-                if search.ample.is_some() || search.known.skips_idle() =>
-            {
-                let run = match search.is_way_known(&violation) {
-                    true => Some(search.told(violation.clone(), at, last)?),
-                    false => None,
-                };
-                known = Some(Suspicion { coverage: search.coverage(), violation, run });
-                ample = None;
-            }
-            end => {
-                let report = search.report(end)?;
-                let Some(Suspicion { coverage, violation, run }) = known else {
-                    return Ok(report);
-                };
-                let verdict = match report.verdict {
-                    // What the observer has seen makes a new search worthwhile.
-                    Verdict::Incomplete(Limit::Observer) => Verdict::Incomplete(Limit::Observer),
-                    Verdict::Incomplete(limit) | Verdict::Unshown(_, limit) => match run {
-                        Some(run) => {
-                            Verdict::Violated(Counterexample { is_shortest: false, ..run })
-                        }
-                        None => Verdict::Unshown(violation, limit),
-                    },
-                    // The violation was found before, but not this time.
-                    Verdict::Verified => return Err(Unrepeatable),
-                    Verdict::Violated(run) => Verdict::Violated(run),
-                };
-                return Ok(Report { verdict, coverage });
-            }
-        }
+        Orders::Reduced(ample) => search.reduce(ample, symmetry),
+        Orders::Transactions => search = search.in_transactions(),
     }
-}
-
-/// A violation that may have a shorter counterexample.
-struct Suspicion<M> {
-    /// What was covered when the violation was found.
-    coverage: Coverage,
-    violation: Violation,
-    /// A run that leads to it, if one is known.
-    run: Option<Counterexample<M>>,
+    let end = match search.run() {
+        ControlFlow::Continue(()) if search.are_transactions_outdated() => {
+            ControlFlow::Break(End::Limit(Limit::Misled))
+        }
+        end => end,
+    };
+    search.report(end)
 }
 
 /// Why a search ends before it has visited everything.
@@ -231,19 +142,17 @@ pub(super) enum End {
         at: StateId,
         last: Option<EventId>,
     },
-    /// An automorphism was wrong, so the search must start again without it.
-    Misled,
 }
 
-pub(super) struct Search<'a, 's, P: Process> {
-    pub(super) known: TransitionCache<'s, P>,
+pub(super) struct Search<'a, P: Process> {
+    pub(super) known: TransitionCache<'a, P>,
     pub(super) places: CollapsedStates,
     pub(super) visited: Visited,
     first: StateId,
     invariants: &'a [Invariant<P>],
     options: &'a Options,
     watcher: &'a mut dyn Observer<P>,
-    ample: Option<&'a mut Ample<'s, P>>,
+    ample: Option<&'a mut Ample<P>>,
     symmetry: Option<&'a mut Symmetry<P>>,
     hunt: Option<WitnessSearch>,
     transactions: Option<Transactions>,
@@ -264,10 +173,10 @@ pub(super) struct Search<'a, 's, P: Process> {
     coverage: Coverage,
 }
 
-impl<'a, 's, P: Process<Msg: Sync> + Sync> Search<'a, 's, P> {
+impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     pub(super) fn new(
-        system: &'s System<P>,
-        quotient: Option<&'s Bisimulation<'s, P>>,
+        system: &System<P>,
+        quotient: Option<&'a Bisimulation<P>>,
         invariants: &'a [Invariant<P>],
         options: &'a Options,
         watcher: &'a mut dyn Observer<P>,
@@ -319,11 +228,7 @@ impl<'a, 's, P: Process<Msg: Sync> + Sync> Search<'a, 's, P> {
     }
 
     /// Enables reductions.
-    fn reduce(
-        &mut self,
-        ample: Option<&'a mut Ample<'s, P>>,
-        symmetry: Option<&'a mut Symmetry<P>>,
-    ) {
+    fn reduce(&mut self, ample: Option<&'a mut Ample<P>>, symmetry: Option<&'a mut Symmetry<P>>) {
         self.ample = ample;
         self.ample.iter_mut().for_each(|ample| ample.begin());
         let Some(symmetry) = symmetry else { return };
@@ -353,18 +258,30 @@ impl<'a, 's, P: Process<Msg: Sync> + Sync> Search<'a, 's, P> {
 
     fn report(self, end: ControlFlow<End>) -> Result<Report<P::Msg>, Unrepeatable> {
         let coverage = self.coverage();
+        let is_reduced = self.ample.is_some() || self.known.skips_idle();
         let verdict = match end {
+            _ if self.has_many_transactions() => Verdict::Incomplete(Limit::Reduced),
             ControlFlow::Continue(()) => Verdict::Verified,
-            ControlFlow::Break(End::Misled) => return Err(Unrepeatable),
             ControlFlow::Break(End::Limit(limit)) => Verdict::Incomplete(limit),
+            ControlFlow::Break(End::Violated { violation, at, last })
+                if is_reduced && self.transactions.is_none() =>
+            {
+                match self.is_way_known(&violation) {
+                    true => {
+                        let run = self.told(violation, at, last)?;
+                        Verdict::Violated(Counterexample { is_shortest: false, ..run })
+                    }
+                    false => Verdict::Unshown(violation, Limit::Reduced),
+                }
+            }
             ControlFlow::Break(End::Violated { violation, at, last }) => {
-                let is_reduced = self.symmetry.is_some();
+                let has_symmetry = self.symmetry.is_some();
                 let goal = match &violation {
                     // The shortest path to the state may not have set the mark.
-                    Violation::BadTransition(alarm) if alarm.after.is_some() || is_reduced => {
+                    Violation::BadTransition(alarm) if alarm.after.is_some() || has_symmetry => {
                         Some(Goal::BadTransition(*alarm))
                     }
-                    Violation::Fault(_) if is_reduced => Some(Goal::Fault),
+                    Violation::Fault(_) if has_symmetry => Some(Goal::Fault),
                     _ => None,
                 };
                 match goal {
@@ -393,23 +310,22 @@ impl<'a, 's, P: Process<Msg: Sync> + Sync> Search<'a, 's, P> {
             ControlFlow::Break(End::Violated { violation, at, last }) => {
                 Ok(Verdict::Violated(self.told(violation, at, last)?))
             }
+            _ if self.has_many_transactions() => Ok(Verdict::Unshown(known, Limit::Reduced)),
             ControlFlow::Break(End::Limit(limit)) => Ok(Verdict::Unshown(known, limit)),
-            _ if self.has_many_transactions() => {
-                Ok(Verdict::Unshown(known, Limit::States(self.visited.len())))
-            }
-            ControlFlow::Break(End::Misled) | ControlFlow::Continue(()) => Err(Unrepeatable),
+            ControlFlow::Continue(()) => Err(Unrepeatable),
         }
     }
 
     /// Starts again from the initial state, to reach a violation.
     fn pursue(&mut self, goal: Goal) {
-        let hunt = WitnessSearch::new(goal, self.watcher.rules());
         let mut row = self.visited.row(self.first).to_vec();
         // If states have no component for the environment, this one is always 0.
         row.resize(self.places.hunted_width() - 1, 0);
-        row.push(hunt.first(self.watcher.rules()));
+        row.push(WitnessSearch::FIRST);
         self.visited = Visited::new(row.len(), 0);
-        (self.ample, self.symmetry, self.hunt) = (None, None, Some(hunt));
+        self.ample = None;
+        self.symmetry = None;
+        self.hunt = Some(WitnessSearch::new(goal, self.watcher.rules()));
         let nodes = self.known.nodes();
         self.transactions = self.transactions.take().map(|_| Transactions::new(nodes));
         self.bounds = ([0; SHARDS], [0; SHARDS]);
@@ -498,7 +414,7 @@ impl<'a, 's, P: Process<Msg: Sync> + Sync> Search<'a, 's, P> {
             own.learn(&self.places);
         }
         if self.has_many_transactions() || self.are_transactions_outdated() {
-            return ControlFlow::Break(End::Misled);
+            return ControlFlow::Break(End::Limit(Limit::Misled));
         }
         self.visited.begin(&sources);
         self.leap(&sources)?;
@@ -621,6 +537,7 @@ impl<'a, 's, P: Process<Msg: Sync> + Sync> Search<'a, 's, P> {
                             let own = (node, missing.place, &view[..]);
                             transactions.find(own, &ignores, places, known, self.watcher);
                         }
+                        (Lack::Stage(stage, sight), _) => self.watcher.extend(stage, sight),
                         _ => self.places.work_out(missing, &mut self.known, self.watcher),
                     }
                     let bytes = self.visited.bytes() + self.places.bytes() + self.known.bytes();
@@ -632,7 +549,7 @@ impl<'a, 's, P: Process<Msg: Sync> + Sync> Search<'a, 's, P> {
                 if let Some(symmetry) = &mut self.symmetry
                     && !symmetry.learn(&mut self.known, &mut self.places, self.watcher)
                 {
-                    return ControlFlow::Break(End::Misled);
+                    return ControlFlow::Break(End::Limit(Limit::Misled));
                 }
             }
             if own.wrong.is_some() {

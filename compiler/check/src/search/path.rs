@@ -74,7 +74,9 @@ impl<P: Process> Path<'_, '_, P> {
         let stage = |row: &[u32]| row[row.len() - 1];
         let has_seen = |event: EventId| {
             let leads = |hunt: &WitnessSearch| {
-                hunt.after(stage(from), self.sights(event), self.rules) == Some(stage(to))
+                let mut after = Vec::new();
+                hunt.after(stage(from), self.sights(event), self.rules, &mut after);
+                after.contains(&stage(to))
             };
             self.hunt.is_none_or(leads)
         };

@@ -97,7 +97,7 @@ pub fn explore_with<P: Process>(
     let first = Step { state: 0, event: None, marks, next: 0, turn: 0, run: Some(0) };
     wanderer.meet(&row, None, &first.marks);
     let verdict = match wanderer.go(route, &first) {
-        ControlFlow::Continue(()) if wanderer.watcher.rules().has_due() => {
+        ControlFlow::Continue(()) if !wanderer.watcher.rules().all_due().is_empty() => {
             Verdict::Incomplete(Limit::Endless)
         }
         ControlFlow::Continue(()) => Verdict::Verified,

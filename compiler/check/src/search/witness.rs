@@ -1,11 +1,12 @@
 //! Searches for a shortest run to a known violation.
 //!
-//! A search knows that some path to a state sets a mark, but not which path. With partial-order
-//! reduction, there may also be a shorter path than the one it found. So a second search starts at
-//! the initial state and distinguishes which of the marks that lead to the alarm a path has set:
-//! this set is the *stage*, which is appended to each row.
+//! A search knows that some path to a state sets a mark, but not which path. So a second search
+//! starts at the initial state, and follows one mark at a time among those that lead to the alarm.
+//! This mark is the *stage*, which is appended to each row.
 //!
 //! To check a refinement, the stage is the state of the refined specification.
+
+use std::collections::BTreeSet;
 
 use crate::ids::SightId;
 use crate::observer::{BadTransition, Monitor};
@@ -21,36 +22,38 @@ pub(crate) enum Goal {
     Refusal,
 }
 
-/// A violation, and the marks that lead to it. Each has a bit in a stage.
+/// A violation, and the marks that lead to it.
 pub(crate) struct WitnessSearch {
     pub(crate) goal: Goal,
-    marks: Vec<usize>,
+    marks: BTreeSet<usize>,
+    /// The marks among these that are set initially.
+    first: Vec<usize>,
 }
 
 impl WitnessSearch {
+    /// The stage of a path that has changed no mark.
+    pub(crate) const FIRST: u32 = 0;
+
+    /// The stage of a path that follows no mark. Each mark has a stage after this one.
+    const UNMARKED: u32 = 1;
+
     /// Creates the search for a violation.
     pub(crate) fn new(goal: Goal, rules: &Monitor) -> Self {
-        let mut marks = match goal {
+        let marks = match goal {
             Goal::BadTransition(BadTransition { after: Some(mark), .. }) => rules.leading_to(mark),
-            Goal::BadTransition(_) | Goal::Fault | Goal::Refusal => Vec::new(),
+            Goal::BadTransition(_) | Goal::Fault | Goal::Refusal => BTreeSet::new(),
         };
-        // A run that needs others is not found, and the violation stays without a run.
-        marks.truncate(u32::BITS as usize);
-        Self { goal, marks }
+        let first = marks.iter().copied().filter(|mark| rules.marks()[*mark].is_first).collect();
+        Self { goal, marks, first }
     }
 
-    /// The initial stage.
-    pub(crate) fn first(&self, rules: &Monitor) -> u32 {
-        let first =
-            self.marks.iter().enumerate().filter(|(_, mark)| rules.marks()[**mark].is_first);
-        first.fold(0, |stage, (bit, _)| stage | 1 << bit)
-    }
-
-    fn is_set(&self, stage: u32, mark: Option<usize>) -> bool {
-        mark.is_none_or(|mark| {
-            let bit = self.marks.iter().position(|own| *own == mark);
-            bit.is_some_and(|bit| stage >> bit & 1 == 1)
-        })
+    /// The marks that a stage follows; `None` stands for the condition that always holds.
+    fn followed(&self, stage: u32) -> Vec<Option<usize>> {
+        match stage {
+            Self::FIRST => self.first.iter().copied().map(Some).chain([None]).collect(),
+            Self::UNMARKED => vec![None],
+            _ => vec![Some((stage - Self::UNMARKED - 1) as usize)],
+        }
     }
 
     /// Whether an event at a stage is the violation.
@@ -63,7 +66,7 @@ impl WitnessSearch {
     ) -> bool {
         match self.goal {
             Goal::BadTransition(alarm) => {
-                sights.contains(&alarm.at) && self.is_set(stage, alarm.after)
+                sights.contains(&alarm.at) && self.followed(stage).contains(&alarm.after)
             }
             Goal::Fault => faults,
             Goal::Refusal => rules.refined(stage, sights).is_none(),
@@ -73,31 +76,39 @@ impl WitnessSearch {
     /// Whether steps with these sights change nothing at a stage, wherever in a run they happen.
     pub(crate) fn ignores(&self, stage: u32, sights: &[SightId], rules: &Monitor) -> bool {
         if let Goal::Refusal = self.goal {
-            return !rules.takes(sights);
+            return sights.is_empty();
         }
         let mut marks = self.marks.iter().map(|mark| &rules.marks()[*mark]);
         let ends = marks.any(|mark| sights.iter().any(|at| mark.until.contains(at)));
-        !ends
-            && !self.is_over(stage, sights, false, rules)
-            && self.after(stage, sights, rules) == Some(stage)
+        let mut after = Vec::new();
+        self.after(stage, sights, rules, &mut after);
+        !ends && !self.is_over(stage, sights, false, rules) && after == [stage]
     }
 
-    /// The stage after an event. The refined specification may not allow it.
-    pub(crate) fn after(&self, stage: u32, sights: &[SightId], rules: &Monitor) -> Option<u32> {
+    /// Replaces `after` by the stages after an event.
+    pub(crate) fn after(
+        &self,
+        stage: u32,
+        sights: &[SightId],
+        rules: &Monitor,
+        after: &mut Vec<u32>,
+    ) {
+        after.clear();
         if let Goal::Refusal = self.goal {
-            return rules.refined(stage, sights);
+            return after.extend(rules.refined(stage, sights));
         }
-        let mut after = 0;
-        for (bit, mark) in self.marks.iter().enumerate() {
-            let mark = &rules.marks()[*mark];
-            let sets = |sight: &SightId| {
-                let mut from = mark.from.iter().filter(|(_, at)| at == sight);
-                from.any(|(after, _)| self.is_set(stage, *after))
-            };
-            let ends = sights.iter().any(|sight| mark.until.contains(sight));
-            let stays = stage >> bit & 1 == 1 && !ends;
-            after |= u32::from(stays || sights.iter().any(sets)) << bit;
+        if sights.is_empty() {
+            return after.push(stage);
         }
-        Some(after)
+        let followed = self.followed(stage);
+        let next = followed.iter().flat_map(|mark| rules.after(*mark, sights));
+        let next: BTreeSet<_> =
+            next.filter(|mark| mark.is_none_or(|mark| self.marks.contains(&mark))).collect();
+        let keeps_all = followed.iter().all(|mark| next.contains(mark));
+        if keeps_all {
+            after.push(stage);
+        }
+        let others = next.into_iter().filter(|mark| !keeps_all || !followed.contains(mark));
+        after.extend(others.map(|mark| Self::UNMARKED + mark.map_or(0, |mark| mark as u32 + 1)));
     }
 }

@@ -17,7 +17,7 @@ use crate::reduce::transactions::{Transactions, View};
 use crate::search::visited::{Reached, SHARDS, Shard, StateId, Visited, place, shard_of};
 use crate::search::witness::{Goal, WitnessSearch};
 use crate::space::actions::{Actions, Steps};
-use crate::space::collapse::{CollapsedStates, Missing, Successors};
+use crate::space::collapse::{CollapsedStates, Lack, Missing, Successors};
 use crate::space::collapse::{is_among, keep};
 use crate::space::hash_index::hash;
 use crate::space::kind::Chosen;
@@ -88,7 +88,7 @@ pub(crate) struct SuccessorBatch {
     pub(crate) tally: Tally,
     /// The first violation: its state and event.
     pub(crate) wrong: Option<(StateId, EventId, Wrong)>,
-    /// A buffer for a row.
+    /// A buffer for a row, or for stages.
     room: Vec<u32>,
 }
 
@@ -140,10 +140,14 @@ impl SuccessorBatch {
         only: Option<&[Chosen]>,
     ) -> Vec<Missing> {
         let row = field.visited.row(source);
-        let (width, start) = (row.len(), self.len());
+        let width = row.len();
+        let start = self.len();
         match field.transactions {
             None => field.places.successors(row, &mut self.found),
             Some(own) => own.successors(field.places, (row, &field.view(source)), &mut self.found),
+        }
+        if field.rules.is_lazy() && self.found.missing.is_empty() {
+            self.find_missing_stages(row, start, field);
         }
         if !self.found.missing.is_empty() {
             self.found.rows.truncate(start * width);
@@ -160,12 +164,25 @@ impl SuccessorBatch {
             }
         }
         let quiescent = u64::from(self.found.events.len() == start);
-        let mut tally = Tally { quiescent, ..Tally::default() };
-        if let Some(hunt) = field.hunt {
-            self.tally.quiescent += quiescent;
-            self.follow(source, start, field, hunt);
-            return Vec::new();
+        match field.hunt {
+            Some(hunt) => self.follow(source, start, field, hunt),
+            None => {
+                let tally = self.mark(source, start, field);
+                if is_new {
+                    self.tally.transitions += tally.transitions;
+                    self.tally.faults += tally.faults;
+                }
+            }
         }
+        self.tally.quiescent += if is_new || field.hunt.is_some() { quiescent } else { 0 };
+        Vec::new()
+    }
+
+    /// Passes the marks of a state on to its successors, which begin at `start`, up to a violation.
+    /// Counts the transitions and their faults.
+    fn mark(&mut self, source: StateId, start: usize, field: ExpansionContext<'_>) -> Tally {
+        let width = field.visited.row(source).len();
+        let mut tally = Tally::default();
         let own = field.visited.marks(source);
         let mut marks = own.to_vec();
         for at in start..self.found.events.len() {
@@ -194,12 +211,21 @@ impl SuccessorBatch {
             let marks = if sights.is_empty() { own } else { &marks };
             self.reach(at * width..at * width + width, source, marks, field);
         }
-        if is_new {
-            self.tally.transitions += tally.transitions;
-            self.tally.faults += tally.faults;
-            self.tally.quiescent += tally.quiescent;
+        tally
+    }
+
+    /// Records for which successors of a state the observer still has to compute the stage.
+    fn find_missing_stages(&mut self, row: &[u32], start: usize, field: ExpansionContext<'_>) {
+        let stage = row[row.len() - 1];
+        let Some((node, place)) = field.places.nodes_of(row).next() else { return };
+        for event in &self.found.events[start..] {
+            for sight in field.places.sights(field.places.event(*event)) {
+                if !field.rules.knows_step(stage, *sight) {
+                    let what = Lack::Stage(stage, *sight);
+                    self.found.missing.push(Missing { column: node.column(), place, what });
+                }
+            }
         }
-        Vec::new()
     }
 
     /// Records a successor, or its representative if symmetry reduction is used.
@@ -246,10 +272,11 @@ impl SuccessorBatch {
                 self.wrong = Some((source, number, wrong));
                 return;
             }
-            if let Some(stage) = hunt.after(stage, sights, rules) {
+            hunt.after(stage, sights, rules, &mut self.room);
+            for stage in &self.room {
                 let start = self.found.rows.len();
                 self.found.rows.extend_from_slice(row);
-                self.found.rows.push(stage);
+                self.found.rows.push(*stage);
                 self.hashes.push(hash(&self.found.rows[start..]));
                 self.found.events.push(number);
                 self.from.push(source);

@@ -5,10 +5,10 @@
 
 use evc_runtime::{Loc, Process};
 
+use crate::flight::DeliveryConstraint;
 use crate::ids::{Id, MessageId, NodeId, NodeState, messages};
 use crate::observer::Observer;
 use crate::space::steps::TransitionCache;
-use crate::state::DeliveryConstraint;
 
 /// Adds a message to a component, unless the limit of equal copies is reached or the node will
 /// never handle a message.

@@ -80,6 +80,8 @@ pub(crate) enum Lack {
     Transactions,
     /// The component after a change from outside.
     After(Addition),
+    /// The stage of the observer's automaton after a sight of one of its steps.
+    Stage(u32, SightId),
 }
 
 /// The successors of states, one after the other.

@@ -2,13 +2,13 @@
 
 use evc_runtime::{Fault, Process};
 
+use crate::flight::DeliveryConstraint;
 use crate::ids::{EventId, MessageId, NodeId, SightId};
 use crate::observer::Observer;
 use crate::space::collapse::{CollapsedStates, Successors};
 use crate::space::kind::Kind;
 use crate::space::packed::PackedState;
 use crate::space::steps::TransitionCache;
-use crate::state::DeliveryConstraint;
 use crate::system::{Choice, System};
 
 /// The caches of a system, filled as states are expanded.
@@ -19,7 +19,7 @@ pub(crate) struct StateExpander<'s, P: Process> {
 
 impl<'s, P: Process> StateExpander<'s, P> {
     /// Creates the expander, and returns it with the row of the initial state.
-    pub(crate) fn new(system: &'s System<P>) -> (Self, Vec<u32>) {
+    pub(crate) fn new(system: &System<P>) -> (Self, Vec<u32>) {
         let (known, initial) = TransitionCache::new(system);
         Self::of(known, &initial)
     }

@@ -2,11 +2,11 @@
 
 use evc_runtime::{Loc, Process, Send};
 
+use crate::flight::Flight;
 use crate::ids::{EffectId, IdVec, MessageId, NodeId, ProcessId};
 use crate::lies::Lie;
 use crate::space::digest::Digest;
 use crate::space::interner::Interner;
-use crate::state::Flight;
 
 /// What a node may handle: its boot message, a message in flight, an action of its process, or a
 /// lie.

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use evc_runtime::{Effects, Fault, Loc, Process, Send};
 
+use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::{
     EffectId, Id, IdVec, MessageId, NodeId, NodeState, OutcomeId, OutputId, ProcessId, SightId,
     messages,
@@ -21,7 +22,7 @@ use crate::space::interner::{Interner, Pairs};
 use crate::space::kind::{Chosen, Kind};
 use crate::space::lies::KnownLies;
 use crate::space::packed::PackedState;
-use crate::state::{DeliveryConstraint, Flight, InFlight, Node, Output, State};
+use crate::state::{InFlight, Node, Output, State};
 use crate::system::{Choice, System};
 use ahead::{Ahead, taken};
 
@@ -88,7 +89,7 @@ pub(crate) trait Equivalence<P: Process> {
 
 /// All processes, messages, outputs and steps that a search has found, interned.
 pub(crate) struct TransitionCache<'a, P: Process> {
-    system: &'a System<P>,
+    system: System<P>,
     locs: IdVec<NodeId, Loc>,
     /// `None` stands for locations without a process.
     processes: Interner<ProcessId, Option<P>>,
@@ -130,10 +131,10 @@ pub(crate) struct TransitionCache<'a, P: Process> {
 
 impl<'a, P: Process> TransitionCache<'a, P> {
     /// Creates a cache with the initial state only, and returns both.
-    pub(crate) fn new(system: &'a System<P>) -> (Self, PackedState) {
+    pub(crate) fn new(system: &System<P>) -> (Self, PackedState) {
         let state = system.initial();
         let mut known = Self {
-            system,
+            system: system.clone(),
             locs: state.nodes.iter().map(|node| node.loc).collect(),
             processes: Interner::new(),
             listens: IdVec::new(),
@@ -664,7 +665,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
                 Some(receiver) => {
                     let local = receiver == node && self.system.network.is_harmful();
                     let turn = self.system.network.turn(loc, delay_ms);
-                    let flight = Flight { to, msg, local, turn };
+                    let flight = Flight::new(to, msg, local, turn);
                     effect.flights.push(self.pend(Pending::Flight(receiver, flight)));
                 }
                 _ if self.system.outputs == Outputs::Kept => {
@@ -725,7 +726,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         let mut in_flight = InFlight::new();
         for (flight, count) in &packed.flights {
             let flight = self.flight(*flight);
-            (0..*count).for_each(|_| in_flight.add(flight.clone(), u32::MAX));
+            (0..*count).for_each(|_| in_flight.add(flight.clone()));
         }
         let said = packed.outputs.iter().map(|output| Output::clone(self.outputs.get(*output)));
         let [lost, duplicated, crashed, lied] = packed.spent;

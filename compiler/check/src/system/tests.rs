@@ -10,7 +10,7 @@ fn flights<P: Process>(state: &State<P>) -> Vec<(Flight<P::Msg>, u64)> {
 }
 
 fn token(to: &str, hops: i64, local: bool) -> Flight<Token> {
-    Flight { to: loc(to), msg: Token { name: 0, hops }, local, turn: DeliveryConstraint::Free }
+    Flight::new(loc(to), Token { name: 0, hops }, local, DeliveryConstraint::Free)
 }
 
 #[test]
@@ -107,12 +107,7 @@ fn outputs_are_kept_if_asked_for() {
         let model = Model { outputs, ..ring(&[7], false, Network::RELIABLE) };
         let system = System::new(model).unwrap();
         let state = system.take(system.initial(), &Choice::Boot(loc("n0"))).unwrap().state;
-        let elect = Flight {
-            to: loc("n0"),
-            msg: Say::Elect(7),
-            local: false,
-            turn: DeliveryConstraint::Free,
-        };
+        let elect = Flight::new(loc("n0"), Say::Elect(7), false, DeliveryConstraint::Free);
         let taken = system.take(&state, &Choice::Deliver(elect)).unwrap();
         let said = Output { to: loc("client"), msg: Say::Leader(7) };
         assert_eq!(taken.sends[0].msg, said.msg);

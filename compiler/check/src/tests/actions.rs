@@ -7,7 +7,7 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send, Value};
 
 use crate::ids::SightId;
 use crate::liveness::check::LivenessCheck;
-use crate::liveness::response::{Keeping, ResponseProperty};
+use crate::liveness::response::Keeping;
 use crate::model::{Delays, Links, Model, Network, Outputs};
 use crate::observer::{BadTransition, Monitor, MonitorState, Observer};
 use crate::property::{Faults, Invariant};
@@ -249,12 +249,14 @@ fn only_fair_actions_happen_in_the_end() {
     let system = System::new(tickers(2, 2, Network::RELIABLE)).unwrap();
     // If somebody hears of 1, somebody hears of 2.
     let [one, two] = [1, 2].map(SightId::new);
-    let keeps = vec![BTreeSet::from([two]); 2];
-    let promise = ResponseProperty { calls: vec![[one].into()], keeps, ends: false };
+    let unheard = MonitorState::new(None, BTreeSet::new(), [two].into());
+    let called = MonitorState::new(Some(0), [one].into(), [two].into());
+    let mut promise = Monitor::new(vec![unheard, called]);
+    promise.due(1);
     let breach = |is_fair| {
         let mut eye = Eye(Monitor::default(), is_fair);
         let mut survey = LivenessCheck::new(&system, &mut eye, None, &Options::SAFE, &mut on);
-        survey.breach(&promise, Keeping::Always, 0)
+        survey.runs.breach(&promise, Keeping::Always)
     };
     assert_eq!(breach(true), None);
     let found = breach(false).expect("nobody has to count");

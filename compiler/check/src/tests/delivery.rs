@@ -5,13 +5,14 @@ use std::ops::ControlFlow;
 use evc_runtime::sim::Recovery;
 use evc_runtime::{Effects, Fault, Loc, Process, Value};
 
+use crate::flight::{DeliveryConstraint, Flight};
 use crate::liveness::zeno::has_zeno_run;
 use crate::model::{Delays, Links, Model, ModelError, Network, Outputs};
 use crate::observer::{Blind, Monitor};
 use crate::property::Invariant;
 use crate::report::{Report, Verdict};
 use crate::search::breadth_first::{Options, explore};
-use crate::state::{DeliveryConstraint, Flight, State};
+use crate::state::State;
 use crate::system::{Choice, System};
 use crate::tests::fixtures::{Passer, Teller, Token, count, pair, ring, tellers, walked};
 
@@ -63,7 +64,7 @@ impl Process for Echo {
 }
 
 fn told<M>(number: M, turn: DeliveryConstraint) -> Flight<M> {
-    Flight { to: Loc::new("b"), msg: number, local: false, turn }
+    Flight::new(Loc::new("b"), number, false, turn)
 }
 
 #[test]

@@ -10,9 +10,9 @@ use evc_runtime::{Effects, Fault, Loc, Process, Value};
 
 use crate::lies::{Fact, Lie, Lies};
 use crate::liveness::check::LivenessCheck;
-use crate::liveness::response::{Keeping, ResponseProperty};
+use crate::liveness::response::Keeping;
 use crate::model::{Delays, Model, ModelError, Network, Outputs};
-use crate::observer::{Blind, Monitor};
+use crate::observer::{Blind, Monitor, MonitorState};
 use crate::property::Invariant;
 use crate::reduce::bisimulation::Bisimulation;
 use crate::reduce::reachability::LocalReachability;
@@ -214,7 +214,7 @@ fn processes_from_which_liars_learn_are_not_alike() {
     let mut blind = Blind(Monitor::default());
     let mut goes_on = |_| ControlFlow::Continue(());
     let soup = LocalReachability::new(&system, &mut blind, 100, &mut goes_on).unwrap();
-    assert_eq!(Bisimulation::new(&soup, &[]).sizes(), (4, 4));
+    assert_eq!(Bisimulation::new(&soup.into(), &[]).sizes(), (4, 4));
 }
 
 #[test]
@@ -223,8 +223,9 @@ fn nothing_is_expected_of_liars() {
     let mut blind = Blind(Monitor::default());
     let mut survey = LivenessCheck::new(&system, &mut blind, None, &Options::SAFE, &mut on);
     // Somebody sees something that only a lie could show.
-    let promise = ResponseProperty { calls: Vec::new(), keeps: vec![BTreeSet::new()], ends: false };
-    let breach = survey.breach(&promise, Keeping::Always, 0).expect("a run ends without it");
+    let mut promise = Monitor::new(vec![MonitorState { is_first: true, ..Default::default() }]);
+    promise.due(0);
+    let breach = survey.runs.breach(&promise, Keeping::Always).expect("a run ends without it");
     // The three messages of honest nodes arrive, and the liar says nothing.
     assert_eq!((breach.choices.len(), breach.repeated), (3, 0));
 }

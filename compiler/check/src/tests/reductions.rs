@@ -6,6 +6,7 @@
 
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use evc_runtime::rng::Rng;
@@ -15,7 +16,8 @@ use crate::automaton::Automaton;
 use crate::ids::SightId;
 use crate::lies::{Lie, Lies};
 use crate::liveness::check::LivenessCheck;
-use crate::liveness::response::{Keeping, ResponseProperty};
+use crate::liveness::response::Keeping;
+use crate::liveness::response::tests::response;
 use crate::model::{Delays, Links, Model, Network, Outputs};
 use crate::observer::Visibility;
 use crate::observer::{BadTransition, Monitor, MonitorState, Observer};
@@ -24,9 +26,9 @@ use crate::reduce::bisimulation::Bisimulation;
 use crate::reduce::precedence;
 use crate::reduce::reachability::LocalReachability;
 use crate::reduce::symmetry::Symmetry;
-use crate::report::{Counterexample, Progress, Report, Verdict, Violation};
-use crate::search::breadth_first::refinement::pairs;
-use crate::search::breadth_first::{Options, Reduction, by_transactions, watch};
+use crate::report::{Counterexample, Limit, Progress, Report, Verdict, Violation};
+use crate::search::breadth_first::refinement::refine;
+use crate::search::breadth_first::{Options, Orders, Reduction, watch};
 use crate::system::System;
 use crate::tests::fixtures::{freely, overflow};
 
@@ -227,15 +229,28 @@ fn everywhere((one, other): (SightId, SightId)) -> Vec<(SightId, SightId)> {
     (0..3).map(|by| (turned(one, by), turned(other, by))).collect()
 }
 
-fn search<'s>(
-    system: &'s System<Random>,
-    rules: Monitor,
-    reduction: Reduction<'_, 's, Random>,
-) -> Told {
+/// Searches until the reduction is right, and with all orders for the run to a violation.
+fn search(system: &System<Random>, rules: Monitor, mut reduction: Reduction<'_, Random>) -> Told {
     let mut eye = Eye { rules, seen: BTreeSet::new() };
-    let report =
-        watch(system, &mut eye, reduction, &Options::SAFE, &mut |_| ControlFlow::Continue(()));
-    let Report { verdict, coverage } = report.expect("processes do the same again");
+    let Report { verdict, coverage } = loop {
+        let orders = match &mut reduction.orders {
+            Orders::Reduced(ample) => Orders::Reduced(ample.as_deref_mut()),
+            Orders::All | Orders::Transactions => Orders::All,
+        };
+        let symmetry = reduction.symmetry.as_deref_mut();
+        let own = Reduction { quotient: reduction.quotient, symmetry, orders };
+        let on = &mut |_: &Progress| ControlFlow::Continue(());
+        let report = watch(system, &mut eye, own, &Options::SAFE, on);
+        let report = report.expect("processes do the same again");
+        match report.verdict {
+            Verdict::Incomplete(Limit::Misled) => {}
+            Verdict::Unshown(_, Limit::Reduced)
+            | Verdict::Violated(Counterexample { is_shortest: false, .. }) => {
+                reduction.orders = Orders::All;
+            }
+            _ => break report,
+        }
+    };
     let found = match verdict {
         Verdict::Verified => None,
         Verdict::Violated(Counterexample {
@@ -279,19 +294,21 @@ fn every_set_of_reductions_gives_the_same_verdicts() {
         let (expected, all) = search(&system, rules(&pairs), nothing());
         violated += u64::from(expected.is_some());
         states[0] += all;
-        for soup in soups.into_iter().flatten() {
+        for soup in soups.into_iter().flatten().map(Rc::new) {
             let matters = |sight| pairs.iter().any(|(one, other)| sight == *one || sight == *other);
             let order = |sight| if matters(sight) { Visibility::Free } else { Visibility::Unseen };
             let worth: Vec<Visibility> =
                 (0..3 * SIGHTS as u32).map(|sight| order(SightId::new(sight))).collect();
-            let quotient = Bisimulation::new(&soup, &worth);
+            let quotient = Rc::new(Bisimulation::new(&soup, &worth));
             for (set, states) in states.iter_mut().enumerate().skip(1) {
                 let quotient = Some(&quotient).filter(|_| set & 2 == 2);
-                let mut ample = Ample::new(&soup, quotient, worth.clone()).filter(|_| set & 1 == 1);
+                let ample = Ample::new(&soup, quotient.cloned(), worth.clone());
+                let mut ample = ample.filter(|_| set & 1 == 1);
+                let quotient = quotient.map(Rc::as_ref);
                 let mut symmetry = (set & 4 == 4)
                     .then(|| Symmetry::new(&system, quotient, &mut Eye::default(), &mut freely));
-                let (ample, symmetry) = (ample.as_mut(), symmetry.as_mut());
-                let reduction = Reduction { quotient, ample, symmetry, transactions: false };
+                let orders = Orders::Reduced(ample.as_mut());
+                let reduction = Reduction { quotient, symmetry: symmetry.as_mut(), orders };
                 let (found, some) = search(&system, rules(&pairs), reduction);
                 let expected = match found {
                     Some((alarm, _)) => least(&system, alarm, &rules(&pairs)),
@@ -344,8 +361,7 @@ fn promises_are_kept_in_every_order_or_in_none() {
         let mut rng = Rng::new(seed);
         let system = system(seed, &mut rng);
         let [call, keep, ..] = sights(&system, &mut rng)[..] else { continue };
-        let keeps = vec![BTreeSet::new(), BTreeSet::from([keep])];
-        let promise = ResponseProperty { calls: vec![[call].into()], keeps, ends: false };
+        let promise = response(call, keep);
         let Some(soup) = LocalReachability::exact(&system, &mut Eye::default(), 4_000, &mut freely)
         else {
             continue;
@@ -353,7 +369,7 @@ fn promises_are_kept_in_every_order_or_in_none() {
         let matters = |sight| sight == call || sight == keep;
         let order = |sight| if matters(sight) { Visibility::Global } else { Visibility::Unseen };
         let order = (0..3 * SIGHTS as u32).map(|sight| order(SightId::new(sight))).collect();
-        let mut ample = Ample::new(&soup, None, order);
+        let mut ample = Ample::new(&Rc::new(soup), None, order);
         let surveys = [None, ample.as_mut()].map(|ample| {
             let mut on = |_: &Progress| ControlFlow::Continue(());
             LivenessCheck::new(&system, &mut Eye::default(), ample, &Options::SAFE, &mut on)
@@ -361,11 +377,11 @@ fn promises_are_kept_in_every_order_or_in_none() {
         reduced += u64::from(surveys[1].is_reduced());
         let told = surveys.map(|mut survey| {
             let breaches = [Keeping::Always, Keeping::Possible];
-            let breaches = breaches.map(|keeping| survey.breach(&promise, keeping, 0).is_some());
-            (breaches, survey.is_called(&promise), survey.coverage().states)
+            let breaches = breaches.map(|keeping| survey.runs.breach(&promise, keeping).is_some());
+            (breaches, survey.coverage().states)
         });
-        let [(expected, is_called, all), (found, calls, some)] = told;
-        assert_eq!((found, calls), (expected, is_called), "system {seed}");
+        let [(expected, all), (found, some)] = told;
+        assert_eq!(found, expected, "system {seed}");
         broken += u64::from(expected[0]);
         states = [states[0] + all, states[1] + some];
     }
@@ -419,8 +435,9 @@ fn transactions_hide_no_violation() {
         let (expected, all) = search(&system, rules.clone(), Reduction::NONE);
         let mut eye = Eye { rules, seen: BTreeSet::new() };
         let on = &mut |_: &Progress| ControlFlow::Continue(());
-        let report = by_transactions(&system, None, &mut eye, &Options::SAFE, on);
-        let report = report.expect("processes do the same again").expect("there are few");
+        let reduction = Reduction { orders: Orders::Transactions, ..Reduction::NONE };
+        let report = watch(&system, &mut eye, reduction, &Options::SAFE, on);
+        let report = report.expect("processes do the same again");
         let choices = match (report.verdict, expected) {
             (Verdict::Verified, None) => {
                 let some = report.coverage.states;
@@ -477,8 +494,8 @@ fn transactions_hide_no_refused_step() {
         let search = |transactions| {
             let mut eye = Eye { rules: rules.clone(), seen: BTreeSet::new() };
             let on = &mut |_: &Progress| ControlFlow::Continue(());
-            let report = pairs(&system, None, transactions, &mut eye, &Options::SAFE, on);
-            report.expect("processes do the same again").expect("there are few")
+            let report = refine(&system, None, transactions, &mut eye, &Options::SAFE, on);
+            report.expect("processes do the same again")
         };
         let (all, some) = (search(false), search(true));
         match (all.verdict, some.verdict) {

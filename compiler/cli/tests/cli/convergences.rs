@@ -66,7 +66,7 @@ main Copy @ nodes"
         convergence same: held
         convergence two: held
         convergence none: held for the 2 values of type `Int` that occur
-        verified: for any loss, duplication, delay and crash; liveness properties hold if no message is lost, no message is duplicated, no node stops and no node crashes
+        verified: in every state, with messages delayed or lost; liveness properties hold if no message is lost and no node stops
     "#]].assert_eq(&said(&out));
     let out = verify(&folder, &claims, &[("a", 1), ("b", 2)], &["--drop", "1"]);
     expect![[r#"
@@ -98,9 +98,9 @@ fn the_last_states_of_a_run_that_ends_violate_a_convergence() {
     let out = verify(&folder, &claims, &[("a", 1), ("b", 2)], &[]);
     expect![[r#"
         replicas: 13 states, 14 transitions, depth 4; 4 local transitions
-        links: all may delay, reorder, lose and duplicate messages, any number of times
-        nodes: `a` and `b` may each stop, or crash and restart, any number of times
-        liveness properties have to hold if no message is lost, no message is duplicated, no node stops and no node crashes
+        links: all may delay, reorder and lose messages; no message is duplicated
+        nodes: `a` and `b` may each stop; none restarts
+        liveness properties have to hold if no message is lost and no node stops
         convergence same: violated
 
         replicas: shortest schedule, 4 events
@@ -123,7 +123,8 @@ fn the_last_states_of_a_run_that_ends_violate_a_convergence() {
         No message is in flight, so nothing changes any more, but `x = y` is false.
 
         violated
-    "#]].assert_eq(&out);
+    "#]]
+    .assert_eq(&out);
     // Nobody tells `b` anything, so it has its initial state.
     let claims = format!("{SAME} Last == x = y ;;\nmain ((\\slf. \\n. {{}}) o Heard) @ nodes");
     let out = verify(&folder, &claims, &[("a", 1)], &[]);
@@ -144,9 +145,9 @@ fn a_run_that_never_settles_violates_a_convergence() {
     let out = verify(&folder, &claims, &[("a", 1), ("b", 2)], &[]);
     expect![[r#"
         replicas: 31 states, 44 transitions, depth 6; 18 local transitions
-        links: all may delay, reorder, lose and duplicate messages, any number of times
-        nodes: `a` and `b` may each stop, or crash and restart, any number of times
-        liveness properties have to hold if no message is lost, no message is duplicated, no node stops and no node crashes
+        links: all may delay, reorder and lose messages; no message is duplicated
+        nodes: `a` and `b` may each stop; none restarts
+        liveness properties have to hold if no message is lost and no node stops
         convergence same: violated
 
         replicas: shortest schedule, 6 events
@@ -188,7 +189,7 @@ fn a_run_that_never_settles_violates_a_convergence() {
     let out = verify(&folder, &claims, &[("a", 1), ("b", 2)], &possible);
     expect![[r#"
         convergence same: held
-        verified: for any loss, duplication, delay and crash; liveness properties can still be fulfilled from every state if no message is lost, no message is duplicated, no node stops and no node crashes
+        verified: in every state, with messages delayed or lost; liveness properties can still be fulfilled from every state if no message is lost and no node stops
     "#]].assert_eq(&said(&out));
 }
 
@@ -240,7 +241,7 @@ fn why_a_convergence_is_not_evaluated() {
     let out = verify(&folder, &divided, &[("a", 1)], &[]);
     expect![[r#"
         convergence same: not evaluated: spec.evml:15:44: division by zero
-        incomplete: every state was visited, with messages delayed or lost; liveness properties hold if no message is lost, no message is duplicated, no node stops and no node crashes, but some properties were not evaluated
+        incomplete: every state was visited, with messages delayed or lost; liveness properties hold if no message is lost and no node stops, but some properties were not evaluated
     "#]].assert_eq(&said(&out));
     let afterwards = format!(
         "let ends = exists e1 : Event. forall e2 : Event. forall n : Int.

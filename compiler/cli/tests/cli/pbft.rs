@@ -7,7 +7,7 @@ use std::thread;
 use expect_test::expect;
 use serde_json::{Value, json};
 
-use crate::command::{folder, run};
+use crate::command::{folder, root, run};
 
 /// A mistake in the protocol.
 struct Mistake {
@@ -128,6 +128,14 @@ fn who_believes_one_replica_has_no_atomic_object() {
     let ended = run(&["verify", &spec, "--config", &config, "--byzantine", "r4"]);
     assert_eq!(ended.status, Some(1), "{}{}", ended.out, ended.err);
     assert!(ended.out.contains("refines atomic-object: violated"), "{}", ended.out);
+    let spec = spec.replace("correctness.evml", "pbft.evml");
+    // With a second request, liars know a wrong result.
+    let text = fs::read_to_string(root().join("examples/pbft/pbft.toml")).expect("it is there");
+    let second = "[[messages]]\nto = 'proxy'\nheader = 'ask'\nvalue = '7'\n";
+    fs::write(&config, text + second).expect("the folder can be written");
+    let ended =
+        run(&["verify", &spec, "--config", &config, "--byzantine", "r4", "--check", "atomic"]);
+    assert!(ended.out.contains("let atomic: violated"), "{}{}", ended.out, ended.err);
 }
 
 #[test]

@@ -138,7 +138,7 @@ impl Service {
         let trace = |node: &Node| folder.join(format!("{}.jsonl", node.name)).display().to_string();
         let traces: Vec<String> = nodes.iter().map(trace).collect();
         drop(nodes);
-        let replay = ["sim", SPEC, "--config", &config, "--json", "--replay"];
+        let replay = ["sim", SPEC, "--config", &config, "--check", "atomic", "--json", "--replay"];
         let traces: Vec<&str> = traces.iter().map(String::as_str).collect();
         let told = run(&[&replay[..], &traces].concat());
         assert_eq!(told.status, Some(0), "{}", told.err);
@@ -154,8 +154,10 @@ fn a_liar_among_four_replicas_changes_nothing() {
     let (first, steps) = told.split_once('\n').expect("a trace has lines");
     assert_eq!(first, r#"{"trace":{"version":6,"liars":["r4"]}}"#);
     assert!(steps.contains(r#""liar":"r4""#), "it has sent something");
-    let held = r#"{"claim":"agreement","kind":"guarantee","verdict":"held""#;
-    assert!(steps.contains(held), "{}", steps.lines().last().unwrap_or_default());
+    for claim in [r#""agreement","kind":"guarantee""#, r#""atomic","kind":"let""#] {
+        let held = format!(r#"{{"claim":{claim},"verdict":"held""#);
+        assert!(steps.contains(&held), "{}", steps.lines().last().unwrap_or_default());
+    }
 }
 
 /// What a service does in a while.

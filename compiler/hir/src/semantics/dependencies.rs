@@ -56,6 +56,9 @@ impl Dependencies {
                         self.expr(hir, header);
                     }
                 }
+                ExprKind::Quantified(_, variables, _) => {
+                    variables.iter().for_each(|id| self.ty(hir, hir[*id].scheme.ty));
+                }
                 ExprKind::Observes(..)
                 | ExprKind::Builtin(
                     Builtin::Location | Builtin::Before | Builtin::LocallyBefore,

@@ -5,7 +5,7 @@ use evc_hir::{Builtin, Connective, DefId, Expr, ExprKind, LocalId, Quantifier};
 
 use super::{Decided, Judge, Trouble};
 use crate::equality::structure;
-use crate::meaning::{Env, Meaning, Operator};
+use crate::meaning::{Env, Meaning, Operator, Primitive};
 use crate::stack::Level;
 
 /// Whether a proposition is true.
@@ -86,6 +86,9 @@ impl Judge<'_> {
                 }
                 _ => Err(self.reference.ill_typed(expr.span).into()),
             },
+            Meaning::Operator(Operator::Primitive(Primitive::Linearizable), args) => {
+                self.is_linearizable(args, expr.span).map(Truth::certainly)
+            }
             other => {
                 let truth = other.as_bool().ok_or_else(|| self.reference.ill_typed(expr.span))?;
                 Ok(Truth::certainly(truth))

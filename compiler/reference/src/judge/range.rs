@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{Builtin, Connective, Expr, ExprKind, Hir, LocalId, Quantifier, TypeDefKind};
+use evc_hir::{Builtin, Connective, Expr, ExprKind, LocalId, Quantifier, TypeDefKind};
 use evc_runtime::value::Msg;
-use evc_runtime::{Loc, Tok, Value};
+use evc_runtime::{Loc, Value};
 
 use super::{Decided, Judge, Trouble};
 use crate::Reference;
@@ -67,25 +67,11 @@ impl Judge<'_> {
                 let values = values.into_values().collect();
                 Ok(Range { values, complete: true })
             }
-            None if decisive && is_only_compared(&self.reference.program.hir, body, variable) => {
-                self.all_and_any_other(ty)
+            None if decisive && let Some(range) = self.compared(variable, others, body, env) => {
+                Ok(range)
             }
             None => self.all(ty),
         }
-    }
-
-    /// The values of a type for a variable that is only compared: those that occur, and one that
-    /// stands for all others, because nothing tells these apart.
-    fn all_and_any_other(&mut self, ty: TyId) -> Decided<Range> {
-        let samples = self.samples.clone();
-        let range = self.all(ty)?;
-        if range.complete {
-            return Ok(range);
-        }
-        self.samples = samples;
-        let other = Meaning::Atom(Value::Tok(Tok::new("any other value")));
-        let values = range.values.iter().cloned().chain([other]).collect();
-        Ok(Range { values, complete: true })
     }
 
     /// The values of a type: all if there are few, otherwise those that occur in the run.
@@ -240,7 +226,7 @@ impl Judge<'_> {
 
     /// The values that occur in the run: in received messages and outputs, as locations, as
     /// parameters, and as values of the classes in properties.
-    fn occurring(&mut self) -> Arc<Occurring> {
+    pub(super) fn occurring(&mut self) -> Arc<Occurring> {
         if let Some(occurring) = &self.occurring {
             return occurring.clone();
         }
@@ -249,7 +235,7 @@ impl Judge<'_> {
             let with = property.with.iter().map(|with| &with.class);
             for class in [&property.class].into_iter().chain(with) {
                 if locals(class).is_empty() {
-                    self.produced(class, &mut occurring);
+                    self.produced(class, &Env::default(), &mut occurring);
                 }
             }
         }
@@ -260,11 +246,11 @@ impl Judge<'_> {
     }
 
     /// Adds the values of a class at all events without a fault.
-    fn produced(&mut self, class: &Expr, occurring: &mut Occurring) {
+    pub(super) fn produced(&mut self, class: &Expr, env: &Env, occurring: &mut Occurring) {
         let View::Con(Con::Class, [ty]) = self.reference.program.hir.types.view(class.ty) else {
             return;
         };
-        let Ok(class) = self.class(class, &Env::default()) else { return };
+        let Ok(class) = self.class(class, env) else { return };
         for life in 0..self.run.lives().len() {
             let Ok(seen) = self.history(&class, life) else { return };
             for value in seen.bags.iter().flat_map(|bag| bag.iter()) {
@@ -291,7 +277,8 @@ impl Occurring {
         occurring
     }
 
-    fn message(&mut self, reference: &Reference, msg: &Msg) {
+    /// Adds the body of a message.
+    pub(crate) fn message(&mut self, reference: &Reference, msg: &Msg) {
         let Some(id) = reference.declared(msg) else { return };
         let ty = reference.program.hir[id].ty;
         if let Some(body) = enter(reference, &msg.body, ty) {
@@ -301,15 +288,6 @@ impl Occurring {
 
     fn loc(&mut self, loc: Loc) {
         self.of.entry(vec![Con::Loc]).or_default().insert(Value::Loc(loc), Meaning::loc(loc));
-    }
-
-    /// Adds a value of a class with that type.
-    pub(super) fn had(&mut self, reference: &Reference, value: &Value, class: TyId) {
-        let View::Con(Con::Class, [ty]) = reference.program.hir.types.view(class) else { return };
-        let value = enter(reference, value, *ty);
-        if let Some(value) = value {
-            self.add(reference, &value, *ty);
-        }
     }
 
     /// The values of a type; `None` if none occurs, or they cannot be compared.
@@ -431,48 +409,6 @@ fn form(reference: &Reference, ty: TyId) -> Option<Form> {
     Some(form)
 }
 
-/// Whether a proposition uses a variable only in equations, and as a part of what a class produces.
-fn is_only_compared(hir: &Hir, expr: &Expr, variable: LocalId) -> bool {
-    let is_part = |part: &Expr| {
-        let is_free = !locals(part).contains(&variable);
-        is_free || leads(part, variable, &mut Vec::new()) && count(part, variable) == 1
-    };
-    match &expr.kind {
-        ExprKind::Logic(_, a, b) | ExprKind::And(a, b) | ExprKind::Or(a, b) => {
-            is_only_compared(hir, a, variable) && is_only_compared(hir, b, variable)
-        }
-        ExprKind::Quantified(_, _, body) | ExprKind::Holds(body) => {
-            is_only_compared(hir, body, variable)
-        }
-        ExprKind::Observes(class, value, _) => !locals(class).contains(&variable) && is_part(value),
-        ExprKind::Apply(function, b) => match &function.kind {
-            ExprKind::Builtin(Builtin::Negation | Builtin::Not) => {
-                is_only_compared(hir, b, variable)
-            }
-            ExprKind::Apply(function, a) => {
-                let is_equation =
-                    matches!(function.kind, ExprKind::Builtin(Builtin::Equal | Builtin::Unequal));
-                // The equality of a declared type may differ from that of structures.
-                let declared = |view: View<'_>| matches!(view, View::Con(Con::Named(..), _));
-                let is_free = !locals(expr).contains(&variable);
-                is_free
-                    || is_equation && !hir.types.any(a.ty, &declared) && is_part(a) && is_part(b)
-            }
-            _ => !locals(expr).contains(&variable),
-        },
-        _ => !locals(expr).contains(&variable),
-    }
-}
-
-/// How often an expression mentions a variable.
-fn count(expr: &Expr, variable: LocalId) -> usize {
-    let mut count = 0;
-    expr.each(&mut |part| {
-        count += usize::from(matches!(part.kind, ExprKind::Local(id, _) if id == variable));
-    });
-    count
-}
-
 /// The local variables in an expression, each once.
 pub(super) fn locals(expr: &Expr) -> Arc<[LocalId]> {
     let mut found = Vec::new();
@@ -487,7 +423,7 @@ pub(super) fn locals(expr: &Expr) -> Arc<[LocalId]> {
 }
 
 /// Whether an expression that only combines values contains a variable, and the path to it.
-fn leads(expr: &Expr, variable: LocalId, steps: &mut Vec<Step>) -> bool {
+pub(super) fn leads(expr: &Expr, variable: LocalId, steps: &mut Vec<Step>) -> bool {
     let mut into = |part: &Expr, step: Step| {
         steps.push(step);
         let found = leads(part, variable, steps);

@@ -26,10 +26,11 @@ pub(crate) enum Primitive {
     Signer,
     Content,
     Digest,
+    Linearizable,
 }
 
 /// The primitives with their names and how many arguments they take.
-const ALL: [(&str, Primitive, usize); 23] = [
+const ALL: [(&str, Primitive, usize); 24] = [
     ("fault", Primitive::Fault, 1),
     ("list_accum", Primitive::ListAccum, 3),
     ("reduce", Primitive::Reduce, 3),
@@ -53,6 +54,7 @@ const ALL: [(&str, Primitive, usize); 23] = [
     ("signer", Primitive::Signer, 1),
     ("content", Primitive::Content, 1),
     ("digest", Primitive::Digest, 1),
+    ("linearizable", Primitive::Linearizable, 4),
 ];
 
 impl Primitive {

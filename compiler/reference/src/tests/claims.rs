@@ -1,5 +1,6 @@
 //! What finished runs say of properties and propositions.
 
+use crate::judge::Effort;
 use evc_runtime::sim::Recovery;
 use evc_runtime::trace::{Happening, Incident, Summary, Trace};
 use evc_runtime::{Loc, Tok, Value};
@@ -560,7 +561,9 @@ fn work_is_bounded() {
          main Null";
     let reference = reference(text, vec![]);
     let all = ["endless", "slow", "quick"].map(|name| reference.claim(name).unwrap());
-    let verdicts = reference.judge_within(&Run::default(), &all, 1_000_000);
+    let verdicts = reference
+        .judge_by(&Run::default(), &all, Effort { work_max: 1_000_000, ..Effort::USUAL })
+        .verdicts;
     expect![[r#"
         not evaluated: test.evml:2:47: the recursion is too deep
         not evaluated: it takes too much work for a run of this length

@@ -1,5 +1,6 @@
 //! Finding events by what they have in common changes no verdict, and saves work.
 
+use crate::judge::Effort;
 use std::collections::BTreeMap;
 
 use evc_runtime::rng::Rng;
@@ -224,8 +225,12 @@ fn verdicts_are_those_of_trying_all_events() {
         let texts = [texts, properties].concat();
         for _ in 0..6 {
             let run = writer.run();
-            let quick = reference.judge_by(&run, &claims, (u64::MAX, false));
-            let thorough = reference.judge_by(&run, &claims, (u64::MAX, true));
+            let quick = reference
+                .judge_by(&run, &claims, Effort { work_max: u64::MAX, tries_all: false })
+                .verdicts;
+            let thorough = reference
+                .judge_by(&run, &claims, Effort { work_max: u64::MAX, tries_all: true })
+                .verdicts;
             for ((text, quick), thorough) in texts.iter().zip(&quick).zip(&thorough) {
                 assert_eq!(quick, thorough, "seed {seed}: {text}\n{run:#?}");
                 let kind = match quick {
@@ -281,7 +286,9 @@ fn work_grows_with_the_events() {
         };
         let run = Run::of(&trace((0..rounds).flat_map(round).collect())).unwrap();
         let verdicts = |tries_all| {
-            let verdicts = reference.judge_by(&run, &claims, (300 * rounds, tries_all));
+            let verdicts = reference
+                .judge_by(&run, &claims, Effort { work_max: 300 * rounds, tries_all })
+                .verdicts;
             verdicts.iter().map(|verdict| format!("{verdict}\n")).collect::<String>()
         };
         let expected = [

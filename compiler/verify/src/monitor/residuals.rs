@@ -1,9 +1,13 @@
 //! The residuals of a claim that can follow each other, given the steps that were observed.
+//!
+//! Each step is tried after each residual, whether or not a run has both. So it is known before a
+//! search from which residuals a violation can follow, and only those need a mark. For most claims
+//! that hold, there is none.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_check::SightId;
-use evc_claims::{Automaton, Formula, Letter, Samples, Truth};
+use evc_check::{BadTransition, Monitor, MonitorState, SightId};
+use evc_claims::{Automaton, Formula, Letter, Refused, Samples, Truth};
 
 /// The maximum number of residuals of a claim.
 const RESIDUALS_MAX: usize = 10_000;
@@ -11,58 +15,74 @@ const RESIDUALS_MAX: usize = 10_000;
 /// The number of residuals that a claim may have before they are refined.
 const MANY: usize = 32;
 
-/// What a run comes to by some steps.
-#[derive(Clone, Debug)]
-pub(super) struct Residual {
-    /// What the rest of the run has to satisfy.
-    pub(super) formula: Formula,
+/// What is left of a claim after some steps.
+#[derive(Clone)]
+pub(crate) struct Residual {
+    formula: Formula,
     /// Whether the run violates the claim, whatever follows.
-    pub(super) now: Truth,
+    pub(crate) now: Truth,
     /// Whether it violates the claim if nothing more happens.
-    pub(super) at_end: Truth,
+    pub(crate) at_end: Truth,
+    /// Whether an infinite run can violate the claim from here although no beginning of it does.
+    pub(crate) recurs: bool,
     /// The sights that change it, with the residuals after them, by index.
-    pub(super) after: BTreeMap<SightId, Vec<usize>>,
+    pub(crate) after: BTreeMap<SightId, Vec<usize>>,
     /// The residuals that lead here, by index.
     before: BTreeSet<usize>,
-    /// Whether a violation can follow.
-    pub(super) is_live: bool,
+    /// Whether a goal can follow.
+    is_live: bool,
     /// Whether the verdicts depend on which values occur.
     is_sampled: bool,
+    /// How the current search follows it.
+    mark: Mark,
 }
 
-/// Which residuals count as violations.
+/// How a search follows a residual.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Mark {
+    /// It does not.
+    None,
+    /// Every state has it.
+    Always,
+    /// By the mark with that number.
+    At(usize),
+}
+
+/// Which runs a search looks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Goal {
+pub(crate) enum Goal {
     /// Those that violate the claim whatever follows.
-    Now,
-    /// Also those that do so if nothing more happens.
-    AtEnd,
+    Alarm,
+    /// Also complete ones that violate it.
+    Complete,
+    /// Also those that would violate it if they were complete. The analysis of single processes
+    /// does not know which are.
+    Prefix,
 }
 
 /// The residuals of a claim.
-#[derive(Clone, Debug)]
-pub(super) struct Residuals {
-    pub(super) all: Vec<Residual>,
+#[derive(Clone)]
+pub(crate) struct Residuals {
+    pub(crate) automaton: Automaton,
+    pub(crate) all: Vec<Residual>,
     numbers: BTreeMap<Formula, usize>,
     /// How many of them are there before any event.
-    pub(super) first: usize,
+    first: usize,
     letters: Vec<(Letter, SightId)>,
-    goal: Goal,
+    pub(crate) goal: Goal,
     /// How many steps may still be computed.
     work: u64,
     /// The number of residuals from which on it is worthwhile to refine them.
     many: usize,
     /// The types of which only some values were tried.
-    pub(super) samples: Samples,
+    pub(crate) samples: Samples,
 }
-
-/// Too many residuals, or steps between them.
-pub(super) struct TooMany;
 
 impl Residuals {
     /// The residuals before any event.
-    pub(super) fn new(automaton: &mut Automaton, goal: Goal, work: u64) -> Self {
+    pub(crate) fn new(automaton: Automaton, goal: Goal, work: u64) -> Self {
         let mut residuals = Self {
+            automaton,
             all: Vec::new(),
             numbers: BTreeMap::new(),
             first: 0,
@@ -72,96 +92,139 @@ impl Residuals {
             many: MANY,
             samples: Samples::new(),
         };
-        for formula in automaton.initial() {
-            residuals.number(automaton, formula);
-        }
-        residuals.first = residuals.all.len();
+        residuals.begin();
         residuals
     }
 
-    /// Whether there are so many residuals that it is worthwhile to refine them.
-    pub(super) fn are_many(&self) -> bool {
-        self.all.len() > self.many
+    fn begin(&mut self) {
+        self.all.clear();
+        self.numbers.clear();
+        for formula in self.automaton.initial() {
+            self.number(formula);
+        }
+        self.first = self.all.len();
+    }
+
+    /// The residuals before any event.
+    pub(crate) fn first(&self) -> &[Residual] {
+        &self.all[..self.first]
+    }
+
+    /// The sights that make a difference to some quantifier.
+    pub(crate) fn sights(&self) -> impl Iterator<Item = SightId> {
+        self.letters.iter().map(|(_, sight)| *sight)
+    }
+
+    /// Adds the letter of a sight, and all residuals to which it leads.
+    pub(crate) fn add(&mut self, letter: Letter, sight: SightId) -> Result<(), Refused> {
+        self.close(letter, sight)?;
+        if self.all.len() > self.many { self.refine() } else { Ok(()) }
+    }
+
+    fn close(&mut self, letter: Letter, sight: SightId) -> Result<(), Refused> {
+        let mut number = self.all.len();
+        (0..number).try_for_each(|known| self.step(known, letter, sight))?;
+        self.letters.push((letter, sight));
+        while number < self.all.len() {
+            for (letter, sight) in self.letters.clone() {
+                self.step(number, letter, sight)?;
+            }
+            number += 1;
+        }
+        Ok(())
     }
 
     /// Begins again if more values are known, among which a violation can choose. Then there is a
-    /// residual for each value rather than for each set of values. Returns whether it did.
-    ///
-    /// # Errors
-    /// If there are too many residuals.
-    pub(super) fn refine(&mut self, automaton: &mut Automaton) -> Result<bool, TooMany> {
-        let mut is_refined = false;
-        loop {
-            let first = automaton.initial();
-            let known = self.all.iter().take(self.first).map(|own| own.formula);
-            if known.eq(first) {
-                self.many = 2 * self.all.len() + MANY;
-                return Ok(is_refined);
-            }
-            is_refined = true;
-            let mut finer = Self::new(automaton, self.goal, self.work);
-            finer.many = usize::MAX;
+    /// residual for each value rather than for each set of values.
+    pub(crate) fn refine(&mut self) -> Result<(), Refused> {
+        while !self.automaton.initial().iter().eq(self.first().iter().map(|own| &own.formula)) {
+            self.begin();
             for (letter, sight) in std::mem::take(&mut self.letters) {
-                finer.add(automaton, letter, sight)?;
+                self.close(letter, sight)?;
             }
-            *self = finer;
         }
+        self.many = 2 * self.all.len() + MANY;
+        Ok(())
+    }
+
+    fn step(&mut self, number: usize, letter: Letter, sight: SightId) -> Result<(), Refused> {
+        // A violation stays one.
+        if self.all[number].now != Truth::False {
+            return Ok(());
+        }
+        self.work = self.work.saturating_sub(1);
+        if self.work == 0 || self.all.len() > RESIDUALS_MAX {
+            return Err(Refused::new("it has too many different observations to compare them all"));
+        }
+        let formula = self.all[number].formula;
+        let after = self.automaton.after(formula, letter);
+        if after[..] == [formula] {
+            return Ok(());
+        }
+        let after: Vec<usize> = after.iter().map(|own| self.number(*own)).collect();
+        for next in &after {
+            self.all[*next].before.insert(number);
+            if self.all[*next].is_live {
+                self.enliven(number);
+            }
+        }
+        self.all[number].after.insert(sight, after);
+        Ok(())
     }
 
     /// The index of a residual, which is added if it is new.
-    fn number(&mut self, automaton: &mut Automaton, formula: Formula) -> usize {
-        if let Some(known) = self.numbers.get(&formula) {
-            return *known;
+    fn number(&mut self, formula: Formula) -> usize {
+        let number = *self.numbers.entry(formula).or_insert(self.all.len());
+        if number == self.all.len() {
+            self.all.push(Residual {
+                formula,
+                now: Truth::False,
+                at_end: Truth::False,
+                recurs: self.automaton.recurs(formula),
+                after: BTreeMap::new(),
+                before: BTreeSet::new(),
+                is_live: false,
+                is_sampled: false,
+                mark: Mark::None,
+            });
+            self.judge(number);
         }
-        let number = self.all.len();
-        self.numbers.insert(formula, number);
-        self.all.push(Residual {
-            formula,
-            now: Truth::False,
-            at_end: Truth::False,
-            after: BTreeMap::new(),
-            before: BTreeSet::new(),
-            is_live: false,
-            is_sampled: false,
-        });
-        self.judge(automaton, number);
         number
     }
 
-    /// Determines whether a residual is a violation.
-    fn judge(&mut self, automaton: &mut Automaton, number: usize) {
-        let formula = self.all[number].formula;
-        let mut samples = Samples::new();
-        let now = automaton.is_violated(formula, false, &mut samples);
-        let at_end = automaton.is_violated(formula, true, &mut samples);
+    /// Determines whether a residual is a violation. Returns whether that has changed.
+    fn judge(&mut self, number: usize) -> bool {
         let own = &mut self.all[number];
+        let mut samples = Samples::new();
+        let now = self.automaton.is_true_now(own.formula, &mut samples);
+        let at_end = self.automaton.is_true_at_end(own.formula, &mut samples);
+        let is_changed = now != own.now || at_end != own.at_end;
+        let is_goal = now != Truth::False || self.goal != Goal::Alarm && at_end != Truth::False;
         own.is_sampled = !samples.is_empty() || matches!(at_end, Truth::Unknown(_));
-        (own.now, own.at_end) = (now, at_end);
-        for (ty, count) in samples {
-            let known = self.samples.entry(ty).or_default();
-            *known = count.max(*known);
-        }
-        if self.is_goal(number) {
+        own.now = now;
+        own.at_end = at_end;
+        self.samples.extend(samples);
+        if is_goal {
             self.enliven(number);
         }
+        is_changed
     }
 
-    /// Judges residuals again whose verdicts depend on which values occur.
-    pub(super) fn judge_again(&mut self, automaton: &mut Automaton) {
+    /// Whether some verdicts depend on which values occur.
+    pub(crate) fn is_sampled(&self) -> bool {
+        self.all.iter().any(|own| own.is_sampled)
+    }
+
+    /// Judges these residuals again. Returns whether a verdict has changed.
+    pub(crate) fn judge_again(&mut self) -> bool {
+        let mut is_changed = false;
         for number in 0..self.all.len() {
-            if self.all[number].is_sampled {
-                self.judge(automaton, number);
-            }
+            is_changed |= self.all[number].is_sampled && self.judge(number);
         }
+        is_changed
     }
 
-    /// Whether a residual is a violation, or may be one.
-    pub(super) fn is_goal(&self, number: usize) -> bool {
-        let own = &self.all[number];
-        own.now != Truth::False || self.goal == Goal::AtEnd && own.at_end != Truth::False
-    }
-
-    /// Records that a violation can follow a residual, and those before it.
+    /// Records that a goal can follow a residual, and those before it.
     fn enliven(&mut self, number: usize) {
         let mut left = vec![number];
         while let Some(number) = left.pop() {
@@ -172,58 +235,80 @@ impl Residuals {
         }
     }
 
-    /// Adds the observation of a step, and all residuals to which it leads.
-    ///
-    /// # Errors
-    /// If there are too many.
-    pub(super) fn add(
-        &mut self,
-        automaton: &mut Automaton,
-        letter: Letter,
-        sight: SightId,
-    ) -> Result<(), TooMany> {
-        let known = self.all.len();
-        for number in 0..known {
-            self.step(automaton, number, (letter, sight))?;
-        }
-        self.letters.push((letter, sight));
-        let mut number = known;
-        while number < self.all.len() {
-            for at in 0..self.letters.len() {
-                self.step(automaton, number, self.letters[at])?;
-            }
-            number += 1;
-        }
-        Ok(())
+    /// Whether a search ends when it reaches a residual.
+    pub(crate) fn is_alarm(&self, own: &Residual) -> bool {
+        own.now != Truth::False || self.goal == Goal::Prefix && own.at_end != Truth::False
     }
 
-    fn step(
-        &mut self,
-        automaton: &mut Automaton,
-        number: usize,
-        (letter, sight): (Letter, SightId),
-    ) -> Result<(), TooMany> {
-        // A violation stays one.
-        if self.all[number].now != Truth::False {
-            return Ok(());
+    /// Whether a sight ends a residual. That does not matter if the sight is an alarm.
+    pub(crate) fn ends(&self, number: usize, after: &[usize]) -> bool {
+        after.iter().all(|next| *next != number && self.all[*next].now == Truth::False)
+    }
+
+    /// Adds a mark for each residual that a search has to follow, and returns those that complete
+    /// runs must not have.
+    pub(crate) fn add_marks(&mut self, marks: &mut Vec<MonitorState>) -> Vec<usize> {
+        let mut due = Vec::new();
+        for number in 0..self.all.len() {
+            let own = &self.all[number];
+            let is_first = number < self.first;
+            let stays = own.after.values().all(|after| !self.ends(number, after));
+            self.all[number].mark = if is_first && stays && self.automaton.is_lasting(own.formula) {
+                Mark::Always
+            } else if own.is_live && !self.is_alarm(own) {
+                if self.goal == Goal::Complete && own.at_end != Truth::False {
+                    due.push(marks.len());
+                }
+                marks.push(MonitorState { is_first, ..MonitorState::default() });
+                Mark::At(marks.len() - 1)
+            } else {
+                Mark::None
+            };
         }
-        self.work = self.work.saturating_sub(1);
-        if self.work == 0 || self.all.len() > RESIDUALS_MAX {
-            return Err(TooMany);
-        }
-        let formula = self.all[number].formula;
-        let after = automaton.after(formula, letter);
-        if after[..] == [formula] {
-            return Ok(());
-        }
-        let after: Vec<usize> = after.iter().map(|own| self.number(automaton, *own)).collect();
-        for next in &after {
-            self.all[*next].before.insert(number);
-            if self.all[*next].is_live {
-                self.enliven(number);
+        due
+    }
+
+    /// Adds what a sight does to the marks. Returns whether these suffice to find every violation.
+    pub(crate) fn add_rules(&self, sight: SightId, rules: &mut Monitor) -> bool {
+        let mut suffice = true;
+        for (number, own) in self.all.iter().enumerate() {
+            let from = match own.mark {
+                _ if !own.is_live || self.is_alarm(own) => continue,
+                Mark::None => {
+                    suffice = false;
+                    continue;
+                }
+                Mark::Always => None,
+                Mark::At(mark) => Some(mark),
+            };
+            let Some(after) = own.after.get(&sight) else { continue };
+            match from {
+                _ if !self.ends(number, after) => {}
+                Some(mark) => rules.end(mark, sight),
+                None => suffice = false,
+            }
+            for next in after.iter().filter(|next| **next != number).map(|next| &self.all[*next]) {
+                match next.mark {
+                    _ if self.is_alarm(next) => {
+                        rules.alarm(BadTransition { after: from, at: sight })
+                    }
+                    Mark::At(mark) => rules.enter(from, sight, mark),
+                    Mark::None | Mark::Always => {}
+                }
             }
         }
-        self.all[number].after.insert(sight, after);
-        Ok(())
+        suffice
+    }
+
+    /// A monitor with all marks and rules for this claim alone.
+    pub(crate) fn monitor(&mut self) -> Monitor {
+        let mut marks = Vec::new();
+        let due = self.add_marks(&mut marks);
+        let mut rules = Monitor::new(marks);
+        due.into_iter().for_each(|mark| rules.due(mark));
+        for sight in self.sights() {
+            assert!(self.add_rules(sight, &mut rules), "there are marks for all that is known");
+        }
+        rules
     }
 }

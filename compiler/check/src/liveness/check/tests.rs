@@ -1,11 +1,10 @@
 //! Small systems for which it is known which response properties hold.
 
-use std::collections::BTreeSet;
-
 use evc_runtime::{Effects, Fault, Loc, Process, Send, Value};
 
 use super::*;
 use crate::ids::SightId;
+use crate::liveness::response::tests::response;
 use crate::model::{Links, Model, Network, Outputs};
 use crate::observer::Monitor;
 
@@ -88,12 +87,14 @@ fn game(plays: bool, ends: bool, network: Network) -> System<Player> {
     System::new(model).unwrap()
 }
 
-fn promise() -> ResponseProperty {
-    let keeps = vec![BTreeSet::new(), BTreeSet::from([sight(Ball::Out)])];
-    ResponseProperty { calls: vec![[sight(Ball::Serve)].into()], keeps, ends: false }
+/// The end follows a serve, if so many nodes may stop.
+fn promise(stops: usize) -> Monitor {
+    let mut rules = response(sight(Ball::Serve), sight(Ball::Out));
+    rules.let_stop(stops);
+    rules
 }
 
-fn survey<'s>(system: &'s System<Player>, options: &Options) -> LivenessCheck<'s, Player> {
+fn survey(system: &System<Player>, options: &Options) -> LivenessCheck<Player> {
     let mut watcher = Watching(Monitor::default());
     LivenessCheck::new(system, &mut watcher, None, options, &mut |_| ControlFlow::Continue(()))
 }
@@ -104,9 +105,8 @@ fn breaches(plays: bool, ends: bool, drop: u32) -> [Option<(usize, usize, bool)>
     let system = game(plays, ends, Network { drop, ..Network::RELIABLE });
     let mut survey = survey(&system, &Options::SAFE);
     assert_eq!(survey.limit(), None);
-    assert!(survey.is_called(&promise()));
     [Keeping::Always, Keeping::Possible].map(|keeping| {
-        let found = survey.breach(&promise(), keeping, 0)?;
+        let found = survey.runs.breach(&promise(0), keeping)?;
         Some((found.choices.len(), found.repeated, found.could_keep))
     })
 }
@@ -129,7 +129,7 @@ fn what_waits_on_a_link_arrives() {
     let fifo = |drop| Network { links: Links::Fifo, drop, ..Network::RELIABLE };
     for (plays, drop) in [(false, 0), (true, 0), (false, 1), (true, 1)] {
         let system = game(plays, true, fifo(drop));
-        let breach = survey(&system, &Options::SAFE).breach(&promise(), Keeping::Always, 0);
+        let breach = survey(&system, &Options::SAFE).runs.breach(&promise(0), Keeping::Always);
         assert_eq!(breach.is_some(), drop > 0, "plays: {plays}, {drop} are lost: {breach:?}");
     }
 }
@@ -147,10 +147,10 @@ fn what_lies_behind_a_limit_is_not_judged() {
     let mut few = survey(&system, &options(Some(2), None));
     assert_eq!(few.limit(), Some(Limit::States(2)));
     assert_eq!((few.coverage().states, few.coverage().unexplored), (2, 1));
-    assert_eq!(few.breach(&promise(), Keeping::Always, 0), None);
+    assert_eq!(few.runs.breach(&promise(0), Keeping::Always), None);
     let mut near = survey(&system, &options(None, Some(1)));
     assert_eq!(near.limit(), Some(Limit::Depth(1)));
-    assert_eq!(near.breach(&promise(), Keeping::Always, 0), None);
+    assert_eq!(near.runs.breach(&promise(0), Keeping::Always), None);
     let all = survey(&system, &options(Some(3), Some(3)));
     assert_eq!(all.limit(), None);
 }
@@ -170,7 +170,7 @@ fn nodes_that_stop_leave_promises_open() {
     // The server has to tell the other player, who may have stopped.
     let system = game(false, true, Network::RELIABLE);
     let mut survey = survey(&system, &Options::SAFE);
-    let mut found = |stops| survey.breach(&promise(), Keeping::Always, stops);
+    let mut found = |stops| survey.runs.breach(&promise(stops), Keeping::Always);
     assert_eq!(found(0), None);
     let one = found(1).expect("the ball may not arrive");
     assert_eq!((one.choices.len(), one.repeated), (1, 0));
@@ -197,13 +197,8 @@ fn among_many_states_a_short_circle_is_found_soon() {
     let mut survey = LivenessCheck::new(&system, &mut watching, None, &Options::SAFE, &mut on);
     assert_eq!(survey.coverage().states, 4_u64.pow(7));
     let [ball, never] = [0, 99].map(SightId::new);
-    let called = ResponseProperty {
-        calls: vec![[ball].into()],
-        keeps: vec![BTreeSet::new(), [never].into()],
-        ends: false,
-    };
-    let breach = survey.breach(&called, Keeping::Always, 0).unwrap();
-    assert!(survey.is_tired());
+    let breach = survey.runs.breach(&response(ball, never), Keeping::Always).unwrap();
+    assert!(survey.runs.is_tired());
     // Each ball has to complete a round.
     assert_eq!((breach.choices.len(), breach.repeated), (29, 28));
 }

@@ -29,14 +29,15 @@ struct Visit {
 }
 
 impl SccMap {
-    pub(in crate::liveness) fn new(open: &Open<'_>) -> Self {
+    /// The components that can be reached from some states.
+    pub(in crate::liveness) fn new(open: &Open<'_>, roots: impl IntoIterator<Item = u32>) -> Self {
         let len = open.graph.len();
         let mut groups = Self { of: vec![NONE; len], ..Self::default() };
         // For each state, its number in the order of the visit, and the least such number that it
         // leads back to.
         let (mut order, mut low) = (vec![NONE; len], vec![NONE; len]);
         let (mut visits, mut waiting, mut count) = (Vec::new(), Vec::new(), 0);
-        for root in open.order.iter().filter_map(|(place, _)| open.waiting(*place)) {
+        for root in roots {
             let mut found = Some(root).filter(|root| read(&order, *root) == NONE);
             loop {
                 if let Some(state) = found.take() {
@@ -65,7 +66,8 @@ impl SccMap {
                         if read(&low, state) == read(&order, state) {
                             let first = waiting.iter().rposition(|own| *own == state);
                             let first = first.expect("a state waits until its group is complete");
-                            groups.complete(open, &waiting.split_off(first));
+                            groups.complete(open, &waiting[first..]);
+                            waiting.truncate(first);
                         }
                     }
                 }
@@ -91,23 +93,17 @@ impl SccMap {
     /// Whether a run can stay in a component for ever: some message is delivered again and again,
     /// and no message is always deliverable but never delivered.
     fn stays(&self, open: &Open<'_>, members: &[u32]) -> bool {
-        let mut never: Option<BTreeSet<MessageId>> = None;
-        let mut is_circle = false;
-        for state in members {
-            let mut there: BTreeSet<MessageId> = open.graph.arrivals(*state).collect();
-            if let Some(never) = &never {
-                there.retain(|own| never.contains(own));
-            }
-            never = Some(there);
+        let mut inside = members.iter().flat_map(|state| open.inside(self, *state)).peekable();
+        if inside.peek().is_none() {
+            return false;
         }
-        let mut never = never.expect("a group has a state");
-        for (_, edge) in members.iter().flat_map(|state| open.inside(self, *state)) {
-            is_circle = true;
-            open.graph.arrival(edge).into_iter().for_each(|own| {
-                never.remove(&own);
-            });
+        let arrivals = |state: &u32| open.graph.arrivals(*state).collect::<BTreeSet<MessageId>>();
+        let always = members.iter().map(arrivals).reduce(|always, there| &always & &there);
+        let mut never = always.expect("a component has a state");
+        for arrival in inside.filter_map(|(_, edge)| open.graph.arrival(edge)) {
+            never.remove(&arrival);
         }
-        is_circle && never.is_empty()
+        never.is_empty()
     }
 
     /// The component of a state.

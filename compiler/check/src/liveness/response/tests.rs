@@ -3,8 +3,9 @@
 use evc_runtime::rng::Rng;
 
 use super::*;
-use crate::ids::{EventId, NodeId};
+use crate::ids::{Id as _, NodeId, SightId};
 use crate::liveness::state_graph::Event;
+use crate::observer::MonitorState;
 
 /// The sight that triggers the property, the one that fulfils it, and one that does neither.
 const CALL: SightId = SightId::new(0);
@@ -32,19 +33,21 @@ fn graph(edges: Edges<'_>, len: usize) -> Graph {
     graph
 }
 
-/// After `CALL`, `KEEP` occurs.
-fn answer() -> ResponseProperty {
-    ResponseProperty {
-        calls: vec![[CALL].into()],
-        keeps: vec![BTreeSet::new(), [KEEP].into()],
-        ends: false,
-    }
+/// A monitor in which `keep` has to follow `call`.
+pub(crate) fn response(call: SightId, keep: SightId) -> Monitor {
+    let mut rules = Monitor::new(vec![MonitorState::new(None, [call].into(), [keep].into())]);
+    rules.due(0);
+    rules
 }
 
-/// The edges of the violating run, and how many of them repeat.
+fn shortest(graph: &Graph, rules: &Monitor, keeping: Keeping, mut work: usize) -> Option<Broken> {
+    broken(graph, &Product::new(graph, rules), rules, keeping, &mut work)
+}
+
+/// The edges of the run in which `KEEP` does not follow `CALL`, and how many of them repeat.
 fn found(edges: Edges<'_>, len: usize, keeping: Keeping) -> Option<(Vec<u32>, usize)> {
-    broken(&graph(edges, len), &answer(), keeping, &mut WORK_MAX.clone())
-        .map(|found| (found.edges, found.repeated))
+    let found = shortest(&graph(edges, len), &response(CALL, KEEP), keeping, WORK_MAX);
+    found.map(|found| (found.edges, found.repeated))
 }
 
 #[test]
@@ -105,44 +108,46 @@ fn a_circle_waits_for_every_message_that_is_due() {
 /// A direct implementation of the definitions, for graphs of a few states.
 struct Naive<'a> {
     graph: &'a Graph,
-    promise: &'a ResponseProperty,
     /// The states in which the property can be open.
     open: BTreeSet<u32>,
+    /// The sights that fulfil it.
+    until: &'a BTreeSet<SightId>,
 }
 
 impl<'a> Naive<'a> {
-    fn new(graph: &'a Graph, promise: &'a ResponseProperty) -> Self {
-        let mut places = BTreeSet::from([(0, 0)]);
+    /// The property is the last mark of the monitor.
+    fn new(graph: &'a Graph, rules: &'a Monitor) -> Self {
+        let marks = rules.marks();
+        let first = (0..marks.len()).filter(|mark| marks[*mark].is_first).map(Some);
+        let mut pairs: BTreeSet<_> = first.chain([None]).map(|mark| (0, mark)).collect();
         loop {
-            let mut more = places.clone();
-            for (state, stage) in &places {
+            let mut more = pairs.clone();
+            for (state, mark) in &pairs {
                 for (_, edge) in graph.edges(*state) {
                     let sights = &graph.events[edge.event].sights;
-                    if !sights.iter().any(|sight| promise.keeps[*stage].contains(sight)) {
-                        more.insert((edge.to, *stage));
+                    let ends = |mark: usize| sights.iter().any(|at| marks[mark].until.contains(at));
+                    if !mark.is_some_and(ends) {
+                        more.insert((edge.to, *mark));
                     }
-                    if promise
-                        .calls
-                        .get(*stage)
-                        .is_some_and(|call| sights.iter().any(|sight| call.contains(sight)))
-                    {
-                        more.insert((edge.to, stage + 1));
+                    for (next, own) in marks.iter().enumerate() {
+                        if sights.iter().any(|at| own.from.contains(&(*mark, *at))) {
+                            more.insert((edge.to, Some(next)));
+                        }
                     }
                 }
             }
-            if more == places {
+            if more == pairs {
                 break;
             }
-            places = more;
+            pairs = more;
         }
-        let last = promise.calls.len();
-        let open = places.into_iter().filter(|(_, stage)| *stage == last).map(|(state, _)| state);
-        Self { graph, promise, open: open.collect() }
+        let last = marks.len() - 1;
+        let open = pairs.into_iter().filter(|(_, mark)| *mark == Some(last));
+        Self { graph, open: open.map(|(state, _)| state).collect(), until: &marks[last].until }
     }
 
     fn keeps(&self, edge: Edge) -> bool {
-        let keeps = self.promise.keeps.last().unwrap();
-        self.graph.events[edge.event].sights.iter().any(|sight| keeps.contains(sight))
+        self.graph.events[edge.event].sights.iter().any(|sight| self.until.contains(sight))
     }
 
     /// The states that a run can reach from `start` without fulfilling the property.
@@ -248,31 +253,35 @@ pub(in crate::liveness) fn any_graph(rng: &mut Rng) -> Graph {
 #[test]
 fn the_definition_says_the_same_of_random_graphs() {
     let mut rng = Rng::new(7);
-    let any = |sights: &[SightId]| sights.iter().copied().collect::<BTreeSet<SightId>>();
+    let mark = |after, at: &[SightId], until: &[SightId]| {
+        MonitorState::new(after, at.iter().copied().collect(), until.iter().copied().collect())
+    };
     let promises = [
-        answer(),
+        vec![mark(None, &[CALL], &[KEEP])],
         // Sights before the trigger fulfil it, too.
-        ResponseProperty {
-            calls: vec![any(&[CALL])],
-            keeps: vec![any(&[KEEP]), any(&[KEEP])],
-            ends: false,
-        },
-        ResponseProperty {
-            ends: false,
-            calls: vec![any(&[CALL]), any(&[OTHER])],
-            keeps: vec![any(&[]), any(&[KEEP]), any(&[KEEP])],
-        },
+        vec![mark(None, &[], &[KEEP]), mark(Some(0), &[CALL], &[KEEP])],
+        vec![mark(None, &[CALL], &[KEEP]), mark(Some(0), &[OTHER], &[KEEP])],
+        // Two marks lead to each other.
+        vec![
+            mark(Some(1), &[KEEP], &[CALL]),
+            MonitorState { is_first: true, ..mark(Some(0), &[CALL], &[KEEP]) },
+        ],
     ];
+    let promises = promises.map(|marks| {
+        let last = marks.len() - 1;
+        let mut rules = Monitor::new(marks);
+        rules.due(last);
+        rules
+    });
     let mut counts = BTreeMap::new();
     for _ in 0..4000 {
         let graph = any_graph(&mut rng);
         for promise in &promises {
             let naive = Naive::new(&graph, promise);
-            assert_eq!(is_called(&graph, promise), !naive.open.is_empty());
             for keeping in [Keeping::Always, Keeping::Possible] {
-                let found = broken(&graph, promise, keeping, &mut WORK_MAX.clone());
+                let found = shortest(&graph, promise, keeping, WORK_MAX);
                 // Without work left, a violating run is still found.
-                let soon = broken(&graph, promise, keeping, &mut 0);
+                let soon = shortest(&graph, promise, keeping, 0);
                 assert_eq!(found.is_some(), naive.is_broken(keeping));
                 assert_eq!(soon.is_some(), found.is_some());
                 found.iter().chain(&soon).for_each(|found| naive.check(found));

@@ -4,7 +4,7 @@ use super::*;
 use crate::model::Network;
 use crate::observer::{Blind, Monitor};
 use crate::report::{Coverage, Verdict};
-use crate::search::breadth_first::{Options, Reduction, watch};
+use crate::search::breadth_first::{Options, Orders, Reduction, watch};
 use crate::system::System;
 use crate::tests::fixtures::{Elector, freely, pair, ring};
 
@@ -12,10 +12,11 @@ fn coverage<P: Process<Msg: Sync> + Sync>(system: &System<P>, reduces: bool) -> 
     let mut blind = Blind(Monitor::default());
     let soup =
         LocalReachability::new(system, &mut blind, 100_000, &mut freely).expect("it is small");
+    let soup = Rc::new(soup);
     let ample = || Ample::new(&soup, None, Vec::new()).expect("there are few messages");
     let mut ample = reduces.then(ample);
     let mut watcher = Blind(Monitor::default());
-    let reduction = Reduction { ample: ample.as_mut(), ..Reduction::NONE };
+    let reduction = Reduction { orders: Orders::Reduced(ample.as_mut()), ..Reduction::NONE };
     let report =
         watch(system, &mut watcher, reduction, &Options::SAFE, &mut |_| ControlFlow::Continue(()));
     let report = report.unwrap();

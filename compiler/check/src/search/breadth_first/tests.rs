@@ -3,10 +3,11 @@ use std::collections::BTreeSet;
 use evc_runtime::Loc;
 
 use super::*;
+use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::NodeId;
 use crate::model::{Model, Network, Outputs};
 use crate::property::Faults;
-use crate::state::{DeliveryConstraint, Flight, Output, State};
+use crate::state::{Output, State};
 use crate::system::Choice;
 use crate::tests::fixtures::{
     Elector, Passer, Say, Token, client, count, freely, overflow, pair, ring,
@@ -41,7 +42,7 @@ fn network(drop: u32, duplicate: u32) -> Network {
 }
 
 fn flight<M>(to: &str, msg: M) -> Flight<M> {
-    Flight { to: Loc::new(to), msg, local: false, turn: DeliveryConstraint::Free }
+    Flight::new(Loc::new(to), msg, false, DeliveryConstraint::Free)
 }
 
 /// Replays a counterexample through the public interface. Returns the last state and fault.

@@ -6,6 +6,7 @@ use evc_runtime::sim::Recovery;
 use evc_runtime::{Fault, Process};
 
 use super::{Cause, CollapsedStates, Event, Lack, Missing};
+use crate::flight::DeliveryConstraint;
 use crate::ids::{
     ColumnId, ComponentId, EventId, Id, MessageId, NodeId, NodeState, ProcessId, component,
     messages,
@@ -19,7 +20,6 @@ use crate::space::component::LocalTransition;
 use crate::space::environment;
 use crate::space::kind::Kind;
 use crate::space::steps::{Effect, Outcome, TransitionCache};
-use crate::state::DeliveryConstraint;
 
 impl CollapsedStates {
     /// Computes a missing cache entry.
@@ -44,7 +44,7 @@ impl CollapsedStates {
             Lack::Steps if own.happenings(place).is_none() => {
                 self.look((NodeId::new(column.number()), place), None, known, watcher);
             }
-            Lack::Transactions => panic!("transactions are not part of a component"),
+            Lack::Transactions | Lack::Stage(..) => panic!("this is not part of a component"),
             Lack::After(_) | Lack::Steps => {}
         }
     }

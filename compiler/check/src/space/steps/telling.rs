@@ -21,7 +21,7 @@ type Effects = (ProcessId, Vec<MessageId>, Vec<OutputId>, Vec<Fact>, Vec<SightId
 impl<P: Process> TransitionCache<'_, P> {
     /// Numbers the lies of the system.
     pub(super) fn pend_lies(&mut self) {
-        for (index, (lie, _)) in self.system.lies.all().iter().enumerate() {
+        for (index, (lie, _)) in self.system.lies.clone().all().iter().enumerate() {
             let to = self.node(lie.to).expect("lies go to nodes");
             let number = self.pend(Pending::Lie(to, lie.clone()));
             self.lies.all.entry(to).or_default().push((number, index));
@@ -79,7 +79,7 @@ impl<P: Process> TransitionCache<'_, P> {
         process: ProcessId,
         watcher: &mut dyn Observer<P>,
     ) -> Vec<Numbered> {
-        let system = self.system;
+        let all = self.system.lies.clone();
         let mut kept: BTreeMap<Effects, Vec<Numbered>> = BTreeMap::new();
         let lies = self.lies.all.get(&node).cloned().unwrap_or_default();
         let messages: Vec<MessageId> = lies.iter().map(|(lie, _)| *lie).collect();
@@ -91,7 +91,7 @@ impl<P: Process> TransitionCache<'_, P> {
                 continue;
             }
             let alike = kept.entry(effects).or_default();
-            let needs = |index: usize| &system.lies.all()[index].1;
+            let needs = |index: usize| &all.all()[index].1;
             if !alike.iter().any(|(_, other)| needs(*other).is_subset(needs(index))) {
                 alike.retain(|(_, other)| !needs(index).is_subset(needs(*other)));
                 alike.push((lie, index));

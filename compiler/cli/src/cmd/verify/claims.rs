@@ -59,8 +59,7 @@ pub fn find(
 ) -> Outcome<(Findings, Program)> {
     let find = |generated: Option<&Remote>| {
         let unhandled = Unhandled::with_claims(!claims.is_empty());
-        let (bounds, supervisor, memory) = (&watch.bounds, watch, None);
-        let engines = Engines { bounds, supervisor, generated, unhandled, memory };
+        let engines = Engines { bounds: &watch.bounds, supervisor: watch, generated, unhandled };
         let found = evc_verify::verify(&engines, session, reference, claims);
         found.map_err(|trouble| match trouble {
             Trouble::NotLowered(found) => match output.report(&session.analysis.sources, &found) {

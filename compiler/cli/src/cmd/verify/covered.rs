@@ -123,9 +123,10 @@ fn up_to(count: u32, what: &str) -> String {
 /// on the number of failures.
 pub fn conditions(network: Network, stops: u32, is_any: bool) -> Vec<String> {
     let Network { links, delays, drop, duplicate, crash, copies, .. } = network;
-    let ordered = (is_any && links == Links::Fifo).then(|| "links keep the order".to_owned());
-    let timed = (is_any && delays == Delays::Timed)
-        .then(|| "messages take the time that the links need".to_owned());
+    let ordered =
+        (is_any && links == Links::Fifo).then(|| "links keep the order of messages".to_owned());
+    let timed =
+        (is_any && delays == Delays::Timed).then(|| "delays are longer than deliveries".to_owned());
     let few = (is_any && copies < u32::MAX && duplicate != Network::ANY)
         .then(|| format!("at most {copies} equal messages are in flight to a node"));
     let lost = (is_any || !network.waits()).then(|| up_to(drop, "lost"));

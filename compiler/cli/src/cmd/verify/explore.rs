@@ -69,9 +69,10 @@ impl<'a> Explorer<'a> {
         findings: &'a Findings,
     ) -> Outcome<Self> {
         // A run that violates a liveness property may depend on lost messages.
-        let network = match findings.survey {
-            Some(_) => printer.bounds.lossy(),
-            None => printer.bounds.network,
+        let network = match (&findings.found, findings.survey) {
+            (Some(found), _) => found.network,
+            (None, Some(_)) => printer.bounds.lossy(),
+            (None, None) => printer.bounds.network,
         };
         let unhandled = Unhandled::with_claims(!findings.claims.is_empty());
         let lies = findings.lies.as_deref();
@@ -79,7 +80,7 @@ impl<'a> Explorer<'a> {
             Setup { session: printer.session, program, network, unhandled, lies, memory: None };
         let (system, _) = setup.system(None)?;
         let claims = findings.claims.iter();
-        let claims = claims.map(|(claim, status)| (*claim, output::verdict_words(status)));
+        let claims = claims.map(|own| (own.claim, output::verdict_words(&own.status)));
         let mut explorer = Self {
             printer,
             setup,

@@ -26,12 +26,12 @@ pub fn granted(asked: u64) -> u64 {
 fn total() -> Option<u64> {
     let limit = |path: &&str| std::fs::read_to_string(path).ok()?.trim().parse::<u64>().ok();
     let limits = CONTAINERS.iter().filter_map(limit);
-    limits.chain(verdict_words("MemTotal:")).chain(address_space()).min()
+    limits.chain(machine("MemTotal:")).chain(address_space()).min()
 }
 
 fn free() -> Option<u64> {
     let left = || address_space()?.checked_sub(own("VmSize:")?);
-    let free = verdict_words("MemAvailable:")?.min(total()?);
+    let free = machine("MemAvailable:")?.min(total()?);
     Some(left().map_or(free, |left| free.min(left)))
 }
 
@@ -43,7 +43,7 @@ fn address_space() -> Option<u64> {
 }
 
 /// A value from `/proc/meminfo`.
-fn verdict_words(name: &str) -> Option<u64> {
+fn machine(name: &str) -> Option<u64> {
     kib(&std::fs::read_to_string("/proc/meminfo").ok()?, name)
 }
 

@@ -4,12 +4,15 @@ use evc_chart::Palette;
 use evc_chart::history::{Deed, Incident, Journal};
 use evc_chart::sequence::{self, Chart, Scene, Violated};
 use evc_check::{Coverage, Faults, Keeping};
+use evc_claims::Samples;
 use evc_deployment::Deployment;
 use evc_reference::judge::Violation;
 use evc_reference::{Claim, Reference, Run, Verdict};
 use evc_runtime::Loc;
 use evc_runtime::trace::Trace;
-use evc_verify::{Bounds, End, Findings, Found, Length, Status, listed};
+use evc_verify::{
+    Bounds, Conclusion, End, Environment, Findings, Found, Judgement, Length, Status, listed,
+};
 
 use super::covered::{conditions, environment, failures, incomplete};
 use super::reach;
@@ -49,13 +52,13 @@ impl Printer<'_> {
             "{}: {states} states, {transitions} transitions, depth {depth}",
             self.session.name()
         );
-        if let Some(alone) = findings.alone {
+        if let Some(alone) = findings.remarks.alone {
             text.push_str(&format!("; {alone} local transitions"));
         }
         text.push('\n');
-        findings.symmetry.iter().for_each(|said| text.push_str(&format!("{said}\n")));
+        findings.remarks.symmetry.iter().for_each(|said| text.push_str(&format!("{said}\n")));
         let nodes: Vec<Loc> = self.session.config.internal().collect();
-        text.push_str(&failures(self.bounds.network, &nodes, findings.is_for_any_network));
+        text.push_str(&failures(self.bounds.network, &nodes, is_for_any_network(findings)));
         findings
             .lying
             .iter()
@@ -68,10 +71,10 @@ impl Printer<'_> {
             ));
         }
         let claims = if self.arguments.reach.is_some() { &[] } else { &claims[..] };
-        for (claim, status) in claims {
+        for Judgement { claim, status, .. } in claims {
             let (kind, name) = (self.reference.kind(*claim), self.reference.name(*claim));
             let style = match status {
-                Status::Held { .. } => palette.good,
+                Status::Held(_) => palette.good,
                 Status::Violated => palette.bad,
                 _ => palette.unsure,
             };
@@ -88,7 +91,7 @@ impl Printer<'_> {
             if findings.is_contradicted {
                 text.push_str("The search missed this run, a random one: please report that.\n");
             }
-        } else if let Some(fault) = &findings.unshown {
+        } else if let Some(fault) = &findings.remarks.unshown {
             text.push_str(&format!(
                 "a step of some run faults ({fault}), and a limit ended the search for that run\n"
             ));
@@ -109,18 +112,13 @@ impl Printer<'_> {
 
     /// The exit status.
     fn outcome(&self, findings: &Findings) -> Outcome {
-        let Findings { claims, found, limit, .. } = findings;
-        if found.is_some() {
-            return Err(Failure::Reported);
-        }
         // A specification without claims may be checked only for faults. But if it defines
         // propositions, the user has probably forgotten to claim them.
-        let is_forgotten = claims.is_empty() && !self.reference.unclaimed().is_empty();
-        let is_cut = findings.lying.as_ref().is_some_and(|lying| !lying.is_complete());
-        match is_cut || limit.is_some() || has_unknown(claims) || is_vacuous(claims) || is_forgotten
-        {
-            true => Err(Failure::Incomplete),
-            false => Ok(()),
+        let is_forgotten = findings.claims.is_empty() && !self.reference.unclaimed().is_empty();
+        match findings.conclusion() {
+            Conclusion::Violated => Err(Failure::Reported),
+            Conclusion::Verified if !is_forgotten => Ok(()),
+            _ => Err(Failure::Incomplete),
         }
     }
 
@@ -140,7 +138,7 @@ impl Printer<'_> {
     }
 
     /// The counterexample, with an explanation.
-    fn run(&self, found: &Found, claims: &[(Claim, Status)]) -> Outcome<String> {
+    fn run(&self, found: &Found, claims: &[Judgement]) -> Outcome<String> {
         let (trace, journal) = (&found.trace, &found.journal);
         let violated = found.claim.as_ref().map(|(claim, violation)| {
             let (kind, name) = (self.reference.kind(*claim), self.reference.name(*claim));
@@ -176,16 +174,16 @@ impl Printer<'_> {
                 claim.map(|(claim, _)| (self.reference.kind(*claim), self.reference.name(*claim)));
             write(
                 path,
-                &emitted::test(self.session, self.bounds.network, found, what, &why, self.output)?,
+                &emitted::test(self.session, found.network, found, what, &why, self.output)?,
             )?;
         }
         Ok(format!("\n{shown}\n{why}\n"))
     }
 
     /// The property that a run leaves without a value, and why.
-    fn without_value(&self, trace: &Trace, claims: &[(Claim, Status)]) -> String {
+    fn without_value(&self, trace: &Trace, claims: &[Judgement]) -> String {
         let run = Run::of(trace).expect("evc has made the trace");
-        let claims: Vec<Claim> = claims.iter().map(|(claim, _)| *claim).collect();
+        let claims: Vec<Claim> = claims.iter().map(|own| own.claim).collect();
         let verdicts = self.reference.judge(&run, &claims);
         let found = claims.iter().zip(&verdicts).find_map(|(claim, verdict)| match verdict {
             Verdict::NotEvaluated(why) => Some((self.reference.name(*claim), why)),
@@ -202,26 +200,21 @@ impl Printer<'_> {
     fn reached(&self, goal: &str, findings: &Findings, mut text: String) -> Outcome {
         let palette = terminal::output_palette();
         let environment = environment(self.bounds.network);
-        let unknown = findings.claims.iter().find_map(|(_, status)| match status {
-            Status::NotEvaluated(reason) => Some(reason),
-            _ => None,
-        });
-        let (style, verdict, outcome) = match (&findings.found, &findings.limit, unknown) {
-            (Some(_), ..) => (palette.good, "reached\n".to_owned(), Ok(())),
-            (None, Some((limit, coverage)), _) => {
-                let verdict = incomplete(*limit, coverage, self.bounds.network);
-                (palette.unsure, verdict, Err(Failure::Incomplete))
-            }
-            (None, None, Some(reason)) => {
+        let status = findings.claims.first().map(|own| &own.status);
+        let (style, verdict, outcome) = match (findings.conclusion(), status) {
+            (Conclusion::Violated, _) => (palette.good, "reached\n".to_owned(), Ok(())),
+            (Conclusion::Undecided, Some(Status::NotEvaluated(reason))) => {
                 let verdict = format!("incomplete: `{goal}` was not evaluated: {reason}\n");
                 (palette.unsure, verdict, Err(Failure::Incomplete))
             }
-            (None, None, None) => {
-                let samples = findings.claims.iter().map(|(_, status)| match status {
-                    Status::Held { samples, .. } | Status::Vacuous { samples } => tried(samples),
+            (Conclusion::Cut(..) | Conclusion::Undecided | Conclusion::MoreLies, _) => {
+                (palette.unsure, self.verdict(findings), Err(Failure::Incomplete))
+            }
+            (Conclusion::Verified | Conclusion::Vacuous, _) => {
+                let samples = match status {
+                    Some(Status::Held(samples) | Status::Vacuous(samples)) => tried(samples),
                     _ => String::new(),
-                });
-                let samples: String = samples.collect();
+                };
                 let verdict =
                     format!("unreachable: no run reaches `{goal}`{samples}, {environment}\n");
                 (palette.bad, verdict, Err(Failure::Reported))
@@ -296,60 +289,53 @@ impl Printer<'_> {
 
     /// The last line: what the search has covered.
     pub fn verdict(&self, findings: &Findings) -> String {
-        let Findings { found, limit, claims, .. } = findings;
         let environment = environment(self.bounds.network);
         let mut promises = self.promises(findings);
         if !self.session.configuration.only.is_empty() {
             promises.push_str(", with only the messages that `[verify.only]` allows");
         }
-        match (found, limit) {
-            (Some(_), _) => "violated\n".to_owned(),
-            (None, Some((limit, coverage))) => incomplete(*limit, coverage, self.bounds.network),
-            (None, None) if has_unknown(claims) => {
-                format!(
-                    "incomplete: every state was visited, {environment}{promises}, but some \
-                     properties were not evaluated\n"
-                )
+        let incomplete_because = |why| {
+            format!("incomplete: every state was visited, {environment}{promises}, but {why}\n")
+        };
+        let verdict = match findings.conclusion() {
+            Conclusion::Violated => return "violated\n".to_owned(),
+            Conclusion::Cut(limit, coverage) => {
+                return incomplete(limit, &coverage, self.bounds.network);
             }
-            (None, None)
-                if let Some(lying) = findings.lying.as_ref().filter(|own| !own.is_complete()) =>
-            {
-                let why = match lying.is_closed {
-                    true => {
-                        "liars could send more messages than they have tried: `--bodies` lets them"
-                    }
-                    false => {
-                        "honest processes answer with values that liars have not tried: \
-                              `[verify.only]` can bound them"
-                    }
-                };
-                format!("incomplete: every state was visited, {environment}{promises}, but {why}\n")
+            Conclusion::Undecided => {
+                return incomplete_because("some properties were not evaluated");
             }
-            (None, None) => {
-                let covered = match findings.is_for_any_network {
-                    true => "for any loss, duplication, delay and crash".into(),
-                    false => format!("in every state, {environment}"),
-                };
-                let verdict = match self.bounds.faults {
-                    _ if is_vacuous(claims) => "vacuous: no property applies to any event",
-                    _ if !claims.is_empty() => "verified",
-                    Faults::Violations => "no properties: no step faults",
-                    Faults::Allowed => "no properties: nothing was checked",
-                };
-                let colon = if verdict == "verified" { ":" } else { "," };
-                let lies = match &findings.lying {
-                    Some(_) => ", and lies made of the values that occur",
-                    None => "",
-                };
-                format!("{verdict}{colon} {covered}{lies}{promises}\n")
+            Conclusion::MoreLies if findings.lying.as_ref().is_some_and(|own| own.is_closed) => {
+                return incomplete_because(
+                    "liars could send more messages than they have tried: `--bodies` lets them",
+                );
             }
-        }
+            Conclusion::MoreLies => {
+                return incomplete_because(
+                    "honest processes answer with values that liars have not tried: \
+                     `[verify.only]` can bound them",
+                );
+            }
+            Conclusion::Vacuous => "vacuous: no property applies to any event,",
+            Conclusion::Verified if !findings.claims.is_empty() => "verified:",
+            Conclusion::Verified => match self.bounds.faults {
+                Faults::Violations => "no properties: no step faults,",
+                Faults::Allowed => "no properties: nothing was checked,",
+            },
+        };
+        let covered = match is_for_any_network(findings) {
+            true => "for any loss, duplication, delay and crash".into(),
+            false => format!("in every state, {environment}"),
+        };
+        let lies =
+            findings.lying.as_ref().map_or("", |_| ", and lies made of the values that occur");
+        format!("{verdict} {covered}{lies}{promises}\n")
     }
 
     /// The limits for failures under which liveness properties have to hold, as far as safety
     /// properties have to hold without them.
     fn conditions(&self, findings: &Findings) -> Vec<String> {
-        conditions(self.bounds.lossy(), self.bounds.stops, findings.is_for_any_network)
+        conditions(self.bounds.lossy(), self.bounds.stops, is_for_any_network(findings))
     }
 
     /// Under which conditions liveness properties hold, if there are any.
@@ -430,16 +416,9 @@ pub fn chart(
     }
 }
 
-/// Whether a claim could not be evaluated.
-fn has_unknown(claims: &[(Claim, Status)]) -> bool {
-    claims.iter().any(|(_, status)| matches!(status, Status::NotEvaluated(_)))
-}
-
-/// Whether there are claims, but no event of any run concerns one of them.
-fn is_vacuous(claims: &[(Claim, Status)]) -> bool {
-    let is_vacuous =
-        |status: &Status| matches!(status, Status::Vacuous { .. } | Status::Unsupposed(_));
-    !claims.is_empty() && claims.iter().all(|(_, own)| is_vacuous(own))
+/// Whether the verdicts on all safety properties hold on any network.
+fn is_for_any_network(findings: &Findings) -> bool {
+    findings.environment() == Environment::AnyNetwork
 }
 
 /// Describes the status of a claim.
@@ -448,23 +427,17 @@ pub fn verdict_words(status: &Status) -> String {
         Status::Violated => "violated".to_owned(),
         Status::Unasked => "not checked, because something else is violated".to_owned(),
         Status::Covered => "no violation found".to_owned(),
-        Status::Vacuous { samples } => {
+        Status::Vacuous(samples) => {
             format!("vacuous: it applies to no event{}", tried(samples))
         }
         Status::Unsupposed(reason) => format!("vacuous: {reason}"),
         Status::NotEvaluated(reason) => format!("not evaluated: {reason}"),
-        Status::Held { samples, is_strict } => {
-            let strict = match is_strict {
-                true => ", with `before` read as \"earlier in the run\"",
-                false => "",
-            };
-            format!("held{}{strict}", tried(samples))
-        }
+        Status::Held(samples) => format!("held{}", tried(samples)),
     }
 }
 
 /// Names the types for which a claim was checked only with the values that occur.
-fn tried(samples: &[(String, usize)]) -> String {
+fn tried(samples: &Samples) -> String {
     let mut text = String::new();
     for (at, (ty, count)) in samples.iter().enumerate() {
         let joined = if at == 0 { " for" } else { " and" };

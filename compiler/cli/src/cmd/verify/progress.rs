@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use evc_check::{Coverage, Limit, Progress};
-use evc_verify::{Bounds, Supervisor};
+use evc_verify::{Bounds, Round, Supervisor};
 
 use super::interruption;
 use super::limits::{Limits, now};
@@ -41,7 +41,10 @@ impl Supervisor for Watch {
 
 /// Shows the progress of a search on standard error, and ends the search at a limit.
 pub struct Meter {
+    /// When the first round for the current question began.
     began: Instant,
+    /// The number of rounds so far.
+    rounds: u32,
     told: Option<Instant>,
     form: Form,
     /// The greatest number of states, and the greatest memory use.
@@ -72,6 +75,7 @@ impl Meter {
         interruption::listen();
         Self {
             began: now(),
+            rounds: 0,
             told: None,
             form,
             bounds: (bounds.states_max.unwrap_or(u64::MAX), bounds.memory_max_bytes),
@@ -128,6 +132,15 @@ impl Meter {
 }
 
 impl evc_verify::Meter for Meter {
+    fn round(&mut self, round: &Round) {
+        self.rounds += 1;
+        self.told = None;
+        if matches!(self.form, Form::Lines) {
+            // If standard error is closed, progress is not shown; the search continues.
+            let _ = writeln!(std::io::stderr(), "round {}: {round}", self.rounds);
+        }
+    }
+
     /// Prints the progress. Returns whether the search may continue: it ends if the user has
     /// pressed Ctrl-C, the time is over, or the program uses too much memory.
     fn watch(&mut self, progress: &Progress) -> ControlFlow<()> {
@@ -161,5 +174,8 @@ impl evc_verify::Meter for Meter {
             let rate = coverage.states as f64 / seconds.max(0.001);
             let _ = writeln!(std::io::stderr(), "\r\x1b[K{seconds:.1} s, {rate:.0} states/s");
         }
+        self.began = now();
+        // The next search may need less memory.
+        self.ended = None;
     }
 }

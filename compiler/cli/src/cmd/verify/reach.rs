@@ -1,5 +1,6 @@
 //! `evc verify --reach`: finds a shortest run in which something happens.
 
+use evc_claims::Automaton;
 use evc_hir::Hir;
 use evc_reference::judge::Violation;
 use evc_reference::{Claim, Reference};
@@ -33,7 +34,9 @@ pub fn goal(hir: &mut Hir, name: Option<&str>) -> Outcome<Option<Claim>> {
 
 /// Refuses a goal that later events can undo: no run reaches it for good.
 pub fn check(reference: &Reference, goal: Claim, name: &str) -> Outcome {
-    match evc_claims::is_promise(reference, goal) {
+    match reference.at_ease(|reference| {
+        Automaton::of_violation(reference, goal).map(|own| own.form.is_liveness)
+    }) {
         Ok(true) => Err(input(format!(
             "cannot search for this: after `{name}` has become true, later events can make it false"
         ))

@@ -6,11 +6,10 @@
 
 use std::sync::{Arc, OnceLock};
 
-use evc_deployment::Deployment;
 use evc_interp::{Message, Messages};
 use evc_runtime::{Effects, Function, Header, Schema, Value};
 
-use crate::trouble::{Outcome, input};
+use crate::{Deployment, Unfit};
 
 /// The conditions on messages.
 pub struct MessageFilter {
@@ -22,15 +21,20 @@ pub struct MessageFilter {
 
 impl MessageFilter {
     /// The filter of a configuration; `None` if all messages are sent.
-    pub fn new(session: &Deployment, schema: Messages) -> Outcome<Option<Arc<Self>>> {
-        let only = session.only().map_err(input)?;
+    ///
+    /// # Errors
+    /// If a condition cannot be used.
+    pub fn new(deployment: &Deployment, schema: Messages) -> Result<Option<Arc<Self>>, Unfit> {
+        let only = deployment.only()?;
         Ok((!only.is_empty()).then(|| Arc::new(Self { schema, only, failure: OnceLock::new() })))
     }
 
+    /// Checks that every condition had a value.
+    ///
     /// # Errors
     /// If a condition faulted for a message.
-    pub fn check(&self) -> Outcome {
-        self.failure.get().map_or(Ok(()), |failure| Err(input(failure)))
+    pub fn check(&self) -> Result<(), Unfit> {
+        self.failure.get().map_or(Ok(()), |failure| Err(Unfit::Condition(failure.clone())))
     }
 
     /// Whether a message satisfies the condition for its header.

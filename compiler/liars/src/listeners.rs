@@ -6,16 +6,13 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_deployment::{Deployment, machines};
+use evc_deployment::{Deployment, Unfit, machines};
 use evc_interp::{Heed, Memoized, Message, Response, Responses};
 use evc_ir::MessageId;
 use evc_lower::observe::Observation;
-use evc_reference::{Claim, Reference};
 use evc_runtime::{Loc, Value};
 
 use super::observations;
-use crate::task::observation;
-use crate::trouble::Outcome;
 
 /// Processes with everything that claims need to know.
 pub(super) struct Listeners<'a> {
@@ -35,28 +32,13 @@ pub(super) struct Listeners<'a> {
 type Answers = BTreeMap<(Loc, Message), Option<usize>>;
 
 impl<'a> Listeners<'a> {
-    /// `None` if it is not known what the claims need, or what the processes ignore.
+    /// The processes for claims that observe these classes; `None` if it is not known what the
+    /// processes ignore.
     pub fn new(
         session: &'a Deployment,
-        reference: &Reference,
-        claims: &[Claim],
-    ) -> Outcome<Option<Self>> {
-        let (mut classes, mut observed) = (Vec::new(), Vec::new());
-        for claim in claims {
-            if let Claim::Refinement(at) = claim {
-                let steps = &session.analysis.hir.refinements[*at as usize].steps;
-                let all =
-                    steps.iter().map(|step| Observation { class: &step.class, before: false });
-                observed.extend(all);
-                continue;
-            }
-            match evc_claims::observed(reference, *claim) {
-                Ok(own) => classes.push(own),
-                Err(_) => return Ok(None),
-            }
-        }
-        observed.extend(classes.iter().flat_map(|own| own.iter().map(observation)));
-        let system = evc_analysis::lower_observed(&session.analysis, &observed);
+        observed: &[Observation<'_>],
+    ) -> Result<Option<Self>, Unfit> {
+        let system = evc_analysis::lower_observed(&session.analysis, observed);
         let Ok(system) = system else { return Ok(None) };
         let declared = system.messages.len() - observed.len();
         let program = session.program(&observations::without(&system, declared))?;

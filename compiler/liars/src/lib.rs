@@ -1,46 +1,105 @@
-//! Nodes that lie.
+//! The messages that nodes can send if they lie.
 //!
 //! A liar has its keys, and knows whatever any process has sent. `evc_check` lets it send any
-//! message that it can make; here we determine which these are. There are infinitely many, so liars
-//! use the [values that occur](domain) in runs without liars. If honest processes then answer with
-//! values that occur in no such run, another search follows, in which liars use these as well.
+//! message that it can make; this crate determines which these are. There are infinitely many, so
+//! liars use the values that occur in runs without liars (`domain`), and those with which honest
+//! processes answer them. Of messages with the same effect, they send one (`alike`).
+
+#![expect(
+    clippy::indexing_slicing,
+    reason = "a wrong number has to end the verification: to leave out what it stands for would \
+              look like a proof"
+)]
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use evc_check::{Lie, Limit};
-use evc_deployment::Deployment;
-use evc_interp::{Message, Messages, Program};
+use evc_check::{Lie, Lies};
+use evc_deployment::{Deployment, MessageFilter, Unfit, machines};
+use evc_interp::{Message, Messages};
 use evc_ir::{Direction, System};
-use evc_reference::{Claim, Reference};
+use evc_lower::observe::Observation;
 use evc_runtime::sim::{Options, Schedule, Step, World};
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Schema, Value};
 
-use crate::bounds::Bounds;
-use crate::filter::MessageFilter;
-use crate::findings::Findings;
-use crate::lying::{Lying, Tried};
-use crate::memory::Memory;
-use crate::process::{Unhandled, processes};
-use crate::search::Engines;
-use crate::trouble::{Outcome, Trouble};
 use domain::{Common, Domain};
+use filtered::Filtered;
 use listeners::Listeners;
+pub use lying::{Lying, Tried};
 
 mod alike;
 mod domain;
+mod filtered;
 mod listeners;
+mod lying;
 mod observations;
 
-/// The number of simulated runs without liars, and that of the steps of each.
-const RUNS: (u64, usize) = (12, 300);
+/// The number of simulated runs without liars.
+const RUNS: u64 = 12;
 
-/// How many states the first searches visit.
-const FEW_STATES: u64 = 100_000;
+/// The number of steps of each of them.
+const STEPS: usize = 300;
 
-/// The number of searches, each with the values that occurred in the one before.
-const SEARCHES_MAX: usize = 4;
+type Outcome<T> = Result<T, Unfit>;
+
+/// What the liars of a search can send.
+pub struct Liars<'a> {
+    universe: Universe<'a>,
+    /// The maximum number of bodies for each header.
+    bodies_max: usize,
+    all: Vec<Lie<Message>>,
+    /// What they have tried.
+    pub lying: Lying,
+}
+
+impl<'a> Liars<'a> {
+    /// The liars of a deployment with that lowered specification. `observed` are the classes that
+    /// claims observe, if they are known.
+    ///
+    /// # Errors
+    /// If the specification cannot run with the configuration.
+    pub fn new(
+        deployment: &'a Deployment,
+        system: &'a System,
+        observed: Option<&[Observation<'_>]>,
+        bodies_max: usize,
+    ) -> Outcome<Self> {
+        let listeners = observed.map(|observed| Listeners::new(deployment, observed));
+        let listeners = listeners.transpose()?.flatten();
+        let universe = Universe { listeners, ..Universe::new(deployment, system)? };
+        let (all, bodies) = universe.lies(bodies_max)?;
+        let lying = Lying { liars: deployment.liars.clone(), bodies, is_closed: true };
+        Ok(Self { universe, bodies_max, all, lying })
+    }
+
+    /// The lies for a search.
+    pub fn lies(&self) -> Arc<Lies<Message>> {
+        alike::distinct(&self.all, &self.lying.liars, self.universe.listeners.as_ref()).into()
+    }
+
+    /// Adds messages that have occurred in a search. Returns whether there are new lies for another
+    /// search, if one `may_follow`; otherwise records whether there would be.
+    ///
+    /// # Errors
+    /// If a condition of `[verify.only]` faults for a lie.
+    pub fn hear<'m>(
+        &mut self,
+        messages: impl IntoIterator<Item = &'m Msg>,
+        may_follow: bool,
+    ) -> Outcome<bool> {
+        messages.into_iter().for_each(|msg| self.universe.add(&msg.header, &msg.body));
+        let (all, bodies) = self.universe.lies(self.bodies_max)?;
+        let is_new = all != self.all;
+        self.lying.is_closed = !is_new;
+        // The same lies may not be all any more.
+        if may_follow || !is_new {
+            self.all = all;
+            self.lying.bodies = bodies;
+        }
+        Ok(is_new && may_follow)
+    }
+}
 
 /// What is known of the messages that can exist.
 struct Universe<'a> {
@@ -52,54 +111,6 @@ struct Universe<'a> {
     common: Common<'a>,
     /// What is known of the processes to which liars speak.
     listeners: Option<Listeners<'a>>,
-}
-
-/// Searches for violations in spite of liars.
-pub(crate) fn search(
-    engines: &Engines<'_>,
-    session: &Deployment,
-    reference: &Reference,
-    claims: &[Claim],
-) -> Outcome<(Findings, Program)> {
-    let system = evc_analysis::lower(&session.analysis).map_err(Trouble::NotLowered)?;
-    let listeners = Listeners::new(session, reference, claims)?;
-    let mut universe = Universe { listeners, ..Universe::new(session, &system)? };
-    let (mut lies, mut bodies) = universe.lies(engines.bounds.bodies)?;
-    let most = engines.bounds.states_max;
-    // A search of few states finds most values that occur.
-    let begins_small = engines.bounds.route.is_none() && most.is_none_or(|most| most > FEW_STATES);
-    let mut states_max = if begins_small { Some(FEW_STATES) } else { most };
-    let (mut count, memory) = (0, Memory::default());
-    loop {
-        count += 1;
-        let mut bounds = Bounds { states_max, ..engines.bounds.clone() };
-        let listeners = universe.listeners.as_ref();
-        bounds.lies = Some(Arc::new(alike::distinct(&lies, &session.liars, listeners)));
-        let own = Engines { bounds: &bounds, memory: Some(&memory), ..*engines };
-        let (mut findings, program) = crate::find(&own, session, reference, claims)?;
-        for msg in &findings.occurring.messages {
-            universe.add(&msg.header, &msg.body);
-        }
-        let (more, their_bodies) = universe.lies(engines.bounds.bodies)?;
-        let is_closed = more == lies;
-        if states_max != most && matches!(findings.limit, Some((Limit::States(_), _))) {
-            (lies, bodies) = (more, their_bodies);
-            if is_closed || count == SEARCHES_MAX {
-                (states_max, count) = (most, 0);
-            }
-            continue;
-        }
-        let is_over = findings.found.is_some() || findings.limit.is_some();
-        if is_closed || is_over || count == SEARCHES_MAX || engines.supervisor.is_over() {
-            let liars = session.liars.clone();
-            // The same lies may not be all any more.
-            let bodies = if is_closed { their_bodies } else { bodies };
-            findings.lying = Some(Lying { liars, bodies, is_closed });
-            findings.lies = bounds.lies;
-            return Ok((findings, program));
-        }
-        (lies, bodies) = (more, their_bodies);
-    }
 }
 
 /// The messages that the liars of a deployment can send, with at most `bodies_max` bodies for each
@@ -163,12 +174,10 @@ impl<'a> Universe<'a> {
         let common = Common::new(system, &session.liars);
         let mut universe = Self { session, system, schema, domains, common, listeners: None };
         let followed = MessageFilter::new(&honest, program.schema())?;
-        let nodes = processes(&program, honest.config.internal(), None, Unhandled::Dropped)?;
-        let nodes: Vec<_> = nodes
-            .into_iter()
-            .map(|(loc, node)| (loc, node.map(|node| node.within(&followed))))
-            .collect();
-        for seed in 0..RUNS.0 {
+        let nodes = machines(&program, honest.config.internal())?.into_iter();
+        let filtered = |machine| Filtered::new(machine, followed.clone());
+        let nodes: Vec<_> = nodes.map(|(loc, machine)| (loc, machine.map(filtered))).collect();
+        for seed in 0..RUNS {
             let schedule = if seed == 0 { Schedule::Fifo } else { Schedule::Random };
             let options = Options { seed, schedule, ..Options::calm(honest.config.boot) };
             let external = honest.config.external().collect();
@@ -176,7 +185,7 @@ impl<'a> Universe<'a> {
             for (to, msg) in honest.messages(&program.schema())? {
                 world.post(to, msg);
             }
-            for _ in 0..RUNS.1 {
+            for _ in 0..STEPS {
                 let Some(step) = world.step() else { break };
                 let Step::Event(record) = step else { continue };
                 universe.add(&record.header, &record.value);

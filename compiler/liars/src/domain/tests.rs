@@ -7,7 +7,7 @@ use evc_ir::Ty;
 use evc_runtime::{Loc, Value};
 
 use super::{Common, Domain};
-use crate::liars::listeners::Listener;
+use crate::listeners::Listener;
 
 fn read(text: &str) -> Value {
     let names = |name: &str| match name {

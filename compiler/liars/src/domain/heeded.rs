@@ -2,8 +2,8 @@
 //!
 //! A message with a certificate can be made in millions of ways, and processes believe few of them.
 //! So a liar chooses the parts of a message one after the other, in the order in which a process
-//! looks at them, and stops where the process ignores the message whatever the rest is (C. Boyapati,
-//! S. Khurshid, D. Marinov, "Korat: automated testing based on Java predicates", 2002).
+//! looks at them, and stops where the process ignores the message whatever the rest is (C.
+//! Boyapati, S. Khurshid, D. Marinov, "Korat: automated testing based on Java predicates", 2002).
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -12,7 +12,7 @@ use evc_interp::{Heed, unknown};
 use evc_runtime::{Loc, Map, Signed, Tok, Value};
 
 use super::{Common, Domain, extended};
-use crate::liars::listeners::Listener;
+use crate::listeners::Listener;
 
 /// How many messages are given to a process to see whether it heeds them.
 const TRIES_MAX: usize = 1 << 16;

@@ -1,0 +1,107 @@
+//! The product of a state graph and a monitor: the pairs of a state and a mark that some path to
+//! the state has set.
+
+use fixedbitset::FixedBitSet;
+
+use crate::ids::Id as _;
+use crate::liveness::state_graph::Graph;
+use crate::observer::Monitor;
+use crate::space::interner::Pairs;
+
+/// A state with a mark.
+#[derive(Clone, Copy)]
+pub(crate) struct Pair {
+    pub(crate) state: u32,
+    /// The number of the mark plus one; 0 stands for the condition that always holds.
+    mark: u32,
+    /// The length of the shortest path to it.
+    pub(crate) depth: u32,
+    /// The pair before it on that path, and the edge from there.
+    from: (u32, u32),
+}
+
+impl Pair {
+    pub(crate) fn mark(self) -> Option<usize> {
+        (self.mark as usize).checked_sub(1)
+    }
+}
+
+/// The reachable pairs.
+pub(crate) struct Product {
+    /// The pairs, nearest first.
+    pub(crate) pairs: Vec<Pair>,
+    /// The nearest alarm: a pair, and an edge of its state. Pairs beyond it are left out.
+    pub(crate) alarm: Option<(u32, u32)>,
+    /// For each mark, the states that have a pair with it.
+    reached: Vec<FixedBitSet>,
+}
+
+impl Product {
+    /// Visits the pairs breadth first.
+    pub(crate) fn new(graph: &Graph, rules: &Monitor) -> Self {
+        let marks = rules.marks();
+        let reached = vec![FixedBitSet::new(); marks.len() + 1];
+        let mut product = Self { pairs: Vec::new(), alarm: None, reached };
+        let mut sources = marks.iter().flat_map(|mark| &mark.from).map(|(from, _)| *from);
+        let needs_all = marks.is_empty()
+            || sources.any(|from| from.is_none())
+            || rules.all_alarms().iter().any(|alarm| alarm.after.is_none());
+        let first = marks.iter().zip(1..).filter(|(mark, _)| mark.is_first);
+        for mark in needs_all.then_some(0).into_iter().chain(first.map(|(_, number)| number)) {
+            product.add(Pair { state: 0, mark, depth: 0, from: (0, 0) });
+        }
+        // For each mark and event with sights, the marks after it; `None` if it is an alarm.
+        let mut effects: Vec<Option<Vec<u32>>> = Vec::new();
+        let mut effect_numbers = Pairs::new();
+        let mut number = 0;
+        while let Some(pair) = product.pairs.get(number as usize).copied() {
+            for (edge_number, edge) in graph.edges(pair.state) {
+                let from = (number, edge_number);
+                let next = Pair { state: edge.to, depth: pair.depth + 1, from, ..pair };
+                let sights = &graph.events[edge.event].sights;
+                if sights.is_empty() {
+                    product.add(next);
+                    continue;
+                }
+                let key = (pair.mark, edge.event.number());
+                let effect = effect_numbers.get(key).unwrap_or_else(|| {
+                    let after = rules.after(pair.mark(), sights).into_iter();
+                    let after = after.map(|mark| mark.map_or(0, |mark| mark as u32 + 1));
+                    effects.push((!rules.is_alarm(pair.mark(), sights)).then(|| after.collect()));
+                    effect_numbers.insert(key, effects.len() as u32 - 1);
+                    effects.len() as u32 - 1
+                });
+                let Some(marks) = &effects[effect as usize] else {
+                    product.alarm = Some(from);
+                    return product;
+                };
+                marks.iter().for_each(|mark| product.add(Pair { mark: *mark, ..next }));
+            }
+            number += 1;
+        }
+        product
+    }
+
+    fn add(&mut self, pair: Pair) {
+        let reached = &mut self.reached[pair.mark as usize];
+        if reached.len() <= pair.state as usize {
+            reached.grow((pair.state as usize + 1).next_power_of_two());
+        }
+        if !reached.put(pair.state as usize) {
+            self.pairs.push(pair);
+        }
+    }
+
+    /// The edges of the shortest path to a pair.
+    pub(crate) fn path(&self, number: u32) -> Vec<u32> {
+        let mut edges = Vec::new();
+        let mut pair = self.pairs[number as usize];
+        while pair.depth > 0 {
+            let (before, edge) = pair.from;
+            edges.push(edge);
+            pair = self.pairs[before as usize];
+        }
+        edges.reverse();
+        edges
+    }
+}

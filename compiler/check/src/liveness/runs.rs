@@ -1,0 +1,145 @@
+//! The complete runs of a system, and the shortest of them that violates something.
+
+use std::collections::BTreeSet;
+
+use evc_runtime::Loc;
+
+use crate::ids::{EventId, Id as _, IdVec, MessageId, NodeId, SightId};
+use crate::liveness::product::Product;
+use crate::liveness::response::{self, Broken, Keeping};
+use crate::liveness::state_graph::{Edge, Event, Graph};
+use crate::observer::Monitor;
+use crate::system::Choice;
+
+/// A run that violates a property although no message is delayed for ever.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Breach<M> {
+    /// The choices of the environment, in order.
+    pub choices: Vec<Choice<M>>,
+    /// Whether the run is complete. Otherwise its last step is an alarm, whatever follows.
+    pub is_complete: bool,
+    /// The number of choices at the end that repeat for ever; 0 if the run ends.
+    pub repeated: usize,
+    /// Whether other choices could have fulfilled the property at any time.
+    pub could_keep: bool,
+    /// The nodes that stop, so that messages to them need not arrive.
+    pub stopped: Vec<Loc>,
+}
+
+impl<M> Breach<M> {
+    /// The run without steps, for a property that is violated whatever happens.
+    pub fn before_any_step() -> Self {
+        let choices = Vec::new();
+        Self { choices, is_complete: false, repeated: 0, could_keep: false, stopped: Vec::new() }
+    }
+}
+
+/// States and transitions, whose paths from the first state are the runs of a system.
+pub struct StateGraph<M> {
+    pub(super) graph: Graph,
+    /// The choice of each event.
+    choices: IdVec<EventId, Choice<M>>,
+    pub(super) nodes: Vec<Loc>,
+    /// The remaining effort for finding shortest cycles.
+    work: usize,
+}
+
+impl<M: Clone> StateGraph<M> {
+    /// A graph without states, for a system with these nodes.
+    pub fn new(nodes: Vec<Loc>) -> Self {
+        Self { graph: Graph::default(), choices: IdVec::new(), nodes, work: response::WORK_MAX }
+    }
+
+    /// Adds what happens at some transitions, and returns its number. `due` identifies the message
+    /// or action if it has to happen in the end.
+    pub fn add_event(&mut self, choice: Choice<M>, due: Option<u32>, sights: Vec<SightId>) -> u32 {
+        let node = self.nodes.iter().position(|loc| *loc == choice.loc());
+        let node = NodeId::new(node.expect("choices happen at nodes") as u32);
+        self.graph.events.push(Event { arrival: due.map(MessageId::new), node, sights });
+        self.choices.push(choice).number()
+    }
+
+    /// Adds the transitions of the next state, each an event with the state after it. `states` is
+    /// the number of states that are known then.
+    pub fn add_state(&mut self, transitions: impl IntoIterator<Item = (u32, u32)>, states: usize) {
+        let edge = |(event, to)| Edge { to, event: EventId::new(event) };
+        self.graph.explore(transitions.into_iter().map(edge));
+        self.graph.resize(states);
+    }
+
+    /// Whether the effort for shortest runs is used up, so that violating runs found from now on
+    /// are short, but perhaps not shortest.
+    pub fn is_tired(&self) -> bool {
+        self.work == 0
+    }
+
+    /// Whether an infinite run can have one of some sights again and again, if nodes may stop or
+    /// not.
+    pub fn repeats(&mut self, sights: &BTreeSet<SightId>, may_stop: bool) -> bool {
+        self.graph.stopping.clear();
+        !sights.is_empty() && response::repeats(&self.graph, sights, may_stop)
+    }
+
+    /// The shortest run that has an alarm of a monitor, or is complete while a due mark stays set.
+    /// As many nodes as the monitor [allows](Monitor::let_stop) may stop for good: from some time
+    /// on, messages to them never arrive.
+    pub fn breach(&mut self, rules: &Monitor, keeping: Keeping) -> Option<Breach<M>> {
+        let product = Product::new(&self.graph, rules);
+        let alarm = product.alarm.map(|(pair, edge)| {
+            let edges = [product.path(pair), vec![edge]].concat();
+            let broken = Broken { edges, repeated: 0, could_keep: false };
+            Breach { is_complete: false, ..self.run(&broken, &[]) }
+        });
+        let stops = rules.stops().min(self.nodes.len());
+        let complete = self.shortest(stops..=stops, |graph, work| {
+            response::broken(graph, &product, rules, keeping, work)
+        });
+        alarm.into_iter().chain(complete).min_by_key(|breach| breach.choices.len())
+    }
+
+    /// The shortest of the violating runs that are found when so many nodes stop.
+    pub(super) fn shortest(
+        &mut self,
+        stops: impl Iterator<Item = usize>,
+        mut broken: impl FnMut(&Graph, &mut usize) -> Option<Broken>,
+    ) -> Option<Breach<M>> {
+        let mut all = Vec::new();
+        for count in stops {
+            choose(self.nodes.len() as u32, count as u32, &mut Vec::new(), &mut all);
+        }
+        let mut best: Option<Breach<M>> = None;
+        for stopping in all {
+            self.graph.stopping = stopping;
+            let found = broken(&self.graph, &mut self.work);
+            let found = found.map(|found| self.run(&found, &self.graph.stopping));
+            best = best.into_iter().chain(found).min_by_key(|breach| breach.choices.len());
+            if best.is_some() && self.is_tired() {
+                break;
+            }
+        }
+        best
+    }
+
+    /// The run of a path.
+    fn run(&self, broken: &Broken, stopping: &[NodeId]) -> Breach<M> {
+        let choice = |edge: &u32| self.choices[self.graph.edge(*edge).event].clone();
+        Breach {
+            choices: broken.edges.iter().map(choice).collect(),
+            is_complete: true,
+            repeated: broken.repeated,
+            could_keep: broken.could_keep,
+            stopped: stopping.iter().map(|node| self.nodes[node.index()]).collect(),
+        }
+    }
+}
+
+/// Appends all combinations of `count` of the first `end` nodes, each together with those already
+/// chosen.
+fn choose(end: u32, count: u32, chosen: &mut Vec<NodeId>, all: &mut Vec<Vec<NodeId>>) {
+    let Some(others) = count.checked_sub(1) else { return all.push(chosen.clone()) };
+    for next in others..end {
+        chosen.push(NodeId::new(next));
+        choose(next, others, chosen, all);
+        chosen.pop();
+    }
+}

@@ -1,0 +1,137 @@
+//! Instances of claims about classes with arbitrary arguments.
+//!
+//! A search observes a class only with given arguments. So a claim about all values of some
+//! arguments is checked as one claim for each value, with [parameters](evc_hir::Param) for these
+//! variables.
+
+use std::collections::BTreeMap;
+
+use evc_hir::ty::{Con, View};
+use evc_hir::{Expr, ExprKind, Hir, LocalId, ParamId, PropertyId, Quantifier};
+use evc_reference::datum::Universe;
+use evc_reference::{Claim, Reference};
+use evc_runtime::Value;
+
+use crate::decision::Samples;
+use crate::formula::Formulas;
+use crate::normal::Translation;
+use crate::refused::Refused;
+use crate::statement::Statement;
+
+/// The variables in the arguments of the classes that a claim observes.
+#[derive(Clone, Debug, Default)]
+pub struct Arguments {
+    /// Those of the outermost `forall`, which instances replace.
+    pub general: Vec<LocalId>,
+    /// Whether there are others. They can stand for a location that is the value of a parameter.
+    pub has_others: bool,
+}
+
+/// The values that are tried for some variables.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Candidates {
+    /// The values of each variable.
+    pub values: Vec<Vec<Value>>,
+    /// The types of which only the values that occur are included.
+    pub samples: Samples,
+}
+
+impl Arguments {
+    /// The arguments of a claim.
+    pub fn of(reference: &Reference, claim: Claim) -> Self {
+        let hir = reference.hir();
+        let mut general = Vec::new();
+        let mut body = reference.proposition(claim).map(|expr| unnamed(hir, expr));
+        while let Some(ExprKind::Quantified(Quantifier::Forall, variables, inner)) =
+            body.map(|body| &body.kind)
+        {
+            general.extend(variables);
+            body = Some(inner);
+        }
+        let mut formulas = Formulas::new(reference, Universe::new(reference, &[]));
+        let mut translation = Translation::new(hir, &mut formulas);
+        translation.arguments = Some(Vec::new());
+        // The translation for a search reports why a claim is refused.
+        let _ = translation.claim(claim, Statement::Violation);
+        let used = translation.arguments.expect("they were collected");
+        general.retain(|variable| used.contains(&Some(*variable)));
+        if let Claim::Property(id) = claim {
+            general.clone_from(&hir[id].variables);
+        }
+        let has_others = used.iter().any(|own| own.is_none_or(|own| !general.contains(&own)));
+        Self { general, has_others }
+    }
+
+    /// The values of the general variables: all of a type with few, otherwise those that occur.
+    ///
+    /// # Errors
+    /// If no value of a type occurs, or its values cannot be compared.
+    pub fn candidates(
+        &self,
+        reference: &Reference,
+        universe: &Universe,
+    ) -> Result<Candidates, Refused> {
+        let hir = reference.hir();
+        let mut candidates = Candidates { values: Vec::new(), samples: Samples::new() };
+        for variable in &self.general {
+            let span = hir[*variable].span;
+            let ty = hir[*variable].scheme.ty;
+            let all = match hir.types.view(ty) {
+                View::Con(Con::Loc, _) => reference.locations(),
+                _ => reference.all_values(ty),
+            };
+            let values = all.or_else(|| {
+                let values = universe.values(reference, ty)?;
+                candidates.samples.insert(hir.types.show(ty), values.len());
+                Some(values)
+            });
+            let values = values.and_then(|values| {
+                values.iter().map(|value| reference.exported(value, ty, span)).collect()
+            });
+            let reason =
+                || format!("it quantifies over all values of the type `{}`", hir.types.show(ty));
+            candidates.values.push(values.ok_or_else(|| Refused::at(reference, span, reason()))?);
+        }
+        Ok(candidates)
+    }
+}
+
+/// Adds a claim to a specification, in which parameters replace the general variables of another
+/// claim of it.
+pub fn instantiate(hir: &mut Hir, claim: Claim, params: &BTreeMap<LocalId, ParamId>) -> Claim {
+    let expr = match claim {
+        Claim::Property(id) => {
+            let mut property = hir[id].clone();
+            property.variables.clear();
+            property.apply(params);
+            hir.properties.push(property);
+            return Claim::Property(PropertyId(hir.properties.len() as u32 - 1));
+        }
+        Claim::Definition(id) => &hir[id].body,
+        Claim::Guarantee(at) => &hir.guarantees[at as usize],
+        Claim::Refinement(_) => panic!("a refinement has no variables"),
+    };
+    let mut expr = unnamed(hir, expr).clone();
+    remove_quantifiers(&mut expr, params);
+    expr.apply(params);
+    hir.guarantees.push(expr);
+    Claim::Guarantee(hir.guarantees.len() as u32 - 1)
+}
+
+/// The proposition that a name stands for.
+fn unnamed<'h>(hir: &'h Hir, expr: &'h Expr) -> &'h Expr {
+    match &expr.kind {
+        ExprKind::Global(id, _) => unnamed(hir, &hir[*id].body),
+        _ => expr,
+    }
+}
+
+/// Removes the variables of the outermost quantifiers that parameters replace.
+fn remove_quantifiers(expr: &mut Expr, params: &BTreeMap<LocalId, ParamId>) {
+    let ExprKind::Quantified(Quantifier::Forall, variables, body) = &mut expr.kind else { return };
+    remove_quantifiers(body, params);
+    variables.retain(|local| !params.contains_key(local));
+    if variables.is_empty() {
+        *expr = (**body).clone();
+    }
+}

@@ -1,0 +1,201 @@
+//! Translates values, equations and observations.
+
+use evc_hir::ty::{Con, View};
+use evc_hir::{Builtin, Expr, ExprKind, LocalId, ParamId};
+use evc_reference::datum::{Datum, NoDatum};
+
+use super::{ARGUMENTS, Built, Scope, Translation, resolved};
+use crate::formula::{Atom, Formula, Range};
+use crate::step::Observed;
+use crate::term::{Constant, Term};
+
+/// The maximum number of classes that a claim observes.
+const OBSERVED_MAX: usize = 256;
+
+impl Translation<'_> {
+    /// Whether a class produces a value at an event, or had it `before` the event.
+    pub(crate) fn observes(
+        &mut self,
+        class: &Expr,
+        before: bool,
+        value: &Expr,
+        event: LocalId,
+        truth: bool,
+    ) -> Built {
+        let class = &self.with_locations(class)?;
+        self.note_arguments(class);
+        if let Some(variable) = self.free(class).first().filter(|_| self.arguments.is_none()) {
+            // The variable has one of few values, and the class for this value decides.
+            let Range::Few(all) = self.formulas.variables[variable].range.clone() else {
+                return self.refuse(class.span, ARGUMENTS);
+            };
+            let mut parts = Vec::new();
+            for constant in all {
+                let Some(argument) = self.argument(class, *variable, constant) else {
+                    return self.refuse(class.span, ARGUMENTS);
+                };
+                let instance = resolved(class, &Scope::from([(*variable, argument)]));
+                let observes = self.observes(&instance, before, value, event, truth)?;
+                let is = self.formulas.equation(
+                    Term::Variable(*variable),
+                    Term::Constant(constant),
+                    true,
+                );
+                parts.push(self.formulas.join(true, [is, observes]));
+            }
+            return Ok(self.formulas.join(false, parts));
+        }
+        let class = self.number(class, before)?;
+        Ok(match self.term(value)? {
+            Ok(value) => self.formulas.literal(Atom::Observes { class, value, event }, truth),
+            Err(reason) => self.formulas.unknown(reason),
+        })
+    }
+
+    /// Records the variables in the arguments of a class, if the translation looks for them.
+    pub(super) fn note_arguments(&mut self, class: &Expr) {
+        let free = self.free(class);
+        let origin = |id: LocalId| self.formulas.variables.get(&id).and_then(|own| own.origin);
+        self.arguments.iter_mut().for_each(|all| all.extend(free.iter().copied().map(origin)));
+    }
+
+    /// An expression that can replace a variable of a class: a boolean, or a parameter with that
+    /// value.
+    fn argument(&self, class: &Expr, variable: LocalId, value: Constant) -> Option<Expr> {
+        let reference = &self.formulas.reference;
+        let value = self.formulas.values.datum(value);
+        let mut used = None;
+        class.each(&mut |part| {
+            if matches!(part.kind, ExprKind::Local(id, _) if id == variable) {
+                used = Some(part);
+            }
+        });
+        let expr = |kind| Some(Expr { kind, ..used?.clone() });
+        if let Some(truth) = value.as_bool() {
+            return expr(ExprKind::Bool(truth));
+        }
+        let params = (0..).map(ParamId).zip(&self.hir.params);
+        let params = params.filter(|(_, param)| self.is(param.ty, &Con::Loc));
+        let mut params = params.filter_map(|(id, _)| expr(ExprKind::Param(id)));
+        params.find(|param| reference.evaluate(param, []).is_ok_and(|own| own == *value))
+    }
+
+    /// The number of a class among the observed ones.
+    fn number(&mut self, class: &Expr, before: bool) -> Built<u32> {
+        let is_it = |own: &Observed| own.before == before && is_same(&own.class, class);
+        if let Some(known) = self.observed.iter().position(is_it) {
+            return Ok(known as u32);
+        }
+        if self.observed.len() == OBSERVED_MAX {
+            return self.refuse(class.span, "it observes too many classes");
+        }
+        let class = self.formulas.reference.adopt(class.clone());
+        self.observed.push(Observed { class, before });
+        Ok(self.observed.len() as u32 - 1)
+    }
+
+    /// Whether a boolean, or a proposition that says nothing of events, has this truth value.
+    pub(super) fn holds(&mut self, expr: &Expr, truth: bool) -> Built {
+        Ok(match self.term(expr)? {
+            Ok(term) => self.formulas.literal(Atom::Holds(term), truth),
+            Err(reason) => self.formulas.unknown(reason),
+        })
+    }
+
+    /// An equation of events, or of values that are compared by their structure.
+    pub(super) fn equation(&mut self, a: &Expr, b: &Expr, truth: bool) -> Built<Option<Formula>> {
+        if self.is(a.ty, &Con::Event) {
+            let same = Atom::Same(self.event(a, &Scope::new())?, self.event(b, &Scope::new())?);
+            return Ok(Some(self.formulas.literal(same, truth)));
+        }
+        // The equality of a declared type may differ from that of structures.
+        let is_declared = |view: View<'_>| matches!(view, View::Con(Con::Named(..), _));
+        if [a, b].iter().any(|own| self.hir.types.any(own.ty, &is_declared)) {
+            return Ok(None);
+        }
+        Ok(Some(match (self.term(a)?, self.term(b)?) {
+            (Ok(a), Ok(b)) => self.formulas.equation(a, b, truth),
+            (Err(reason), _) | (_, Err(reason)) => self.formulas.unknown(reason),
+        }))
+    }
+
+    /// The term of an expression whose variables are those of quantifiers, or why it has no value.
+    pub(crate) fn term(&mut self, expr: &Expr) -> Built<Result<Term, NoDatum>> {
+        let expr = self.with_locations(expr)?;
+        Ok(self.value(&expr))
+    }
+
+    /// The term of an expression without events.
+    fn value(&mut self, expr: &Expr) -> Result<Term, NoDatum> {
+        Ok(match &expr.kind {
+            ExprKind::Local(id, _) => Term::Variable(*id),
+            ExprKind::Unit => Term::Constant(self.formulas.values.constant(Datum::unit())),
+            ExprKind::ToInt(inner) => self.value(inner)?,
+            ExprKind::Tuple(parts) => {
+                let parts = parts.iter().map(|part| self.value(part)).collect::<Result<_, _>>()?;
+                self.formulas.values.tuple(parts)
+            }
+            ExprKind::Apply(function, inner)
+                if let ExprKind::Builtin(side @ (Builtin::Inl | Builtin::Inr)) = function.kind =>
+            {
+                let inner = self.value(inner)?;
+                self.formulas.values.injected(side == Builtin::Inl, inner)
+            }
+            _ => {
+                let variables = self.free(expr).into_iter().collect();
+                let expr = self.formulas.reference.adopt(expr.clone());
+                let code = self.formulas.values.code(expr, variables);
+                self.formulas.values.computed(code, [].into())?
+            }
+        })
+    }
+
+    /// An expression with variables for the locations of its events, if it uses nothing else of
+    /// them.
+    fn with_locations(&self, expr: &Expr) -> Built<Expr> {
+        let expr = self.located(expr);
+        match self.free(&expr).is_disjoint(&self.events) {
+            true => Ok(expr),
+            false => self.refuse(
+                expr.span,
+                "it computes with an event: use it with `observes`, `location`, `before` and `=`",
+            ),
+        }
+    }
+
+    /// Whether an expression uses more of an event than its location.
+    pub(super) fn has_events(&self, expr: &Expr) -> bool {
+        !self.free(&self.located(expr)).is_disjoint(&self.events)
+    }
+
+    /// An expression with variables for the locations of its events.
+    fn located(&self, expr: &Expr) -> Expr {
+        let mut expr = expr.clone();
+        expr.each_mut(&mut |part| {
+            if let ExprKind::Apply(function, event) = &part.kind
+                && let ExprKind::Builtin(Builtin::Location) = function.kind
+                && let ExprKind::Local(event, _) = &event.kind
+                && let Some(location) = self.formulas.locations.get(event)
+            {
+                part.kind = ExprKind::Local(*location, Vec::new());
+            }
+        });
+        expr
+    }
+}
+
+/// Whether two classes are the same names with the same arguments.
+fn is_same(one: &Expr, other: &Expr) -> bool {
+    match (&one.kind, &other.kind) {
+        (ExprKind::Global(a, these), ExprKind::Global(b, those)) => {
+            a == b && (these.is_empty() && those.is_empty() || one.span == other.span)
+        }
+        (ExprKind::Param(a), ExprKind::Param(b)) => a == b,
+        (ExprKind::Component(a, this), ExprKind::Component(b, that)) => (a, this) == (b, that),
+        (ExprKind::Int(a), ExprKind::Int(b)) => a == b,
+        (ExprKind::Bool(a), ExprKind::Bool(b)) => a == b,
+        (ExprKind::Apply(f, a), ExprKind::Apply(g, b)) => is_same(f, g) && is_same(a, b),
+        // Any other class is the same only as a copy of itself.
+        (a, b) => one.span == other.span && format!("{a:?}") == format!("{b:?}"),
+    }
+}

@@ -1,0 +1,141 @@
+//! The variables of quantifiers.
+//!
+//! A predicate can be used several times, so each quantifier of a formula gets variables that the
+//! text does not have.
+
+use std::collections::BTreeSet;
+
+use evc_hir::ty::{Con, View};
+use evc_hir::{Expr, ExprKind, LocalId};
+
+use super::{Built, Scope, Translation, name, resolved};
+use crate::formula::{Atom, Events, Formula, Range, Variable};
+use crate::term::Term;
+
+impl Translation<'_> {
+    /// A scope in which new variables replace those of a quantifier. They are added to `made`.
+    pub(crate) fn declare(
+        &mut self,
+        variables: &[LocalId],
+        is_existential: bool,
+        scope: &Scope,
+        made: &mut Vec<LocalId>,
+    ) -> Built<Scope> {
+        let mut scope = scope.clone();
+        for local in variables {
+            scope.insert(*local, self.variable(&name(self.hir, *local), is_existential, made)?);
+        }
+        Ok(scope)
+    }
+
+    /// New variables for a value with the type and the place of `like`. Each component of a tuple
+    /// gets one of its own, so that patterns can take the tuple apart.
+    pub(crate) fn variable(
+        &mut self,
+        like: &Expr,
+        is_existential: bool,
+        made: &mut Vec<LocalId>,
+    ) -> Built<Expr> {
+        let types = &self.hir.types;
+        let expr = |kind| Expr { kind, ty: like.ty, span: like.span };
+        let has_no_values = |view: View<'_>| match view {
+            View::Con(con, _) => matches!(
+                con,
+                Con::Event | Con::Arrow | Con::Deq | Con::Class | Con::Prop | Con::Type
+            ),
+            View::Var | View::Generic(_) => true,
+        };
+        let id = match types.view(like.ty) {
+            View::Con(Con::Unit, _) => return Ok(expr(ExprKind::Unit)),
+            View::Con(Con::Product, _) => {
+                let parts = types.components(like.ty).into_iter();
+                let parts = parts
+                    .map(|ty| self.variable(&Expr { ty, ..like.clone() }, is_existential, made));
+                return Ok(expr(ExprKind::Tuple(parts.collect::<Built<_>>()?)));
+            }
+            View::Con(Con::Event, _) => self.new_event(made),
+            _ if types.any(like.ty, &has_no_values) => {
+                let ty = types.show(like.ty);
+                let reason = format!("it quantifies over all values of the type `{ty}`");
+                return self.refuse(like.span, &reason);
+            }
+            _ => {
+                let span = self.own_place(like.span);
+                let range = match self.formulas.reference.all_values(like.ty) {
+                    Some(all) => self.few(all),
+                    None => Range::Many { ty: like.ty, span, is_existential },
+                };
+                let origin = if let ExprKind::Local(id, _) = like.kind { Some(id) } else { None };
+                made.push(self.new_value(range, origin));
+                made[made.len() - 1]
+            }
+        };
+        Ok(expr(ExprKind::Local(id, Vec::new())))
+    }
+
+    fn few(&mut self, all: Vec<evc_reference::datum::Datum>) -> Range {
+        Range::Few(all.into_iter().map(|value| self.formulas.values.constant(value)).collect())
+    }
+
+    fn new_value(&mut self, range: Range, origin: Option<LocalId>) -> LocalId {
+        let id = LocalId(self.next);
+        self.next += 1;
+        self.formulas.variables.insert(id, Variable { range, origin, met: Vec::new() });
+        id
+    }
+
+    /// A new variable for an event, which has another one for its location.
+    pub(crate) fn new_event(&mut self, made: &mut Vec<LocalId>) -> LocalId {
+        let event = LocalId(self.next);
+        self.next += 1;
+        let locations = self.formulas.reference.locations();
+        let range = self.few(locations.expect("a search knows the locations"));
+        let location = self.new_value(range, None);
+        self.formulas.locations.insert(event, location);
+        self.events.insert(event);
+        made.push(event);
+        event
+    }
+
+    /// Binds variables: there are some, or for all, values and events.
+    pub(crate) fn quantify(&mut self, is_some: bool, made: &[LocalId], body: Formula) -> Formula {
+        let events = match is_some {
+            true => Events::Some,
+            false if self.is_so_far => Events::EverySoFar,
+            false => Events::Every,
+        };
+        made.iter().rev().fold(body, |mut body, own| {
+            if !self.events.contains(own) {
+                return self.formulas.value(is_some, *own, &[], body);
+            }
+            // An event has exactly one location, so either quantifier can bind it.
+            let location = self.formulas.locations[own];
+            if self.formulas.mentions(body, location) {
+                let at = self.formulas.literal(Atom::At(*own, self.location(*own)), is_some);
+                body = self.formulas.join(is_some, [at, body]);
+                body = self.formulas.value(is_some, location, &[], body);
+            }
+            self.formulas.event(events, *own, body)
+        })
+    }
+
+    /// The location of an event.
+    pub(crate) fn location(&self, event: LocalId) -> Term {
+        Term::Variable(self.formulas.locations[&event])
+    }
+
+    /// The variable of an event.
+    pub(super) fn event(&self, expr: &Expr, scope: &Scope) -> Built<LocalId> {
+        match resolved(expr, scope).kind {
+            ExprKind::Local(id, _) if self.events.contains(&id) => Ok(id),
+            _ => self.refuse(expr.span, "it computes an event: name it with `exists` or `forall`"),
+        }
+    }
+
+    /// The variables of quantifiers in an expression.
+    pub(super) fn free(&self, expr: &Expr) -> BTreeSet<LocalId> {
+        let mut found = expr.free_variables();
+        found.retain(|id| id.0 as usize >= self.hir.locals.len());
+        found
+    }
+}

@@ -1,0 +1,231 @@
+//! One random protocol, and the comparisons of the verdicts on its claims.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use clap::Parser;
+use evc_check::{Keeping, Network};
+use evc_deployment::Deployment;
+use evc_driver::Disk;
+use evc_random::{Protocol, protocol};
+use evc_reference::{Claim, Reference};
+use evc_runtime::Loc;
+use evc_runtime::rng::Rng;
+use evc_verify::{Bounds, End, Environment, Findings, Length, Status};
+
+use super::super::Arguments;
+use super::super::claims::{find, reference};
+use super::oracle::{Runs, Witness};
+use crate::failure::{Failure, Outcome};
+use crate::output::{self, Output};
+use crate::session::{deploy, lower};
+
+/// The limits of a search, so that each protocol takes little time.
+const LIMITS: [&str; 4] = ["--max-states", "1000", "--memory", "16"];
+
+/// The options of a search with reductions, whose analysis of single processes is short.
+pub const REDUCED: &[&str] = &["--local", "300"];
+
+#[derive(Parser)]
+struct Line {
+    #[command(flatten)]
+    output: output::Options,
+    #[command(flatten)]
+    arguments: Arguments,
+}
+
+/// A protocol and its files.
+pub struct Case {
+    pub folder: PathBuf,
+    protocol: Protocol,
+    seed: u64,
+}
+
+/// A protocol that is deployed.
+struct Deployed<'a> {
+    case: &'a Case,
+    session: Deployment,
+    reference: Reference,
+    bounds: Bounds,
+    output: Output,
+}
+
+/// What differs, as text.
+type Compared<T = ()> = Result<T, String>;
+
+impl Case {
+    pub fn new(seed: u64, folder: &Path) -> Self {
+        let folder = folder.join(seed.to_string());
+        let protocol = protocol(&mut Rng::new(seed));
+        fs::create_dir_all(&folder).expect("the folder for temporary files can be written");
+        let write = |name: &str, text| fs::write(folder.join(name), text).expect("it is there");
+        write("f.evml", &protocol.specification);
+        write("f.toml", &protocol.configuration);
+        protocol.refined.iter().for_each(|text| write("g.evml", text));
+        Self { folder, protocol, seed }
+    }
+
+    /// The command that verifies the protocol.
+    pub fn command(&self, more: &[&str]) -> Vec<String> {
+        let path = |name| self.folder.join(name).to_string_lossy().into_owned();
+        let mut words = vec!["evc verify".to_owned(), path("f.evml")];
+        words.extend(["--config".to_owned(), path("f.toml")]);
+        words.extend(self.protocol.options.iter().cloned());
+        words.extend(LIMITS.iter().chain(more).map(ToString::to_string));
+        words
+    }
+
+    /// Compares the verdicts on all claims, and returns them.
+    pub fn compare(&self) -> Compared<Vec<String>> {
+        let deployed = self.deploy().map_err(told)?;
+        let Deployed { session, reference, bounds, output, .. } = &deployed;
+        let program = lower(&session.analysis, output).map_err(told)?;
+        let program = session.program(&program).map_err(|error| told(error.into()))?;
+        let claims = reference.claims();
+        let rng = &mut Rng::new(self.seed);
+        let mut runs =
+            |network| Runs::new(session, &program, network, bounds.stops, rng).map_err(told);
+        let own = runs(bounds.lossy())?;
+        let harsh = runs(Network { duplicate: 2, crash: 1, ..Network::RELIABLE })?;
+        let witnesses =
+            own.judge(reference, &claims).into_iter().zip(harsh.judge(reference, &claims));
+        let mut alone = Vec::new();
+        let mut words = Vec::new();
+        for (claim, (witness, harsh)) in claims.iter().zip(witnesses) {
+            let findings = deployed.search(&[*claim], REDUCED)?;
+            let mut compared = deployed.agrees(&findings, &witness, &harsh, own.is_whole);
+            // If the runs are not all, only another search can confirm a verdict.
+            if !own.is_whole || words.len() % 4 == 0 {
+                let plain = deployed.search(&[*claim], &["--plain"])?;
+                compared = compared
+                    .and_then(|()| deployed.agrees(&plain, &witness, &harsh, own.is_whole))
+                    .and_then(|()| same_verdict(&findings, &plain));
+            }
+            compared.map_err(|difference| format!("{}: {difference}", reference.name(*claim)))?;
+            words.push(match &findings.claims[0].status {
+                Status::NotEvaluated(reason) => format!("not evaluated: {}", cause(reason)),
+                status if own.is_whole => format!("{}, all runs", word(status)),
+                status => format!("{}, some runs", word(status)),
+            });
+            alone.push(word(&findings.claims[0].status));
+        }
+        let together = deployed.search(&claims, REDUCED)?;
+        for (own, alone) in together.claims.iter().zip(alone) {
+            let both = [word(&own.status), alone];
+            if both[0] != both[1] && !both.contains(&OPEN) {
+                return Err(format!("{}: together and alone {both:?}", reference.name(own.claim)));
+            }
+        }
+        Ok(words)
+    }
+
+    fn deploy(&self) -> Outcome<Deployed<'_>> {
+        let line = Line::parse_from(self.command(&[]));
+        let output = Output::new(&line.output);
+        let analysis = evc_driver::analyse(&Disk, &self.folder.join("f.evml").to_string_lossy());
+        let analysis = analysis.expect("the file is there");
+        assert!(analysis.is_sound(), "{:?}", analysis.diagnostics);
+        let mut session = deploy(analysis, &self.folder.join("f.toml"), &output)?;
+        if let Some(liar) = &line.arguments.byzantine {
+            session = session.with_liars(&[Loc::lookup(liar).expect("it is a node")]);
+        }
+        let bounds = line.arguments.watch(&session)?.bounds;
+        Ok(Deployed { case: self, reference: reference(&session)?, session, bounds, output })
+    }
+}
+
+impl Deployed<'_> {
+    /// What `evc verify` finds with further options.
+    fn search(&self, claims: &[Claim], more: &[&str]) -> Compared<Findings> {
+        let Line { arguments, .. } = Line::parse_from(self.case.command(more));
+        let watch = arguments.watch(&self.session).map_err(told)?;
+        let found =
+            find(&self.session, (&self.reference, claims), &watch, arguments.engine, &self.output);
+        let (findings, _) = found.map_err(told)?;
+        match &findings.found {
+            Some(found) if findings.is_contradicted => {
+                let name = found.claim.as_ref().map(|(claim, _)| self.reference.name(*claim));
+                Err(format!("a random run violates {name:?}, which was verified with {more:?}"))
+            }
+            _ => Ok(findings),
+        }
+    }
+
+    /// Compares a verdict with those on the runs of its environment, and of a harsh one.
+    fn agrees(
+        &self,
+        findings: &Findings,
+        own: &Witness,
+        harsh: &Witness,
+        is_whole: bool,
+    ) -> Compared {
+        let judgement = &findings.claims[0];
+        let counterexample = match judgement.environment {
+            Environment::AnyNetwork => own.prefix.as_ref().or(harsh.prefix.as_ref()),
+            Environment::Searched => own.prefix.as_ref(),
+            Environment::CompleteRuns if self.bounds.keeping == Keeping::Possible => None,
+            Environment::CompleteRuns => own.complete.as_ref(),
+        };
+        // An assumption speaks of the run so far, so a later event can excuse a violation.
+        let is_assumed = self.case.protocol.specification.contains("assume ");
+        let is_violated = own.complete.is_some() || is_assumed && own.prefix.is_some();
+        match (word(&judgement.status), counterexample) {
+            (verdict @ ("held" | "vacuous"), Some(run)) => {
+                Err(format!("it is {verdict}, and this run violates it:\n{}", run.to_json_lines()))
+            }
+            ("violated", _) if is_whole && !is_violated && own.is_decided => {
+                Err("it is violated, but no run violates it".to_owned())
+            }
+            ("vacuous", _) if own.applies && matches!(judgement.claim, Claim::Property(_)) => {
+                Err("it is vacuous, but applies to a run".to_owned())
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+/// The word for all verdicts that say nothing.
+const OPEN: &str = "open";
+
+fn word(status: &Status) -> &'static str {
+    match status {
+        Status::Held(_) => "held",
+        Status::Vacuous(_) | Status::Unsupposed(_) => "vacuous",
+        Status::Violated => "violated",
+        Status::Covered | Status::Unasked | Status::NotEvaluated(_) => OPEN,
+    }
+}
+
+/// The beginning of the reason for which a claim is not evaluated, without its place.
+fn cause(reason: &str) -> String {
+    let reason = reason
+        .strip_prefix("f.evml:")
+        .map_or(reason, |rest| rest.trim_start_matches(|own: char| !own.is_alphabetic()));
+    reason.split(' ').take(8).collect::<Vec<_>>().join(" ")
+}
+
+/// Compares the verdicts with and without reductions, and the lengths of shortest counterexamples.
+fn same_verdict(reduced: &Findings, plain: &Findings) -> Compared {
+    let words = [reduced, plain].map(|findings| word(&findings.claims[0].status));
+    let lengths = [reduced, plain].map(|findings| {
+        let found = findings.found.as_ref().filter(|found| found.length == Length::Shortest);
+        let found = found.filter(|found| !matches!(found.end, End::Repeated { .. }))?;
+        Some((found.end, found.choices.len()))
+    });
+    match lengths {
+        _ if words[0] != words[1] && !words.contains(&OPEN) => {
+            Err(format!("with and without reductions {words:?}"))
+        }
+        [Some(one), Some(other)] if one.0 == other.0 && one.1 != other.1 => {
+            Err(format!("shortest counterexamples with and without reductions: {lengths:?}"))
+        }
+        _ => Ok(()),
+    }
+}
+
+fn told(failure: Failure) -> String {
+    match failure {
+        Failure::Input(reason) | Failure::Environment(reason) => format!("error: {reason}"),
+        Failure::Reported | Failure::Incomplete => "it is refused".to_owned(),
+    }
+}

@@ -1,0 +1,277 @@
+//! A plain checker: the simulator makes every run that a network allows, and the definition of the
+//! language judges each of them.
+//!
+//! It shares neither states, reductions nor the translation of claims with `evc verify`.
+
+use std::collections::BTreeSet;
+
+use evc_check::{Delays, Links, Network};
+use evc_deployment::{Deployment, machines};
+use evc_interp::{Machine, Messages, Program};
+use evc_reference::{Claim, Reference, Run, Verdict};
+use evc_runtime::rng::Rng;
+use evc_runtime::sim::{Options, Pending, Schedule, Step, World};
+use evc_runtime::trace::{Choice, Incident, Trace};
+use evc_runtime::{Header, Loc, Record, Schema, Value};
+
+use crate::failure::{Outcome, input};
+
+/// The maximum number of runs, with their beginnings, if all are judged.
+const RUNS_MAX: usize = 500;
+
+/// The number of random runs otherwise.
+const RANDOM_RUNS: usize = 8;
+
+/// The maximum number of steps of a random run.
+const STEPS_MAX: usize = 24;
+
+/// How many messages are duplicated, and how many lies are told, if there may be any number.
+const REPETITIONS: u32 = 2;
+
+/// Runs of a protocol, with their beginnings.
+pub struct Runs<'a> {
+    all: Vec<Player<'a>>,
+    /// Whether there are no others.
+    pub is_whole: bool,
+}
+
+/// What some runs say of a claim.
+#[derive(Clone)]
+pub struct Witness {
+    /// A run that violates it, complete or not.
+    pub prefix: Option<Trace>,
+    /// A complete run that violates it.
+    pub complete: Option<Trace>,
+    /// Whether a complete run fulfils it, and not vacuously.
+    pub applies: bool,
+    /// Whether each run has a verdict.
+    pub is_decided: bool,
+}
+
+impl<'a> Runs<'a> {
+    /// All runs if there are few, otherwise random ones. So many nodes may stop.
+    pub fn new(
+        session: &'a Deployment,
+        program: &Program,
+        network: Network,
+        stops: u32,
+        rng: &mut Rng,
+    ) -> Outcome<Self> {
+        let first = Player::new(session, program, network, stops)?;
+        let mut all = vec![first.clone()];
+        let mut is_whole = session.liars.is_empty() && network.duplicate != Network::ANY;
+        let mut next = 0;
+        while let Some(run) = all.get(next).filter(|_| all.len() <= RUNS_MAX).cloned() {
+            for own in run.moves() {
+                let after = run.after(own)?;
+                is_whole &= after.is_some();
+                all.extend(after);
+            }
+            next += 1;
+        }
+        if next == all.len() {
+            return Ok(Self { all, is_whole });
+        }
+        all.truncate(1);
+        for _ in 0..RANDOM_RUNS {
+            let mut run = first.clone();
+            for _ in 0..STEPS_MAX {
+                let mut moves = run.moves();
+                let own = (!moves.is_empty())
+                    .then(|| moves.swap_remove(rng.below(moves.len() as u64) as usize));
+                let Some(after) = own.map(|own| run.after(own)).transpose()?.flatten() else {
+                    break;
+                };
+                all.push(after.clone());
+                run = after;
+            }
+        }
+        Ok(Self { all, is_whole: false })
+    }
+
+    /// What the runs say of each claim.
+    pub fn judge(&self, reference: &Reference, claims: &[Claim]) -> Vec<Witness> {
+        let none = Witness { prefix: None, complete: None, applies: false, is_decided: true };
+        let mut witnesses = vec![none; claims.len()];
+        for player in &self.all {
+            let trace = player.trace();
+            let waiting = player.waiting();
+            let is_complete = waiting.len() <= player.stops as usize;
+            let run =
+                Run::of(&trace).expect("it was simulated").among(player.session.config.internal());
+            let run = if is_complete { run.ended(waiting) } else { run };
+            for (witness, verdict) in witnesses.iter_mut().zip(reference.judge(&run, claims)) {
+                match verdict {
+                    Verdict::Violated(_) => {
+                        witness.prefix.get_or_insert_with(|| trace.clone());
+                        if is_complete {
+                            witness.complete.get_or_insert_with(|| trace.clone());
+                        }
+                    }
+                    Verdict::Held(samples) => witness.applies |= is_complete && samples.is_empty(),
+                    Verdict::NotEvaluated(_) => witness.is_decided &= !is_complete,
+                    Verdict::Vacuous(_) => {}
+                }
+            }
+        }
+        witnesses
+    }
+}
+
+/// What the environment can do in one step.
+enum Move {
+    Deliver(u64),
+    /// It delivers a copy of a message, which stays in flight.
+    Repeat(u64),
+    Lose(u64),
+    Restart(Loc),
+    Act(Loc, usize),
+    /// The liar sends a node what some node has sent.
+    Lie(Loc, Header, Value),
+}
+
+/// A run so far.
+#[derive(Clone)]
+struct Player<'a> {
+    session: &'a Deployment,
+    /// What the environment may still do.
+    network: Network,
+    stops: u32,
+    world: World<Machine, Messages>,
+    records: Vec<Record>,
+    incidents: Vec<Incident>,
+}
+
+impl<'a> Player<'a> {
+    /// A run without steps.
+    fn new(
+        session: &'a Deployment,
+        program: &Program,
+        mut network: Network,
+        stops: u32,
+    ) -> Outcome<Self> {
+        let config = &session.config;
+        let schedule = match network.delays {
+            Delays::Any => Schedule::Fifo,
+            Delays::Timed => Schedule::Timed,
+        };
+        let options = Options { schedule, ..Options::calm(config.boot) };
+        let nodes = machines(program, config.internal())?;
+        let mut world = World::new(program.schema(), nodes, config.external().collect(), options);
+        for (to, msg) in session.messages(&program.schema())? {
+            world.post(to, msg);
+        }
+        network.duplicate = network.duplicate.min(REPETITIONS);
+        network.lies = if session.liars.is_empty() { 0 } else { network.lies.min(REPETITIONS) };
+        Ok(Self { session, network, stops, world, records: Vec::new(), incidents: Vec::new() })
+    }
+
+    fn trace(&self) -> Trace {
+        let trace = Trace::new(self.records.clone(), self.world.summary());
+        trace.with_incidents(self.incidents.clone()).with_liars(self.session.liars.clone())
+    }
+
+    /// The nodes at which something has to happen in the end.
+    fn waiting(&self) -> BTreeSet<Loc> {
+        let is_fair = self.session.analysis.hir.messages.iter().any(|message| message.fair);
+        let acting = self.world.offered().into_iter().filter(|_| is_fair).map(|own| own.at);
+        self.deliverable().iter().map(|own| own.to).chain(acting).collect()
+    }
+
+    /// What can happen next.
+    fn moves(&self) -> Vec<Move> {
+        let Network { drop, duplicate, crash, lies, links, .. } = self.network;
+        let mut moves = Vec::new();
+        for own in self.deliverable() {
+            let is_remote = own.from != Some(own.to) && !is_boot(&own);
+            let is_linked = links == Links::Fifo && own.linked;
+            moves.push(Move::Deliver(own.message));
+            moves.extend((drop > 0 && is_remote).then_some(Move::Lose(own.message)));
+            moves.extend(
+                (duplicate > 0 && is_remote && !is_linked).then_some(Move::Repeat(own.message)),
+            );
+        }
+        let pending = self.world.pending();
+        let is_up = |loc: &Loc| !pending.iter().any(|own| own.to == *loc && is_boot(own));
+        let nodes = self.session.config.internal().filter(|loc| crash > 0 && is_up(loc));
+        moves.extend(nodes.map(Move::Restart));
+        let offered = self.world.offered().into_iter().filter(|own| is_up(&own.at));
+        moves.extend(offered.map(|own| Move::Act(own.at, own.place)));
+        // The header of an output has one token.
+        let sent = self.records.last().into_iter().flat_map(|record| &record.sends);
+        for send in sent.filter(|send| lies > 0 && send.header.tokens().len() > 1) {
+            let nodes = self.session.config.internal().filter(is_up);
+            moves.extend(nodes.map(|to| Move::Lie(to, send.header.clone(), send.value.clone())));
+        }
+        moves
+    }
+
+    /// The run with another step; `None` if more equal messages are in flight then than the network
+    /// allows.
+    fn after(&self, own: Move) -> Outcome<Option<Self>> {
+        let mut next = self.clone();
+        let Self { network, world, .. } = &mut next;
+        let mut choose = |budget: &mut u32, choices: &[Choice]| {
+            *budget -= 1;
+            choices.iter().map(|choice| world.choose(*choice)).collect()
+        };
+        let steps: Result<Vec<Step>, _> = match own {
+            Move::Deliver(message) => choose(&mut 1, &[Choice::Deliver(message)]),
+            Move::Act(loc, place) => choose(&mut 1, &[Choice::Act(loc, place)]),
+            Move::Lose(message) => choose(&mut network.drop, &[Choice::Lose(message)]),
+            Move::Repeat(message) => choose(
+                &mut network.duplicate,
+                &[Choice::Duplicate(message), Choice::Deliver(message)],
+            ),
+            Move::Restart(loc) => choose(
+                &mut network.crash,
+                &[Choice::Crash(loc), Choice::Recover(loc, network.recovery)],
+            ),
+            Move::Lie(to, header, body) => {
+                network.lies -= 1;
+                let msg = world.schema().message(&header, &body).expect("it was sent");
+                world.lie(self.session.liars[0], to, msg).map(|step| vec![step])
+            }
+        };
+        for step in steps.map_err(input)? {
+            match step {
+                Step::Event(record) => next.records.push(*record),
+                Step::Incident(incident) => next.incidents.push(incident),
+            }
+        }
+        let pending = next.world.pending();
+        let copies = |own: &Pending| {
+            let same = |other: &&Pending| {
+                (own.to, &own.header, &own.value) == (other.to, &other.header, &other.value)
+            };
+            pending.iter().filter(same).count() as u32
+        };
+        Ok(pending.iter().all(|own| copies(own) <= self.network.copies).then_some(next))
+    }
+
+    /// The messages that can be delivered next.
+    fn deliverable(&self) -> Vec<Pending> {
+        let Self { world, network, .. } = self;
+        let mut pending = world.pending();
+        // A node that has restarted refuses the messages that it sent to itself before, and its old
+        // boot message.
+        pending.retain(|own| world.clone().choose(Choice::Deliver(own.message)).is_ok());
+        let boots: BTreeSet<Loc> =
+            pending.iter().filter(|own| is_boot(own)).map(|own| own.to).collect();
+        let next_ms = pending.iter().map(|own| own.due_ms).min().unwrap_or_default();
+        let now_ms = if boots.is_empty() { next_ms.max(world.now_ms()) } else { world.now_ms() };
+        let all = pending.clone();
+        pending.retain(|own| {
+            let is_behind =
+                network.links == Links::Fifo && all.iter().any(|other| own.is_behind(other));
+            (is_boot(own) || !boots.contains(&own.to))
+                && (network.delays == Delays::Any || own.due_ms <= now_ms)
+                && !is_behind
+        });
+        pending
+    }
+}
+
+fn is_boot(own: &Pending) -> bool {
+    own.header == Header::boot()
+}

@@ -1,0 +1,118 @@
+//! The range of a variable that a proposition only compares.
+//!
+//! Nothing tells apart the values with which it is never compared, so one stands for all of them.
+//! This decides `exists v. forall e w. C observes w @ e => w = v`, although there are infinitely
+//! many `v`.
+
+use evc_hir::ty::{Con, View};
+use evc_hir::{Builtin, Expr, ExprKind, LocalId};
+
+use super::Judge;
+use super::range::{Occurring, Range, leads, locals};
+use crate::datum::Datum;
+use crate::meaning::Env;
+use crate::stack;
+
+/// The values with which a variable can be compared.
+struct Comparisons<'e> {
+    variable: LocalId,
+    /// The variables without values, including this one.
+    unbound: Vec<LocalId>,
+    env: &'e Env,
+    values: Occurring,
+}
+
+impl Judge<'_> {
+    /// All values with which a variable of a type with many can be compared, and another one.
+    /// `None` if the body computes with the variable, or these values are not known. The `others`
+    /// have no values yet.
+    pub(super) fn compared(
+        &mut self,
+        variable: LocalId,
+        others: &[LocalId],
+        body: &Expr,
+        env: &Env,
+    ) -> Option<Range> {
+        let hir = &self.reference.program.hir;
+        let ty = hir[variable].scheme.ty;
+        if matches!(hir.types.view(ty), View::Con(Con::Event, _))
+            || self.reference.few(ty).is_some()
+        {
+            return None;
+        }
+        let unbound = [&[variable], others].concat();
+        let values = (*self.occurring()).clone();
+        let mut comparisons = Comparisons { variable, unbound, env, values };
+        self.collect(body, &mut comparisons)?;
+        let mut values = comparisons.values.values(self.reference, ty).unwrap_or_default();
+        stack::spend(values.len() as u64);
+        values.push(Datum::fresh(variable.0 as usize).meaning);
+        Some(Range { values: values.into(), complete: true })
+    }
+
+    /// Adds the values that the observations and equations of a proposition give to variables.
+    fn collect(&mut self, expr: &Expr, found: &mut Comparisons<'_>) -> Option<()> {
+        match &expr.kind {
+            ExprKind::Logic(_, a, b) | ExprKind::And(a, b) | ExprKind::Or(a, b) => {
+                self.collect(a, found)?;
+                self.collect(b, found)
+            }
+            ExprKind::Quantified(_, variables, body) => {
+                found.unbound.extend(variables);
+                self.collect(body, found)
+            }
+            ExprKind::Holds(body) => self.collect(body, found),
+            ExprKind::Observes(class, value, _) => {
+                let is_part = found.count(value) == 0
+                    || found.count(value) == 1 && leads(value, found.variable, &mut Vec::new());
+                (is_part && found.is_known(class))
+                    .then(|| self.produced(class, found.env, &mut found.values))
+            }
+            _ => match expr.spine() {
+                (Expr { kind: ExprKind::Builtin(Builtin::Negation | Builtin::Not), .. }, args) => {
+                    args.iter().try_for_each(|operand| self.collect(operand, found))
+                }
+                (
+                    Expr { kind: ExprKind::Builtin(Builtin::Equal | Builtin::Unequal), .. },
+                    sides,
+                ) => sides.iter().try_for_each(|side| self.collect_side(side, found)),
+                _ => (found.count(expr) == 0).then_some(()),
+            },
+        }
+    }
+
+    /// Adds the value of one side of an equation.
+    fn collect_side(&mut self, side: &Expr, found: &mut Comparisons<'_>) -> Option<()> {
+        let reference = self.reference;
+        let types = &reference.program.hir.types;
+        // The equality of a declared type may differ from that of structures.
+        let is_declared = |view: View<'_>| matches!(view, View::Con(Con::Named(..), _));
+        if found.count(side) > 0 {
+            let is_variable = matches!(side.kind, ExprKind::Local(..));
+            return (is_variable && !types.any(side.ty, &is_declared)).then_some(());
+        }
+        if found.is_known(side) {
+            found.values.add(reference, &reference.eval(side, found.env).ok()?, side.ty);
+            return Some(());
+        }
+        // The other variables take their values from observations and equations, too.
+        (matches!(side.kind, ExprKind::Local(..)) || reference.few(side.ty).is_some()).then_some(())
+    }
+}
+
+impl Comparisons<'_> {
+    /// Whether all variables of an expression have values.
+    fn is_known(&self, expr: &Expr) -> bool {
+        !locals(expr).iter().any(|local| self.unbound.contains(local))
+    }
+
+    /// How often an expression mentions the variable.
+    fn count(&self, expr: &Expr) -> usize {
+        let mut count = 0;
+        expr.each(&mut |part| {
+            count +=
+                usize::from(matches!(part.kind, ExprKind::Local(id, _) if id == self.variable));
+        });
+        count
+    }
+}

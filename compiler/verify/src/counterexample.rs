@@ -1,0 +1,254 @@
+//! Counterexamples: the simulator replays the run that a search has found, and the definition of
+//! the language confirms that it violates the claim.
+
+use evc_chart::history::Journal;
+use evc_check::{Breach, Choice, Delays, Network};
+use evc_claims::Refused;
+use evc_interp::Message;
+use evc_reference::judge::{Shown, Violation};
+use evc_reference::{Claim, Run, Verdict};
+use evc_runtime::trace::Trace;
+
+use crate::replay::Replayed;
+use crate::task::Task;
+use crate::trouble::{Outcome, Trouble, input};
+
+/// The maximum number of ways to deliver equal messages with different causes that are tried.
+const VARIANTS_MAX: usize = 256;
+
+/// How a violating run continues.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum End {
+    /// In any way; it remains a violation.
+    Any,
+    /// It ends: no message is in flight.
+    Over,
+    /// Its last steps repeat for ever.
+    Repeated {
+        /// How many steps repeat.
+        steps: usize,
+        /// Whether other steps could fulfil the property at any time.
+        could_keep: bool,
+    },
+}
+
+/// How short a violating run is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Length {
+    /// No shorter run violates anything.
+    Shortest,
+    /// Each of its steps is necessary for the violation.
+    Needed,
+    /// There was no time to remove unnecessary steps.
+    Any,
+}
+
+/// A violating run, replayed by the simulator.
+pub struct Found {
+    /// The network on which it happens.
+    pub network: Network,
+    /// The choices of the environment.
+    pub choices: Vec<Choice<Message>>,
+    /// The run.
+    pub trace: Trace,
+    /// The states of the processes during the run.
+    pub journal: Journal,
+    /// How short the run is.
+    pub length: Length,
+    /// How the run continues.
+    pub end: End,
+    /// The violated claim, with the reason; `None` if a step faults.
+    pub claim: Option<(Claim, Violation)>,
+}
+
+impl Found {
+    /// The shorter of two counterexamples, or the first if they are equally long.
+    pub(crate) fn shorter(first: Option<Self>, second: Self) -> Option<Self> {
+        first.into_iter().chain([second]).min_by_key(|own| own.choices.len())
+    }
+}
+
+/// A run that seems to violate something.
+pub(crate) struct Suspect<'c> {
+    pub(crate) network: Network,
+    /// The claim that it seems to violate, unless it ends in a fault.
+    pub(crate) claim: Option<Claim>,
+    pub(crate) end: End,
+    pub(crate) choices: &'c [Choice<Message>],
+    /// Whether no shorter run violates anything.
+    pub(crate) is_shortest: bool,
+}
+
+/// Why a suspect is no counterexample.
+pub(crate) enum Refuted {
+    /// The definition of the language says this of it.
+    Judged(Refused),
+    /// It is infinite, but no time passes in it while messages wait for that.
+    Zeno,
+}
+
+impl From<Refuted> for Refused {
+    fn from(refuted: Refuted) -> Self {
+        match refuted {
+            Refuted::Judged(reason) => reason,
+            Refuted::Zeno => Self::new("no time passes in the run that could violate it"),
+        }
+    }
+}
+
+impl Task<'_> {
+    /// The run of a trace. As in a search, the values of the first messages occur from the start.
+    pub(crate) fn run(&self, trace: &Trace) -> Outcome<Run> {
+        let run = Run::of(trace).map_err(input)?;
+        Ok(run.among(self.deployment.config.internal()).knowing(self.messages()?))
+    }
+
+    /// Why a run violates a claim, according to the definition of the language; otherwise why it
+    /// does not.
+    pub(crate) fn judge(&self, claim: Claim, run: &Run) -> Result<Violation, Refused> {
+        match self.reference.judge(run, &[claim]).pop().expect("each claim gets a verdict") {
+            Verdict::Violated(violation) => Ok(violation),
+            Verdict::NotEvaluated(obstacle) => Err(Refused::new(obstacle)),
+            verdict => Err(Refused::new(format!(
+                "a run has the events that could violate it, but for this run it is {verdict}"
+            ))),
+        }
+    }
+
+    /// Replays and shortens a run that ends, and violates a claim or ends in a fault.
+    pub(crate) fn confirm(&self, suspect: &Suspect<'_>) -> Outcome<Result<Found, Refused>> {
+        let name =
+            |claim| format!("the {} {}", self.reference.kind(claim), self.reference.name(claim));
+        self.supervisor
+            .suspect(Some(suspect.claim.map_or_else(|| "that no step faults".into(), name)));
+        let found = self.shortened(suspect);
+        self.supervisor.suspect(None);
+        found
+    }
+
+    fn shortened(&self, suspect: &Suspect<'_>) -> Outcome<Result<Found, Refused>> {
+        let Suspect { network, claim, end, choices, is_shortest } = *suspect;
+        let setup = self.setup(network);
+        let judged = |trace: &Trace| {
+            let run = self.run(trace)?;
+            let judged = claim.map(|claim| Ok((claim, self.judge(claim, &run)?)));
+            Ok::<_, Trouble>(judged.transpose())
+        };
+        if let Err(reason) = judged(&setup.replay(choices)?.trace)? {
+            return Ok(Err(reason));
+        }
+        // The choices that are possible, if these still violate the claim.
+        let violates = |choices: &[Choice<Message>]| {
+            if self.supervisor.is_over() {
+                return Ok(None);
+            }
+            let replayed = setup.try_replay(choices, &[])?;
+            let mut records = replayed.trace.records().iter();
+            let is_wrong = match claim {
+                Some(_) => {
+                    (end != End::Over || replayed.is_over) && judged(&replayed.trace)?.is_ok()
+                }
+                None => {
+                    records.any(|record| record.fault.is_some() || record.offer_fault.is_some())
+                }
+            };
+            Ok::<_, Trouble>(is_wrong.then_some(replayed.choices))
+        };
+        // A breadth-first search makes no unnecessary choices, but may duplicate a message
+        // needlessly.
+        let mut choices = match is_shortest {
+            true => choices.to_vec(),
+            false => evc_check::shorten(choices.to_vec(), violates)?,
+        };
+        for at in 0..choices.len() {
+            let Choice::Duplicate(flight) = &choices[at] else { continue };
+            let mut calmer = choices.clone();
+            calmer[at] = Choice::Deliver(flight.clone());
+            if violates(&calmer)?.is_some_and(|made| made.len() == choices.len()) {
+                choices = calmer;
+            }
+        }
+        let Replayed { trace, journal, .. } = setup.replay(&choices)?;
+        let length = match is_shortest {
+            true => Length::Shortest,
+            false if self.supervisor.is_over() => Length::Any,
+            false => Length::Needed,
+        };
+        Ok(judged(&trace)?.map(|claim| Found {
+            network,
+            choices,
+            trace,
+            journal,
+            length,
+            end,
+            claim,
+        }))
+    }
+
+    /// Replays a run through the state graph. A search does not say which of several equal messages
+    /// arrives, so these are tried in turn.
+    pub(crate) fn confirm_breach(
+        &self,
+        claim: Claim,
+        breach: &Breach<Message>,
+        network: Network,
+    ) -> Outcome<Result<Found, Refuted>> {
+        let Breach { choices, is_complete, repeated, could_keep, stopped } = breach;
+        let end = match *repeated {
+            0 if *is_complete => End::Over,
+            0 => End::Any,
+            steps => End::Repeated { steps, could_keep: *could_keep },
+        };
+        let setup = self.setup(network);
+        let twice = [choices, &choices[choices.len() - repeated..]].concat();
+        let mut copies = Vec::new();
+        let mut first_reason = None;
+        for _ in 0..VARIANTS_MAX {
+            let Replayed { trace, journal, waits, .. } = setup.replay_with(choices, &copies)?;
+            let longer = setup.replay_with(&twice, &copies)?;
+            let time = |trace: &Trace| trace.records().last().map(|record| record.time_ms);
+            let is_timed = network.delays == Delays::Timed && *repeated > 0;
+            if is_timed && waits && time(&longer.trace) == time(&trace) {
+                return Ok(Err(Refuted::Zeno));
+            }
+            let judged = match self.reference.is_convergence(claim) {
+                true => {
+                    let run = self.run(&trace)?;
+                    self.judge(claim, &run.ended(stopped.iter().copied()))
+                }
+                false => self.judge_again(claim, &trace, &longer.trace)?,
+            };
+            match judged {
+                Ok(violation) => {
+                    let claim = Some((claim, violation));
+                    let choices = choices.clone();
+                    let length = Length::Shortest;
+                    return Ok(Ok(Found { network, choices, trace, journal, length, end, claim }));
+                }
+                Err(reason) => first_reason.get_or_insert(reason),
+            };
+            let Some(next) = longer.next_copies() else { break };
+            copies = next;
+        }
+        Ok(Err(Refuted::Judged(first_reason.expect("one way was tried"))))
+    }
+
+    /// Judges a run whose last steps repeat, given the run that takes them a second time. What was
+    /// open before that, and still is, stays open for ever.
+    fn judge_again(
+        &self,
+        claim: Claim,
+        once: &Trace,
+        twice: &Trace,
+    ) -> Outcome<Result<Violation, Refused>> {
+        let steps = (once.records().len() + once.incidents().len()) as u64;
+        let is_late =
+            |(_, value): &(String, Shown)| matches!(value, Shown::Event(at) if at.step >= steps);
+        Ok(self.judge(claim, &self.run(twice)?).and_then(|violation| {
+            match violation.variables.iter().any(is_late) {
+                true => Err(Refused::new("a run that repeats forever fulfils it late each time")),
+                false => Ok(violation),
+            }
+        }))
+    }
+}

@@ -1,0 +1,302 @@
+//! Checks claims about classes with arbitrary arguments as one instance for each value.
+//!
+//! A *general* claim holds if all its instances do. The searches find out which values occur, and
+//! the plan begins again until there are no new ones.
+
+use std::collections::BTreeMap;
+
+use evc_claims::{Arguments, Automaton, Candidates, Refused, instantiate};
+use evc_deployment::Deployment;
+use evc_hir::ty::{Con, TyId};
+use evc_hir::{LocalId, Param, ParamId};
+use evc_reference::Claim;
+use evc_reference::judge::Shown;
+use evc_runtime::Value;
+
+use crate::bounds::ReductionKind;
+use crate::counterexample::{End, Found, Length};
+use crate::findings::{Environment, Findings, Judgement, Status};
+use crate::observations::Occurring;
+use crate::task::Task;
+use crate::trouble::Outcome;
+
+/// The maximum number of instances of a claim.
+const INSTANCES_MAX: usize = 64;
+
+/// The claims of a verification, and those that the rounds judge instead.
+pub(crate) struct Instances {
+    claims: Vec<(Claim, Arguments)>,
+    instances: Vec<Instance>,
+    /// The values that are tried for each general claim, or why it has no instances.
+    tried: BTreeMap<Claim, Result<Candidates, Refused>>,
+    /// The general claims of which an observation faults.
+    faulty: Vec<Claim>,
+    /// The values that may occur, and those that certainly do.
+    occurring: Occurring,
+    certain: Occurring,
+    /// Whether searches must visit states, to find out which values really occur.
+    needs_states: bool,
+    /// Whether a search has seen all values.
+    is_closed: bool,
+}
+
+/// A claim that rounds judge.
+struct Instance {
+    claim: Claim,
+    /// The claim of the text that it stands for.
+    of: Claim,
+    /// The variables of that claim with their values.
+    values: Vec<(String, Value)>,
+}
+
+impl Instances {
+    pub(crate) fn new(task: &Task<'_>, claims: &[Claim]) -> Self {
+        Self {
+            claims: claims
+                .iter()
+                .map(|claim| (*claim, Arguments::of(&task.reference, *claim)))
+                .collect(),
+            instances: Vec::new(),
+            tried: BTreeMap::new(),
+            faulty: Vec::new(),
+            occurring: Occurring::default(),
+            certain: Occurring::default(),
+            needs_states: false,
+            is_closed: false,
+        }
+    }
+
+    /// The claims that rounds judge.
+    pub(crate) fn claims(&self) -> Vec<Claim> {
+        self.instances.iter().map(|own| own.claim).collect()
+    }
+
+    /// The values that are tried for each general claim if these occur.
+    fn candidates(
+        &self,
+        whole: &Task<'_>,
+        occurring: &Occurring,
+    ) -> Outcome<BTreeMap<Claim, Result<Candidates, Refused>>> {
+        let mut general = self.claims.iter().filter(|(_, own)| !own.general.is_empty()).peekable();
+        if general.peek().is_none() {
+            return Ok(BTreeMap::new());
+        }
+        let reference = &whole.reference;
+        let mut universe = whole.universe()?;
+        occurring.messages.iter().for_each(|msg| universe.add_message(reference, msg));
+        for (class, value) in &occurring.produced {
+            let datum = reference.produced(*class, value);
+            datum.iter().for_each(|datum| universe.add(reference, *class, datum));
+        }
+        let candidates = |(claim, arguments): &(Claim, Arguments)| {
+            if self.faulty.contains(claim) {
+                return Err(Refused::new(
+                    "a class that it observes faults for some arguments that occur",
+                ));
+            }
+            let candidates = arguments.candidates(reference, &universe)?;
+            match candidates
+                .values
+                .iter()
+                .fold(1, |count: usize, own| count.saturating_mul(own.len()))
+            {
+                ..=INSTANCES_MAX => Ok(candidates),
+                count => Err(Refused::new(format!(
+                    "it has {count} instances to check, and at most {INSTANCES_MAX} are checked"
+                ))),
+            }
+        };
+        Ok(general.map(|own| (own.0, candidates(own))).collect())
+    }
+
+    /// Makes the instances for the values that occur. Returns the task with parameters for these
+    /// values, if any are needed.
+    pub(crate) fn instantiate<'a>(&mut self, whole: &Task<'a>) -> Outcome<Option<Task<'a>>> {
+        self.tried = self.candidates(whole, &self.occurring)?;
+        let plain = self.claims.iter().filter(|(claim, _)| !self.tried.contains_key(claim));
+        self.instances = plain
+            .map(|(claim, _)| Instance { claim: *claim, of: *claim, values: Vec::new() })
+            .collect();
+        let needs_locations = self.claims.iter().any(|(_, own)| own.has_others);
+        if self.tried.is_empty() && !needs_locations {
+            return Ok(None);
+        }
+        let mut deployment = whole.deployment.clone();
+        let loc = deployment.analysis.hir.types.atom(Con::Loc);
+        for place in whole.deployment.config.places.iter().filter(|_| needs_locations) {
+            add_parameter(&mut deployment, loc, Value::Loc(place.loc));
+        }
+        for (of, arguments) in &self.claims {
+            let Some(Ok(candidates)) = self.tried.get(of) else { continue };
+            let mut choices = vec![BTreeMap::new()];
+            for (variable, values) in arguments.general.iter().zip(&candidates.values) {
+                let ty = deployment.analysis.hir[*variable].scheme.ty;
+                let params =
+                    values.iter().map(|value| add_parameter(&mut deployment, ty, value.clone()));
+                let with = |param| {
+                    choices.iter().map(move |own| {
+                        own.clone().into_iter().chain([(*variable, param)]).collect()
+                    })
+                };
+                choices = params.flat_map(with).collect();
+            }
+            for params in choices {
+                let Deployment { analysis, values, .. } = &mut deployment;
+                let named = |(variable, param): (&LocalId, &ParamId)| {
+                    (analysis.hir[*variable].name.to_string(), values[param.0 as usize].clone())
+                };
+                let values = params.iter().map(named).collect();
+                let claim = instantiate(&mut analysis.hir, *of, &params);
+                self.instances.push(Instance { claim, of: *of, values });
+            }
+        }
+        let mut task = whole.with_instances(deployment)?;
+        // With symmetry, a value may represent another one that then does not occur.
+        task.bounds.reductions.remove(&ReductionKind::Symmetry);
+        if self.needs_states {
+            task.bounds.reductions.remove(&ReductionKind::Proof);
+        }
+        Ok(Some(task))
+    }
+
+    /// Takes the results of all rounds into account. Returns whether they have to be repeated with
+    /// other instances.
+    pub(crate) fn revise(
+        &mut self,
+        whole: &Task<'_>,
+        task: &Task<'_>,
+        findings: &Findings,
+        occurring: &Occurring,
+    ) -> Outcome<bool> {
+        if self.tried.is_empty() {
+            return Ok(false);
+        }
+        if let Some(found) = findings.found.as_ref().filter(|found| found.claim.is_none())
+            && let Some(claim) = self.faulting(task, found)?
+        {
+            self.faulty.push(claim);
+            return Ok(true);
+        }
+        self.is_closed |= findings.found.is_none() && findings.limit.is_none();
+        self.occurring.extend(occurring);
+        if !occurring.is_guess {
+            self.certain.extend(occurring);
+        }
+        // After a limit, the values that have occurred still have to be tried, but not if the user
+        // has ended the search.
+        if whole.supervisor.is_over() {
+            return Ok(false);
+        }
+        if self.candidates(whole, &self.occurring)? != self.tried {
+            return Ok(true);
+        }
+        let violated = findings.found.as_ref().and_then(|found| found.claim.as_ref());
+        let Some(instance) = violated.map(|(claim, _)| self.instance(*claim)) else {
+            return Ok(false);
+        };
+        let is_certain = match self.candidates(whole, &self.certain)?.remove(&instance.of) {
+            Some(Ok(own)) => instance
+                .values
+                .iter()
+                .all(|(_, value)| own.values.iter().flatten().any(|own| own == value)),
+            Some(Err(_)) => false,
+            None => true,
+        };
+        if !is_certain {
+            // The analysis of single processes has values that may never occur.
+            self.needs_states = true;
+            self.is_closed = false;
+            self.occurring = self.certain.clone();
+        }
+        Ok(!is_certain)
+    }
+
+    /// The general claim whose observations alone make the last step of a run fault.
+    fn faulting(&self, task: &Task<'_>, found: &Found) -> Outcome<Option<Claim>> {
+        if found
+            .trace
+            .records()
+            .iter()
+            .any(|record| record.fault.is_some() || record.offer_fault.is_some())
+        {
+            return Ok(None);
+        }
+        for Instance { claim, of, .. } in self.instances.iter().filter(|own| own.claim != own.of) {
+            let automaton = Automaton::of_violation(&task.reference, *claim);
+            let Ok(system) = automaton.and_then(|own| task.lower(&own.observed)) else { continue };
+            if task.observable(&system, found.network)?.faults(&found.choices) {
+                return Ok(Some(*of));
+            }
+        }
+        Ok(None)
+    }
+
+    fn instance(&self, claim: Claim) -> &Instance {
+        self.instances.iter().find(|own| own.claim == claim).expect("rounds judge only instances")
+    }
+
+    /// Replaces the verdicts on instances by those on the claims of the text.
+    pub(crate) fn gather(&self, whole: &Task<'_>, findings: &mut Findings) -> Outcome {
+        let is_partial = findings.found.is_some() || findings.limit.is_some();
+        let judgement = |(claim, _): &(Claim, Arguments)| {
+            let own = findings.claims.iter().filter(|own| self.instance(own.claim).of == *claim);
+            let environment = own.clone().map(|own| own.environment).max();
+            let mut status = match (own.map(|own| own.status.clone()).max(), self.tried.get(claim))
+            {
+                (Some(status), _) => status,
+                // More values may occur in the states that were not visited.
+                (None, Some(Err(reason))) if !is_partial || self.faulty.contains(claim) => {
+                    Status::NotEvaluated(reason.to_string())
+                }
+                (None, _) if is_partial => Status::Covered,
+                (None, _) => Status::Vacuous(BTreeMap::new()),
+            };
+            if let (Status::Held(samples) | Status::Vacuous(samples), Some(Ok(tried))) =
+                (&mut status, self.tried.get(claim))
+            {
+                samples.extend(tried.samples.clone());
+            }
+            Judgement {
+                claim: *claim,
+                status,
+                environment: environment.unwrap_or(Environment::Searched),
+            }
+        };
+        findings.claims = self.claims.iter().map(judgement).collect();
+        let Some(Found { claim: Some((claim, violation)), trace, length, end, .. }) =
+            &mut findings.found
+        else {
+            return Ok(());
+        };
+        let instance = self.instance(*claim);
+        let Some(Ok(tried)) = self.tried.get(&instance.of) else { return Ok(()) };
+        if !self.is_closed && !tried.samples.is_empty() && *length == Length::Shortest {
+            // With another value, a shorter run may violate the claim.
+            *length = Length::Needed;
+        }
+        // Also report the values of its variables, as the definition does if they occur in this
+        // run.
+        let is_finite = !matches!(end, End::Repeated { .. });
+        match whole.judge(instance.of, &whole.run(trace)?) {
+            Ok(general) if is_finite => *violation = general,
+            _ => {
+                let values = instance.values.iter().cloned();
+                violation.variables.extend(values.map(|(name, value)| (name, Shown::Value(value))));
+            }
+        }
+        *claim = instance.of;
+        Ok(())
+    }
+}
+
+/// Adds a parameter with a value.
+fn add_parameter(deployment: &mut Deployment, ty: TyId, value: Value) -> ParamId {
+    let hir = &mut deployment.analysis.hir;
+    let id = ParamId(hir.params.len() as u32);
+    // Names in specifications cannot contain spaces, so this name is unique.
+    let name = format!("argument {}", id.0).into();
+    let span = hir.main.as_ref().expect("a specification that runs has one").span;
+    hir.params.push(Param { name, ty, constraint: None, doc: None, span });
+    deployment.values.push(value);
+    id
+}

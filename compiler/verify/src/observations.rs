@@ -1,0 +1,86 @@
+//! Observations: the values of classes that processes send as additional messages.
+//!
+//! `evc_lower::observe` numbers these messages after the declared ones. An observer takes them out
+//! of what a step sends.
+
+use std::collections::BTreeSet;
+
+use evc_claims::Seen;
+use evc_hir::ty::TyId;
+use evc_interp::{Message, Messages};
+use evc_reference::Output;
+use evc_runtime::value::Msg;
+use evc_runtime::{Header, Loc, Schema, Send, Value};
+
+/// Separates observations and outputs from the messages between nodes.
+#[derive(Clone)]
+pub(crate) struct Observations {
+    pub(crate) schema: Messages,
+    /// The number of declared messages.
+    pub(crate) declared: usize,
+    /// The number of observed classes.
+    pub(crate) classes: usize,
+    /// The locations at which messages are outputs.
+    pub(crate) external: BTreeSet<Loc>,
+    /// The headers of fair actions.
+    pub(crate) fair: BTreeSet<Header>,
+    /// The messages that were handled or sent.
+    pub(crate) heard: BTreeSet<Message>,
+}
+
+impl Observations {
+    /// Removes the observations from the messages of a step, and returns them with its outputs.
+    pub(crate) fn take(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Seen {
+        let mut values = vec![Vec::new(); self.classes];
+        let class = |send: &Send<Message>| (send.msg.index? as usize).checked_sub(self.declared);
+        for send in sends.extract_if(.., |send| class(send).is_some()) {
+            let class = class(&send).expect("only observations are extracted");
+            values[class].push(send.msg.body);
+        }
+        self.heard.extend(sends.iter().map(|send| &send.msg).chain([msg]).cloned());
+        let outputs = sends.iter().filter(|send| self.external.contains(&send.to)).map(|send| {
+            let msg = Msg {
+                authentic: self.schema.authentic(&send.msg),
+                ..told(&send.msg, &self.schema)
+            };
+            Output { to: send.to, msg, is_delayed: send.delay_ms > 0 }
+        });
+        Seen { loc, values, outputs: outputs.collect() }
+    }
+
+    /// Whether an action that stays possible happens in the end.
+    pub(crate) fn is_fair(&self, action: &Message) -> bool {
+        self.fair.contains(self.schema.header(action))
+    }
+
+    /// The messages that have occurred.
+    pub(crate) fn occurring(&self) -> Occurring {
+        let messages = self.heard.iter().map(|msg| told(msg, &self.schema)).collect();
+        Occurring { messages, ..Occurring::default() }
+    }
+}
+
+/// Messages and values of classes that occur in some run.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Occurring {
+    /// The messages that are handled or sent.
+    pub(crate) messages: BTreeSet<Msg>,
+    /// The values of the classes of properties, each with the type of its class.
+    pub(crate) produced: BTreeSet<(TyId, Value)>,
+    /// Whether some come from the analysis of single processes, and so may never occur.
+    pub(crate) is_guess: bool,
+}
+
+impl Occurring {
+    /// Adds the values of other runs.
+    pub(crate) fn extend(&mut self, other: &Self) {
+        self.messages.extend(other.messages.iter().cloned());
+        self.produced.extend(other.produced.iter().cloned());
+        self.is_guess |= other.is_guess;
+    }
+}
+
+/// A message as the definition of the language represents it.
+pub(crate) fn told(msg: &Message, schema: &Messages) -> Msg {
+    Msg { header: schema.header(msg).clone(), body: schema.body(msg), authentic: false }
+}

@@ -1,0 +1,321 @@
+//! The plan of a verification: a list of rounds, and the loop that takes them.
+//!
+//! Nothing else repeats a search. A round ends with evidence about its claims, or with the reason
+//! for which it has to be repeated; [`Plan::follow`] decides what comes next.
+
+use std::collections::VecDeque;
+
+use evc_check::{Delays, Limit, Strategy};
+use evc_claims::{Automaton, Linearizable};
+use evc_deployment::Deployment;
+use evc_interp::Program;
+use evc_liars::Liars;
+use evc_reference::{Claim, Reference};
+
+use crate::findings::{Ending, Evidence, Findings, Searched};
+use crate::instances::Instances;
+use crate::observations::Occurring;
+use crate::refinement::Refinement;
+use crate::round::{Method, Question, Reason, Round};
+use crate::safety::Safety;
+use crate::supervisor::Meter;
+use crate::task::{Engines, Task, observation};
+use crate::trouble::{Outcome, Trouble};
+use crate::{causal, convergence, liveness, random_runs};
+
+/// The number of states of a trial with liars. It finds most values that occur, and shortest
+/// counterexamples, which transactions do not.
+const TRIAL_WITH_LIARS: u64 = 100_000;
+
+/// The number of states of a trial for a refinement. Visiting so many is faster than exploring
+/// large processes alone.
+const TRIAL_OF_REFINEMENT: u64 = 10_000;
+
+/// How often liars get new values after trials, and how often after whole searches.
+const NEW_LIES_MAX: usize = 3;
+
+/// How often a search in transactions is corrected before it gives way to one in single steps.
+const MISLED_MAX: usize = 8;
+
+/// Searches for runs that violate claims of a deployment. Also returns its compiled program.
+///
+/// # Errors
+/// If no result is possible, for a reason that the user can correct.
+pub fn verify(
+    engines: &Engines<'_>,
+    deployment: &Deployment,
+    reference: &Reference,
+    claims: &[Claim],
+) -> Outcome<(Findings, Program)> {
+    let system = evc_analysis::lower(&deployment.analysis).map_err(Trouble::NotLowered)?;
+    reference.at_ease(|reference| {
+        let whole = Task::new(engines, deployment.clone(), reference.clone(), &system)?;
+        let liars =
+            (!deployment.liars.is_empty()).then(|| liars(&whole, deployment, &system, claims));
+        let mut plan = Plan::new(whole, liars.transpose()?, claims)?;
+        let mut meter = engines.supervisor.begin();
+        while let Some(round) = plan.rounds.pop_front() {
+            if !plan.needs(&round) {
+                continue;
+            }
+            meter.round(&round);
+            if let Some(ending) = plan.take(&round, &mut *meter)? {
+                plan.follow(round, ending, &mut *meter)?;
+            }
+        }
+        Ok((plan.findings, plan.whole.plain))
+    })
+}
+
+/// The liars of a deployment, who know which differences its claims can observe.
+fn liars<'a>(
+    task: &Task<'_>,
+    deployment: &'a Deployment,
+    system: &'a evc_ir::System,
+    claims: &[Claim],
+) -> Outcome<Liars<'a>> {
+    let classes = claims.iter().map(|claim| match is_refinement(&task.reference, *claim) {
+        true => Refinement::observed(&task.reference, *claim).ok(),
+        false => Some(Automaton::of_violation(&task.reference, *claim).ok()?.observed.to_vec()),
+    });
+    let classes: Option<Vec<_>> = classes.collect();
+    let observed: Option<Vec<_>> =
+        classes.as_ref().map(|all| all.iter().flatten().map(observation).collect());
+    Ok(Liars::new(deployment, system, observed.as_deref(), task.bounds.bodies)?)
+}
+
+/// Whether a deterministic automaton decides a claim.
+fn is_refinement(reference: &Reference, claim: Claim) -> bool {
+    matches!(claim, Claim::Refinement(_)) || Linearizable::is(reference, claim)
+}
+
+/// The state of a verification.
+struct Plan<'a> {
+    /// The rounds that are still to be taken, in order.
+    rounds: VecDeque<Round>,
+    findings: Findings,
+    /// The specification as the user has written it.
+    whole: Task<'a>,
+    instances: Instances,
+    /// The specification with instances for general claims, if there are any.
+    instantiated: Option<Task<'a>>,
+    liars: Option<Liars<'a>>,
+    /// How often they have got new values after whole searches, and after trials.
+    new_lies: [usize; 2],
+    /// The values that have occurred since the plan began.
+    occurring: Occurring,
+    kept: Kept,
+}
+
+/// What the rounds for one question share.
+#[derive(Default)]
+struct Kept {
+    refinement: Option<Refinement>,
+    safety: Option<Safety>,
+    liveness: Option<Searched>,
+    /// How often a reduction was wrong.
+    misled: usize,
+}
+
+impl<'a> Plan<'a> {
+    fn new(whole: Task<'a>, liars: Option<Liars<'a>>, claims: &[Claim]) -> Outcome<Self> {
+        let mut plan = Self {
+            rounds: VecDeque::new(),
+            findings: Findings::default(),
+            instances: Instances::new(&whole, claims),
+            whole,
+            instantiated: None,
+            liars,
+            new_lies: [0; 2],
+            occurring: Occurring::default(),
+            kept: Kept::default(),
+        };
+        plan.begin(Reason::First)?;
+        Ok(plan)
+    }
+
+    fn task(&self) -> &Task<'a> {
+        self.instantiated.as_ref().unwrap_or(&self.whole)
+    }
+
+    /// Forgets all verdicts, and lists the rounds for the current lies and instances.
+    fn begin(&mut self, reason: Reason) -> Outcome {
+        self.whole.bounds.lies = self.liars.as_ref().map(Liars::lies);
+        self.instantiated = self.instances.instantiate(&self.whole)?;
+        let claims = self.instances.claims();
+        self.findings = Findings::new(&claims);
+        self.occurring = Occurring::default();
+        self.kept = Kept::default();
+        let reference = self.task().reference.clone();
+        let (refinements, others): (Vec<_>, Vec<_>) =
+            claims.iter().partition(|claim| is_refinement(&reference, **claim));
+        let (convergences, others) =
+            others.into_iter().partition(|claim| reference.is_convergence(*claim));
+        let questions = refinements.into_iter().map(|claim| (Question::Refinement, vec![claim]));
+        let questions = questions.chain([
+            (Question::Safety, others),
+            (Question::Liveness, Vec::new()),
+            (Question::Convergence, convergences),
+            (Question::Zeno, Vec::new()),
+            (Question::Values, Vec::new()),
+            (Question::RandomRuns, Vec::new()),
+        ]);
+        self.rounds = questions.map(|(question, claims)| self.round(question, claims)).collect();
+        self.rounds[0].reason = reason;
+        Ok(())
+    }
+
+    /// The first round for a question.
+    fn round(&self, question: Question, claims: Vec<Claim>) -> Round {
+        let bounds = &self.task().bounds;
+        let method = bounds.route.map_or(Method::Reduced, |(way, seed)| Method::Route(way, seed));
+        let trial = match question {
+            Question::Safety if bounds.route.is_some() => None,
+            Question::Safety | Question::Refinement if self.liars.is_some() => {
+                Some(TRIAL_WITH_LIARS)
+            }
+            Question::Refinement if Refinement::merges(self.task()) => Some(TRIAL_OF_REFINEMENT),
+            _ => None,
+        };
+        let trial = trial.filter(|states| bounds.states_max.is_none_or(|max| max > *states));
+        Round { question, claims, reason: Reason::First, method, trial }
+    }
+
+    /// Whether a round can still change the findings.
+    fn needs(&self, round: &Round) -> bool {
+        let findings = &self.findings;
+        match round.question {
+            Question::Values => true,
+            _ if findings.found.is_some() => false,
+            Question::Refinement | Question::Causal => true,
+            Question::Safety => !(round.claims.is_empty() && findings.is_free_of_faults),
+            Question::Liveness | Question::Convergence => !round.claims.is_empty(),
+            Question::Zeno => {
+                self.whole.bounds.network.delays == Delays::Timed && findings.needs_time()
+            }
+            Question::RandomRuns => findings.limit.is_none() && !findings.claims.is_empty(),
+        }
+    }
+
+    /// Takes a round. Returns how it has ended if it was a search for violations.
+    fn take(&mut self, round: &Round, meter: &mut dyn Meter) -> Outcome<Option<Ending>> {
+        let task = self.instantiated.as_ref().unwrap_or(&self.whole);
+        let Kept { refinement, safety, liveness, .. } = &mut self.kept;
+        Ok(Some(match round.question {
+            Question::Refinement => Refinement::round(refinement, task, round, meter)?,
+            Question::Safety => Safety::round(safety, task, round, meter)?,
+            Question::Liveness | Question::Convergence if let Some(reason) = task.cuts_runs() => {
+                Searched::refused(&round.claims, &reason).into()
+            }
+            Question::Liveness if task.bounds.route.is_some() => {
+                Safety::round(safety, task, round, meter)?
+            }
+            Question::Liveness => liveness::round(liveness, task, round, meter)?,
+            Question::Convergence => convergence::round(task, round, meter)?.into(),
+            Question::Causal => causal::round(task, round, meter)?.into(),
+            Question::Zeno => {
+                self.findings.miss(task.standstill(meter)?);
+                return Ok(None);
+            }
+            Question::Values => return self.close().map(|()| None),
+            Question::RandomRuns => {
+                return random_runs::round(&self.whole, &mut self.findings).map(|()| None);
+            }
+        }))
+    }
+
+    /// Decides what follows a search.
+    fn follow(&mut self, round: Round, ending: Ending, meter: &mut dyn Meter) -> Outcome {
+        let searched = match ending {
+            Ending::Again(reason) => {
+                self.repeat(round, reason);
+                return Ok(());
+            }
+            Ending::Done(searched) => *searched,
+        };
+        self.occurring.extend(&searched.occurring);
+        let is_cut = matches!(searched.limit, Some(Limit::States(_))) && searched.found.is_none();
+        if round.trial.is_some() && is_cut {
+            if self.has_new_lies(true)? {
+                return self.begin(Reason::NewValues);
+            }
+            self.repeat(Round { trial: None, ..round }, Reason::ManyStates);
+            return Ok(());
+        }
+        meter.end(&searched.coverage);
+        self.kept = Kept::default();
+        self.pass_on(&searched);
+        self.findings.record(searched);
+        Ok(())
+    }
+
+    /// Adds the round that repeats another one.
+    fn repeat(&mut self, round: Round, reason: Reason) {
+        let has_transactions = self.task().bounds.has_transactions();
+        self.kept.misled += usize::from(reason == Reason::Misled);
+        let method = match (reason, round.method) {
+            (Reason::ManyStates, _) if has_transactions => Method::Transactions,
+            (Reason::Misled, Method::Transactions) if self.kept.misled >= MISLED_MAX => {
+                Method::Reduced
+            }
+            (Reason::ManyStates | Reason::NoTransactions, _) => Method::Reduced,
+            (Reason::Shorter, _) => Method::AllOrders,
+            (Reason::AnyRun, _) => Method::Route(Strategy::Swarm, 0),
+            // The search for a run to another violation is over.
+            (Reason::NewResiduals | Reason::Refuted, Method::AllOrders | Method::Route(..)) => {
+                self.round(round.question, Vec::new()).method
+            }
+            (_, method) => method,
+        };
+        self.rounds.push_front(Round { reason, method, ..round });
+    }
+
+    /// Gives the claims that a search could not decide to the rounds that can.
+    fn pass_on(&mut self, searched: &Searched) {
+        let position = |rounds: &VecDeque<Round>, question| {
+            let position = rounds.iter().position(|round| round.question == question);
+            position.expect("it comes after those that pass claims on")
+        };
+        for (claim, evidence) in &searched.claims {
+            match evidence {
+                Evidence::NeedsCompleteRuns => {
+                    let liveness = position(&self.rounds, Question::Liveness);
+                    self.rounds[liveness].claims.push(*claim);
+                }
+                Evidence::NeedsCauses(_) if searched.limit.is_none() => {
+                    let round = self.round(Question::Causal, vec![*claim]);
+                    self.rounds.insert(position(&self.rounds, Question::Zeno), round);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Begins again if liars or instances have new values. Otherwise completes the findings.
+    fn close(&mut self) -> Outcome {
+        let task = self.instantiated.as_ref().unwrap_or(&self.whole);
+        let has_new_instances =
+            self.instances.revise(&self.whole, task, &self.findings, &self.occurring)?;
+        if self.has_new_lies(false)? || has_new_instances {
+            return self.begin(Reason::NewValues);
+        }
+        self.instances.gather(&self.whole, &mut self.findings)?;
+        if let Some(liars) = &self.liars {
+            self.findings.record_lies(liars.lying.clone());
+        }
+        self.findings.lies.clone_from(&self.whole.bounds.lies);
+        Ok(())
+    }
+
+    /// Whether liars can send more with the values that have occurred, and another search is due.
+    fn has_new_lies(&mut self, is_trial: bool) -> Outcome<bool> {
+        let Some(liars) = &mut self.liars else { return Ok(false) };
+        let count = &mut self.new_lies[usize::from(is_trial)];
+        let is_over = self.findings.found.is_some()
+            || self.findings.limit.is_some()
+            || self.whole.supervisor.is_over();
+        let is_new = liars.hear(&self.occurring.messages, !is_over && *count < NEW_LIES_MAX)?;
+        *count += usize::from(is_new);
+        Ok(is_new)
+    }
+}
