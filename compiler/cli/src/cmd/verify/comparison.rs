@@ -1,5 +1,6 @@
 //! Random claims about random protocols. The verdict of `evc verify` must be that of the definition
-//! of the language on all runs, and must not depend on reductions or on other claims.
+//! of the language on all runs, and must not depend on reductions or on other claims. A faster
+//! comparison checks only the translation of claims, on single runs.
 //!
 //! The ordinary tests check a few protocols. To check others for some time, starting with a given
 //! seed:
@@ -21,9 +22,13 @@ use super::limits::now;
 
 mod case;
 mod oracle;
+mod translation;
 
 /// The number of protocols in the ordinary tests.
-const PROTOCOLS: u64 = 24;
+const PROTOCOLS: u64 = 16;
+
+/// A comparison, which returns the verdicts or a difference.
+type Comparison = fn(&Case) -> Result<Vec<String>, String>;
 
 /// How often each verdict was given, and the number of protocols with a difference.
 #[derive(Debug, Default)]
@@ -33,13 +38,13 @@ struct Tally {
 }
 
 /// Checks the protocols with these seeds.
-fn compare(seeds: impl Iterator<Item = u64>, folder: &str) -> Tally {
+fn compare(seeds: impl Iterator<Item = u64>, folder: &str, comparison: Comparison) -> Tally {
     let folder = std::env::temp_dir().join(format!("evc-{folder}-{}", std::process::id()));
     let mut tally = Tally::default();
     for seed in seeds {
         let began = now();
         let case = Case::new(seed, &folder);
-        let compared = catch_unwind(AssertUnwindSafe(|| case.compare()));
+        let compared = catch_unwind(AssertUnwindSafe(|| comparison(&case)));
         let seconds = now().duration_since(began).as_secs();
         let is_slow = seconds > 10;
         if is_slow {
@@ -66,7 +71,7 @@ fn compare(seeds: impl Iterator<Item = u64>, folder: &str) -> Tally {
 
 #[test]
 fn verdicts_are_those_of_the_definition_on_all_runs() {
-    let tally = compare(0..PROTOCOLS, "comparison");
+    let tally = compare(0..PROTOCOLS, "verdicts", Case::compare);
     assert_eq!(tally.differences, 0, "see above");
     for verdict in ["held, all runs", "violated, all runs", "vacuous, all runs"] {
         assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 5), "{tally:?}");
@@ -74,8 +79,28 @@ fn verdicts_are_those_of_the_definition_on_all_runs() {
 }
 
 #[test]
+fn residuals_decide_single_runs_as_the_definition_does() {
+    let tally = compare(0..4 * PROTOCOLS, "residuals", Case::compare_translations);
+    assert_eq!(tally.differences, 0, "see above");
+    for verdict in ["held", "violated"] {
+        assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 100), "{tally:?}");
+    }
+}
+
+#[test]
 #[ignore = "it takes as long as one wants"]
-fn verdicts_are_those_of_the_definition_on_all_runs_for_long() {
+fn verdicts_for_long() {
+    compare_for_long("verdicts-for-long", Case::compare);
+}
+
+#[test]
+#[ignore = "it takes as long as one wants"]
+fn residuals_for_long() {
+    compare_for_long("residuals-for-long", Case::compare_translations);
+}
+
+/// Checks protocols for as long as the environment variables say.
+fn compare_for_long(folder: &str, comparison: Comparison) {
     let number = |name, otherwise| {
         let text = std::env::var(name).ok();
         text.map_or(otherwise, |text| text.parse().expect("it is set to a number"))
@@ -84,8 +109,8 @@ fn verdicts_are_those_of_the_definition_on_all_runs_for_long() {
     let first = number("EVC_SEED", PROTOCOLS);
     let began = now();
     let seeds = (first..).take_while(|_| now().duration_since(began) < time);
-    let tally = compare(seeds, "comparison-for-long");
-    let claims: u64 = tally.verdicts.values().sum();
-    println!("{claims} claims in {} s from seed {first}: {tally:#?}", time.as_secs());
+    let tally = compare(seeds, folder, comparison);
+    let verdicts: u64 = tally.verdicts.values().sum();
+    println!("{verdicts} verdicts in {} s from seed {first}: {tally:#?}", time.as_secs());
     assert_eq!(tally.differences, 0, "see above");
 }

@@ -15,7 +15,8 @@ use evc_verify::{Bounds, End, Environment, Findings, Length, Status};
 
 use super::super::Arguments;
 use super::super::claims::{find, reference};
-use super::oracle::{Runs, Witness};
+use super::oracle::{Runs, Witness, random_traces};
+use super::translation;
 use crate::failure::{Failure, Outcome};
 use crate::output::{self, Output};
 use crate::session::{deploy, lower};
@@ -119,6 +120,30 @@ impl Case {
         Ok(words)
     }
 
+    /// Compares what residuals and the definition say of single runs, and returns it.
+    pub fn compare_translations(&self) -> Compared<Vec<String>> {
+        let Deployed { session, reference, output, .. } = self.deploy().map_err(told)?;
+        // A later event can make an assumption false again, which a search does not wait for.
+        if self.is_assumed() || !session.liars.is_empty() {
+            return Ok(Vec::new());
+        }
+        let program = lower(&session.analysis, &output).map_err(told)?;
+        let program = session.program(&program).map_err(|error| told(error.into()))?;
+        let traces = random_traces(&session, &program, &mut Rng::new(self.seed)).map_err(told)?;
+        let mut words = Vec::new();
+        for claim in reference.claims() {
+            let compare = |own: &Reference| translation::compare(&session, own, claim, &traces);
+            let verdicts = reference.at_ease(compare)?;
+            words.extend(verdicts.iter().map(|own| if *own { "violated" } else { "held" }.into()));
+        }
+        Ok(words)
+    }
+
+    /// Whether the specification has an assumption.
+    fn is_assumed(&self) -> bool {
+        self.protocol.specification.contains("assume ")
+    }
+
     fn deploy(&self) -> Outcome<Deployed<'_>> {
         let line = Line::parse_from(self.command(&[]));
         let output = Output::new(&line.output);
@@ -167,8 +192,7 @@ impl Deployed<'_> {
             Environment::CompleteRuns => own.complete.as_ref(),
         };
         // An assumption speaks of the run so far, so a later event can excuse a violation.
-        let is_assumed = self.case.protocol.specification.contains("assume ");
-        let is_violated = own.complete.is_some() || is_assumed && own.prefix.is_some();
+        let is_violated = own.complete.is_some() || self.case.is_assumed() && own.prefix.is_some();
         match (word(&judgement.status), counterexample) {
             (verdict @ ("held" | "vacuous"), Some(run)) => {
                 Err(format!("it is {verdict}, and this run violates it:\n{}", run.to_json_lines()))

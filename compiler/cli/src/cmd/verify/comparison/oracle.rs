@@ -44,7 +44,7 @@ pub struct Witness {
     pub complete: Option<Trace>,
     /// Whether a complete run fulfils it, and not vacuously.
     pub applies: bool,
-    /// Whether each run has a verdict.
+    /// Whether each run has a verdict that does not depend on which values were tried.
     pub is_decided: bool,
 }
 
@@ -74,17 +74,7 @@ impl<'a> Runs<'a> {
         }
         all.truncate(1);
         for _ in 0..RANDOM_RUNS {
-            let mut run = first.clone();
-            for _ in 0..STEPS_MAX {
-                let mut moves = run.moves();
-                let own = (!moves.is_empty())
-                    .then(|| moves.swap_remove(rng.below(moves.len() as u64) as usize));
-                let Some(after) = own.map(|own| run.after(own)).transpose()?.flatten() else {
-                    break;
-                };
-                all.push(after.clone());
-                run = after;
-            }
+            all.extend(first.random_run(STEPS_MAX, rng)?);
         }
         Ok(Self { all, is_whole: false })
     }
@@ -108,7 +98,10 @@ impl<'a> Runs<'a> {
                             witness.complete.get_or_insert_with(|| trace.clone());
                         }
                     }
-                    Verdict::Held(samples) => witness.applies |= is_complete && samples.is_empty(),
+                    Verdict::Held(samples) => {
+                        witness.applies |= is_complete && samples.is_empty();
+                        witness.is_decided &= samples.is_empty();
+                    }
                     Verdict::NotEvaluated(_) => witness.is_decided &= !is_complete,
                     Verdict::Vacuous(_) => {}
                 }
@@ -116,6 +109,21 @@ impl<'a> Runs<'a> {
         }
         witnesses
     }
+}
+
+/// The traces of short random runs in which messages may be duplicated.
+pub fn random_traces(
+    session: &Deployment,
+    program: &Program,
+    rng: &mut Rng,
+) -> Outcome<Vec<Trace>> {
+    let network = Network { duplicate: REPETITIONS, ..Network::RELIABLE };
+    let first = Player::new(session, program, network, 0)?;
+    let mut traces = Vec::new();
+    for run in 0..RANDOM_RUNS {
+        traces.extend(first.random_run(3 + run, rng)?.last().map(Player::trace));
+    }
+    Ok(traces)
 }
 
 /// What the environment can do in one step.
@@ -164,6 +172,20 @@ impl<'a> Player<'a> {
         network.duplicate = network.duplicate.min(REPETITIONS);
         network.lies = if session.liars.is_empty() { 0 } else { network.lies.min(REPETITIONS) };
         Ok(Self { session, network, stops, world, records: Vec::new(), incidents: Vec::new() })
+    }
+
+    /// The run after each of at most so many random steps.
+    fn random_run(&self, steps_max: usize, rng: &mut Rng) -> Outcome<Vec<Self>> {
+        let mut runs: Vec<Self> = Vec::new();
+        while runs.len() < steps_max {
+            let run = runs.last().unwrap_or(self);
+            let mut moves = run.moves();
+            let own = (!moves.is_empty())
+                .then(|| moves.swap_remove(rng.below(moves.len() as u64) as usize));
+            let Some(after) = own.map(|own| run.after(own)).transpose()?.flatten() else { break };
+            runs.push(after);
+        }
+        Ok(runs)
     }
 
     fn trace(&self) -> Trace {

@@ -1,0 +1,148 @@
+//! The translation of claims, without any search: along single runs, residuals must decide a claim
+//! as the definition of the language does.
+//!
+//! A wrong residual changes a verdict only if it hides every violation of a protocol. Here one run
+//! shows it, and also a violation that is none.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use evc_claims::{Automaton, Formula, NEW_COLOUR, Observed, Refused, Samples, Seen, Truth};
+use evc_deployment::{Deployment, machines};
+use evc_lower::observe::Observation;
+use evc_reference::{Claim, Output, Reference, Run, Verdict};
+use evc_runtime::trace::{Record, Trace};
+use evc_runtime::value::Msg;
+use evc_runtime::{Effects, Header, Loc, Process, Schema};
+
+/// What has colours.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Place {
+    Location(Loc),
+    /// The messages that an event has sent.
+    Sent(u64),
+}
+
+/// A residual, with the colours that it mentions.
+type State = (Formula, BTreeMap<Place, u64>);
+
+/// Compares both verdicts on runs without liars and restarts. Returns, for each run of which both
+/// are known, whether it violates the claim; or the run on which they differ.
+pub fn compare(
+    session: &Deployment,
+    reference: &Reference,
+    claim: Claim,
+    traces: &[Trace],
+) -> Result<Vec<bool>, String> {
+    // A search replaces such a claim by its instances, or has another method for it.
+    let Ok(automaton) = Automaton::of_violation(reference, claim) else { return Ok(Vec::new()) };
+    let mut verdicts = Vec::new();
+    for (trace, steps) in traces.iter().zip(observe(session, &automaton.observed, traces)) {
+        let run = Run::of(trace).expect("it was simulated").among(session.config.internal());
+        let is_violated = match reference.judge(&run.ended([]), &[claim]).remove(0) {
+            Verdict::Violated(_) => true,
+            Verdict::Held(samples) if samples.is_empty() => false,
+            _ => continue,
+        };
+        let headers = reference.observed_headers(claim);
+        let steps = trace.records().iter().zip(steps).map(|(record, mut seen)| {
+            seen.outputs.retain(|output| headers.contains(&output.msg.header));
+            (record, seen)
+        });
+        match decide(automaton.clone(), steps) {
+            Ok(own) if own == is_violated => verdicts.push(own),
+            Ok(own) => {
+                let name = reference.name(claim);
+                let verb = if own { "violate" } else { "accept" };
+                return Err(format!("only residuals {verb} {name} in:\n{}", trace.to_json_lines()));
+            }
+            Err(_) => {}
+        }
+    }
+    Ok(verdicts)
+}
+
+/// What some classes observe in the steps of each run.
+fn observe(session: &Deployment, observed: &[Observed], traces: &[Trace]) -> Vec<Vec<Seen>> {
+    let observations: Vec<_> =
+        observed.iter().map(|own| Observation { class: &own.class, before: own.before }).collect();
+    let system = evc_driver::lower_observed(&session.analysis, &observations);
+    let program = session.program(&system.expect("its classes can be lowered")).expect("it fits");
+    let schema = program.schema();
+    let declared = session.analysis.hir.messages.len();
+    let nodes = machines(&program, session.config.internal()).expect("they were simulated");
+    let steps = |trace: &Trace| {
+        let mut nodes: BTreeMap<_, _> = nodes.iter().cloned().collect();
+        let step = |record: &Record| {
+            let mut effects = Effects::new();
+            if let Some(Some(machine)) = nodes.get_mut(&record.loc) {
+                let msg = match record.header == Header::boot() {
+                    true => schema.boot(),
+                    false => {
+                        schema.message(&record.header, &record.value).expect("it was received")
+                    }
+                };
+                machine.step(msg, &mut effects).expect("random protocols do not fault");
+            }
+            let mut values = vec![Vec::new(); observed.len()];
+            for send in effects.drain() {
+                let class = send.msg.index.and_then(|own| (own as usize).checked_sub(declared));
+                class.into_iter().for_each(|class| values[class].push(send.msg.body.clone()));
+            }
+            let outputs = record.sends.iter().filter(|send| send.external).map(|send| Output {
+                to: send.to,
+                msg: Msg {
+                    header: send.header.clone(),
+                    body: send.value.clone(),
+                    authentic: false,
+                },
+                is_delayed: send.delay_ms > 0,
+            });
+            Seen { loc: record.loc, values, outputs: outputs.collect() }
+        };
+        trace.records().iter().map(step).collect()
+    };
+    traces.iter().map(steps).collect()
+}
+
+/// Whether the residuals say that a complete run violates their claim.
+fn decide<'t>(
+    mut automaton: Automaton,
+    steps: impl Iterator<Item = (&'t Record, Seen)>,
+) -> Result<bool, Refused> {
+    let mut states: BTreeSet<State> = [(automaton.formula, BTreeMap::new())].into();
+    for (record, seen) in steps {
+        let letter = automaton.letter(&seen)?;
+        for (residual, before) in std::mem::take(&mut states) {
+            let at = |place| before.get(&place).copied().unwrap_or(0);
+            let sent = record.cause.map_or(0, |cause| at(Place::Sent(cause.event)));
+            let causes = at(Place::Location(record.loc)) | sent;
+            let mut colours = before.clone();
+            let locations = seen.outputs.iter().map(|output| output.to).chain([record.loc]);
+            for place in locations.map(Place::Location).chain([Place::Sent(record.event)]) {
+                *colours.entry(place).or_default() |= causes | 1 << NEW_COLOUR;
+            }
+            let of_event = |loc| causes | at(Place::Location(loc));
+            let residuals = match letter {
+                Some(letter) => automaton.after_coloured(residual, letter, of_event),
+                None => [residual].into(),
+            };
+            let places: Vec<u64> = colours.values().copied().collect();
+            for residual in residuals.iter() {
+                let (residual, renaming) =
+                    automaton.recoloured(*residual, &places).expect("runs are short");
+                let renamed = colours.iter().map(|(place, own)| (*place, renaming.apply(*own)));
+                states.insert((residual, renamed.collect()));
+            }
+        }
+    }
+    let mut samples = Samples::new();
+    let mut verdict = Ok(false);
+    for (residual, _) in states {
+        match automaton.is_true_at_end(residual, &mut samples) {
+            Truth::True => return Ok(true),
+            Truth::Unknown(reason) => verdict = Err(reason),
+            Truth::False => {}
+        }
+    }
+    if samples.is_empty() { verdict } else { Err(Refused::new("only some values were tried")) }
+}
