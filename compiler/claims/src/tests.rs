@@ -98,7 +98,9 @@ fn predicates_with_parameters_are_seen_through() {
           deliver'base observes n @ e => (if n > 0 then sent n e else sent 0 e) ;;",
     );
     assert_eq!(automaton.observed.len(), 2);
-    expect![[""]]
+    expect![[r#"
+        ∃e0. ∃v2. (C0(v2, e0) ∧ ((f() ∧ ∀e3. (¬e3<e0 ∨ ¬C1(v2, e3))) ∨
+          (¬f() ∧ ∀e5. (¬e5<e0 ∨ ¬C1(0, e5)))))"#]]
         .assert_eq(&automaton.formulas.show(automaton.formula).replace("∨ (¬f", "∨\n  (¬f"));
 }
 
@@ -108,17 +110,17 @@ fn each_event_that_may_be_the_first_of_a_pair_leaves_a_residual() {
         send'base observes m @ d /\ send'base observes n @ e /\ d before e => m < n";
     expect![[r#"
         after 1:
-          ∃e355. ∃e357. (e355<e357 ∧ ∃v359. (C0(v359, e355) ∧ ∃v360. (C0(v360, e357) ∧ ¬f())))
-          ∃e357. ∃v360. (C0(v360, e357) ∧ ¬f(1))
+          ∃e0. ∃e2. (e0<e2 ∧ ∃v4. (C0(v4, e0) ∧ ∃v5. (C0(v5, e2) ∧ ¬f())))
+          ∃e2. ∃v5. (C0(v5, e2) ∧ ¬f(1))
         after 3:
-          ∃e355. ∃e357. (e355<e357 ∧ ∃v359. (C0(v359, e355) ∧ ∃v360. (C0(v360, e357) ∧ ¬f())))
-          ∃e357. ∃v360. (C0(v360, e357) ∧ ¬f(1))
-          ∃e357. ∃v360. (C0(v360, e357) ∧ ¬f(3))
+          ∃e0. ∃e2. (e0<e2 ∧ ∃v4. (C0(v4, e0) ∧ ∃v5. (C0(v5, e2) ∧ ¬f())))
+          ∃e2. ∃v5. (C0(v5, e2) ∧ ¬f(1))
+          ∃e2. ∃v5. (C0(v5, e2) ∧ ¬f(3))
         after 2:
           true (violation)
-          ∃e355. ∃e357. (e355<e357 ∧ ∃v359. (C0(v359, e355) ∧ ∃v360. (C0(v360, e357) ∧ ¬f())))
-          ∃e357. ∃v360. (C0(v360, e357) ∧ ¬f(1))
-          ∃e357. ∃v360. (C0(v360, e357) ∧ ¬f(2))
+          ∃e0. ∃e2. (e0<e2 ∧ ∃v4. (C0(v4, e0) ∧ ∃v5. (C0(v5, e2) ∧ ¬f())))
+          ∃e2. ∃v5. (C0(v5, e2) ∧ ¬f(1))
+          ∃e2. ∃v5. (C0(v5, e2) ∧ ¬f(2))
     "#]]
     .assert_eq(&residuals(rising, &[1, 3, 2]));
 }
@@ -129,9 +131,9 @@ fn a_value_that_is_chosen_first_is_ruled_out_by_events() {
         send'base observes n @ e => n = v";
     expect![[r#"
         after 1:
-          ∃e355. ∃v357≠1. C0(v357, e355)
+          ∃e1. ∃v3≠1. C0(v3, e1)
         after 1:
-          ∃e355. ∃v357≠1. C0(v357, e355)
+          ∃e1. ∃v3≠1. C0(v3, e1)
         after 2:
           true (violation)
     "#]]

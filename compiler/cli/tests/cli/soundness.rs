@@ -98,7 +98,20 @@ fn helpers_and_expressions_are_seen_through() {
     let protocol = Protocol::new("helpers", text, &["a put 1", "a put 2", "a put 2"]);
     let protocol =
         protocol.check("fresh small_fresh by_if by_let by_where by_lambda by_case unused", "");
-    expect![[""]].assert_eq(&protocol.with("--reach two").with("--reach three").said);
+    expect![[r#"
+        let fresh: violated
+        let small_fresh: held
+        let by_if: violated
+        let by_let: violated
+        let by_where: violated
+        let by_lambda: violated
+        let by_case: violated
+        let unused: held
+        [--reach two] 
+          0 reached
+        [--reach three] 
+          1 unreachable: no run reaches `three`, with messages delayed or lost
+    "#]].assert_eq(&protocol.with("--reach two").with("--reach three").said);
 }
 
 #[test]
@@ -278,7 +291,29 @@ fn liveness_relies_neither_on_duplicates_nor_on_liars() {
     for options in ["--dup any", "--byzantine b", "--byzantine b --lies 1"] {
         protocol = protocol.check("late early", options);
     }
-    expect![[""]].assert_eq(&protocol.said);
+    expect![[r#"
+        let late: violated
+        let early: held
+        let late: violated
+        let early: held
+        let late: violated
+        let early: held
+    "#]].assert_eq(&protocol.said);
+}
+
+#[test]
+fn random_runs_do_not_refute_what_more_duplicates_make_possible() {
+    let text = r"input x : Unit
+        class Count = State (\slf. 0, \slf. \(). \n. if n < 5 then n + 1 else n, x'base) ;;
+        let fifth = exists e : Event. Count observes 5 @ e ;;
+        main Null @ {a}";
+    let protocol = Protocol::new("possible", text, &["a x ()"])
+        .check("fifth", "--promises possible --dup any")
+        .check("fifth", "--promises possible --dup 2");
+    expect![[r#"
+        let fifth: held
+        let fifth: violated
+    "#]].assert_eq(&protocol.said);
 }
 
 #[test]
