@@ -101,7 +101,7 @@ fn predicates_with_parameters_are_seen_through() {
     expect![[r#"
         ∃e0. ∃v2. (C0(v2, e0) ∧ ((f() ∧ ∀e3. (¬e3<e0 ∨ ¬C1(v2, e3))) ∨
           (¬f() ∧ ∀e5. (¬e5<e0 ∨ ¬C1(0, e5)))))"#]]
-        .assert_eq(&automaton.formulas.show(automaton.formula).replace("∨ (¬f", "∨\n  (¬f"));
+    .assert_eq(&automaton.formulas.show(automaton.formula).replace("∨ (¬f", "∨\n  (¬f"));
 }
 
 #[test]

@@ -56,17 +56,15 @@ pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
         let network = if is_proved && seed % 2 == 1 { harsh } else { lossy };
         let affordable = (WORK.saturating_sub(work) / 4 * made).checked_div(work);
         let length_max = affordable.unwrap_or(FIRST_LENGTH).clamp(*LENGTHS.start(), *LENGTHS.end());
-        let is_limited = network.duplicate > REPETITIONS
-            || task.bounds.lies.is_some() && network.lies > REPETITIONS;
         let network = Network {
             duplicate: network.duplicate.min(REPETITIONS),
             lies: network.lies.min(REPETITIONS),
             ..network
         };
         let (choices, run, is_complete) = random_run(task, network, length_max as usize, rng)?;
-        // A further copy or lie could still fulfil a property that only has to stay possible.
-        let may_go_on = is_limited && task.bounds.keeping == Keeping::Possible;
-        let is_complete = is_complete && !may_go_on && task.cuts_runs().is_none();
+        // One run cannot show that no continuation fulfils a property.
+        let is_complete =
+            is_complete && task.bounds.keeping == Keeping::Always && task.cuts_runs().is_none();
         let is_judged = |own: &&mut Judgement| is_complete || is_safety(own);
         let judged: Vec<&mut Judgement> = findings.claims.iter_mut().filter(is_judged).collect();
         let claims: Vec<Claim> = judged.iter().map(|own| own.claim).collect();
@@ -136,9 +134,7 @@ fn random_run(
     let is_complete = loop {
         let mut possible = stage.choices();
         possible.retain(|choice| !matches!(choice, Choice::Offer(_)));
-        // What can still happen may fulfil a property that only has to stay possible.
-        let may_end =
-            possible.is_empty() || task.bounds.keeping == Keeping::Always && rng.below(2) == 0;
+        let may_end = possible.is_empty() || rng.below(2) == 0;
         let is_complete = may_end && !possible.iter().any(has_to_happen);
         if is_complete || choices.len() == length_max {
             break is_complete;

@@ -111,7 +111,8 @@ fn helpers_and_expressions_are_seen_through() {
           0 reached
         [--reach three] 
           1 unreachable: no run reaches `three`, with messages delayed or lost
-    "#]].assert_eq(&protocol.with("--reach two").with("--reach three").said);
+    "#]]
+    .assert_eq(&protocol.with("--reach two").with("--reach three").said);
 }
 
 #[test]
@@ -298,22 +299,26 @@ fn liveness_relies_neither_on_duplicates_nor_on_liars() {
         let early: held
         let late: violated
         let early: held
-    "#]].assert_eq(&protocol.said);
+    "#]]
+    .assert_eq(&protocol.said);
 }
 
 #[test]
-fn random_runs_do_not_refute_what_more_duplicates_make_possible() {
+fn random_runs_do_not_refute_what_stays_possible() {
     let text = r"input x : Unit
         class Count = State (\slf. 0, \slf. \(). \n. if n < 5 then n + 1 else n, x'base) ;;
         let fifth = exists e : Event. Count observes 5 @ e ;;
-        main Null @ {a}";
+        main Null @ {a; b}";
     let protocol = Protocol::new("possible", text, &["a x ()"])
         .check("fifth", "--promises possible --dup any")
-        .check("fifth", "--promises possible --dup 2");
+        .check("fifth", "--promises possible --dup 2")
+        .check("fifth", "--promises possible --byzantine b --lies any");
     expect![[r#"
         let fifth: held
         let fifth: violated
-    "#]].assert_eq(&protocol.said);
+        let fifth: held
+    "#]]
+    .assert_eq(&protocol.said);
 }
 
 #[test]
