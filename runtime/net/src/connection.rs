@@ -5,7 +5,7 @@
 use std::fmt;
 use std::io::{self, IoSlice};
 use std::pin::Pin;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, ready};
 
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf, duplex};
 use tokio::sync::mpsc;
@@ -15,6 +15,9 @@ pub(crate) const GONE: &str = "the peer closed it";
 
 /// The capacity of an in-memory connection in bytes, for each direction.
 const NEAR_BYTES: usize = 1 << 16;
+
+/// The capacity of a record of TLS in bytes.
+const RECORD_BYTES: usize = 1 << 14;
 
 /// Connects other nodes of the program to a node.
 #[derive(Clone, Debug)]
@@ -44,14 +47,25 @@ trait Stream: AsyncRead + AsyncWrite + fmt::Debug + Send + Unpin {}
 
 impl<T: AsyncRead + AsyncWrite + fmt::Debug + Send + Unpin> Stream for T {}
 
-/// A connection, secured or not.
+/// A connection, secured or not. If a write fails, none of its bytes reaches the peer.
 #[derive(Debug)]
-pub(crate) struct Connection(Box<dyn Stream>);
+pub(crate) struct Connection {
+    stream: Box<dyn Stream>,
+    is_tls: bool,
+}
 
 impl Connection {
-    /// A connection over a socket, over TLS, or in memory.
+    /// A connection over a socket, or in memory.
     pub fn over(stream: impl AsyncRead + AsyncWrite + fmt::Debug + Send + Unpin + 'static) -> Self {
-        Self(Box::new(stream))
+        Self { stream: Box::new(stream), is_tls: false }
+    }
+
+    /// A connection over TLS.
+    #[cfg(feature = "tls")]
+    pub fn over_tls(
+        stream: impl AsyncRead + AsyncWrite + fmt::Debug + Send + Unpin + 'static,
+    ) -> Self {
+        Self { stream: Box::new(stream), is_tls: true }
     }
 }
 
@@ -61,7 +75,7 @@ impl AsyncRead for Connection {
         context: &mut Context<'_>,
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        let read = Pin::new(&mut self.0).poll_read(context, buffer);
+        let read = Pin::new(&mut self.stream).poll_read(context, buffer);
         // TLS reports a closed connection in several ways.
         read.map_err(|error| match error.kind() {
             io::ErrorKind::UnexpectedEof => io::Error::new(error.kind(), GONE),
@@ -76,15 +90,22 @@ impl AsyncWrite for Connection {
         context: &mut Context<'_>,
         bytes: &[u8],
     ) -> Poll<io::Result<usize>> {
-        Pin::new(&mut self.0).poll_write(context, bytes)
+        if !self.is_tls {
+            return Pin::new(&mut self.stream).poll_write(context, bytes);
+        }
+        // TLS may send some records of a write and then fail, without saying how many. So each write
+        // is one record, which the peer can read only if it is complete. Only an empty buffer
+        // certainly takes it in one piece.
+        ready!(Pin::new(&mut self.stream).poll_flush(context))?;
+        Pin::new(&mut self.stream).poll_write(context, bytes.get(..RECORD_BYTES).unwrap_or(bytes))
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.0).poll_flush(context)
+        Pin::new(&mut self.stream).poll_flush(context)
     }
 
     fn poll_shutdown(mut self: Pin<&mut Self>, context: &mut Context<'_>) -> Poll<io::Result<()>> {
-        Pin::new(&mut self.0).poll_shutdown(context)
+        Pin::new(&mut self.stream).poll_shutdown(context)
     }
 
     /// TLS writes several buffers at once.
@@ -93,10 +114,14 @@ impl AsyncWrite for Connection {
         context: &mut Context<'_>,
         buffers: &[IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        Pin::new(&mut self.0).poll_write_vectored(context, buffers)
+        if self.is_tls {
+            let first = buffers.iter().find(|buffer| !buffer.is_empty());
+            return self.poll_write(context, first.map_or(&[], |buffer| buffer));
+        }
+        Pin::new(&mut self.stream).poll_write_vectored(context, buffers)
     }
 
     fn is_write_vectored(&self) -> bool {
-        self.0.is_write_vectored()
+        !self.is_tls && self.stream.is_write_vectored()
     }
 }

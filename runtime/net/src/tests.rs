@@ -6,7 +6,9 @@
 mod actions;
 #[cfg(feature = "tls")]
 mod certified;
-mod data;
+#[cfg(feature = "tls")]
+mod cut;
+pub mod data;
 mod embedded;
 mod faults;
 mod hostile;

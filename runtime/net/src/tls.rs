@@ -95,7 +95,7 @@ impl Identity {
         let connected = self.connector.connect(server_name(to), stream);
         let secured = timeout(HANDSHAKE_TIME_MAX, connected).await;
         let secured = secured.map_err(|_| HandshakeError::TimedOut)??;
-        Ok(Connection::over(secured))
+        Ok(Connection::over_tls(secured))
     }
 
     /// Secures a connection from a peer with a certificate, and finds out which of the locations
@@ -124,7 +124,7 @@ impl Identity {
             let shown = secured.get_ref().1.peer_certificates().and_then(<[_]>::first);
             let owned = known.iter().filter(|loc| is_for(shown, **loc).is_ok());
             let proof = Proof::Of(owned.copied().collect());
-            Ok((Connection::over(secured), proof))
+            Ok((Connection::over_tls(secured), proof))
         };
         timeout(HANDSHAKE_TIME_MAX, secure).await.unwrap_or(Err(HandshakeError::TimedOut))
     }

@@ -8,11 +8,14 @@ use rcgen::{
     BasicConstraints, CertificateParams, CertifiedIssuer, DnType, ExtendedKeyUsagePurpose, IsCa,
     KeyPair, date_time_ymd,
 };
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 
+use super::cut::cut_after;
 use super::kit::{
     LIMIT, Messages, Running, Seen, client, exchange, msg, player, send, start, unused,
 };
 use crate::config::{dns_name, file_name};
+use crate::security::Security;
 use crate::{Cluster, Config, Options, Silent};
 
 /// A folder with certificates, which is deleted after the test.
@@ -347,4 +350,35 @@ fn files_are_found_from_the_configuration() {
         parse("[tls]\nfolder = 'certs'").unwrap_err(),
         "deploy/c.toml:2: `[tls]` has no `folder`; it may have `authority`, `certificate` and `key`"
     );
+}
+
+/// A link repeats what a connection has not accepted, so those bytes must not have arrived.
+#[tokio::test]
+async fn no_byte_of_a_failed_write_arrives() {
+    let folder = Folder::new("cuts");
+    folder.sound();
+    let config = config(&folder);
+    let known = ["a", "b"].map(Loc::new);
+    let [dialer, listener] = known.map(|at| Security::of(&config, at).unwrap());
+    let bytes = vec![7; 200_000];
+    for (cut, capacity) in (5_000..200_000).step_by(4_999).zip([100, 40_000, 300_000].repeat(20)) {
+        let (near, far) = cut_after(cut, capacity);
+        let send = async {
+            let mut connection = dialer.dial(near, Loc::new("b")).await.unwrap();
+            let mut accepted = 0;
+            while let Ok(count @ 1..) = connection.write(&bytes[accepted..]).await {
+                accepted += count;
+            }
+            accepted
+        };
+        let receive = async {
+            let (mut connection, _) = listener.accept(far, &known).await.unwrap();
+            let mut received = Vec::new();
+            connection.read_to_end(&mut received).await.unwrap_err();
+            received.len()
+        };
+        let (accepted, received) = tokio::join!(send, receive);
+        assert!(received <= accepted, "after {cut} bytes, {received} of {accepted} have arrived");
+        assert!(received + 20_000 > cut, "after {cut} bytes, only {received} have arrived");
+    }
 }
