@@ -403,6 +403,11 @@ impl<M> Journal<M> {
         self.writer.state().0 != Progress::Written
     }
 
+    /// Whether a state waits for that of the node's client.
+    pub fn awaits_client(&self) -> bool {
+        self.writer.state().0 == Progress::Expected
+    }
+
     /// Waits until more messages may leave, or the writer has failed.
     pub fn news(&self) -> impl Future<Output = ()> + Send + use<M> {
         self.writer.news()

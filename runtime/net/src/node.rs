@@ -20,8 +20,8 @@ use evc_runtime::trace::live::{Origin, Sent};
 use evc_runtime::{Effects, Fault, Header, Loc, Process, Record, Schema};
 use evc_store::StoreError;
 use tokio::task::{JoinSet, yield_now};
-use tokio::time::{Instant, timeout};
-use tracing::{trace, trace_span};
+use tokio::time::{Instant, timeout_at};
+use tracing::{trace, trace_span, warn};
 
 use crate::actions::Actions;
 use crate::doubt::{Copier, Doubt};
@@ -162,7 +162,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
         let has_folder = self.journal.is_some();
         let kept = self.keep().await;
-        if has_folder && kept.is_ok() {
+        if kept.is_err() {
+            // Links try to reach their peers until the run stops.
+            self.stopper.stop();
+        } else if has_folder {
             // These messages will still be handled or sent when the node is started again.
             self.queues = Queues::new();
         }
@@ -172,21 +175,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
 
     /// Writes what the node has handled to its log, and sends what has waited for that.
     async fn keep(&mut self) -> Result<(), StoreError> {
-        if self.journal.as_ref().is_some_and(Journal::is_open) {
+        if self.saved().await && self.journal.as_ref().is_some_and(Journal::is_open) {
             // So that another version of the specification can go on.
             self.save();
-            let saved = async {
-                while self.journal.as_ref().is_some_and(Journal::is_saving) {
-                    self.release().await;
-                    let news = self.journal.as_ref().map(Journal::news);
-                    if self.journal.as_ref().is_none_or(Journal::has_ended) {
-                        return;
-                    }
-                    news.expect("the node has a journal").await;
-                }
-            };
-            // The events are kept in any case.
-            drop(timeout(FLUSH_TIME_MAX, saved).await);
+            self.saved().await;
         }
         if let Some(journal) = self.journal.take() {
             for held in journal.close().await? {
@@ -194,6 +186,33 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             }
         }
         Ok(())
+    }
+
+    /// Waits until the state that is being stored is on disk, however long that takes. `false` if
+    /// the log has ended, or the client of the node does not give its state.
+    async fn saved(&mut self) -> bool {
+        let deadline = Instant::now() + FLUSH_TIME_MAX;
+        loop {
+            self.release().await;
+            let Some(journal) = self.journal.as_ref().filter(|own| !own.has_ended()) else {
+                return false;
+            };
+            if !journal.is_saving() {
+                return true;
+            }
+            let news = journal.news();
+            if !journal.awaits_client() {
+                news.await;
+            } else if timeout_at(deadline, news).await.is_err()
+                && self.journal.as_ref().is_some_and(Journal::awaits_client)
+            {
+                let at = self.watch.at;
+                warn!(
+                    "{at}: its client does not answer, so only its events are stored, not its state"
+                );
+                return false;
+            }
+        }
     }
 
     /// Replaces the log of the node by its state.

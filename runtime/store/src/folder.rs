@@ -108,10 +108,14 @@ impl<F: Files> Folder<F> {
             return Ok(());
         }
         let path = self.files.path(RESERVE);
-        match self.write(RESERVE, &vec![0; F::RESERVE_BYTES]) {
+        match self.write(RESERVE, &noise(F::RESERVE_BYTES)) {
             Ok(()) => Ok(()),
             Err(error) if is_full(&error) => {
-                self.remove(&format!("{RESERVE}{NEW}"))?;
+                // There may have been no space even for an empty file.
+                let new = format!("{RESERVE}{NEW}");
+                if self.names()?.contains(&new) {
+                    self.remove(&new)?;
+                }
                 let megabytes = F::RESERVE_BYTES >> 20;
                 self.notices.push(Notice::NoReserve { path, megabytes });
                 Ok(())
@@ -119,4 +123,19 @@ impl<F: Files> Folder<F> {
             Err(error) => Err(system("write", path)(error)),
         }
     }
+}
+
+/// Bytes that take their full space also on a file system that compresses or shares blocks: the
+/// numbers of a xorshift generator.
+fn noise(length: usize) -> Vec<u8> {
+    let mut bytes = Vec::with_capacity(length + size_of::<u64>());
+    let mut state = 0x9e37_79b9_7f4a_7c15_u64;
+    while bytes.len() < length {
+        state ^= state << 13;
+        state ^= state >> 7;
+        state ^= state << 17;
+        bytes.extend_from_slice(&state.to_le_bytes());
+    }
+    bytes.truncate(length);
+    bytes
 }

@@ -4,6 +4,9 @@
 //! everything that it has given to them in the meantime becomes the next batch (group commit). A
 //! state is computed and written by a thread of its own, so that the log never waits for it.
 
+#[cfg(test)]
+mod tests;
+
 use std::collections::VecDeque;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -73,6 +76,22 @@ struct Log<F> {
     unsynced: VecDeque<(u64, u64)>,
     /// Whether a thread waits until no batch is being written.
     is_awaited: bool,
+    /// Whether a change of the store has failed. A later batch would be behind a gap, and yet count
+    /// as synced with all entries before it.
+    has_failed: bool,
+}
+
+impl<F> Log<F> {
+    /// Changes the store. After an error or a panic, the next thread finds the log failed.
+    fn change<T>(
+        &mut self,
+        change: impl FnOnce(&mut Store<F>) -> Result<T, StoreError>,
+    ) -> Result<T, StoreError> {
+        self.has_failed = true;
+        let changed = change(&mut self.store)?;
+        self.has_failed = false;
+        Ok(changed)
+    }
 }
 
 /// The log with what its threads need to wait for each other.
@@ -83,6 +102,11 @@ struct Desk<F> {
 }
 
 impl<F> Desk<F> {
+    fn new(store: Store<F>) -> Self {
+        let log = Log { store, unsynced: VecDeque::new(), is_awaited: false, has_failed: false };
+        Self { log: Mutex::new(log), calm: Condvar::new() }
+    }
+
     fn lock(&self) -> MutexGuard<'_, Log<F>> {
         // After a panic, nothing more is written.
         self.log.lock().unwrap_or_else(PoisonError::into_inner)
@@ -108,6 +132,17 @@ pub(crate) enum Progress {
 }
 
 impl Shared {
+    fn new(at: Loc) -> Self {
+        Self {
+            at,
+            waiting: Mutex::default(),
+            work: Condvar::new(),
+            begun: Condvar::new(),
+            synced: AtomicU64::new(0),
+            news: Notify::new(),
+        }
+    }
+
     fn lock(&self) -> MutexGuard<'_, Waiting> {
         // No code under the lock can panic and leave an inconsistent state.
         self.waiting.lock().unwrap_or_else(PoisonError::into_inner)
@@ -130,12 +165,15 @@ impl Shared {
         !waiting.jobs.is_empty() && !waiting.has_ended
     }
 
-    /// Writes until the log has ended. Whoever has the log takes the next job, so the batches are
+    /// Writes until the log has ended. The thread that has the log takes the next job, so the batches are
     /// in the order of the jobs.
     fn write<F: Files>(&self, head: &[u8], desk: &Desk<F>) -> Result<(), StoreError> {
         let mut pen = desk.lock().store.pen();
         loop {
             let mut log = desk.lock();
+            if log.has_failed {
+                return Ok(());
+            }
             let Some(job) = self.take() else {
                 drop(log);
                 if !self.wait() {
@@ -145,7 +183,7 @@ impl Shared {
             };
             let is_calm = log.store.is_calm();
             match job {
-                Job::Entries(entries, last) => match log.store.place(&entries)? {
+                Job::Entries(entries, last) => match log.change(|store| store.place(&entries))? {
                     Some(placed) => {
                         log.unsynced.push_back((placed.number(), last));
                         drop(log);
@@ -161,7 +199,7 @@ impl Shared {
                     self.lock().jobs.push_front(job);
                     desk.rest(log);
                 }
-                Job::Log(expected) => self.begin(head, &mut log.store, expected)?,
+                Job::Log(expected) => log.change(|store| self.begin(head, store, expected))?,
                 Job::Failed(error) => return Err(error),
             }
             self.warn(&pen.notices());
@@ -330,16 +368,8 @@ impl Writer {
     /// # Errors
     /// If the system provides no thread.
     pub fn start<F: Files>(at: Loc, head: Vec<u8>, store: Store<F>) -> std::io::Result<Self> {
-        let shared = Arc::new(Shared {
-            at,
-            waiting: Mutex::default(),
-            work: Condvar::new(),
-            begun: Condvar::new(),
-            synced: AtomicU64::new(0),
-            news: Notify::new(),
-        });
-        let log = Log { store, unsynced: VecDeque::new(), is_awaited: false };
-        let desk = Arc::new((head, Desk { log: Mutex::new(log), calm: Condvar::new() }));
+        let shared = Arc::new(Shared::new(at));
+        let desk = Arc::new((head, Desk::new(store)));
         // If there is no further thread, the ones before it end with this.
         let writer = Self(Arc::clone(&shared));
         for _ in 0..WRITES_MAX {
@@ -367,6 +397,8 @@ impl Writer {
     /// Begins to replace everything that was written before by a state.
     pub fn save(&self) -> Saving {
         let mut waiting = self.0.lock();
+        // The thread of an older state would write that in place of this one.
+        assert_eq!(waiting.state, Progress::Written, "states are stored one after the other");
         (waiting.state, waiting.keep) = (Progress::Expected, None);
         waiting.number += 1;
         let number = waiting.number;

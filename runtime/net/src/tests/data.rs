@@ -4,11 +4,12 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use evc_runtime::Loc;
 use tokio::task::yield_now;
 
 use super::kit::{
-    Messages, Running, Seen, client, config, exchange, msg, player, receive, send, try_start,
-    within,
+    LIMIT, Messages, Running, Seen, client, config, exchange, msg, player, receive, send,
+    try_start, within,
 };
 use crate::journal::entry::Entry;
 use crate::journal::{BYTES_MAX, Journal, Opening};
@@ -150,4 +151,17 @@ async fn a_node_waits_for_its_state_when_the_next_log_is_long() {
     let batches = contents.logs.iter().flat_map(|log| &log.batches);
     let bytes: usize = batches.map(Vec::len).sum();
     assert_eq!((contents.state, bytes / 100_000), (Some(vec![1, 2, 3]), notes));
+}
+
+#[tokio::test]
+async fn a_node_that_cannot_write_ends_although_a_peer_is_not_reached() {
+    let config = config();
+    let folder = Folder::new("unwritable");
+    let client = client(&config).await;
+    let running = start(&config, &folder.0, &["a"]).await;
+    fs::remove_dir_all(&folder.0).unwrap();
+    // The node may end before it confirms the message.
+    drop(client.send(Loc::new("a"), &msg("burst", 1), LIMIT).await);
+    let error = running.failure().await;
+    assert!(matches!(error, RunError::Data { source: DataError::Store(_), .. }), "{error}");
 }

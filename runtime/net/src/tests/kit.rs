@@ -415,6 +415,11 @@ impl Running {
         rest
     }
 
+    /// Waits until the run has ended by itself, and returns why.
+    pub async fn failure(self) -> RunError {
+        within(self.task).await.unwrap().unwrap_err()
+    }
+
     /// Ends the nodes in the middle of what they do.
     pub async fn kill(self) {
         self.task.abort();

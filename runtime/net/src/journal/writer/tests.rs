@@ -1,0 +1,31 @@
+//! The threads of a log, in orders that the system rarely chooses.
+
+use std::fs;
+use std::sync::atomic::Ordering;
+
+use evc_runtime::Loc;
+use evc_store::{Disk, Store};
+
+use super::{Desk, Job, Shared};
+use crate::tests::data::Folder;
+
+#[test]
+fn no_thread_writes_behind_a_batch_that_has_failed() {
+    let folder = Folder::new("gap");
+    let [here, away] = ["here", "away"].map(|name| folder.0.join(name));
+    let (mut store, _) = Store::open(Disk::open(&here).unwrap(), 1).unwrap();
+    store.begin(b"head").unwrap();
+    let shared = Shared::new(Loc::new("a"));
+    let desk = Desk::new(store);
+    shared.close();
+
+    fs::rename(&here, &away).unwrap();
+    shared.push(Job::Entries(vec![1], 1));
+    shared.write(b"head", &desk).unwrap_err();
+    fs::rename(&away, &here).unwrap();
+
+    // The other thread comes before the first one has reported its error.
+    shared.push(Job::Entries(vec![2], 2));
+    shared.write(b"head", &desk).unwrap();
+    assert_eq!(shared.synced.load(Ordering::Acquire), 0);
+}
