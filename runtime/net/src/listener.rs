@@ -37,7 +37,7 @@ use crate::stop::Stopping;
 use crate::turns::Turns;
 
 /// The greatest number of connections to one node, or two for each location of the configuration if
-/// that is more.
+/// that is more. Each location has an equal share; beyond it, its oldest connections are closed.
 pub const CONNECTIONS_MAX: usize = 256;
 
 /// How long the listener pauses when the system cannot accept connections, for example for lack of
@@ -84,7 +84,7 @@ impl<S: Schema> Listener<S> {
             leaves_doubts,
         } = self;
         let connections_max = CONNECTIONS_MAX.max(2 * welcome.known.len());
-        let turns = Turns::default();
+        let turns = Turns::new(connections_max / welcome.known.len().max(1));
         let shared =
             Shared { welcome, security, signers, schema, inbox, watch, turns, leaves_doubts };
         let shared = Arc::new(shared);

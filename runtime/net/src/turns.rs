@@ -2,9 +2,10 @@
 //!
 //! A link reconnects when its connection is cut on its side. The node may not have noticed yet, and
 //! may still have unread messages from the old connection. So a new connection of the same run
-//! waits until the old one is empty, which then ends.
+//! waits until the old one is empty, which then ends. So do the oldest connections of a location
+//! that has too many, which would otherwise leave no room for other locations.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::convert::Infallible;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -17,11 +18,14 @@ use tokio::time::sleep;
 /// is found sooner, however busy it is: the runtime polls the system before it checks timers.
 const SILENCE: Duration = Duration::from_millis(10);
 
-/// The last connection of each location.
-#[derive(Default)]
-pub(crate) struct Turns(Mutex<BTreeMap<Loc, Last>>);
+/// The connections of each location that have not been told to end, the oldest first.
+pub(crate) struct Turns {
+    open: Mutex<BTreeMap<Loc, VecDeque<Open>>>,
+    /// How many each location may have.
+    open_max: usize,
+}
 
-struct Last {
+struct Open {
     run: u64,
     newer: watch::Sender<bool>,
     /// Never receives anything; closed at the end of the turn.
@@ -35,29 +39,43 @@ pub(crate) struct Turn {
 }
 
 impl Turns {
+    /// Creates them for locations that may have so many connections each.
+    pub fn new(open_max: usize) -> Self {
+        Self { open: Mutex::default(), open_max }
+    }
+
     /// Waits for the turn of a connection from a location in that run of its program.
     pub async fn wait(&self, from: Loc, run: u64) -> Turn {
-        let ((tell, newer), (end, over)) = (watch::channel(false), oneshot::channel());
-        let last = Last { run, newer: tell, over };
-        let before = self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(from, last);
-        if let Some(Last { newer, over, .. }) = before.filter(|before| before.run == run) {
-            newer.send_replace(true);
+        let (tell, newer) = watch::channel(false);
+        let (end, over) = oneshot::channel();
+        if let Some(before) = self.enter(from, Open { run, newer: tell, over }) {
+            before.newer.send_replace(true);
             // An error is the expected signal: the other end is dropped.
-            drop(over.await);
+            drop(before.over.await);
         }
         Turn { newer, _over: end }
+    }
+
+    /// Adds a connection, and returns the one of the same run that it replaces.
+    fn enter(&self, from: Loc, new: Open) -> Option<Open> {
+        let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
+        let open = open.entry(from).or_default();
+        open.retain(|own| !own.newer.is_closed());
+        let before = open.iter().position(|own| own.run == new.run).and_then(|at| open.remove(at));
+        open.push_back(new);
+        for oldest in open.drain(..open.len().saturating_sub(self.open_max)) {
+            oldest.newer.send_replace(true);
+        }
+        before
     }
 }
 
 impl Turn {
-    /// Completes when a newer connection waits and this one has brought nothing for a while; never
-    /// without a newer one. May be cancelled and called again.
+    /// Completes when a newer connection needs its place and this one has brought nothing for a
+    /// while. May be cancelled and called again.
     pub async fn over(&mut self) {
-        let is_last = self.newer.wait_for(|newer| *newer).await.is_err();
-        if is_last {
-            // The next connection belongs to another run, and does not wait.
-            std::future::pending::<()>().await;
-        }
+        let told = self.newer.wait_for(|newer| *newer).await.is_ok();
+        assert!(told, "a connection is told to end before it is forgotten");
         sleep(SILENCE).await;
     }
 }

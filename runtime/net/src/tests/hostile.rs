@@ -1,5 +1,7 @@
 //! Peers that send invalid data.
 
+use std::collections::VecDeque;
+
 use evc_runtime::{Loc, Schema};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -178,14 +180,33 @@ async fn more_connections_than_allowed() {
     let config = config();
     let mut nodes = start(&config, &["a", "b"]).await;
     let mut held = Vec::new();
-    for _ in 0..CONNECTIONS_MAX {
-        held.push(introduce(&config, "b").await);
+    for from in ["a", "b", "client"].repeat(CONNECTIONS_MAX / 3) {
+        held.push(introduce(&config, from).await);
     }
-    let _one_more = connect(&config).await;
+    for _ in held.len()..=CONNECTIONS_MAX {
+        held.push(connect(&config).await);
+    }
     nodes.until(Seen::Rejected("rejected: too many connections")).await;
     // Closed connections make room for others.
     drop(held);
     exchange(&mut client(&config).await, 1).await;
+    nodes.stop().await;
+}
+
+#[tokio::test]
+async fn a_location_that_forgets_its_connections_leaves_room_for_others() {
+    let config = config();
+    let nodes = start(&config, &["a", "b"]).await;
+    let mut forgotten = VecDeque::new();
+    for _ in 0..CONNECTIONS_MAX + 1 {
+        forgotten.push_back(introduce(&config, "client").await);
+        if forgotten.len() > CONNECTIONS_MAX / 3 {
+            let mut oldest = forgotten.pop_front().unwrap();
+            assert_eq!(within(oldest.read(&mut [0])).await.unwrap(), 0);
+        }
+    }
+    exchange(&mut client(&config).await, 1).await;
+    assert_eq!(nodes.tally("a").count("rejected: too many connections"), 0);
     nodes.stop().await;
 }
 
