@@ -94,7 +94,8 @@ impl Pods<'_> {
         let (name, image) = (self.name, quoted(self.image));
         let mut text = format!(
             "securityContext:\n  \
-               runAsNonRoot: true\n  runAsUser: 1000\n  runAsGroup: 1000\n  fsGroup: 1000\n\
+               runAsNonRoot: true\n  runAsUser: 1000\n  runAsGroup: 1000\n  fsGroup: 1000\n  \
+               seccompProfile:\n    type: RuntimeDefault\n\
              topologySpreadConstraints:\n  \
                - maxSkew: 1\n    topologyKey: kubernetes.io/hostname\n    \
                  whenUnsatisfiable: ScheduleAnyway\n    \
@@ -115,6 +116,8 @@ impl Pods<'_> {
                  ports:\n      \
                    - name: nodes\n        containerPort: {PORT}\n      \
                    - name: metrics\n        containerPort: {METRICS}\n    \
+                 startupProbe:\n      httpGet:\n        path: /health\n        port: metrics\n      \
+                   failureThreshold: 60\n    \
                  readinessProbe:\n      httpGet:\n        path: /ready\n        port: metrics\n    \
                  livenessProbe:\n      httpGet:\n        path: /health\n        port: metrics\n    \
                  securityContext:\n      \

@@ -28,6 +28,8 @@ impl Units<'_> {
              Description={name}: the node {at}\n\
              Wants=network-online.target\n\
              After=network-online.target\n\
+             # A start that fails is tried again for as long as it takes.\n\
+             StartLimitIntervalSec=0\n\
              \n\
              [Service]\n\
              ExecStart=/usr/local/bin/{name} \\\n    \

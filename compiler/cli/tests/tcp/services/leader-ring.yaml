@@ -89,6 +89,8 @@ spec:
         runAsUser: 1000
         runAsGroup: 1000
         fsGroup: 1000
+        seccompProfile:
+          type: RuntimeDefault
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -116,6 +118,11 @@ spec:
               containerPort: 7000
             - name: metrics
               containerPort: 9101
+          startupProbe:
+            httpGet:
+              path: /health
+              port: metrics
+            failureThreshold: 60
           readinessProbe:
             httpGet:
               path: /ready
