@@ -1,5 +1,8 @@
 //! Interpreted nodes over TCP: elections between processes, despite invalid input and crashes.
 
+#[cfg(unix)]
+#[path = "tcp/blocked.rs"]
+mod blocked;
 #[path = "kit/cluster.rs"]
 mod cluster;
 #[path = "kit/command.rs"]

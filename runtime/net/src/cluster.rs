@@ -28,6 +28,7 @@ use crate::node::{Node, Outlet};
 use crate::observe::{Observer, Watch};
 use crate::recorder::Recorder;
 use crate::security::Security;
+use crate::signals::{Signal, Signals};
 use crate::signing::{self, PublicKeys, Signer, Signers};
 use crate::socket::Acceptor;
 use crate::start::{Forgotten, Start};
@@ -192,8 +193,7 @@ pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     clients: BTreeMap<Loc, Near<P::Msg>>,
     /// The number of this run, for the numbers of messages.
     first: Serial,
-    /// The listener for metrics.
-    metrics: Option<TcpListener>,
+    metrics: Option<metrics::Server>,
     recorder: Option<Arc<Recorder>>,
 }
 
@@ -240,11 +240,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         if options.trace.is_some() && options.data.is_some() {
             return Err(RunError::TraceWithData);
         }
+        let stopper = Stopper::new();
+        let first = Serial::begin();
         let metrics = match &options.metrics {
-            Some(address) => Some(listen_for_metrics(address).await?),
+            Some(address) => Some(serve_metrics(address, &stopper).await?),
             None => None,
         };
-        let (stopper, first) = (Stopper::new(), Serial::begin());
         let record = |path: &PathBuf| {
             let failed = |source| RunError::Trace { path: path.display().to_string(), source };
             Recorder::open(path, first.run, liars).map(Arc::new).map_err(failed)
@@ -488,10 +489,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             places.insert(tasks.spawn(listening).id(), loc);
             places.insert(tasks.spawn(node.run(first)).id(), loc);
         }
-        // It ends with this function.
-        let mut telling = JoinSet::new();
-        if let Some(socket) = self.metrics {
-            telling.spawn(metrics::serve(socket, gauges, self.stopper.stopping()));
+        if let Some(server) = &self.metrics {
+            server.show(gauges);
         }
         let mut result = Ok(());
         while let Some(ended) = tasks.join_next_with_id().await {
@@ -578,13 +577,15 @@ async fn listen(loc: Loc, address: String) -> Result<Acceptor, RunError> {
     Ok(socket)
 }
 
-async fn listen_for_metrics(address: &str) -> Result<TcpListener, RunError> {
+async fn serve_metrics(address: &str, stopper: &Stopper) -> Result<metrics::Server, RunError> {
     let failed = |source| RunError::Metrics { address: address.to_owned(), source };
     let socket = TcpListener::bind(address).await.map_err(failed)?;
     // The system has chosen the port if the address has port 0.
     let bound = socket.local_addr().map_err(failed)?;
+    let socket = socket.into_std().map_err(failed)?;
+    let server = metrics::Server::start(socket, stopper.stopping()).map_err(failed)?;
     info!("metrics are at http://{bound}/metrics");
-    Ok(socket)
+    Ok(server)
 }
 
 /// Runs nodes in this program until a signal (SIGINT, or SIGTERM where it exists) or
@@ -650,10 +651,11 @@ async fn until_signal<P: Process, S: Schema<Msg = P::Msg>>(
     check: impl Fn(&Config) -> Result<(), RunError>,
 ) -> Result<(), RunError> {
     let (stopper, addresses) = (cluster.stopper(), cluster.addresses());
+    signals.stop(stopper.clone());
     let mut running = std::pin::pin!(cluster.run());
     loop {
         tokio::select! {
-            ended = &mut running => return ended,
+            biased;
             signal = signals.next() => match signal {
                 Signal::Hangup => read_again(file, &addresses, &check),
                 Signal::End(signal) => {
@@ -661,6 +663,7 @@ async fn until_signal<P: Process, S: Schema<Msg = P::Msg>>(
                     break;
                 }
             },
+            ended = &mut running => return ended,
         }
     }
     stopper.stop();
@@ -700,59 +703,9 @@ fn read_again(file: &str, addresses: &Addresses, check: impl Fn(&Config) -> Resu
 /// If the system gives no runtime.
 pub fn block_on<T>(future: impl Future<Output = T>) -> Result<T, RunError> {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    Ok(runtime.map_err(RunError::System)?.block_on(future))
-}
-
-/// A signal to a run.
-enum Signal {
-    /// It ends the run, and is called this.
-    End(&'static str),
-    /// The configuration has changed.
-    #[cfg_attr(not(unix), expect(dead_code, reason = "only Unix has it"))]
-    Hangup,
-}
-
-/// The signals that end a run or change it.
-#[cfg(unix)]
-struct Signals {
-    terminate: tokio::signal::unix::Signal,
-    interrupt: tokio::signal::unix::Signal,
-    hangup: tokio::signal::unix::Signal,
-}
-
-#[cfg(unix)]
-impl Signals {
-    fn new() -> std::io::Result<Self> {
-        use tokio::signal::unix::{SignalKind, signal};
-        let (terminate, interrupt) = (SignalKind::terminate(), SignalKind::interrupt());
-        let (terminate, interrupt) = (signal(terminate)?, signal(interrupt)?);
-        Ok(Self { terminate, interrupt, hangup: signal(SignalKind::hangup())? })
-    }
-
-    async fn next(&mut self) -> Signal {
-        tokio::select! {
-            _ = self.terminate.recv() => Signal::End("terminated"),
-            _ = self.interrupt.recv() => Signal::End("interrupted"),
-            _ = self.hangup.recv() => Signal::Hangup,
-        }
-    }
-}
-
-/// The signals that end a run: here there is one.
-#[cfg(not(unix))]
-struct Signals;
-
-#[cfg(not(unix))]
-impl Signals {
-    fn new() -> std::io::Result<Self> {
-        Ok(Self)
-    }
-
-    async fn next(&mut self) -> Signal {
-        if let Err(error) = tokio::signal::ctrl_c().await {
-            warn!("a run cannot be interrupted: {error}");
-            std::future::pending::<()>().await;
-        }
-        Signal::End("interrupted")
-    }
+    let runtime = runtime.map_err(RunError::System)?;
+    let output = runtime.block_on(future);
+    // The lookup of a host name cannot be cancelled, and may take many seconds.
+    runtime.shutdown_background();
+    Ok(output)
 }

@@ -20,6 +20,7 @@
 mod actions;
 pub mod addresses;
 mod alarm;
+mod background;
 pub mod client;
 pub mod cluster;
 pub mod companion;
@@ -42,6 +43,7 @@ mod queue;
 mod recorder;
 pub mod remote;
 mod security;
+mod signals;
 pub mod signing;
 mod socket;
 mod specification;

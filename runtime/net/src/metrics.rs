@@ -15,8 +15,9 @@
 //!
 //! Counters start at 0, so that the first count is visible as an increase; only locations that are
 //! not in the configuration appear with the first message to them. The page is `/metrics`;
-//! `/health` succeeds while the nodes run, `/ready` until they are told to stop. Readers cannot
-//! slow down a node: connections are few and short, and only the head of a request is read.
+//! `/health` succeeds while the program runs, `/ready` from when the nodes have read their folders
+//! until they are told to stop. A thread of its own serves the pages, so a busy node does not delay
+//! them. Connections are few and short, and only the head of a request is read.
 
 mod page;
 #[cfg(test)]
@@ -28,7 +29,7 @@ use evc_runtime::Loc;
 
 use crate::tally::Tally;
 
-pub(crate) use page::serve;
+pub(crate) use page::Server;
 
 /// How many messages wait somewhere.
 pub(crate) type Gauge = Box<dyn Fn() -> usize + Send + Sync>;

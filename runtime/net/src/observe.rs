@@ -6,6 +6,7 @@
 use std::io::Write;
 use std::net::SocketAddr;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 
 use evc_runtime::wire::WireError;
 use evc_runtime::{Fault, Header, Loc, Value};
@@ -86,12 +87,17 @@ impl Observer for Silent {
 #[derive(Clone, Copy, Debug)]
 pub struct Console;
 
+/// Whether the last output could not be printed. Only the first error of a series is logged.
+static PRINTING_FAILS: AtomicBool = AtomicBool::new(false);
+
 impl Observer for Console {
     fn output(&self, from: Loc, to: Loc, header: &Header, body: &Value) {
         let mut stdout = std::io::stdout().lock();
         let written = writeln!(stdout, "{from} -> {to}  {header} {body:#}");
-        if let Err(error) = written.and_then(|()| stdout.flush()) {
-            error!("cannot print an output: {error}");
+        let written = written.and_then(|()| stdout.flush());
+        let has_failed = PRINTING_FAILS.swap(written.is_err(), Ordering::Relaxed);
+        if let (Err(error), false) = (written, has_failed) {
+            error!("cannot print outputs: {error}");
         }
     }
 }

@@ -12,11 +12,13 @@ use hyper::service::service_fn;
 use hyper::{Method, Request, Response, StatusCode, Version};
 use hyper_util::rt::TokioIo;
 use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::SetOnce;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tracing::debug;
 
 use super::{Gauges, text};
+use crate::background::Background;
 use crate::stop::Stopping;
 
 /// The greatest number of simultaneous readers. Others are refused.
@@ -36,18 +38,42 @@ const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 /// The data for the pages.
 struct Told {
-    nodes: Vec<Gauges>,
+    /// The nodes, as soon as they run.
+    nodes: SetOnce<Vec<Gauges>>,
     stopping: Stopping,
 }
 
-/// Answers requests about those nodes, until it is dropped.
-pub(crate) async fn serve(socket: TcpListener, nodes: Vec<Gauges>, stopping: Stopping) {
-    let told = Arc::new(Told { nodes, stopping });
+/// A thread that answers requests, until this is dropped.
+pub(crate) struct Server {
+    told: Arc<Told>,
+    _thread: Background,
+}
+
+impl Server {
+    /// Begins to answer for nodes that do not run yet.
+    ///
+    /// # Errors
+    /// If the system provides no thread.
+    pub fn start(socket: std::net::TcpListener, stopping: Stopping) -> std::io::Result<Self> {
+        let told = Arc::new(Told { nodes: SetOnce::new(), stopping });
+        let shared = Arc::clone(&told);
+        let create = || Ok(serve(TcpListener::from_std(socket)?, shared));
+        Ok(Self { told, _thread: Background::start("metrics", create)? })
+    }
+
+    /// Shows the nodes, which run now.
+    pub fn show(&self, nodes: Vec<Gauges>) {
+        assert!(self.told.nodes.set(nodes).is_ok(), "nodes begin to run once");
+    }
+}
+
+async fn serve(socket: TcpListener, told: Arc<Told>) {
     let mut readers = JoinSet::new();
     loop {
+        let accepted = socket.accept().await;
         // A finished request makes room for another. Its result does not matter.
         while readers.try_join_next().is_some() {}
-        match socket.accept().await {
+        match accepted {
             Ok(_) if readers.len() >= READERS_MAX => debug!("too many readers of metrics"),
             Ok((stream, peer)) => {
                 let told = Arc::clone(&told);
@@ -68,16 +94,15 @@ pub(crate) async fn serve(socket: TcpListener, nodes: Vec<Gauges>, stopping: Sto
 
 /// Answers one request.
 async fn tell(stream: TcpStream, told: &Told) -> hyper::Result<()> {
-    let answer = |request: Request<Incoming>| {
-        let answered = answer(&request, told);
-        async { Ok::<_, Infallible>(answered) }
+    let answer = |request: Request<Incoming>| async move {
+        Ok::<_, Infallible>(answer(request, told).await)
     };
     let mut http = http1::Builder::new();
     http.keep_alive(false).max_buf_size(HEAD_BYTES_MAX);
     http.serve_connection(TokioIo::new(stream), service_fn(answer)).await
 }
 
-fn answer<Body>(request: &Request<Body>, told: &Told) -> Response<Full<Bytes>> {
+async fn answer(request: Request<Incoming>, told: &Told) -> Response<Full<Bytes>> {
     // RFC 9112, section 3.2.
     let hosts = request.headers().get_all(HOST).iter().count();
     if hosts > 1 || hosts == 0 && request.version() >= Version::HTTP_11 {
@@ -85,13 +110,16 @@ fn answer<Body>(request: &Request<Body>, told: &Told) -> Response<Full<Bytes>> {
     }
     let found = match request.uri().path() {
         "/metrics" => {
-            let mut metrics = said(StatusCode::OK, text(&told.nodes));
+            let mut metrics = said(StatusCode::OK, text(told.nodes.wait().await));
             metrics.headers_mut().insert(CONTENT_TYPE, HeaderValue::from_static(METRICS_TYPE));
             metrics
         }
         "/health" => said(StatusCode::OK, "the nodes run\n"),
         "/ready" if told.stopping.is_set() => {
             said(StatusCode::SERVICE_UNAVAILABLE, "the nodes are stopping\n")
+        }
+        "/ready" if !told.nodes.initialized() => {
+            said(StatusCode::SERVICE_UNAVAILABLE, "the nodes are starting\n")
         }
         "/ready" => said(StatusCode::OK, "the nodes accept messages\n"),
         _ => return said(StatusCode::NOT_FOUND, "the pages are /metrics, /health and /ready\n"),

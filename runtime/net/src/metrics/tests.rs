@@ -158,3 +158,32 @@ async fn an_address_that_cannot_be_had_is_named() {
     assert_eq!(error.exit_code(), 2);
     assert!(error.to_string().starts_with("cannot listen for `a` at "), "{error}");
 }
+
+#[tokio::test]
+async fn readers_that_have_their_answer_are_not_counted() {
+    let (nodes, address) = start(&config()).await;
+    let mut readers = Vec::new();
+    for _ in 0..READERS_MAX {
+        readers.push(within(TcpStream::connect(&address)).await.unwrap());
+    }
+    // The server accepts connections in order, so it has all of them when it answers the last.
+    for mut reader in readers.into_iter().rev() {
+        reader.write_all(GET.as_bytes()).await.unwrap();
+        within(reader.read_to_end(&mut Vec::new())).await.unwrap();
+    }
+    assert!(ask(&address, GET).await.starts_with("HTTP/1.1 200 OK"));
+    nodes.stop().await;
+}
+
+#[tokio::test]
+async fn nodes_are_healthy_but_not_ready_before_they_run() {
+    let address = kit::unused().to_string();
+    let metrics = Some(address.clone());
+    let options = Options { metrics, ..Options::watched(Arc::new(crate::Silent)) };
+    let bound = Cluster::bind(&config(), kit::Messages::new(), vec![player("a")], options).await;
+    assert!(ask(&address, "GET /health HTTP/1.0\r\n\r\n").await.starts_with("HTTP/1.0 200 OK"));
+    let ready = ask(&address, "GET /ready HTTP/1.0\r\n\r\n").await;
+    assert!(ready.starts_with("HTTP/1.0 503") && ready.ends_with("are starting\n"), "{ready}");
+    drop(bound.unwrap());
+    assert!(TcpStream::connect(&address).await.is_err());
+}
