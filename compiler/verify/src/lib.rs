@@ -11,7 +11,7 @@
 //! | module | looks for |
 //! |---|---|
 //! | `refinement` | a step that another specification, or a linearizable object, does not allow |
-//! | `safety` | a step that faults, or violates a claim whatever follows, unless `local` proves it |
+//! | `safety` | a step that faults, or violates a claim whatever follows (see also `local`) |
 //! | `liveness` | a complete run that violates a claim |
 //! | `convergence` | a complete run that ends in a wrong state, or returns to one for ever |
 //! | `causal` | any violation of one claim, slowly but with `before` as the causal order |

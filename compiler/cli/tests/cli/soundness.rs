@@ -68,8 +68,8 @@ impl Protocol {
     /// Adds the options, the verdicts and the last line.
     fn with(mut self, options: &str) -> Self {
         let (status, verdicts, last) = self.verify(options);
-        self.said.push_str(&format!("[{options}] {}\n", verdicts.join("; ")));
-        self.said.push_str(&format!("  {} {last}\n", status.expect("it has ended")));
+        self.said.push_str(format!("[{options}] {}", verdicts.join("; ")).trim_end());
+        self.said.push_str(&format!("\n  {} {last}\n", status.expect("it has ended")));
         self
     }
 }
@@ -107,9 +107,9 @@ fn helpers_and_expressions_are_seen_through() {
         let by_lambda: violated
         let by_case: violated
         let unused: held
-        [--reach two] 
+        [--reach two]
           0 reached
-        [--reach three] 
+        [--reach three]
           1 unreachable: no run reaches `three`, with messages delayed or lost
     "#]]
     .assert_eq(&protocol.with("--reach two").with("--reach three").said);

@@ -165,8 +165,8 @@ impl Shared {
         !waiting.jobs.is_empty() && !waiting.has_ended
     }
 
-    /// Writes until the log has ended. The thread that has the log takes the next job, so the batches are
-    /// in the order of the jobs.
+    /// Writes until the log has ended. The thread that has the log takes the next job, so the
+    /// batches are in the order of the jobs.
     fn write<F: Files>(&self, head: &[u8], desk: &Desk<F>) -> Result<(), StoreError> {
         let mut pen = desk.lock().store.pen();
         loop {
