@@ -16,7 +16,7 @@ use evc_reference::datum::Universe;
 use crate::refused::Refused;
 use crate::term::{Constant, Table, Term, Values};
 
-/// A formula, by its number in [`Formulas`]. Equal formulas have equal numbers.
+/// A formula, by its number in an automaton. Equal formulas have equal numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Formula(u32);
 
