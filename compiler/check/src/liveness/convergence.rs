@@ -97,10 +97,10 @@ pub(super) fn broken(
     open.broken(&product, &pairs, &groups, keeping, work, could_keep)
 }
 
-/// For each state, whether some complete run from there has only right states from some time on, as
-/// far as the graph was explored.
+/// For each state, whether some complete run from there without lies has only right states from some
+/// time on, as far as the graph was explored.
 fn can_settle(graph: &Graph, wrong: &[bool]) -> Vec<bool> {
-    let open = Open::without(graph, wrong);
+    let open = Open::without(graph, wrong).honest();
     let groups = SccMap::new(&open, (0..graph.len() as u32).filter(|own| !wrong[*own as usize]));
     let stays = |state: u32| {
         let is_right = !wrong[state as usize];
@@ -110,7 +110,7 @@ fn can_settle(graph: &Graph, wrong: &[bool]) -> Vec<bool> {
     let mut found: Vec<bool> = states.clone().map(stays).collect();
     let mut before: Vec<Vec<u32>> = vec![Vec::new(); graph.len()];
     for state in states.clone() {
-        for (_, edge) in graph.edges(state) {
+        for (_, edge) in graph.edges(state).filter(|(_, edge)| open.has(*edge)) {
             before[edge.to as usize].push(state);
         }
     }

@@ -24,7 +24,7 @@ pub(crate) mod tests;
 pub enum Keeping {
     /// Every complete run fulfils it.
     Always,
-    /// Whenever it is open, some continuation of the run fulfils it.
+    /// Whenever it is open, some continuation of the run without lies fulfils it.
     Possible,
 }
 
@@ -70,9 +70,11 @@ pub(crate) fn broken(
         }
         let fulfils = graph.events.iter().map(|event| rules.clears(mark, &event.sights)).collect();
         let open = Open { fulfils, ..Open::new(graph) };
-        let components =
-            SccMap::new(&open, pairs.iter().map(|own| product.pairs[*own as usize].state));
-        let could_keep = |state| Some(components.can_keep(state));
+        let roots = || pairs.iter().map(|own| product.pairs[*own as usize].state);
+        let components = SccMap::new(&open, roots());
+        let has_lies = graph.events.iter().any(|event| event.is_lie);
+        let honest = has_lies.then(|| SccMap::new(&open.clone().honest(), roots()));
+        let could_keep = |state| Some(honest.as_ref().unwrap_or(&components).can_keep(state));
         let found = open.broken(product, &pairs, &components, keeping, work, could_keep);
         best = best.into_iter().chain(found).min_by_key(|own| own.edges.len());
     }
@@ -90,12 +92,15 @@ pub(crate) fn repeats(graph: &Graph, sights: &BTreeSet<SightId>, may_stop: bool)
 }
 
 /// The part of the state graph in which a property is not fulfilled.
+#[derive(Clone)]
 pub(crate) struct Open<'a> {
     graph: &'a Graph,
     /// For each event, whether it fulfils the property.
     fulfils: IdVec<EventId, bool>,
     /// The states that runs must not enter, if there are such.
     barred: &'a [bool],
+    /// Whether lies are among its edges.
+    has_lies: bool,
 }
 
 impl<'a> Open<'a> {
@@ -106,7 +111,22 @@ impl<'a> Open<'a> {
 
     /// The graph without some states.
     pub(super) fn without(graph: &'a Graph, barred: &'a [bool]) -> Self {
-        Self { graph, fulfils: graph.events.iter().map(|_| false).collect(), barred }
+        Self {
+            graph,
+            fulfils: graph.events.iter().map(|_| false).collect(),
+            barred,
+            has_lies: true,
+        }
+    }
+
+    /// The same part without lies.
+    pub(super) fn honest(self) -> Self {
+        Self { has_lies: false, ..self }
+    }
+
+    /// Whether an edge of the graph counts.
+    pub(super) fn has(&self, edge: Edge) -> bool {
+        self.has_lies || !self.graph.events[edge.event].is_lie
     }
 
     /// The shortest complete run that violates the property, which is open in some pairs of a
@@ -164,7 +184,7 @@ impl<'a> Open<'a> {
     fn inside(&self, groups: &SccMap, state: u32) -> impl Iterator<Item = (u32, Edge)> {
         let group = groups.of(state);
         let is_inside = move |edge: Edge| groups.of(edge.to) == group && !self.keeps(edge);
-        self.graph.edges(state).filter(move |(_, edge)| is_inside(*edge))
+        self.graph.edges(state).filter(move |(_, edge)| self.has(*edge) && is_inside(*edge))
     }
 
     /// The shortest cycle through a state of a fair component on which every message is delivered

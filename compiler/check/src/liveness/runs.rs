@@ -55,7 +55,8 @@ impl<M: Clone> StateGraph<M> {
     pub fn add_event(&mut self, choice: Choice<M>, due: Option<u32>, sights: Vec<SightId>) -> u32 {
         let node = self.nodes.iter().position(|loc| *loc == choice.loc());
         let node = NodeId::new(node.expect("choices happen at nodes") as u32);
-        self.graph.events.push(Event { arrival: due.map(MessageId::new), node, sights });
+        let is_lie = matches!(choice, Choice::Lie(_));
+        self.graph.events.push(Event { arrival: due.map(MessageId::new), node, sights, is_lie });
         self.choices.push(choice).number()
     }
 

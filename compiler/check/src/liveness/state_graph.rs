@@ -25,6 +25,8 @@ pub(crate) struct Event {
     pub(crate) node: NodeId,
     /// The sights of the event.
     pub(crate) sights: Vec<SightId>,
+    /// Whether it is a lie. A property does not stay possible because a liar could fulfil it.
+    pub(crate) is_lie: bool,
 }
 
 /// The states by number; the initial state is first.

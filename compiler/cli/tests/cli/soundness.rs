@@ -304,7 +304,7 @@ fn liveness_relies_neither_on_duplicates_nor_on_liars() {
 }
 
 #[test]
-fn random_runs_do_not_refute_what_stays_possible() {
+fn duplicates_keep_a_property_possible_but_lies_do_not() {
     let text = r"input x : Unit
         class Count = State (\slf. 0, \slf. \(). \n. if n < 5 then n + 1 else n, x'base) ;;
         let fifth = exists e : Event. Count observes 5 @ e ;;
@@ -316,7 +316,7 @@ fn random_runs_do_not_refute_what_stays_possible() {
     expect![[r#"
         let fifth: held
         let fifth: violated
-        let fifth: held
+        let fifth: violated
     "#]]
     .assert_eq(&protocol.said);
 }

@@ -50,7 +50,7 @@ impl SccMap {
                 let Some(Visit { state, edges }) = visits.last_mut() else { break };
                 let (state, next) = (*state, edges.next());
                 match next.map(|next| open.graph.edge(next)) {
-                    Some(edge) if open.keeps(edge) => {}
+                    Some(edge) if open.keeps(edge) || !open.has(edge) => {}
                     Some(edge) if read(&order, edge.to) == NONE => found = Some(edge.to),
                     Some(edge) if read(&groups.of, edge.to) == NONE => {
                         let least = read(&low, state).min(read(&order, edge.to));
@@ -80,7 +80,7 @@ impl SccMap {
         let number = self.fair.len() as u32;
         members.iter().for_each(|state| write(&mut self.of, *state, number));
         let can_keep = members.iter().any(|state| {
-            let mut edges = open.graph.edges(*state);
+            let mut edges = open.graph.edges(*state).filter(|(_, edge)| open.has(*edge));
             let leaves = |to| self.of(to) != number && self.can_keep(to);
             !open.graph.is_explored(*state)
                 || edges.any(|(_, edge)| open.keeps(edge) || leaves(edge.to))

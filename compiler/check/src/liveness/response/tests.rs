@@ -24,6 +24,7 @@ fn graph(edges: Edges<'_>, len: usize) -> Graph {
                 arrival: arrival.map(MessageId::new),
                 node: NodeId::new(0),
                 sights: sights.to_vec(),
+                is_lie: false,
             });
             own.push(Edge { to: *to, event });
         }
@@ -233,7 +234,7 @@ pub(in crate::liveness) fn any_graph(rng: &mut Rng) -> Graph {
         .flat_map(|arrival| [vec![], vec![CALL], vec![KEEP], vec![OTHER]].map(|own| (arrival, own)))
     {
         let (arrival, node) = (arrival.map(MessageId::new), NodeId::new(0));
-        graph.events.push(Event { arrival, node, sights });
+        graph.events.push(Event { arrival, node, sights, is_lie: false });
     }
     let len = rng.within(2, 6);
     let explored = if rng.below(4) == 0 { len - 1 } else { len };
