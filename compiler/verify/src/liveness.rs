@@ -60,7 +60,7 @@ pub(crate) fn round(
         limit: limit.map(|limit| meter.reason(limit)),
         coverage: check.coverage(),
         role: Role::Liveness,
-        ..Searched::default()
+        occurring: monitor.occurring(task),
     };
     match &mut searched.found {
         // With partial-order reduction, the run found first need not be the shortest.

@@ -313,7 +313,9 @@ impl Safety {
             evidence => evidence,
         });
         let mut occurring = self.monitor.occurring(task);
-        if let Some(local) = self.local.as_ref().filter(|_| is_proved) {
+        // Processes that count as one can send different values, which liars could use.
+        let hides_lies = self.quotient.is_some() && task.bounds.lies.is_some();
+        if let Some(local) = self.local.as_ref().filter(|_| is_proved || hides_lies) {
             // The search has not visited everything that can happen.
             occurring.extend(&local.monitor.occurring(task));
             occurring.is_guess = true;

@@ -322,6 +322,29 @@ fn duplicates_keep_a_property_possible_but_lies_do_not() {
 }
 
 #[test]
+fn liars_use_values_that_only_they_receive() {
+    let text = r"input go : Unit
+        internal x : Int
+        internal y : Unit
+        internal z : Int
+        output out : Unit
+        class S = Memory (\slf. 0, \slf. \n. \s. n, x'base) ;;
+        class Count = (\slf. \(). \s. {x'send b (if s < 2 then s + 1 else 0)}) o (go'base, S) ;;
+        class Tell = (\slf. \(). \s. if s > 0 then {z'send b (2 - s)} else {}) o (y'base, S) ;;
+        class Alarm = (\slf. \n. \s. if n = s then {out'send ann ()} else {}) o (z'base, S) ;;
+        let quiet = forall e : Event. not (out'base observes () @ e) ;;
+        let answered = forall e : Event. out'base observes () @ e =>
+          exists d : Event. y'base observes () @ d ;;
+        main (Count || Tell || Alarm) @ {a; b}";
+    let protocol = Protocol::new("hidden", text, &["a go ()"]);
+    expect![[r#"
+        let quiet: violated
+        let answered: violated
+    "#]]
+    .assert_eq(&protocol.check("quiet answered", "--byzantine b --lies 1").said);
+}
+
+#[test]
 fn the_last_line_names_the_conditions_of_liveness() {
     let text = r"input put : Int
         internal copy : Int
