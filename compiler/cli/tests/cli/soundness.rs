@@ -312,7 +312,7 @@ fn duplicates_keep_a_property_possible_but_lies_do_not() {
     let protocol = Protocol::new("possible", text, &["a x ()"])
         .check("fifth", "--promises possible --dup any")
         .check("fifth", "--promises possible --dup 2")
-        .check("fifth", "--promises possible --byzantine b --lies any");
+        .check("fifth", "--promises possible --byzantine b --lies 9");
     expect![[r#"
         let fifth: held
         let fifth: violated
