@@ -97,8 +97,8 @@ pub(super) fn broken(
     open.broken(&product, &pairs, &groups, keeping, work, could_keep)
 }
 
-/// For each state, whether some complete run from there without lies has only right states from some
-/// time on, as far as the graph was explored.
+/// For each state, whether some complete run from there without lies has only right states from
+/// some time on, as far as the graph was explored.
 fn can_settle(graph: &Graph, wrong: &[bool]) -> Vec<bool> {
     let open = Open::without(graph, wrong).honest();
     let groups = SccMap::new(&open, (0..graph.len() as u32).filter(|own| !wrong[*own as usize]));
