@@ -154,7 +154,9 @@ impl Instances {
         // With symmetry, a value may represent another one that then does not occur.
         task.bounds.reductions.remove(&ReductionKind::Symmetry);
         if self.needs_states {
+            // With these, values come from the analysis of single processes.
             task.bounds.reductions.remove(&ReductionKind::Proof);
+            task.bounds.reductions.remove(&ReductionKind::Alike);
         }
         Ok(Some(task))
     }
@@ -204,6 +206,7 @@ impl Instances {
         };
         if !is_certain {
             // The analysis of single processes has values that may never occur.
+            assert!(!self.needs_states, "a search that visits states guesses no values");
             self.needs_states = true;
             self.is_closed = false;
             self.occurring = self.certain.clone();

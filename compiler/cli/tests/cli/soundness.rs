@@ -345,6 +345,21 @@ fn liars_use_values_that_only_they_receive() {
 }
 
 #[test]
+fn instances_of_a_claim_are_judged_with_liars() {
+    let text = r"input go : Int
+        internal x : Int
+        class Seen k = (\slf. \n. if n = k then {n} else {}) o x'base ;;
+        let small = forall k : Int. forall e : Event. forall n : Int.
+          (Seen k) observes n @ e => n < 7 ;;
+        main ((\slf. \n. {x'send slf (n + n + n)}) o go'base) @ {a; b}";
+    let protocol = Protocol::new("instances with liars", text, &["a go 3"]);
+    expect![[r#"
+        let small: violated
+    "#]]
+    .assert_eq(&protocol.check("small", "--byzantine b --lies 1").said);
+}
+
+#[test]
 fn the_last_line_names_the_conditions_of_liveness() {
     let text = r"input put : Int
         internal copy : Int
