@@ -1,5 +1,7 @@
 //! Keeps `src/spec.rs` up to date: runs evc to regenerate it from the specification.
 
+use std::fs::File;
+use std::io;
 use std::process::{Command, exit};
 
 const SPECIFICATION: &str = "NAME.evml";
@@ -7,6 +9,7 @@ const MODULE: &str = "src/spec.rs";
 
 fn main() {
     let order = ["build", SPECIFICATION, "--emit", "rust", "--out", MODULE];
+    let before = std::fs::read_to_string(MODULE).unwrap_or_default();
     let evc = Command::new("evc").args(order).status();
 
     // The module lists each file that it was generated from, with a digest.
@@ -21,7 +24,13 @@ fn main() {
         println!("cargo::rerun-if-changed={path}");
     }
     match evc {
-        Ok(status) if status.success() => {}
+        Ok(status) if status.success() => {
+            if module != before
+                && let Err(error) = backdate()
+            {
+                println!("cargo::warning=cannot set the time of `{MODULE}`: {error}");
+            }
+        }
         // evc has reported what is wrong.
         Ok(_) => exit(1),
         Err(error) => {
@@ -35,6 +44,13 @@ fn main() {
             }
         }
     }
+}
+
+/// Gives the module the time of the specification. If it were newer than the start of this script,
+/// cargo would run the script and compile the project once more.
+fn backdate() -> io::Result<()> {
+    let time = std::fs::metadata(SPECIFICATION)?.modified()?;
+    File::options().write(true).open(MODULE)?.set_modified(time)
 }
 
 /// The digest of a file, independent of its line ends: 64-bit FNV-1a.

@@ -3,6 +3,7 @@
 mod compile;
 mod lock;
 mod origin;
+mod project;
 mod runtime;
 
 use std::path::Path;
@@ -10,6 +11,7 @@ use std::path::Path;
 pub use compile::compile;
 pub use lock::lock;
 pub use origin::module;
+pub use project::fit;
 pub use runtime::runtime;
 
 /// Names that cargo reserves for folders beside its programs.

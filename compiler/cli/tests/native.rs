@@ -144,6 +144,76 @@ fn only_what_changed_is_compiled() {
     assert_eq!(compiled(&build(changed.to_str().expect("a path is text"))), ["leader-ring"]);
 }
 
+/// Runs cargo in a project, with this evc on the `PATH`.
+fn cargo_in(project: &Path) -> Command {
+    let programs = Path::new(env!("CARGO_BIN_EXE_evc")).parent().expect("a folder").to_owned();
+    let paths = std::env::var_os("PATH").unwrap_or_default();
+    let paths = std::iter::once(programs).chain(std::env::split_paths(&paths));
+    let paths = std::env::join_paths(paths).expect("folders whose names can be listed");
+    let mut command = Command::new(env!("CARGO"));
+    command.current_dir(project).env("PATH", paths);
+    command.env("CARGO_TARGET_DIR", compiled_in()).env(QUICK.0, QUICK.1);
+    command
+}
+
+/// Unpacks a project of `evc new` and a package of `evc build` that a released version wrote.
+fn released(version: &str) -> PathBuf {
+    let folder = folder(&format!("packages of {version}"));
+    let archive = root().join(format!("compiler/cli/tests/released/packages-{version}.tar.gz"));
+    let unpacked = end_of(Command::new("tar").arg("-xzmf").arg(archive).current_dir(&folder), b"");
+    assert_eq!(unpacked.status, Some(0), "{}", unpacked.err);
+    folder
+}
+
+#[test]
+fn projects_and_packages_of_released_versions_build() {
+    built();
+    let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
+    for version in ["c02b75f", "780aadfc"] {
+        let folder = released(version);
+        let spec = folder.join("project/project.evml");
+        let text = std::fs::read_to_string(&spec).expect("the project has one");
+        std::fs::write(&spec, text.replace("sum + n", "n + sum")).expect("it can be changed");
+        let module = || std::fs::read(folder.join("project/src/spec.rs")).expect("it has one");
+        let before = module();
+        let tested = end_of(cargo_in(&folder.join("project")).args(["test", "--release"]), b"");
+        assert!(tested.out.contains("what_it_adds ... ok"), "{version}: {}", tested.err);
+        assert!(module() != before && !tested.err.contains("warning"), "{}", tested.err);
+
+        let mut build = evc(&["build", "project/project.evml", "--no-compile", "--out", "package"]);
+        assert_eq!(end_of(build.current_dir(&folder), b"").status, Some(0));
+        let built = end_of(cargo_in(&folder.join("package")).args(["build", "--release"]), b"");
+        assert_eq!(built.status, Some(0), "{version}: {}", built.err);
+    }
+}
+
+#[test]
+fn the_oldest_runtime_takes_the_modules_of_today_or_they_are_not_written() {
+    let project = released("c02b75f").join("project");
+    let generate = |spec: &str| {
+        let mut command = evc(&["build", "--emit", "rust", "--out", "src/spec.rs"]);
+        end_of(command.arg(root().join(spec)).current_dir(&project), b"")
+    };
+    let check = |arguments: &[&str]| {
+        let mut rustc = Command::new(std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into()));
+        rustc.args(["--edition=2024", "--crate-type=lib", "--emit=metadata"]).args(arguments);
+        let checked = end_of(rustc.current_dir(&project), b"");
+        assert_eq!(checked.status, Some(0), "{}", checked.err);
+    };
+    check(&["--crate-name=evc_runtime", "runtime/core/src/lib.rs"]);
+    for spec in [SPEC, "examples/aneris/aneris.evml", "tests/specs/abd.evml"] {
+        assert_eq!(generate(spec).status, Some(0));
+        check(&["--extern=evc_runtime=libevc_runtime.rmeta", "src/spec.rs"]);
+    }
+    let module = || std::fs::read(project.join("src/spec.rs")).expect("it has one");
+    let before = module();
+    for (spec, needed) in [("pbft/pbft", "`Digest`"), ("ring-automaton/automaton", "actions")] {
+        let refused = generate(&format!("examples/{spec}.evml"));
+        assert!(refused.err.contains(&format!("needs {needed}, which")), "{}", refused.err);
+        assert!(refused.status == Some(2) && module() == before);
+    }
+}
+
 #[test]
 fn a_new_project_builds_and_follows_its_specification() {
     built();
@@ -151,16 +221,10 @@ fn a_new_project_builds_and_follows_its_specification() {
     let folder = folder("new project");
     let ended = end_of(evc(&["new", "hello"]).current_dir(&folder), b"");
     assert_eq!(ended.status, Some(0), "{}", ended.err);
-    let programs = Path::new(env!("CARGO_BIN_EXE_evc")).parent().expect("a folder").to_owned();
-    let paths = std::env::var_os("PATH").unwrap_or_default();
-    let paths = std::iter::once(programs).chain(std::env::split_paths(&paths));
-    let paths = std::env::join_paths(paths).expect("folders whose names can be listed");
     let cargo = |arguments: &[&str]| {
-        let mut command = Command::new(env!("CARGO"));
-        command.args(arguments).current_dir(folder.join("hello")).env("PATH", &paths);
+        let mut command = cargo_in(&folder.join("hello"));
         // Clippy also compiles the project, so that no second build is necessary for its lints.
-        command.env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver");
-        end_of(command.env("CARGO_TARGET_DIR", compiled_in()).env(QUICK.0, QUICK.1), b"")
+        end_of(command.args(arguments).env("RUSTC_WORKSPACE_WRAPPER", "clippy-driver"), b"")
     };
     let test = || cargo(&["test", "--workspace", "--release", "--offline"]);
     let tested = test();
@@ -177,6 +241,8 @@ fn a_new_project_builds_and_follows_its_specification() {
     write(&text.replace("sum + n", "sum - n"));
     let failed = test();
     assert!(failed.out.contains("Total(-2)"), "{}{}", failed.out, failed.err);
+    let again = test();
+    assert!(!again.err.contains("Compiling"), "one change, one compilation: {}", again.err);
 
     // The generated program supports new types, and headers that a parameter determines.
     let given = "data Way = Up of Unit | Down of Unit\n\nparameter way : Way\n\n\

@@ -50,7 +50,8 @@ struct Context<'a> {
     sources: &'a SourceMap,
     facts: Facts,
     names: Names,
-    storage: Storage,
+    /// How states are stored; `None` for a runtime that has no data folders.
+    storage: Option<Storage>,
 }
 
 /// A system that [`generate`] has accepted, ready to be printed as Rust.
@@ -71,6 +72,12 @@ pub fn generate<'a>(
 }
 
 impl Rust<'_> {
+    /// Leaves out the methods that store states, which the oldest runtime does not know.
+    #[must_use]
+    pub fn without_storage(self) -> Self {
+        Self(Context { storage: None, ..self.0 })
+    }
+
     /// The formatted text of the module.
     pub fn module(&self) -> String {
         let tables = [("params", self.0.params_table()), ("schema", self.0.schema_table())];
@@ -95,7 +102,7 @@ impl Rust<'_> {
 impl<'a> Context<'a> {
     fn new(system: &'a System, sources: &'a SourceMap) -> Self {
         let (facts, names) = (Facts::new(system, sources), Names::new(system));
-        Self { system, sources, facts, names, storage: Storage::of(system, sources) }
+        Self { system, sources, facts, names, storage: Some(Storage::of(system, sources)) }
     }
 
     /// The comment at the beginning of the file. It is plain text, because comments are not tokens.

@@ -56,6 +56,10 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         Emit::Ir => deliver(&evc_driver::dump::ir(&system), arguments.out.as_deref()),
         Emit::Rust => {
             let rust = rust(&system, &analysis.sources, output)?;
+            let rust = match &arguments.out {
+                Some(out) => package::fit(rust, &system, out)?,
+                None => rust,
+            };
             deliver(&package::module(&rust, &analysis), arguments.out.as_deref())
         }
         Emit::Crate => {

@@ -77,6 +77,13 @@ impl MachineContext<'_> {
             let kinds: Vec<_> = kinds.collect();
             let out = first.map(|id| self.context.machine(*id).out().1);
             let doc = docs([format!("A machine of the group `{}`.", group.name).as_str()]);
+            let save = self.context.storage.is_some().then(|| {
+                quote! {
+                    fn save(&self, out: &mut Vec<u8>) {
+                        match self { #(Self::#kinds(machine) => machine.save(out)),* }
+                    }
+                }
+            });
             let reason = "the names and sizes are those of the specification";
             quote! {
                 #doc
@@ -104,9 +111,7 @@ impl MachineContext<'_> {
                         match self { #(Self::#kinds(machine) => machine.end(kept)),* }
                     }
 
-                    fn save(&self, out: &mut Vec<u8>) {
-                        match self { #(Self::#kinds(machine) => machine.save(out)),* }
-                    }
+                    #save
 
                     fn shown(&self) -> Value {
                         match self { #(Self::#kinds(machine) => machine.shown()),* }

@@ -8,14 +8,9 @@ use quote::quote;
 use super::machine_context::MachineContext;
 
 impl MachineContext<'_> {
-    /// Whether states can be stored.
-    fn is_stored(self) -> bool {
-        self.context.storage.shape.is_ok()
-    }
-
     /// The methods of the installed machine.
     pub fn storage(self) -> TokenStream {
-        let storage = &self.context.storage;
+        let Some(storage) = &self.context.storage else { return TokenStream::new() };
         let behaviour: Literal = format!("0x{:032x}", storage.behaviour)
             .parse()
             .expect("a hexadecimal number is a literal");
@@ -103,8 +98,8 @@ impl MachineContext<'_> {
 
     /// The number of its kind in stored states.
     fn number(self) -> Option<Literal> {
-        let mut kinds = self.context.storage.kinds.iter().filter(|_| self.is_stored());
-        kinds.position(|id| *id == self.id).map(Literal::usize_unsuffixed)
+        let storage = self.context.storage.as_ref().filter(|storage| storage.shape.is_ok())?;
+        storage.kinds.iter().position(|id| *id == self.id).map(Literal::usize_unsuffixed)
     }
 
     /// The variables and groups, to be written.
