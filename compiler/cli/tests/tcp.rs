@@ -7,6 +7,9 @@ mod blocked;
 mod cluster;
 #[path = "kit/command.rs"]
 mod command;
+#[cfg(unix)]
+#[path = "tcp/endurance.rs"]
+mod endurance;
 #[path = "tcp/liars.rs"]
 mod liars;
 #[path = "tcp/restarts.rs"]

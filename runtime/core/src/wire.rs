@@ -160,6 +160,11 @@ impl<'a> Reader<'a> {
         self.rest.len()
     }
 
+    /// How many more elements the lists, bags, sets and maps of the message may have.
+    pub fn elements_left(&self) -> usize {
+        self.elements_left
+    }
+
     /// Ends the reading.
     ///
     /// # Errors

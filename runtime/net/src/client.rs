@@ -214,7 +214,8 @@ impl<S: Schema> Client<S> {
         let (to, first) = (place.loc, Serial::begin());
         let hello = Hello { version, fingerprint, from: self.at, to, first };
         let (address, security) = (Address::fixed(&place.address), self.security.clone());
-        let route = Route { hello, address, security, door: None, at_once: false };
+        let route =
+            Route { hello, address, security, door: None, at_once: false, stays_connected: false };
         let (mut pause, pause_max) = BACK_OFF;
         loop {
             let source = match dial(&route).await {

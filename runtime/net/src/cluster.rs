@@ -1,17 +1,19 @@
 //! Runs some nodes of a configuration in this program, until they are stopped.
 
+mod error;
+mod foreground;
+
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use evc_runtime::{Header, Loc, Process, Schema};
-use tokio::net::TcpListener;
 use tokio::sync::mpsc;
-use tokio::task::{JoinError, JoinSet};
+use tokio::task::JoinSet;
 use tracing::{info, warn};
 
 use crate::actions::Actions;
-use crate::addresses::{Address, Addresses, Moves, is_of_this_machine};
+use crate::addresses::{Address, Addresses};
 use crate::client::ClientError;
 use crate::companion::Companion;
 use crate::config::{Config, ConfigError, Place};
@@ -28,12 +30,16 @@ use crate::node::{Node, Outlet};
 use crate::observe::{Observer, Watch};
 use crate::recorder::Recorder;
 use crate::security::Security;
-use crate::signals::{Signal, Signals};
+use crate::signals::survive_file_size_limit;
 use crate::signing::{self, PublicKeys, Signer, Signers};
-use crate::socket::Acceptor;
+use crate::socket::{Acceptor, bind_tcp};
 use crate::start::{Forgotten, Start};
 use crate::stop::Stopper;
+use crate::streams;
 use crate::tally::Tally;
+
+pub use error::RunError;
+pub use foreground::{block_on, run, run_with_liars};
 
 /// Optional features of a run.
 #[derive(Clone)]
@@ -58,125 +64,6 @@ impl Options {
     /// A run with an observer and no other options.
     pub fn watched(observer: Arc<dyn Observer>) -> Self {
         Self { until: None, observer, listen: None, metrics: None, trace: None, data: None }
-    }
-}
-
-/// Why nodes cannot run.
-#[derive(Debug, thiserror::Error)]
-pub enum RunError {
-    /// The configuration is wrong.
-    #[error("{0}")]
-    Config(#[from] ConfigError),
-    /// There is nothing to run.
-    #[error("no node to run: the configuration `{file}` has no internal location")]
-    NoNodes {
-        /// The configuration.
-        file: String,
-    },
-    /// The location is external, so no process of the specification runs there.
-    #[error("`{0}` is external: it runs no process of the specification")]
-    External(Loc),
-    /// Several nodes cannot listen at one address.
-    #[error("only one node can listen at {0}: choose it with `--node`")]
-    Listen(String),
-    /// Cannot listen at the node's address.
-    #[error("cannot listen for `{loc}` at {address}: {source}")]
-    Bind {
-        /// The node's location.
-        loc: Loc,
-        /// Its address.
-        address: String,
-        /// What the system says.
-        source: std::io::Error,
-    },
-    /// Cannot listen at the address for metrics.
-    #[error("cannot serve metrics at {address}: {source}")]
-    Metrics {
-        /// The address.
-        address: String,
-        /// What the system says.
-        source: std::io::Error,
-    },
-    /// Nodes may lie only on a cluster whose nodes all run on this machine.
-    #[error(
-        "`{loc}` has the address {address}, which may be of another machine: nodes lie only in \
-         tests on one machine, where all addresses begin with `127.`, `[::1]`, `localhost` or \
-         `unix:/`"
-    )]
-    Elsewhere {
-        /// The location.
-        loc: Loc,
-        /// Its address.
-        address: String,
-    },
-    /// The trace cannot be written.
-    #[error("cannot write the trace to `{path}`: {source}")]
-    Trace {
-        /// The file.
-        path: String,
-        /// What the system says.
-        source: std::io::Error,
-    },
-    /// Traces of several runs of one node cannot be joined.
-    #[error(
-        "a run with a data folder records no trace: the folder contains what the nodes have \
-         handled, and `evc log` shows it"
-    )]
-    TraceWithData,
-    /// The node cannot keep its state on disk.
-    #[error("{loc}: {source}")]
-    Data {
-        /// The node's location.
-        loc: Loc,
-        /// What happened.
-        source: DataError,
-    },
-    /// The system refuses something that every run needs.
-    #[error("cannot run nodes: {0}")]
-    System(std::io::Error),
-    /// A node ended because of a bug in this program.
-    #[error("the node `{loc}` ended because of a bug in this program: {source}")]
-    Panicked {
-        /// The node's location.
-        loc: Loc,
-        /// What happened.
-        source: JoinError,
-    },
-}
-
-impl RunError {
-    /// The exit status for this error: 1 if the input is wrong, 2 for usage and system.
-    pub fn exit_code(&self) -> u8 {
-        match self {
-            Self::Config(
-                ConfigError::Read { .. }
-                | ConfigError::Format { .. }
-                | ConfigError::MissingLocation { .. }
-                | ConfigError::MissingNumber { .. }
-                | ConfigError::Certificate { .. }
-                | ConfigError::WithoutTls { .. }
-                | ConfigError::Key { .. }
-                | ConfigError::NoSigner { .. }
-                | ConfigError::WithoutSigning { .. },
-            )
-            | Self::External(_)
-            | Self::Listen(_)
-            | Self::Bind { .. }
-            | Self::Metrics { .. }
-            | Self::Elsewhere { .. }
-            | Self::Trace { .. }
-            | Self::TraceWithData
-            | Self::Data { .. }
-            | Self::System(_)
-            | Self::Panicked { .. } => 2,
-            Self::Config(
-                ConfigError::Invalid { .. }
-                | ConfigError::At { .. }
-                | ConfigError::MissingParameter { .. }
-                | ConfigError::Several(_),
-            )
-            | Self::NoNodes { .. } => 1,
-        }
     }
 }
 
@@ -240,6 +127,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         if options.trace.is_some() && options.data.is_some() {
             return Err(RunError::TraceWithData);
         }
+        survive_file_size_limit().map_err(RunError::System)?;
         let stopper = Stopper::new();
         let first = Serial::begin();
         let metrics = match &options.metrics {
@@ -446,16 +334,6 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         watches.map(|watch| (watch.at, Arc::clone(&watch.tally))).collect()
     }
 
-    /// Does the same as [`Cluster::run`] until a signal (SIGINT, or SIGTERM where it exists) ends
-    /// the run. A second signal ends it at once.
-    ///
-    /// # Errors
-    /// As for [`Cluster::run`], and if the system provides no signals.
-    pub async fn run_until_signal(self, config: &Config) -> Result<(), RunError> {
-        let signals = Signals::new().map_err(RunError::System)?;
-        until_signal(self, &config.file, signals, |_| Ok(())).await
-    }
-
     /// Runs the nodes until [`Stopper::stop`] is called or the output of [`Options::until`] has
     /// been sent. Queued messages are then written, for at most [`crate::link::FLUSH_TIME_MAX`].
     ///
@@ -506,6 +384,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             };
             self.stopper.stop();
             result = result.and(Err(error));
+        }
+        streams::flush();
+        if let (Some(recorder), Ok(())) = (&self.recorder, &result) {
+            recorder.drain();
         }
         result
     }
@@ -562,8 +444,9 @@ fn routes<P: Process>(
         let first = Serial { number, ..hello.first };
         let hello = Hello { to: place.loc, first, ..hello };
         let (address, security) = (addresses.follow(place.loc), security.clone());
-        let at_once = is_lasting && !place.external;
-        (Route { hello, address, security, door: None, at_once }, place.external)
+        let stays_connected = !place.external;
+        let at_once = is_lasting && stays_connected;
+        (Route { hello, address, security, door: None, at_once, stays_connected }, place.external)
     };
     config.places.iter().filter(|place| place.loc != hello.from).map(route).collect()
 }
@@ -579,133 +462,11 @@ async fn listen(loc: Loc, address: String) -> Result<Acceptor, RunError> {
 
 async fn serve_metrics(address: &str, stopper: &Stopper) -> Result<metrics::Server, RunError> {
     let failed = |source| RunError::Metrics { address: address.to_owned(), source };
-    let socket = TcpListener::bind(address).await.map_err(failed)?;
+    let socket = bind_tcp(address).await.map_err(failed)?;
     // The system has chosen the port if the address has port 0.
     let bound = socket.local_addr().map_err(failed)?;
     let socket = socket.into_std().map_err(failed)?;
     let server = metrics::Server::start(socket, stopper.stopping()).map_err(failed)?;
     info!("metrics are at http://{bound}/metrics");
     Ok(server)
-}
-
-/// Runs nodes in this program until a signal (SIGINT, or SIGTERM where it exists) or
-/// [`Options::until`] ends them, as `evc run` and generated programs do. Blocks.
-///
-/// # Errors
-/// As for [`Cluster::bind`] and [`Cluster::run`], and if the system provides no runtime or signals.
-pub fn run<P: Process, S: Schema<Msg = P::Msg>>(
-    config: &Config,
-    schema: S,
-    nodes: Vec<(Loc, Option<P>)>,
-    options: Options,
-) -> Result<(), RunError> {
-    block_on(async {
-        // Before the nodes can be reached, so that a signal always ends them properly.
-        let signals = Signals::new().map_err(RunError::System)?;
-        let cluster = Cluster::bind(config, schema, nodes, options).await?;
-        until_signal(cluster, &config.file, signals, |_| Ok(())).await
-    })?
-}
-
-/// Does the same as [`run`] in tests where some nodes lie: the processes of `liars` follow no
-/// specification, and traces contain what they send.
-///
-/// # Errors
-/// As for [`run`], and if a location may have the address of another machine.
-pub fn run_with_liars<P: Process, S: Schema<Msg = P::Msg>>(
-    config: &Config,
-    schema: S,
-    nodes: Vec<(Loc, Option<P>)>,
-    options: Options,
-    liars: &[Loc],
-) -> Result<(), RunError> {
-    stays_here(config)?;
-    if let (Some(address), Some((loc, _))) = (&options.listen, nodes.first())
-        && !is_of_this_machine(address)
-    {
-        return Err(RunError::Elsewhere { loc: *loc, address: address.clone() });
-    }
-    block_on(async {
-        let signals = Signals::new().map_err(RunError::System)?;
-        let cluster = Cluster::bind_with(config, schema, nodes, options, liars).await?;
-        until_signal(cluster, &config.file, signals, stays_here).await
-    })?
-}
-
-/// Checks that all locations have addresses of this machine.
-fn stays_here(config: &Config) -> Result<(), RunError> {
-    match config.places.iter().find(|place| !is_of_this_machine(&place.address)) {
-        Some(Place { loc, address, .. }) => {
-            Err(RunError::Elsewhere { loc: *loc, address: address.clone() })
-        }
-        None => Ok(()),
-    }
-}
-
-/// Runs nodes until a signal ends them. SIGHUP makes them read the configuration again, which has
-/// to pass a check.
-async fn until_signal<P: Process, S: Schema<Msg = P::Msg>>(
-    cluster: Cluster<P, S>,
-    file: &str,
-    mut signals: Signals,
-    check: impl Fn(&Config) -> Result<(), RunError>,
-) -> Result<(), RunError> {
-    let (stopper, addresses) = (cluster.stopper(), cluster.addresses());
-    signals.stop(stopper.clone());
-    let mut running = std::pin::pin!(cluster.run());
-    loop {
-        tokio::select! {
-            biased;
-            signal = signals.next() => match signal {
-                Signal::Hangup => read_again(file, &addresses, &check),
-                Signal::End(signal) => {
-                    info!("stopping: {signal}");
-                    break;
-                }
-            },
-            ended = &mut running => return ended,
-        }
-    }
-    stopper.stop();
-    // A second signal ends the program at once.
-    loop {
-        tokio::select! {
-            ended = &mut running => return ended,
-            signal = signals.next() => if let Signal::End(_) = signal {
-                return Ok(());
-            },
-        }
-    }
-}
-
-/// Takes over the addresses of a configuration that has changed.
-fn read_again(file: &str, addresses: &Addresses, check: impl Fn(&Config) -> Result<(), RunError>) {
-    let config = Config::read(Path::new(file)).map_err(RunError::from);
-    let config = config.and_then(|config| check(&config).map(|()| config));
-    let Moves { moved, unknown } = match config {
-        Ok(config) => addresses.change(&config),
-        Err(error) => return warn!("the addresses stay as they are: {error}"),
-    };
-    let moved: Vec<_> = moved.into_iter().map(Loc::name).collect();
-    let moved = match moved[..] {
-        [] => "no location has moved".to_owned(),
-        _ => format!("new addresses of {}", moved.join(", ")),
-    };
-    info!("`{file}` is read again: {moved}; other changes need a restart");
-    for loc in unknown {
-        warn!("`{loc}` is not known before the nodes start again");
-    }
-}
-
-/// Runs a future of this crate to completion on a new runtime. Blocks.
-///
-/// # Errors
-/// If the system gives no runtime.
-pub fn block_on<T>(future: impl Future<Output = T>) -> Result<T, RunError> {
-    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let runtime = runtime.map_err(RunError::System)?;
-    let output = runtime.block_on(future);
-    // The lookup of a host name cannot be cancelled, and may take many seconds.
-    runtime.shutdown_background();
-    Ok(output)
 }

@@ -79,7 +79,8 @@ impl<S: Schema> Sender<S> {
         for place in reach.config.places.iter().filter(|place| !place.external) {
             let (hello, door) = (reach.route)(place.loc);
             let (address, security) = (reach.addresses.follow(place.loc), security.clone());
-            let route = Route { hello, address, security, door, at_once: false };
+            let route =
+                Route { hello, address, security, door, at_once: false, stays_connected: false };
             let (link, work) = Link::new(route, reach.watch.clone(), reach.stopping.clone());
             tasks.spawn(work);
             links.insert(place.loc, link);

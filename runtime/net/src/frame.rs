@@ -8,13 +8,12 @@
 //!
 //! The documentation of [`signing`](crate::signing) describes payloads with a signature.
 //!
-//! A frame that is too long is refused as soon as its length is read, and memory grows only with
-//! the bytes that have arrived. So a peer cannot make a node reserve memory by claiming a length.
+//! A frame that is too long is refused as soon as its length is read.
 
 #[cfg(test)]
 mod tests;
 
-use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncReadExt};
+use tokio::io::{AsyncBufRead, AsyncBufReadExt, AsyncRead, AsyncReadExt, BufReader};
 
 /// The greatest length of a payload in bytes: 16 MiB.
 pub const PAYLOAD_BYTES_MAX: usize = 16 << 20;
@@ -49,26 +48,41 @@ pub async fn read(
     payload: &mut Vec<u8>,
 ) -> Result<bool, FrameError> {
     empty(payload);
-    let buffered = input.fill_buf().await?;
-    if buffered.is_empty() {
+    if input.fill_buf().await?.is_empty() {
         return Ok(false);
     }
-    // Almost all frames are short and have arrived completely.
-    if let Some((whole, _)) = split(buffered) {
-        payload.extend_from_slice(whole);
-        input.consume(LENGTH_BYTES + payload.len());
-        return Ok(true);
-    }
-    let mut length = [0; LENGTH_BYTES];
-    if let Err(error) = input.read_exact(&mut length).await {
-        return Err(truncated(error));
-    }
-    let length = u32::from_be_bytes(length) as usize;
-    if length > PAYLOAD_BYTES_MAX {
-        return Err(FrameError::TooLong(length));
-    }
-    let read = (&mut *input).take(length as u64).read_to_end(payload).await?;
-    if read < length { Err(FrameError::Truncated) } else { Ok(true) }
+    let length = read_length(input).await?;
+    read_more(input, length, payload).await?;
+    Ok(true)
+}
+
+/// Reads the length with which a frame starts.
+pub(crate) async fn read_length(input: &mut (impl AsyncRead + Unpin)) -> Result<usize, FrameError> {
+    let length = input.read_u32().await.map_err(truncated)? as usize;
+    if length > PAYLOAD_BYTES_MAX { Err(FrameError::TooLong(length)) } else { Ok(length) }
+}
+
+/// Appends the next `count` bytes of a frame to its payload.
+pub(crate) async fn read_more(
+    input: &mut (impl AsyncRead + Unpin),
+    count: usize,
+    payload: &mut Vec<u8>,
+) -> Result<(), FrameError> {
+    let read = input.take(count as u64).read_to_end(payload).await?;
+    if read < count { Err(FrameError::Truncated) } else { Ok(()) }
+}
+
+/// Stores the payload of the next frame in `payload`, if the buffer contains all of it. Almost all
+/// frames are short and arrive like that.
+pub(crate) fn take_buffered(
+    input: &mut BufReader<impl AsyncRead + Unpin>,
+    payload: &mut Vec<u8>,
+) -> bool {
+    let Some((whole, _)) = split(input.buffer()) else { return false };
+    payload.clear();
+    payload.extend_from_slice(whole);
+    input.consume(LENGTH_BYTES + payload.len());
+    true
 }
 
 /// Empties a buffer for the next frame. Few frames are long, so it does not keep their memory.
@@ -92,11 +106,6 @@ fn split(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     let (length, rest) = bytes.split_first_chunk()?;
     let length = u32::from_be_bytes(*length) as usize;
     if length > PAYLOAD_BYTES_MAX { None } else { rest.split_at_checked(length) }
-}
-
-/// Whether these bytes start with a complete frame.
-pub(crate) fn is_whole(bytes: &[u8]) -> bool {
-    split(bytes).is_some()
 }
 
 /// The total length and the number of the complete frames in these bytes.

@@ -15,8 +15,9 @@
 //!   40+n      m  name of the location it wants to reach, UTF-8
 //! ```
 //!
-//! Messages are counted from 0 without gaps, so the run and the number identify every message; only
-//! traces use this. If the configuration forbids restarts, the run also reveals a restarted peer.
+//! Messages are counted from 0 without gaps, so the run and the number identify every message.
+//! Traces use this, and a node skips the messages of another node that it has already received. If
+//! the configuration forbids restarts, the run also reveals a restarted peer.
 //!
 //! The part after the version may differ in other versions. The accepting side answers:
 //!
@@ -332,10 +333,21 @@ impl Lasting {
         Self { runs, may_restart }
     }
 
-    /// Notes the next message of a location that keeps its state on disk.
+    /// Notes the next message of a location, unless another run of it has connected since.
     pub(crate) fn note(&self, loc: Loc, next: Serial) {
-        if next.run & LASTING != 0 {
-            self.remember(loc, next);
+        let Some(known) = self.runs.get(&loc) else { return };
+        let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
+        if let Some(known) = known.as_mut().filter(|known| known.run == next.run) {
+            known.number = known.number.max(next.number);
+        }
+    }
+
+    /// How many messages of a location, from `first` on, have already been received.
+    pub(crate) fn duplicates(&self, loc: Loc, first: Serial) -> u64 {
+        let Some(known) = self.runs.get(&loc) else { return 0 };
+        match *known.lock().unwrap_or_else(PoisonError::into_inner) {
+            Some(next) if next.run == first.run => next.number.saturating_sub(first.number),
+            _ => 0,
         }
     }
 
@@ -359,9 +371,8 @@ impl Lasting {
                     return Err(HandshakeError::Old(loc));
                 }
             }
-            Some(before) if before.run != next.run && !self.may_restart => {
-                return Err(HandshakeError::Restarted(loc));
-            }
+            Some(before) if before.run == next.run => {}
+            Some(_) if !self.may_restart => return Err(HandshakeError::Restarted(loc)),
             _ => *known = Some(next),
         }
         Ok(())

@@ -2,6 +2,11 @@
 //!
 //! Messages that arrive together are delivered together, and the node takes all waiting messages at
 //! once. So a busy node needs one lock and one wake-up for many messages.
+//!
+//! The inbox limits the number of messages and their *size*: the bytes of their encoding plus the
+//! elements of their lists, which may have no bytes. A decoded message takes many times the memory
+//! of its encoding. So a connection waits for room before it decodes, and a message counts until
+//! the node has handled it.
 
 #[cfg(test)]
 mod tests;
@@ -21,6 +26,9 @@ use crate::signing::values::Claim;
 /// the same number may arrive while it handles them.
 pub const INBOX_MAX: usize = 1024;
 
+/// The total size of the messages for one node from which it stops reading.
+pub(crate) const SIZE_MAX: usize = 1 << 20;
+
 /// A message with its sender and number; `None` for initial messages.
 pub(crate) struct Delivery<M> {
     pub from: Option<(Loc, Serial)>,
@@ -35,12 +43,24 @@ struct Shared<M> {
     news: Notify,
     /// Notifies senders of free space, or that the node has stopped.
     room: Notify,
+    /// The lock of the sender that gets room next.
+    next_sender: tokio::sync::Mutex<()>,
 }
 
 struct Waiting<M> {
     deliveries: VecDeque<Delivery<M>>,
+    /// The size of the deliveries.
+    size: usize,
+    /// The size of all messages that are decoded but not handled.
+    reserved: usize,
     /// Whether one of the two ends is closed.
     closed: bool,
+}
+
+impl<M> Waiting<M> {
+    fn is_full(&self) -> bool {
+        self.deliveries.len() >= INBOX_MAX || self.reserved >= SIZE_MAX
+    }
 }
 
 impl<M> Shared<M> {
@@ -58,37 +78,62 @@ impl<M> Shared<M> {
 
 /// Creates an inbox and the sender for it.
 pub(crate) fn inbox<M>() -> (Slot<M>, Inbox<M>) {
-    let waiting = Mutex::new(Waiting { deliveries: VecDeque::new(), closed: false });
-    let shared = Arc::new(Shared { waiting, news: Notify::new(), room: Notify::new() });
-    (Slot(Arc::clone(&shared)), Inbox { shared, taken: VecDeque::new() })
+    let waiting = Waiting { deliveries: VecDeque::new(), size: 0, reserved: 0, closed: false };
+    let shared = Arc::new(Shared {
+        waiting: Mutex::new(waiting),
+        news: Notify::new(),
+        room: Notify::new(),
+        next_sender: tokio::sync::Mutex::default(),
+    });
+    (Slot(Arc::clone(&shared)), Inbox { shared, taken: VecDeque::new(), taken_size: 0 })
+}
+
+/// Room in an inbox for messages that will be delivered.
+#[must_use = "the room is free again only after the delivery"]
+pub(crate) struct Reservation {
+    size: usize,
 }
 
 /// The sending end of an inbox. When it is dropped, the inbox ends.
 pub(crate) struct Slot<M>(Arc<Shared<M>>);
 
 impl<M> Slot<M> {
-    /// Delivers messages as soon as there is space; `false` if the node has stopped.
-    pub async fn deliver(&self, batch: &mut Vec<Delivery<M>>) -> bool {
+    /// Waits until the inbox is not full, or the node has stopped. Senders are served in order.
+    pub async fn room(&self) {
+        let _turn = self.0.next_sender.lock().await;
         loop {
             // Before the check, so that no notification is missed.
             let room = self.0.room.notified();
             {
-                let mut waiting = self.0.lock();
-                if waiting.closed {
-                    return false;
-                }
-                if waiting.deliveries.len() < INBOX_MAX {
-                    let first = waiting.deliveries.is_empty();
-                    waiting.deliveries.extend(batch.drain(..));
-                    drop(waiting);
-                    if first {
-                        self.0.news.notify_one();
-                    }
-                    return true;
+                let waiting = self.0.lock();
+                if waiting.closed || !waiting.is_full() {
+                    return;
                 }
             }
             room.await;
         }
+    }
+
+    /// Counts messages of this size that were just decoded.
+    pub fn reserve(&self, size: usize) -> Reservation {
+        self.0.lock().reserved += size;
+        Reservation { size }
+    }
+
+    /// Delivers the messages of a reservation; `false` if the node has stopped.
+    pub fn deliver(&self, batch: &mut Vec<Delivery<M>>, Reservation { size }: Reservation) -> bool {
+        let mut waiting = self.0.lock();
+        if waiting.closed {
+            return false;
+        }
+        let first = waiting.deliveries.is_empty();
+        waiting.deliveries.extend(batch.drain(..));
+        waiting.size += size;
+        drop(waiting);
+        if first {
+            self.0.news.notify_one();
+        }
+        true
     }
 
     /// Waits until the node has stopped.
@@ -155,6 +200,8 @@ pub(crate) struct Inbox<M> {
     shared: Arc<Shared<M>>,
     /// The messages that the node has taken but not handled.
     taken: VecDeque<Delivery<M>>,
+    /// The size of all that it took last.
+    taken_size: usize,
 }
 
 impl<M> Inbox<M> {
@@ -162,17 +209,29 @@ impl<M> Inbox<M> {
     pub fn take(&mut self) -> Option<Delivery<M>> {
         loop {
             if self.taken.is_empty() {
-                let mut waiting = self.shared.lock();
-                std::mem::swap(&mut waiting.deliveries, &mut self.taken);
-                drop(waiting);
-                if self.taken.len() >= INBOX_MAX {
-                    self.shared.room.notify_waiters();
-                }
+                self.refill();
             }
             let delivery = self.taken.pop_front()?;
             if !delivery.doubt.as_ref().is_some_and(Doubt::is_refused) {
                 return Some(delivery);
             }
+        }
+    }
+
+    /// Frees the room of the messages that the node has handled, and takes those that wait.
+    fn refill(&mut self) {
+        let mut waiting = self.shared.lock();
+        let was_full = waiting.is_full();
+        waiting.reserved -= self.taken_size;
+        self.taken_size = std::mem::take(&mut waiting.size);
+        std::mem::swap(&mut waiting.deliveries, &mut self.taken);
+        if self.taken.is_empty() {
+            // A refused batch has a size, but no messages.
+            waiting.reserved -= std::mem::take(&mut self.taken_size);
+        }
+        drop(waiting);
+        if was_full {
+            self.shared.room.notify_waiters();
         }
     }
 

@@ -43,9 +43,12 @@ const LAZY_TIME_MAX: Duration = Duration::from_millis(20);
 /// A log that has this many events and is longer than the last state is replaced by a state.
 const EVENTS_MAX: u64 = 20_000;
 
-/// The same for fewer events, in bytes. While the state is written, the next log can become as long;
-/// then the node waits. So the time in which a node starts does not depend on its age.
+/// The same for fewer events, in bytes. While the state is written, the next log can become as
+/// long; then the node waits. So the time in which a node starts does not depend on its age.
 pub(crate) const BYTES_MAX: usize = 16 << 20;
+
+/// How many messages may wait for the disk before the node waits, too.
+const HELD_MAX: usize = 1 << 16;
 
 /// Why a node cannot keep its state.
 #[derive(Debug, thiserror::Error)]
@@ -127,7 +130,11 @@ pub(crate) struct Journal<M> {
     notes: Vec<u8>,
     /// The number of all notes.
     entries: u64,
-    /// Whether a message waits for them.
+    /// The number of the notes that the writer has.
+    appended: u64,
+    /// The length of the notes that it got since it had synced all earlier ones.
+    backlog_bytes: usize,
+    /// Whether a message waits for notes that it does not have.
     is_urgent: bool,
     /// When they have to be written in any case.
     due: Option<Instant>,
@@ -221,6 +228,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Opening<'_, P, S> {
             writer,
             notes: Vec::new(),
             entries: 0,
+            appended: 0,
+            backlog_bytes: 0,
             is_urgent: false,
             due: None,
             held: VecDeque::new(),
@@ -346,6 +355,11 @@ impl<M> Journal<M> {
     fn write(&mut self) {
         if !self.notes.is_empty() {
             self.bytes += self.notes.len();
+            if self.is_synced() {
+                self.backlog_bytes = 0;
+            }
+            self.backlog_bytes += self.notes.len();
+            self.appended = self.entries;
             let room = Vec::with_capacity(self.notes.len());
             self.writer.append(std::mem::replace(&mut self.notes, room), self.entries);
         }
@@ -361,9 +375,17 @@ impl<M> Journal<M> {
         progress == Progress::Written && self.bytes > last
     }
 
-    /// Whether the node has to wait until its state is written, because the log that follows has
-    /// become long, too.
+    /// Whether all notes that the writer has would survive a crash.
+    fn is_synced(&self) -> bool {
+        self.writer.synced() >= self.appended
+    }
+
+    /// Whether the node has to wait for the disk: too many messages or notes wait for it, or its
+    /// state is being written and the log that follows has become long, too.
     pub fn is_full(&self) -> bool {
+        if self.held.len() > HELD_MAX || self.backlog_bytes > BYTES_MAX && !self.is_synced() {
+            return true;
+        }
         if self.bytes <= BYTES_MAX {
             return false;
         }

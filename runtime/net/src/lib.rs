@@ -40,6 +40,7 @@ mod node;
 pub mod observe;
 pub mod program;
 mod queue;
+mod reassembly;
 mod recorder;
 pub mod remote;
 mod security;
@@ -47,8 +48,10 @@ mod signals;
 pub mod signing;
 mod socket;
 mod specification;
+mod spool;
 mod start;
 mod stop;
+mod streams;
 pub mod tally;
 #[cfg(feature = "tls")]
 pub mod tls;

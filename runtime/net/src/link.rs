@@ -3,7 +3,8 @@
 //! A link connects when there is something to send, or at once if the peer has to recognise
 //! restarts. It keeps its connection. When the connection is cut, it connects again: after 20 ms at
 //! first, then after twice as long each time, up to a second, and as soon as the peer has another
-//! address. A connection also counts as cut when the peer is [silent](SILENCE_MAX) for too long.
+//! address. To another node it does so also without a message, so that the log tells when the peer
+//! is back. A connection also counts as cut when the peer is [silent](SILENCE_MAX) for too long.
 //! Between two nodes of one program, the connection is in memory. Messages that are sent while a
 //! connection is busy are written together; a link never delays a write to collect more.
 //!
@@ -65,6 +66,8 @@ pub(crate) struct Route {
     pub door: Option<Door>,
     /// Whether to connect before there is anything to send, so that the peer knows this run.
     pub at_once: bool,
+    /// Whether to connect again after a cut even if there is nothing to send.
+    pub stays_connected: bool,
 }
 
 /// The sending end of a link. When it is dropped, the link writes queued messages and ends.
@@ -182,8 +185,7 @@ impl Worker {
 
     async fn carry(&mut self) {
         loop {
-            let at_once = std::mem::take(&mut self.route.at_once);
-            if self.pending.is_empty() && !at_once && !self.queue.wait().await {
+            if self.pending.is_empty() && !self.is_needed().await {
                 return;
             }
             let Some(mut connection) = self.connect().await else { return };
@@ -193,6 +195,19 @@ impl Worker {
                 End::Cut(_) if self.stopping.is_set() && self.pending.is_empty() => {}
                 End::Cut(error) => self.unreached(&DialError::Cut(error)),
             }
+        }
+    }
+
+    /// Waits for a reason to connect; `false` if the link has ended.
+    async fn is_needed(&mut self) -> bool {
+        if std::mem::take(&mut self.route.at_once) {
+            return true;
+        }
+        let was_cut = self.failing.is_some();
+        tokio::select! {
+            biased;
+            more = self.queue.wait() => more,
+            () = sleep(BACK_OFF.1), if was_cut && self.route.stays_connected => true,
         }
     }
 
@@ -257,6 +272,9 @@ impl Worker {
     fn gather(&mut self) {
         frame::empty(&mut self.pending);
         self.queue.take(&mut self.pending);
+        if self.route.door.is_none() {
+            self.watch.flush_trace();
+        }
     }
 
     /// Writes everything pending. After an error, messages that were not written completely remain

@@ -5,18 +5,19 @@
 //! node and other connections continue.
 //!
 //! If the inbox is full, the listener stops reading, which blocks the peer's writes (backpressure).
-//! The number of connections is limited, and silent peers are disconnected when the time for the
-//! [handshake] is over.
+//! The number of connections is limited. Silent peers are disconnected when the time for the
+//! [handshake] is over, or sooner if a new connection needs the place.
 
+use std::collections::VecDeque;
 use std::io;
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 
 use evc_runtime::wire::Reader;
 use evc_runtime::{Loc, Schema};
 use tokio::io::{AsyncWriteExt, BufReader};
 use tokio::sync::mpsc;
-use tokio::task::{JoinError, JoinSet};
+use tokio::task::{AbortHandle, JoinError, JoinSet};
 use tokio::time::sleep;
 use tracing::{error, info, warn};
 
@@ -25,10 +26,11 @@ use crate::connection::Connection;
 use crate::doubt::Origin;
 use crate::frame::{self, FrameError};
 use crate::handshake::{self, HandshakeError, Hello, Proof, TAKEN, Welcome};
-use crate::inbox::{Delivery, Slot};
+use crate::inbox::{Delivery, SIZE_MAX, Slot};
 use crate::link::BACK_OFF;
 use crate::metrics::Gauge;
 use crate::observe::{Rejection, Watch};
+use crate::reassembly::{Budget, Reassembly};
 use crate::security::Security;
 use crate::signing::values::{Claim, is_few};
 use crate::signing::{SignatureError, Signers};
@@ -43,6 +45,9 @@ pub const CONNECTIONS_MAX: usize = 256;
 /// How long the listener pauses when the system cannot accept connections, for example for lack of
 /// descriptors.
 const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
+
+/// The size from which further messages of a connection go into the next batch.
+const BATCH_SIZE_MAX: usize = SIZE_MAX / 16;
 
 /// The listener of one location.
 pub(crate) struct Listener<S: Schema> {
@@ -85,10 +90,21 @@ impl<S: Schema> Listener<S> {
         } = self;
         let connections_max = CONNECTIONS_MAX.max(2 * welcome.known.len());
         let turns = Turns::new(connections_max / welcome.known.len().max(1));
-        let shared =
-            Shared { welcome, security, signers, schema, inbox, watch, turns, leaves_doubts };
+        let budget = Budget::new(&welcome.known);
+        let shared = Shared {
+            welcome,
+            security,
+            signers,
+            schema,
+            inbox,
+            watch,
+            turns,
+            budget,
+            leaves_doubts,
+        };
         let shared = Arc::new(shared);
         let mut connections = JoinSet::new();
+        let mut handshakes = VecDeque::<Handshake>::new();
         let here = socket.here();
         let (sender, mut moves) = mpsc::channel(1);
         // It ends with this function.
@@ -105,12 +121,19 @@ impl<S: Schema> Listener<S> {
                 }
                 Some(moved) = moves.recv() => socket = moved,
                 accepted = socket.accept() => match accepted {
-                    Ok((_, peer)) if connections.len() >= connections_max => {
-                        let rejection = Rejection::TooManyConnections(connections_max);
-                        shared.watch.rejected(&peer, None, &rejection);
-                    }
                     Ok((stream, peer)) => {
-                        connections.spawn(Arc::clone(&shared).serve(stream, peer));
+                        handshakes.retain(|handshake| handshake.pending.strong_count() > 0);
+                        let token = Arc::new(());
+                        let pending = Arc::downgrade(&token);
+                        let serve = Arc::clone(&shared).serve(stream, peer.clone(), token);
+                        let task = connections.spawn(serve);
+                        handshakes.push_back(Handshake { pending, peer, task });
+                        if connections.len() > connections_max {
+                            let oldest = handshakes.pop_front().expect("there is the new one");
+                            oldest.task.abort();
+                            let rejection = Rejection::TooManyConnections(connections_max);
+                            shared.watch.rejected(&oldest.peer, None, &rejection);
+                        }
                     }
                     Err(error) => {
                         shared.watch.deaf(&error);
@@ -120,6 +143,14 @@ impl<S: Schema> Listener<S> {
             }
         }
     }
+}
+
+/// A connection whose peer has not been accepted yet.
+struct Handshake {
+    /// A token that the task of the connection drops after the handshake.
+    pending: Weak<()>,
+    peer: Peer,
+    task: AbortHandle,
 }
 
 /// Listens at each new address of a location, and sends the sockets. If the machine does not have
@@ -162,7 +193,9 @@ async fn bind_elsewhere(address: &str, here: &Peer) -> io::Result<Option<Accepto
 }
 
 fn report_panic(ended: Result<(), JoinError>) {
-    if let Err(error) = ended {
+    if let Err(error) = ended
+        && error.is_panic()
+    {
         error!("a connection's task ended because of a bug in this program: {error}");
     }
 }
@@ -176,6 +209,7 @@ struct Shared<S: Schema> {
     inbox: Slot<S::Msg>,
     watch: Watch,
     turns: Turns,
+    budget: Budget,
     leaves_doubts: bool,
 }
 
@@ -187,42 +221,50 @@ async fn refusal(origin: Option<&Origin>) -> SignatureError {
     }
 }
 
-/// Why a connection is closed, and the accepted location of its peer.
-struct Closed {
-    from: Option<Loc>,
-    why: Rejection,
+/// The result of a handshake.
+type Accepted = Result<(BufReader<Connection>, Hello), HandshakeError>;
+
+/// The message in a frame.
+struct Decoded<M> {
+    msg: M,
+    /// The signatures of values in it that have to be verified.
+    claims: Vec<Claim>,
+    /// Its size, as the inbox counts it.
+    size: usize,
 }
 
 impl<S: Schema> Shared<S> {
-    async fn serve(self: Arc<Self>, stream: Connection, peer: Peer) {
-        let served = match self.secure(stream).await {
-            Ok((connection, proof)) => self.take_from(connection, &proof).await,
-            Err(error) => Err(Closed { from: None, why: Rejection::Handshake(error) }),
+    /// Serves a connection from another program.
+    async fn serve(self: Arc<Self>, stream: Connection, peer: Peer, pending: Arc<()>) {
+        let accepted = match self.security.accept(stream, &self.welcome.known).await {
+            Ok((connection, proof)) => self.accept(connection, &proof).await,
+            Err(error) => Err(error),
         };
-        if let Err(Closed { from, why }) = served {
-            self.watch.rejected(&peer, from, &why);
-        }
+        drop(pending);
+        self.receive(accepted, &peer, false).await;
     }
 
+    /// Serves a connection from a node of this program.
     async fn serve_near(self: Arc<Self>, connection: Connection, here: Peer) {
-        if let Err(Closed { from, why }) = self.take_from(connection, &Proof::NotAsked).await {
-            self.watch.rejected(&here, from, &why);
-        }
+        let accepted = self.accept(connection, &Proof::NotAsked).await;
+        self.receive(accepted, &here, true).await;
     }
 
-    async fn secure(&self, stream: Connection) -> Result<(Connection, Proof), HandshakeError> {
-        self.security.accept(stream, &self.welcome.known).await
-    }
-
-    async fn take_from(&self, connection: Connection, proof: &Proof) -> Result<(), Closed> {
+    async fn accept(&self, connection: Connection, proof: &Proof) -> Accepted {
         let mut stream = BufReader::new(connection);
-        let accepted = handshake::accept(&mut stream, &self.welcome, proof).await;
+        let hello = handshake::accept(&mut stream, &self.welcome, proof).await?;
+        Ok((stream, hello))
+    }
+
+    /// Receives the messages of a connection, and reports why it is closed.
+    async fn receive(&self, accepted: Accepted, peer: &Peer, is_near: bool) {
         match accepted {
-            Ok(hello) => {
-                let taken = self.take_frames(stream, hello).await;
-                taken.map_err(|why| Closed { from: Some(hello.from), why })
+            Err(error) => self.watch.rejected(peer, None, &Rejection::Handshake(error)),
+            Ok((stream, hello)) => {
+                if let Err(rejection) = self.take_frames(stream, hello, is_near).await {
+                    self.watch.rejected(peer, Some(hello.from), &rejection);
+                }
             }
-            Err(error) => Err(Closed { from: None, why: Rejection::Handshake(error) }),
         }
     }
 
@@ -231,40 +273,53 @@ impl<S: Schema> Shared<S> {
         &self,
         mut stream: BufReader<Connection>,
         Hello { from, first: mut serial, .. }: Hello,
+        is_near: bool,
     ) -> Result<(), Rejection> {
         let mut turn = self.turns.wait(from, serial.run).await;
+        let mut duplicates = self.welcome.lasting.duplicates(from, serial);
+        let reassembly = Reassembly { budget: &self.budget, from, is_near };
         let (mut payload, mut batch, mut claims) = (Vec::new(), Vec::new(), Vec::new());
         let origin = self.leaves_doubts.then(Arc::<Origin>::default);
         loop {
-            let more = tokio::select! {
+            let read = tokio::select! {
                 biased;
-                more = frame::read(&mut stream, &mut payload) => more.map_err(Rejection::Frame)?,
+                read = reassembly.read(&mut stream, &mut payload) => read,
                 () = turn.over() => return Ok(()),
                 error = refusal(origin.as_deref()) => return Err(Rejection::Signature(error)),
             };
-            if !more {
-                break;
-            }
-            let judged = self.decode(from, &payload).map(|(msg, signed)| {
-                claims.extend(signed.into_iter().map(|claim| (batch.len(), claim)));
-                batch.push(Delivery { from: Some((from, serial)), msg, doubt: None });
-            });
-            // The first number can be arbitrary.
-            serial.number = serial.number.wrapping_add(1);
+            let Some(share) = read.map_err(Rejection::Frame)? else { break };
+            self.inbox.room().await;
             // Messages that arrived together are delivered together, before waiting for more.
-            let last = judged.is_err() || !frame::is_whole(stream.buffer());
-            let judged = match last {
-                true => self.verify(&mut claims, &mut batch, origin.as_ref()).await.and(judged),
-                false => judged,
+            let mut size = 0;
+            let decoded = loop {
+                let number = serial;
+                // The first number can be arbitrary.
+                serial.number = serial.number.wrapping_add(1);
+                if duplicates > 0 {
+                    duplicates -= 1;
+                } else {
+                    let next = match self.decode(from, &payload) {
+                        Ok(next) => next,
+                        Err(rejection) => break Err(rejection),
+                    };
+                    size += next.size;
+                    claims.extend(next.claims.into_iter().map(|claim| (batch.len(), claim)));
+                    batch.push(Delivery { from: Some((from, number)), msg: next.msg, doubt: None });
+                }
+                if size >= BATCH_SIZE_MAX || !frame::take_buffered(&mut stream, &mut payload) {
+                    break Ok(());
+                }
             };
-            if last && !self.inbox.deliver(&mut batch).await {
+            let reservation = self.inbox.reserve(size);
+            frame::empty(&mut payload);
+            drop(share);
+            let verified = self.verify(&mut claims, &mut batch, origin.as_ref()).await;
+            if !self.inbox.deliver(&mut batch, reservation) {
                 // The node has stopped. Closing without the last byte informs the peer.
                 return Ok(());
             }
-            if last {
-                self.welcome.lasting.note(from, serial);
-            }
-            judged?;
+            self.welcome.lasting.note(from, serial);
+            verified.and(decoded)?;
         }
         if let Some(origin) = origin {
             origin.handled().await.map_err(Rejection::Signature)?;
@@ -301,11 +356,12 @@ impl<S: Schema> Shared<S> {
         verified.map_err(|(_, error)| Rejection::Signature(error))
     }
 
-    /// The message in a frame, with the signatures of values in it that have to be verified.
-    fn decode(&self, from: Loc, payload: &[u8]) -> Result<(S::Msg, Vec<Claim>), Rejection> {
+    fn decode(&self, from: Loc, payload: &[u8]) -> Result<Decoded<S::Msg>, Rejection> {
         let (message, signed) = self.signers.open(from, payload).map_err(Rejection::Signature)?;
         let mut reader = Reader::new(message);
+        let elements_max = reader.elements_left();
         let msg = self.schema.decode(&mut reader).map_err(Rejection::Message)?;
+        let size = payload.len() + elements_max - reader.elements_left();
         let has_signed = reader.has_signed();
         reader.finish().map_err(Rejection::Message)?;
         if self.schema.is_action(&msg) {
@@ -315,6 +371,7 @@ impl<S: Schema> Shared<S> {
             true => self.signers.claims(&*self.schema, &msg).map_err(Rejection::Signature)?,
             false => Vec::new(),
         };
-        Ok((if signed { self.schema.mark(msg, true) } else { msg }, claims))
+        let msg = if signed { self.schema.mark(msg, true) } else { msg };
+        Ok(Decoded { msg, claims, size })
     }
 }

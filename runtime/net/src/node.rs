@@ -4,8 +4,9 @@
 //! order of the configuration, then arriving messages. Resulting messages go to the links. A
 //! message to the node itself goes to a separate unbounded queue, so that a node never waits for
 //! itself, even if its inbox is full. The node alternates between that queue and the inbox, so
-//! neither blocks the other. If no message waits, the node takes an action that the process offers
-//! (`actions`); a busy node does so after each [`EVENTS_IN_A_ROW`] events.
+//! neither blocks the other; while that queue is long, it handles all of it between two messages
+//! from the inbox, so that peers cannot make it grow. If no message waits, the node takes an action
+//! that the process offers (`actions`); a busy node does so after each [`EVENTS_IN_A_ROW`] events.
 //!
 //! A fault is reported, and the node continues with the state before the step. A process that has
 //! halted, or a location without one, consumes its messages without effect.
@@ -40,6 +41,9 @@ use crate::waiting::{Delayed, Queues};
 
 /// After this number of consecutive events, a node lets other tasks of the program run.
 const EVENTS_IN_A_ROW: u32 = 64;
+
+/// The length from which the queue of a node's messages to itself slows down its inbox.
+pub(crate) const OWN_MAX: usize = 1024;
 
 /// Where messages to another location go.
 pub(crate) struct Outlet<M> {
@@ -161,7 +165,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             self.handle(input, &mut fx).await;
         }
         let has_folder = self.journal.is_some();
+        let storing = self.stopper.storing();
         let kept = self.keep().await;
+        drop(storing);
         if kept.is_err() {
             // Links try to reach their peers until the run stops.
             self.stopper.stop();
@@ -278,6 +284,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             self.queues.events_in_a_row = 0;
             is_busy = true;
             if let Some(journal) = &mut self.journal {
+                if journal.has_ended() {
+                    return None;
+                }
                 journal.flush();
             }
             yield_now().await;
@@ -340,20 +349,18 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
 
     /// A message that can be handled now: alternates between the node's own messages and others.
     fn waiting(&mut self) -> Option<Input<P::Msg>> {
-        self.queues.own_next = !self.queues.own_next;
-        if !self.queues.own_next
+        let Queues { own, own_first, .. } = &mut self.queues;
+        if (*own_first == 0 || own.is_empty())
             && let Some(delivery) = self.inbox.take()
         {
+            *own_first = if own.len() < OWN_MAX { 1 } else { own.len() };
             return Some(delivery.into());
         }
-        match self.queues.own.pop_front() {
-            Some(msg) => {
-                let from = Some((self.watch.at, self.serial));
-                self.serial.number += 1;
-                Some(Input::new(Cause::Message(from), msg))
-            }
-            None => self.inbox.take().map(Input::from),
-        }
+        let msg = own.pop_front()?;
+        *own_first = own_first.saturating_sub(1);
+        let from = Some((self.watch.at, self.serial));
+        self.serial.number += 1;
+        Some(Input::new(Cause::Message(from), msg))
     }
 
     async fn handle(&mut self, input: Input<P::Msg>, fx: &mut Effects<P::Msg>) {
@@ -526,6 +533,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             return Posted::Done;
         };
         if outlet.external {
+            self.watch.flush_trace();
             let header = self.schema.header(&msg);
             if self.watch.observer.wants_outputs() {
                 self.watch.observer.output(self.watch.at, to, header, &self.schema.body(&msg));

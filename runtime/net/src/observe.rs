@@ -3,10 +3,8 @@
 //! A node reports to an [`Observer`] and, for errors, also to its [`Tally`] and the log. The
 //! observer is a trait rather than a channel, so that it costs nothing if it is unused.
 
-use std::io::Write;
 use std::net::SocketAddr;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 use evc_runtime::wire::WireError;
 use evc_runtime::{Fault, Header, Loc, Value};
@@ -17,6 +15,7 @@ use crate::handshake::HandshakeError;
 use crate::recorder::Recorder;
 use crate::signing::SignatureError;
 use crate::socket::Peer;
+use crate::streams;
 use crate::tally::{CAUSES, Tally};
 
 pub use crate::queue::Loss;
@@ -83,22 +82,14 @@ impl Observer for Silent {
     }
 }
 
-/// Prints one line per output to standard output: `n3 -> client  leader (1, n3)`.
+/// Prints one line per output to standard output: `n3 -> client  leader (1, n3)`. If the
+/// reader falls far behind, lines are dropped, and the log says how many.
 #[derive(Clone, Copy, Debug)]
 pub struct Console;
 
-/// Whether the last output could not be printed. Only the first error of a series is logged.
-static PRINTING_FAILS: AtomicBool = AtomicBool::new(false);
-
 impl Observer for Console {
     fn output(&self, from: Loc, to: Loc, header: &Header, body: &Value) {
-        let mut stdout = std::io::stdout().lock();
-        let written = writeln!(stdout, "{from} -> {to}  {header} {body:#}");
-        let written = written.and_then(|()| stdout.flush());
-        let has_failed = PRINTING_FAILS.swap(written.is_err(), Ordering::Relaxed);
-        if let (Err(error), false) = (written, has_failed) {
-            error!("cannot print outputs: {error}");
-        }
+        streams::print(&format!("{from} -> {to}  {header} {body:#}\n"));
     }
 }
 
@@ -195,6 +186,13 @@ impl Watch {
     /// Whether somebody wants to know every event.
     pub fn sees_events(&self) -> bool {
         self.recorder.is_some() || self.observer.wants_events()
+    }
+
+    /// Waits for the trace, before messages leave the program.
+    pub fn flush_trace(&self) {
+        if let Some(recorder) = &self.recorder {
+            recorder.flush();
+        }
     }
 
     /// Counts a cause. Returns the number of omitted log lines if the log should have a line now.

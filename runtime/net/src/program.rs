@@ -21,6 +21,7 @@ use crate::config::{Config, ConfigError};
 use crate::handshake::version;
 use crate::observe::Console;
 use crate::remote;
+use crate::streams::LogWriter;
 
 pub use crate::specification::Program;
 
@@ -163,7 +164,7 @@ impl Log {
     /// installed a subscriber.
     pub fn start(self) {
         let lines = tracing_subscriber::fmt()
-            .with_writer(std::io::stderr)
+            .with_writer(|| LogWriter)
             .with_ansi(self.colours)
             .with_max_level(self.level)
             .with_target(false);

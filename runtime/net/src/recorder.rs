@@ -1,27 +1,33 @@
 //! Records the events of the nodes of this program to a file.
 //!
-//! The format is that of [`evc_runtime::trace::live`]. Each line is written completely before any
-//! resulting message leaves the node. So the file contains every message that others have received
-//! from the program, even if it was killed.
+//! The format is that of [`evc_runtime::trace::live`]. A [`Spool`] writes the lines, and a message
+//! leaves the program only when the lines before it are written. So the file contains every message
+//! that others have received from the program, even if it was killed. Only for a disk that hangs
+//! the nodes do not wait.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
 use std::path::Path;
-use std::sync::{Mutex, PoisonError};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::SystemTime;
 
 use evc_runtime::trace::live::{self, Origin, Sent};
 use evc_runtime::{Fault, Loc, Record};
 use tokio::time::Instant;
-use tracing::error;
+use tracing::{debug, error};
+
+use crate::spool::{Sink, Spool};
 
 /// The first characters of every file of this format.
 const START: &[u8] = b"{\"live\":";
 
 /// Writes to one file.
 pub(crate) struct Recorder {
-    /// `None` after a write has failed.
-    file: Mutex<Option<File>>,
+    file: Arc<File>,
+    spool: Spool,
+    /// Whether the spool has dropped a line. A trace must not have a gap.
+    has_ended: AtomicBool,
     began: Instant,
     /// The nodes that lie.
     liars: Vec<Loc>,
@@ -55,7 +61,19 @@ impl Recorder {
         }
         file.write_all(text.as_bytes())?;
         let liars = liars.to_vec();
-        Ok(Self { file: Mutex::new(Some(file)), began: Instant::now(), liars })
+        let file = Arc::new(file);
+        let spool = Spool::start("trace", TraceFile(Some(Arc::clone(&file))))?;
+        Ok(Self { file, spool, has_ended: AtomicBool::new(false), began: Instant::now(), liars })
+    }
+
+    /// Waits briefly until all lines are in the file.
+    pub fn flush(&self) {
+        self.spool.flush();
+    }
+
+    /// Waits until all lines are in the file, however long that takes.
+    pub fn drain(&self) {
+        self.spool.drain();
     }
 
     /// How long the run has lasted, in milliseconds.
@@ -87,14 +105,41 @@ impl Recorder {
     }
 
     fn write(&self, line: impl FnOnce(&mut String)) {
-        let mut file = self.file.lock().unwrap_or_else(PoisonError::into_inner);
-        let Some(open) = &mut *file else { return };
+        if self.has_ended.load(Ordering::Relaxed) {
+            return;
+        }
         let mut text = String::new();
         line(&mut text);
-        if let Err(error) = open.write_all(text.as_bytes()) {
-            error!("the trace ends here: it can no longer be written: {error}");
-            *file = None;
+        if self.spool.push(text.as_bytes()).is_err() {
+            self.has_ended.store(true, Ordering::Relaxed);
+            error!("the trace ends here: its file is written too slowly");
         }
+    }
+}
+
+impl Drop for Recorder {
+    /// Frees the file for the next run; the thread of the spool closes it later.
+    fn drop(&mut self) {
+        self.flush();
+        if let Err(error) = self.file.unlock() {
+            debug!("the trace stays locked until it is closed: {error}");
+        }
+    }
+}
+
+/// The file of a trace; `None` after a write has failed.
+struct TraceFile(Option<Arc<File>>);
+
+impl Sink for TraceFile {
+    fn write(&mut self, lines: &[u8]) {
+        if let Some(Err(error)) = self.0.as_mut().map(|file| file.write_all(lines)) {
+            error!("the trace ends here: it can no longer be written: {error}");
+            self.0 = None;
+        }
+    }
+
+    fn dropped(&mut self, _: u64) {
+        self.0 = None;
     }
 }
 

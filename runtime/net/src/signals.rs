@@ -9,12 +9,20 @@ use std::time::Duration;
 
 use tokio::sync::mpsc;
 use tokio::time::sleep;
+use tracing::warn;
 
 use crate::background::Background;
 use crate::stop::Stopper;
 
-/// How long the program has after a second signal to end by itself.
-const EXIT_TIME_MAX: Duration = Duration::from_millis(500);
+/// How long the program has after the first signal to end by itself, besides the time in which
+/// nodes store their state. Links need most of it.
+const STOP_TIME_MAX: Duration = Duration::from_millis(1400);
+
+/// How long it has after a second signal.
+const EXIT_TIME_MAX: Duration = Duration::from_millis(200);
+
+/// The interval in which the thread looks whether nodes store their state.
+const TICK: Duration = Duration::from_millis(100);
 
 /// The signals since this was created.
 pub(crate) struct Signals {
@@ -24,8 +32,8 @@ pub(crate) struct Signals {
 }
 
 impl Signals {
-    /// Begins to receive signals. A second one that ends the run exits the program, unless this is
-    /// dropped within [`EXIT_TIME_MAX`].
+    /// Begins to receive signals. One that ends the run exits the program, unless this is dropped
+    /// in time.
     ///
     /// # Errors
     /// If the system provides no signals or no thread.
@@ -54,24 +62,49 @@ async fn forward(
     sender: mpsc::UnboundedSender<Signal>,
     stopper: Arc<OnceLock<Stopper>>,
 ) {
-    let mut is_ending = false;
+    forward_until_end(&mut source, &sender).await;
+    stopper.get().inspect(|stopper| stopper.stop());
+    tokio::select! {
+        () = forward_until_end(&mut source, &sender) => sleep(EXIT_TIME_MAX).await,
+        () = stop_time(&stopper) => warn!(
+            "the program ends as if it were killed: a step, the start or a write takes too long"
+        ),
+    }
+    std::process::exit(0);
+}
+
+/// Passes signals on, up to the next one that ends a run.
+async fn forward_until_end(source: &mut Source, sender: &mpsc::UnboundedSender<Signal>) {
     loop {
         let signal = source.next().await;
-        if sender.send(signal).is_err() {
+        let is_received = sender.send(signal).is_ok();
+        if is_received && matches!(signal, Signal::End(_)) {
             return;
         }
-        match signal {
-            Signal::Hangup => {}
-            Signal::End(_) if is_ending => {
-                sleep(EXIT_TIME_MAX).await;
-                std::process::exit(0);
-            }
-            Signal::End(_) => {
-                is_ending = true;
-                stopper.get().inspect(|stopper| stopper.stop());
-            }
+    }
+}
+
+/// Waits for [`STOP_TIME_MAX`], not counting the time in which a node stores its state.
+async fn stop_time(stopper: &OnceLock<Stopper>) {
+    let mut left = STOP_TIME_MAX;
+    while !left.is_zero() {
+        sleep(TICK).await;
+        if !stopper.get().is_some_and(Stopper::is_storing) {
+            left = left.saturating_sub(TICK);
         }
     }
+}
+
+/// Lets a write beyond the limit on the size of files fail with an error, instead of killing the
+/// program without a word.
+///
+/// # Errors
+/// If the system provides no signals.
+pub(crate) fn survive_file_size_limit() -> io::Result<()> {
+    // The handler stays when its stream is dropped.
+    #[cfg(unix)]
+    drop(tokio::signal::unix::signal(libc::SIGXFSZ.into())?);
+    Ok(())
 }
 
 /// A signal to a run.

@@ -20,6 +20,7 @@ use tracing::debug;
 use crate::connection::Connection;
 
 pub use tcp::SILENCE_MAX;
+pub(crate) use tcp::bind as bind_tcp;
 
 /// Connects to an address of a configuration.
 pub(crate) async fn connect(address: &str) -> io::Result<Connection> {
@@ -54,7 +55,7 @@ impl Acceptor {
             #[cfg(not(unix))]
             Some(_) => Err(without_unix_sockets()),
             None => {
-                let listener = TcpListener::bind(address).await?;
+                let listener = tcp::bind(address).await?;
                 let here = listener.local_addr()?;
                 Ok(Self::Tcp(listener, here))
             }

@@ -1,7 +1,7 @@
 //! Stops a run: a switch that is triggered once and observed by every task.
 
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 
 use tokio::sync::watch;
 
@@ -15,17 +15,42 @@ struct Switch {
     thrown: watch::Sender<bool>,
     /// The same, for a quick check at every event.
     is_thrown: Arc<AtomicBool>,
+    /// The number of nodes that have stopped and are storing their state.
+    storing: AtomicUsize,
+}
+
+/// The period in which a node that has stopped stores its state.
+pub(crate) struct Storing(Stopper);
+
+impl Drop for Storing {
+    fn drop(&mut self) {
+        self.0.0.storing.fetch_sub(1, Ordering::Relaxed);
+    }
 }
 
 impl Stopper {
     pub(crate) fn new() -> Self {
-        Self(Arc::new(Switch { thrown: watch::Sender::new(false), is_thrown: Arc::default() }))
+        Self(Arc::new(Switch {
+            thrown: watch::Sender::new(false),
+            is_thrown: Arc::default(),
+            storing: AtomicUsize::new(0),
+        }))
     }
 
     /// Asks the nodes to stop: they accept no more messages, write queued ones, and end.
     pub fn stop(&self) {
         self.0.is_thrown.store(true, Ordering::Release);
         self.0.thrown.send_replace(true);
+    }
+
+    pub(crate) fn storing(&self) -> Storing {
+        self.0.storing.fetch_add(1, Ordering::Relaxed);
+        Storing(self.clone())
+    }
+
+    /// Whether a node is storing its state, for which a stop has to wait.
+    pub(crate) fn is_storing(&self) -> bool {
+        self.0.storing.load(Ordering::Relaxed) > 0
     }
 
     pub(crate) fn stopping(&self) -> Stopping {

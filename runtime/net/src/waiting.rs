@@ -18,7 +18,8 @@ pub(crate) struct Queues<M> {
     pub delays: u64,
     /// Wakes the node when one is due, or something else.
     pub alarm: Alarm,
-    pub own_next: bool,
+    /// How many messages to itself the node handles before the next one from the inbox.
+    pub own_first: usize,
     pub events_in_a_row: u32,
 }
 
@@ -29,7 +30,7 @@ impl<M> Queues<M> {
             delayed: BinaryHeap::new(),
             delays: 0,
             alarm: Alarm::default(),
-            own_next: false,
+            own_first: 1,
             events_in_a_row: 0,
         }
     }

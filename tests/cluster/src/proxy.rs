@@ -35,6 +35,8 @@ struct Weather {
     cut: bool,
     ended: bool,
     delay: Duration,
+    /// How many more bytes pass before the link is cut, if that is planned.
+    bytes_left: Option<usize>,
     /// Both ends of all connections there have been since the last cut.
     open: Vec<TcpStream>,
 }
@@ -48,6 +50,7 @@ impl Link {
     fn cut(&self) {
         let mut weather = self.weather();
         weather.cut = true;
+        weather.bytes_left = None;
         for stream in weather.open.drain(..) {
             // It may have ended by itself.
             drop(stream.shutdown(Shutdown::Both));
@@ -84,7 +87,14 @@ impl Link {
     fn read(&self, mut from: TcpStream, chunks: &Sender<(Instant, Vec<u8>)>) {
         let mut buffer = vec![0; CHUNK_BYTES];
         while let Ok(count @ 1..) = from.read(&mut buffer) {
-            let due = now() + self.weather().delay;
+            let mut weather = self.weather();
+            let due = now() + weather.delay;
+            let is_last = weather.bytes_left.is_some_and(|left| left < count);
+            weather.bytes_left = weather.bytes_left.map(|left| left.saturating_sub(count));
+            drop(weather);
+            if is_last {
+                return self.cut();
+            }
             let chunk = buffer.get(..count).unwrap_or_default().to_vec();
             if chunks.send((due, chunk)).is_err() {
                 return;
@@ -134,6 +144,17 @@ impl Proxy {
     /// Ends all connections, and those that are tried until the link is [mended](Proxy::mend).
     pub fn cut(&self) {
         self.link.cut();
+    }
+
+    /// Cuts the link when more than so many further bytes come, in the middle of a write if that is
+    /// long.
+    pub fn cut_after(&self, bytes: usize) {
+        self.link.weather().bytes_left = Some(bytes);
+    }
+
+    /// Whether the link is cut.
+    pub fn is_cut(&self) -> bool {
+        self.link.weather().cut
     }
 
     /// Lets connections through again.

@@ -1,24 +1,29 @@
 //! Inboxes and their senders.
 
-use super::{Delivery, INBOX_MAX, inbox};
+use tokio::task::yield_now;
+
+use super::{Delivery, INBOX_MAX, SIZE_MAX, Slot, inbox};
 use crate::tests::kit::within;
 
-fn batch(numbers: std::ops::Range<usize>) -> Vec<Delivery<usize>> {
-    numbers.map(|msg| Delivery { from: None, msg, doubt: None }).collect()
+/// Delivers messages with this total size as soon as there is room.
+async fn deliver(slot: &Slot<usize>, numbers: std::ops::Range<usize>, size: usize) -> bool {
+    slot.room().await;
+    let mut batch = numbers.map(|msg| Delivery { from: None, msg, doubt: None }).collect();
+    slot.deliver(&mut batch, slot.reserve(size))
 }
 
 #[tokio::test]
 async fn a_full_inbox_makes_others_wait() {
     let (slot, mut inbox) = inbox();
-    assert!(slot.deliver(&mut batch(0..INBOX_MAX)).await);
+    assert!(deliver(&slot, 0..INBOX_MAX, 0).await);
     let (count, waiting) = (2 * INBOX_MAX, slot.waiting());
     assert_eq!(waiting(), INBOX_MAX);
     let delivering = tokio::spawn(async move {
         for number in INBOX_MAX..count {
-            assert!(slot.deliver(&mut batch(number..number + 1)).await);
+            assert!(deliver(&slot, number..number + 1, 0).await);
         }
     });
-    tokio::task::yield_now().await;
+    yield_now().await;
     assert_eq!(waiting(), INBOX_MAX);
     for number in 0..count {
         assert_eq!(within(inbox.next()).await.unwrap().msg, number);
@@ -29,14 +34,48 @@ async fn a_full_inbox_makes_others_wait() {
 }
 
 #[tokio::test]
-async fn a_node_that_ends_lets_nobody_wait() {
+async fn a_large_message_fills_the_inbox_until_it_is_handled() {
     let (slot, mut inbox) = inbox();
-    assert!(slot.deliver(&mut batch(0..INBOX_MAX)).await);
+    assert!(deliver(&slot, 0..1, SIZE_MAX).await);
+    let waiting = slot.waiting();
+    tokio::spawn(async move { deliver(&slot, 1..2, 1).await });
+    assert_eq!(inbox.take().unwrap().msg, 0);
+    yield_now().await;
+    assert_eq!(waiting(), 0);
+    assert_eq!(within(inbox.next()).await.unwrap().msg, 1);
+}
+
+#[tokio::test]
+async fn a_large_batch_that_is_refused_leaves_room() {
+    let (slot, mut inbox) = inbox();
+    tokio::spawn(async move {
+        assert!(deliver(&slot, 0..0, SIZE_MAX).await);
+        assert!(deliver(&slot, 0..1, 1).await);
+    });
+    assert_eq!(within(inbox.next()).await.unwrap().msg, 0);
+}
+
+#[tokio::test]
+async fn a_sender_of_large_messages_takes_turns_with_others() {
+    let (slot, mut inbox) = inbox();
+    let slot = std::sync::Arc::new(slot);
+    let other = slot.clone();
+    tokio::spawn(async move { while deliver(&slot, 0..1, SIZE_MAX).await {} });
+    tokio::spawn(async move { deliver(&other, 1..2, 1).await });
+    for expected in [0, 0, 1, 0] {
+        assert_eq!(within(inbox.next()).await.unwrap().msg, expected);
+    }
+}
+
+#[tokio::test]
+async fn a_node_that_ends_releases_the_senders() {
+    let (slot, mut inbox) = inbox();
+    assert!(deliver(&slot, 0..INBOX_MAX, 0).await);
     let delivering = tokio::spawn(async move {
-        assert!(!slot.deliver(&mut batch(0..1)).await);
+        assert!(!deliver(&slot, 0..1, 0).await);
         slot.closed().await;
     });
-    tokio::task::yield_now().await;
+    yield_now().await;
     inbox.close();
     within(delivering).await.unwrap();
     assert_eq!(std::iter::from_fn(|| inbox.take()).count(), INBOX_MAX);

@@ -1,5 +1,6 @@
 //! The HTTP pages of a run: metrics and health.
 
+use std::collections::VecDeque;
 use std::convert::Infallible;
 use std::sync::Arc;
 use std::time::Duration;
@@ -13,7 +14,7 @@ use hyper::{Method, Request, Response, StatusCode, Version};
 use hyper_util::rt::TokioIo;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::SetOnce;
-use tokio::task::JoinSet;
+use tokio::task::{JoinHandle, yield_now};
 use tokio::time::{sleep, timeout};
 use tracing::debug;
 
@@ -21,8 +22,8 @@ use super::{Gauges, text};
 use crate::background::Background;
 use crate::stop::Stopping;
 
-/// The greatest number of simultaneous readers. Others are refused.
-pub(super) const READERS_MAX: usize = 16;
+/// The greatest number of simultaneous readers. A further one takes the place of the oldest.
+pub(super) const READERS_MAX: usize = 64;
 
 /// The time limit for a request and its answer.
 const READING_TIME_MAX: Duration = Duration::from_secs(5);
@@ -68,21 +69,24 @@ impl Server {
 }
 
 async fn serve(socket: TcpListener, told: Arc<Told>) {
-    let mut readers = JoinSet::new();
+    let mut readers = VecDeque::<JoinHandle<()>>::new();
     loop {
-        let accepted = socket.accept().await;
-        // A finished request makes room for another. Its result does not matter.
-        while readers.try_join_next().is_some() {}
-        match accepted {
-            Ok(_) if readers.len() >= READERS_MAX => debug!("too many readers of metrics"),
+        match socket.accept().await {
             Ok((stream, peer)) => {
+                readers.retain(|reader| !reader.is_finished());
+                if readers.len() >= READERS_MAX {
+                    debug!("too many readers of metrics");
+                    readers.pop_front().inspect(JoinHandle::abort);
+                }
                 let told = Arc::clone(&told);
-                readers.spawn(async move {
+                readers.push_back(tokio::spawn(async move {
                     let answered = timeout(READING_TIME_MAX, tell(stream, &told)).await;
                     if !matches!(answered, Ok(Ok(()))) {
                         debug!("{peer} did not read the answer: {answered:?}");
                     }
-                });
+                }));
+                // A request is answered before a flood of connections can displace it.
+                yield_now().await;
             }
             Err(error) => {
                 debug!("cannot accept readers of metrics: {error}");

@@ -127,24 +127,16 @@ async fn requests_are_answered_as_http_says() {
 }
 
 #[tokio::test]
-async fn readers_that_say_nothing_keep_only_readers_away() {
+async fn readers_that_say_nothing_make_room_for_others() {
     let config = config();
     let (nodes, address) = start(&config).await;
     let mut silent = Vec::new();
     for _ in 0..READERS_MAX {
         silent.push(within(TcpStream::connect(&address)).await.unwrap());
     }
-    let mut one_more = within(TcpStream::connect(&address)).await.unwrap();
-    assert_eq!(within(one_more.read(&mut [0])).await.unwrap(), 0);
+    assert!(ask(&address, GET).await.starts_with("HTTP/1.1 200 OK"));
+    assert_eq!(within(silent[0].read(&mut [0])).await.unwrap(), 0);
     exchange(&mut client(&config).await, 1).await;
-    drop(silent);
-    // Readers that disconnect make room for others.
-    let answered = async {
-        while !try_ask(&address, GET).await.is_ok_and(|answer| answer.contains("200 OK")) {
-            tokio::task::yield_now().await;
-        }
-    };
-    within(answered).await;
     nodes.stop().await;
 }
 

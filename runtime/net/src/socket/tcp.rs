@@ -10,11 +10,11 @@
 mod tests;
 
 use std::io;
-use std::net::SocketAddr;
+use std::net::{Ipv4Addr, SocketAddr, SocketAddrV6};
 use std::time::Duration;
 
 use socket2::{SockRef, TcpKeepalive};
-use tokio::net::{TcpStream, lookup_host};
+use tokio::net::{TcpListener, TcpSocket, TcpStream, lookup_host};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
@@ -31,6 +31,25 @@ const CONNECT_TIME_MAX: Duration = Duration::from_secs(5);
 
 /// How long an address is tried alone, if the host has several.
 const HEAD_START: Duration = Duration::from_millis(250);
+
+/// How many connections the system keeps until the node accepts them.
+const BACKLOG: u32 = 1024;
+
+/// Listens at `host:port`. The host `[::]` stands for all addresses of the machine, also if it has
+/// only IPv4 or only IPv6.
+pub async fn bind(address: &str) -> io::Result<TcpListener> {
+    let any = address.parse::<SocketAddrV6>().ok().filter(|any| any.ip().is_unspecified());
+    let Some(any) = any else { return TcpListener::bind(address).await };
+    let Ok(socket) = TcpSocket::new_v6() else {
+        return TcpListener::bind((Ipv4Addr::UNSPECIFIED, any.port())).await;
+    };
+    SockRef::from(&socket).set_only_v6(false)?;
+    // On Windows, this option would let other programs take the port.
+    #[cfg(unix)]
+    socket.set_reuseaddr(true)?;
+    socket.bind(any.into())?;
+    socket.listen(BACKLOG)
+}
 
 /// Connects to the first address of `host:port` that answers.
 pub async fn connect(address: &str) -> io::Result<TcpStream> {

@@ -204,6 +204,7 @@ async fn nobody_speaks_for_another_location() {
         security: from.clone(),
         door: None,
         at_once: false,
+        stays_connected: false,
     };
     let address = super::kit::address(&config, "a");
     let dialled = crate::link::dial(&route(hello("b", "a"), &address)).await;

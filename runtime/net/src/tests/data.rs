@@ -141,11 +141,11 @@ async fn a_node_waits_for_its_state_when_the_next_log_is_long() {
     }
     assert!(notes * 100_000 > BYTES_MAX - 200_000);
     write.send(vec![1, 2, 3]).unwrap();
-    while journal.is_saving() {
+    while journal.is_saving() || journal.is_full() {
         within(journal.news()).await;
     }
     // Now another state can replace that log.
-    assert!(!journal.is_full() && journal.is_long());
+    assert!(journal.is_long());
     drop(within(journal.close()).await.unwrap());
     let contents = evc_store::read(&evc_store::Disk::reader(&folder.join("a"))).unwrap();
     let batches = contents.logs.iter().flat_map(|log| &log.batches);

@@ -7,12 +7,14 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 use super::kit::{
-    Messages, Msg, Running, Seen, address, client, config, exchange, msg, start, within,
+    Messages, Msg, Running, Seen, address, client, config, exchange, msg, player, receive, start,
+    start_with, within,
 };
 use crate::config::Config;
 use crate::frame;
 use crate::handshake::{self, Hello, Serial, TAKEN, version};
 use crate::listener::CONNECTIONS_MAX;
+use crate::node::OWN_MAX;
 
 async fn connect(config: &Config) -> TcpStream {
     within(TcpStream::connect(address(config, "a"))).await.unwrap()
@@ -20,6 +22,11 @@ async fn connect(config: &Config) -> TcpStream {
 
 /// An accepted connection to `a` from a peer that claims to be `from`.
 pub async fn introduce(config: &Config, from: &str) -> TcpStream {
+    resume(config, from, Serial::begin()).await
+}
+
+/// The same for a peer whose next message has this number.
+async fn resume(config: &Config, from: &str, first: Serial) -> TcpStream {
     let mut stream = connect(config).await;
     let fingerprint = Messages::new().fingerprint();
     let hello = Hello {
@@ -27,7 +34,7 @@ pub async fn introduce(config: &Config, from: &str) -> TcpStream {
         fingerprint,
         from: Loc::new(from),
         to: Loc::new("a"),
-        first: Serial::begin(),
+        first,
     };
     handshake::dial(&mut stream, hello).await.unwrap();
     stream
@@ -39,10 +46,11 @@ fn framed(message: &Msg) -> Vec<u8> {
 
 /// Sends messages to `a` as `from`, and waits until they are accepted.
 pub async fn say(config: &Config, from: &str, messages: &[Msg]) {
-    let mut stream = introduce(config, from).await;
-    for message in messages {
-        stream.write_all(&framed(message)).await.unwrap();
-    }
+    say_on(introduce(config, from).await, messages).await;
+}
+
+async fn say_on(mut stream: TcpStream, messages: &[Msg]) {
+    stream.write_all(&messages.iter().flat_map(framed).collect::<Vec<_>>()).await.unwrap();
     stream.shutdown().await.unwrap();
     assert_eq!(within(stream.read_u8()).await.unwrap(), TAKEN);
 }
@@ -170,7 +178,7 @@ async fn what_came_whole_before_the_garbage_counts() {
     let mut client = client(&config).await;
     let mut peer = introduce(&config, "b").await;
     peer.write_all(&[framed(&msg("pong", 5)), vec![0xff; 8]].concat()).await.unwrap();
-    assert_eq!(super::kit::receive(&mut client).await, "a done 5");
+    assert_eq!(receive(&mut client).await, "a done 5");
     nodes.until(Seen::Rejected("rejected: oversized frame")).await;
     nodes.stop().await;
 }
@@ -224,6 +232,63 @@ async fn what_arrives_before_garbage_counts() {
     while !awaited.is_empty() {
         let seen = within(nodes.seen.recv()).await.unwrap();
         awaited.retain(|other| *other != seen);
+    }
+    nodes.stop().await;
+}
+
+#[tokio::test]
+async fn silent_connections_give_way_to_new_ones() {
+    let config = config();
+    let nodes = start(&config, &["a", "b"]).await;
+    let mut silent = Vec::new();
+    for _ in 0..CONNECTIONS_MAX + 20 {
+        silent.push(connect(&config).await);
+    }
+    // This makes only one attempt.
+    say(&config, "b", &[msg("pong", 5)]).await;
+    assert_eq!(within(silent[0].read(&mut [0])).await.unwrap(), 0);
+    nodes.stop().await;
+}
+
+#[tokio::test]
+async fn messages_that_a_node_sends_again_are_skipped() {
+    let config = config();
+    let nodes = start(&config, &["a"]).await;
+    let mut client = client(&config).await;
+    let run = Serial::begin().run;
+    for numbers in [0..3, 1..2, 2..5, 7..8] {
+        let first = Serial { run, number: numbers.start.try_into().unwrap() };
+        let messages: Vec<_> = numbers.map(|number| msg("pong", number)).collect();
+        say_on(resume(&config, "b", first).await, &messages).await;
+    }
+    // Another run begins anew, and clients need not count.
+    say(&config, "b", &[msg("pong", 8)]).await;
+    for number in [9, 10] {
+        let first = Serial { run, number: 0 };
+        say_on(resume(&config, "client", first).await, &[msg("pong", number)]).await;
+    }
+    for number in [0, 1, 2, 3, 4, 7, 8, 9, 10] {
+        assert_eq!(receive(&mut client).await, format!("a done {number}"));
+    }
+    nodes.stop().await;
+}
+
+#[tokio::test]
+async fn a_peer_cannot_make_messages_to_oneself_pile_up() {
+    let config = config();
+    let mut nodes = start_with(&config, vec![player("a")], None, true).await;
+    // Each of these messages is followed by 20 that the node sends itself, one at a time.
+    let count = 3 * OWN_MAX;
+    say(&config, "b", &vec![msg("again", 20); count]).await;
+    let mut begun = 0;
+    let mut ended = 0;
+    while ended < count {
+        match within(nodes.seen.recv()).await.unwrap() {
+            Seen::Event(event) if event == "b a again 20" => begun += 1,
+            Seen::Event(event) if event == "a a again 0" => ended += 1,
+            _ => {}
+        }
+        assert!(begun - ended <= OWN_MAX + 30);
     }
     nodes.stop().await;
 }

@@ -35,6 +35,20 @@ async fn a_peer_that_starts_late_is_reached() {
 }
 
 #[tokio::test]
+async fn a_node_that_is_back_is_reached_without_a_message() {
+    let config = config();
+    let mut a = start(&config, &["a"]).await;
+    let b = start(&config, &["b"]).await;
+    exchange(&mut client(&config).await, 1).await;
+    b.stop().await;
+    a.until(Seen::Unreached(Loc::new("b"), "unreached: cut")).await;
+    let b = start(&config, &["b"]).await;
+    a.until(Seen::Reached(Loc::new("b"))).await;
+    a.stop().await;
+    b.stop().await;
+}
+
+#[tokio::test]
 async fn a_peer_that_must_not_restart_is_refused() {
     let config = config_with("", "boot = false\nrestart = false");
     let mut a = start(&config, &["a"]).await;
@@ -112,7 +126,14 @@ async fn cuts_within_messages_repeat_nothing_and_keep_the_order() {
     let stopper = Stopper::new();
     let (watch, mut seen) = watch(from);
     let hello = Hello { version: version(false), fingerprint: 1, from, to, first: Serial::begin() };
-    let route = Route { hello, address, security: Security::Open, door: None, at_once: false };
+    let route = Route {
+        hello,
+        address,
+        security: Security::Open,
+        door: None,
+        at_once: false,
+        stays_connected: false,
+    };
     let (link, work) = Link::new(route, watch, stopper.stopping());
     let work = tokio::spawn(work);
     let welcome = welcome(from, to);
@@ -150,7 +171,14 @@ async fn a_node_of_the_same_program_is_reached_without_a_socket() {
     let (door, mut dialled) = Door::new();
     // Nothing listens at this address.
     let (address, security) = (Address::fixed("nobody.invalid:7001"), Security::Open);
-    let route = Route { hello, address, security, door: Some(door), at_once: false };
+    let route = Route {
+        hello,
+        address,
+        security,
+        door: Some(door),
+        at_once: false,
+        stays_connected: false,
+    };
     let (link, work) = Link::new(route, watch, stopper.stopping());
     let work = tokio::spawn(work);
     link.send(&numbered(7)).await.unwrap();
@@ -174,7 +202,14 @@ async fn a_peer_that_takes_nothing_any_more_is_left() {
     let (from, to) = (Loc::new("a"), Loc::new("b"));
     let (stopper, (watch, mut seen)) = (Stopper::new(), watch(from));
     let hello = Hello { version: version(false), fingerprint: 1, from, to, first: Serial::begin() };
-    let route = Route { hello, address, security: Security::Open, door: None, at_once: false };
+    let route = Route {
+        hello,
+        address,
+        security: Security::Open,
+        door: None,
+        at_once: false,
+        stays_connected: false,
+    };
     let (link, work) = Link::new(route, watch, stopper.stopping());
     let work = tokio::spawn(work);
     let welcome = welcome(from, to);

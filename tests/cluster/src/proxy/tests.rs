@@ -43,6 +43,16 @@ fn a_link_is_cut_and_mended() {
 }
 
 #[test]
+fn a_link_is_cut_after_some_bytes() {
+    let proxy = Proxy::start(&echo()).unwrap();
+    let mut stream = TcpStream::connect(proxy.address()).unwrap();
+    proxy.cut_after(5);
+    assert_eq!(ask(&mut stream).unwrap(), *b"hi");
+    assert!(!proxy.is_cut());
+    assert!(ask(&mut stream).is_err() && proxy.is_cut());
+}
+
+#[test]
 fn a_link_is_delayed_in_both_directions() {
     let proxy = Proxy::start(&echo()).unwrap();
     proxy.delay(Duration::from_millis(30));

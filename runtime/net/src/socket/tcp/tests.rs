@@ -8,7 +8,7 @@ use socket2::SockRef;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, sleep};
 
-use super::{CONNECT_TIME_MAX, HEAD_START, SILENCE_MAX, connect, first, prepare};
+use super::{CONNECT_TIME_MAX, HEAD_START, SILENCE_MAX, bind, connect, first, prepare};
 
 /// An address whose port determines how it answers: after this number of milliseconds, and with a
 /// refusal if the number is even.
@@ -59,4 +59,12 @@ async fn the_system_misses_a_machine_that_is_gone() {
     };
     check(&dialled);
     check(&accepted);
+}
+
+#[tokio::test]
+async fn the_unspecified_address_of_ipv6_includes_ipv4() {
+    let listener = bind("[::]:0").await.unwrap();
+    let port = listener.local_addr().unwrap().port();
+    let stream = connect(&format!("127.0.0.1:{port}")).await.unwrap();
+    assert_eq!(listener.accept().await.unwrap().1.port(), stream.local_addr().unwrap().port());
 }

@@ -1,0 +1,126 @@
+//! The errors of a run.
+
+use evc_runtime::Loc;
+use tokio::task::JoinError;
+
+use crate::config::ConfigError;
+use crate::journal::DataError;
+
+/// Why nodes cannot run.
+#[derive(Debug, thiserror::Error)]
+pub enum RunError {
+    /// The configuration is wrong.
+    #[error("{0}")]
+    Config(#[from] ConfigError),
+    /// There is nothing to run.
+    #[error("no node to run: the configuration `{file}` has no internal location")]
+    NoNodes {
+        /// The configuration.
+        file: String,
+    },
+    /// The location is external, so no process of the specification runs there.
+    #[error("`{0}` is external: it runs no process of the specification")]
+    External(Loc),
+    /// Several nodes cannot listen at one address.
+    #[error("only one node can listen at {0}: choose it with `--node`")]
+    Listen(String),
+    /// Cannot listen at the node's address.
+    #[error("cannot listen for `{loc}` at {address}: {source}")]
+    Bind {
+        /// The node's location.
+        loc: Loc,
+        /// Its address.
+        address: String,
+        /// What the system says.
+        source: std::io::Error,
+    },
+    /// Cannot listen at the address for metrics.
+    #[error("cannot serve metrics at {address}: {source}")]
+    Metrics {
+        /// The address.
+        address: String,
+        /// What the system says.
+        source: std::io::Error,
+    },
+    /// Nodes may lie only on a cluster whose nodes all run on this machine.
+    #[error(
+        "`{loc}` has the address {address}, which may be of another machine: nodes lie only in \
+         tests on one machine, where all addresses begin with `127.`, `[::1]`, `localhost` or \
+         `unix:/`"
+    )]
+    Elsewhere {
+        /// The location.
+        loc: Loc,
+        /// Its address.
+        address: String,
+    },
+    /// The trace cannot be written.
+    #[error("cannot write the trace to `{path}`: {source}")]
+    Trace {
+        /// The file.
+        path: String,
+        /// What the system says.
+        source: std::io::Error,
+    },
+    /// Traces of several runs of one node cannot be joined.
+    #[error(
+        "a run with a data folder records no trace: the folder contains what the nodes have \
+         handled, and `evc log` shows it"
+    )]
+    TraceWithData,
+    /// The node cannot keep its state on disk.
+    #[error("{loc}: {source}")]
+    Data {
+        /// The node's location.
+        loc: Loc,
+        /// What happened.
+        source: DataError,
+    },
+    /// The system refuses something that every run needs.
+    #[error("cannot run nodes: {0}")]
+    System(std::io::Error),
+    /// A node ended because of a bug in this program.
+    #[error("the node `{loc}` ended because of a bug in this program: {source}")]
+    Panicked {
+        /// The node's location.
+        loc: Loc,
+        /// What happened.
+        source: JoinError,
+    },
+}
+
+impl RunError {
+    /// The exit status for this error: 1 if the input is wrong, 2 for usage and system.
+    pub fn exit_code(&self) -> u8 {
+        match self {
+            Self::Config(
+                ConfigError::Read { .. }
+                | ConfigError::Format { .. }
+                | ConfigError::MissingLocation { .. }
+                | ConfigError::MissingNumber { .. }
+                | ConfigError::Certificate { .. }
+                | ConfigError::WithoutTls { .. }
+                | ConfigError::Key { .. }
+                | ConfigError::NoSigner { .. }
+                | ConfigError::WithoutSigning { .. },
+            )
+            | Self::External(_)
+            | Self::Listen(_)
+            | Self::Bind { .. }
+            | Self::Metrics { .. }
+            | Self::Elsewhere { .. }
+            | Self::Trace { .. }
+            | Self::TraceWithData
+            | Self::Data { .. }
+            | Self::System(_)
+            | Self::Panicked { .. } => 2,
+            Self::Config(
+                ConfigError::Invalid { .. }
+                | ConfigError::At { .. }
+                | ConfigError::MissingParameter { .. }
+                | ConfigError::Several(_),
+            )
+            | Self::NoNodes { .. } => 1,
+        }
+    }
+}

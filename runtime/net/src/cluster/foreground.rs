@@ -1,0 +1,173 @@
+//! Runs nodes as the main work of a program, which signals stop and reconfigure.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use evc_runtime::{Loc, Process, Schema};
+use tokio::sync::Notify;
+use tokio::task::{JoinSet, spawn_blocking};
+use tracing::{info, warn};
+
+use super::{Cluster, Options, RunError};
+use crate::addresses::{Addresses, Moves, is_of_this_machine};
+use crate::config::{Config, Place};
+use crate::signals::{Signal, Signals};
+use crate::streams;
+
+/// A condition on a configuration that is read again.
+type Check = fn(&Config) -> Result<(), RunError>;
+
+impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
+    /// Does the same as [`Cluster::run`] until a signal (SIGINT, or SIGTERM where it exists) ends
+    /// the run. If that takes more than two seconds besides storing states, or a second signal
+    /// comes, the program exits.
+    ///
+    /// # Errors
+    /// As for [`Cluster::run`], and if the system provides no signals.
+    pub async fn run_until_signal(self, config: &Config) -> Result<(), RunError> {
+        let signals = Signals::new().map_err(RunError::System)?;
+        until_signal(self, &config.file, signals, |_| Ok(())).await
+    }
+}
+
+/// Runs nodes in this program until a signal (SIGINT, or SIGTERM where it exists) or
+/// [`Options::until`] ends them, as `evc run` and generated programs do. Blocks.
+///
+/// # Errors
+/// As for [`Cluster::bind`] and [`Cluster::run`], and if the system provides no runtime or signals.
+pub fn run<P: Process, S: Schema<Msg = P::Msg>>(
+    config: &Config,
+    schema: S,
+    nodes: Vec<(Loc, Option<P>)>,
+    options: Options,
+) -> Result<(), RunError> {
+    run_bound(config, Cluster::bind(config, schema, nodes, options), |_| Ok(()))
+}
+
+/// Does the same as [`run`] in tests where some nodes lie: the processes of `liars` follow no
+/// specification, and traces contain what they send.
+///
+/// # Errors
+/// As for [`run`], and if a location may have the address of another machine.
+pub fn run_with_liars<P: Process, S: Schema<Msg = P::Msg>>(
+    config: &Config,
+    schema: S,
+    nodes: Vec<(Loc, Option<P>)>,
+    options: Options,
+    liars: &[Loc],
+) -> Result<(), RunError> {
+    stays_here(config)?;
+    if let (Some(address), Some((loc, _))) = (&options.listen, nodes.first())
+        && !is_of_this_machine(address)
+    {
+        return Err(RunError::Elsewhere { loc: *loc, address: address.clone() });
+    }
+    run_bound(config, Cluster::bind_with(config, schema, nodes, options, liars), stays_here)
+}
+
+/// Binds nodes, and runs them until they end.
+fn run_bound<P: Process, S: Schema<Msg = P::Msg>>(
+    config: &Config,
+    bind: impl Future<Output = Result<Cluster<P, S>, RunError>>,
+    check: Check,
+) -> Result<(), RunError> {
+    let ended = block_on(async {
+        // Before the nodes can be reached, so that a signal always ends them properly.
+        let signals = Signals::new().map_err(RunError::System)?;
+        until_signal(bind.await?, &config.file, signals, check).await
+    })?;
+    if let Err(error) = &ended
+        && streams::is_log_blocked()
+    {
+        // The caller would wait for ever when it prints the error.
+        std::process::exit(error.exit_code().into());
+    }
+    ended
+}
+
+/// Checks that all locations have addresses of this machine.
+fn stays_here(config: &Config) -> Result<(), RunError> {
+    match config.places.iter().find(|place| !is_of_this_machine(&place.address)) {
+        Some(Place { loc, address, .. }) => {
+            Err(RunError::Elsewhere { loc: *loc, address: address.clone() })
+        }
+        None => Ok(()),
+    }
+}
+
+/// Runs nodes until a signal ends them. SIGHUP makes them read the configuration again, which has
+/// to pass a check.
+async fn until_signal<P: Process, S: Schema<Msg = P::Msg>>(
+    cluster: Cluster<P, S>,
+    file: &str,
+    mut signals: Signals,
+    check: Check,
+) -> Result<(), RunError> {
+    let hangup = Arc::new(Notify::new());
+    // It ends with this function.
+    let mut following = JoinSet::new();
+    following.spawn(follow(file.to_owned(), cluster.addresses(), check, Arc::clone(&hangup)));
+    let stopper = cluster.stopper();
+    signals.stop(stopper.clone());
+    let mut running = std::pin::pin!(cluster.run());
+    let mut is_stopping = false;
+    loop {
+        tokio::select! {
+            biased;
+            signal = signals.next() => match signal {
+                Signal::Hangup => hangup.notify_one(),
+                Signal::End(_) if is_stopping => return Ok(()),
+                Signal::End(signal) => {
+                    info!("stopping: {signal}");
+                    stopper.stop();
+                    is_stopping = true;
+                }
+            },
+            ended = &mut running => return ended.map(|()| streams::drain()),
+        }
+    }
+}
+
+/// Reads the configuration after each notification, on a thread that may block.
+async fn follow(file: String, addresses: Addresses, check: Check, hangup: Arc<Notify>) {
+    loop {
+        hangup.notified().await;
+        let file = file.clone();
+        let addresses = addresses.clone();
+        if let Err(error) = spawn_blocking(move || read_again(&file, &addresses, check)).await {
+            warn!("the addresses stay as they are because of a bug in this program: {error}");
+        }
+    }
+}
+
+/// Takes over the addresses of a configuration that has changed.
+fn read_again(file: &str, addresses: &Addresses, check: Check) {
+    let config = Config::read(Path::new(file)).map_err(RunError::from);
+    let config = config.and_then(|config| check(&config).map(|()| config));
+    let Moves { moved, unknown } = match config {
+        Ok(config) => addresses.change(&config),
+        Err(error) => return warn!("the addresses stay as they are: {error}"),
+    };
+    let moved: Vec<_> = moved.into_iter().map(Loc::name).collect();
+    let moved = match moved[..] {
+        [] => "no location has moved".to_owned(),
+        _ => format!("new addresses of {}", moved.join(", ")),
+    };
+    info!("`{file}` is read again: {moved}; other changes need a restart");
+    for loc in unknown {
+        warn!("`{loc}` is not known before the nodes start again");
+    }
+}
+
+/// Runs a future of this crate to completion on a new runtime. Blocks.
+///
+/// # Errors
+/// If the system gives no runtime.
+pub fn block_on<T>(future: impl Future<Output = T>) -> Result<T, RunError> {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let runtime = runtime.map_err(RunError::System)?;
+    let output = runtime.block_on(future);
+    // The lookup of a host name cannot be cancelled, and may take many seconds.
+    runtime.shutdown_background();
+    Ok(output)
+}
