@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use clap::ValueEnum;
 use evc_deployment::machines;
+use evc_ir::Direction;
 use evc_net::{Console, LOG_LEVELS, Log, Options};
 use evc_node::Nodes;
 use evc_runtime::dynamic::Message;
@@ -101,14 +102,15 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     }
 }
 
-/// The header of an output. An unknown header is an error, because the run would never stop.
+/// The header of a message that nodes can send to an external location: an output, or an internal
+/// message. Another header is an error, because the run would never stop.
 pub fn output_header(session: &Session, text: &str) -> Outcome<Header> {
     let header = Header::new(text.split_whitespace());
     // Parameters may determine headers.
     let schema = session.program()?.schema();
     let messages = session.system.messages.iter().enumerate();
     let outputs = messages
-        .filter(|(_, message)| message.direction == evc_ir::Direction::Output)
+        .filter(|(_, message)| matches!(message.direction, Direction::Output | Direction::Internal))
         .map(|(index, _)| {
             let (index, body) = (Some(index as u32), Value::Unit);
             schema.header(&Message { index, body, authentic: false }).clone()
