@@ -4,10 +4,11 @@
 //! They run the program that `evc build` makes, with its state on disk.
 
 mod kubernetes;
+mod secret;
 mod systemd;
 
 pub use kubernetes::Pods;
-pub use systemd::Units;
+pub use systemd::{HiddenSocket, Units};
 
 /// The port at which the first node serves its metrics.
 const METRICS: u16 = 9101;

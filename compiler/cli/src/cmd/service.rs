@@ -1,13 +1,15 @@
 //! `evc service`
 
+use std::io::Write;
 use std::path::PathBuf;
 
 use clap::ValueEnum;
 use evc_deployment::service::{File, Pods, Units, label};
 
 use crate::credentials::save;
-use crate::failure::{Outcome, input};
+use crate::failure::{Outcome, environment, input};
 use crate::output::{Output, print};
+use crate::package;
 use crate::session::{analyse, deploy};
 
 /// What starts the nodes and watches them.
@@ -44,18 +46,30 @@ pub struct Arguments {
 /// Writes the files for a configuration that fits the specification.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let deployment = deploy(analyse(&arguments.file, output)?, &arguments.config, output)?;
-    let nodes: Vec<_> = deployment.config.places.iter().filter(|place| !place.external).collect();
-    if nodes.is_empty() {
+    if deployment.config.internal().next().is_none() {
         return Err(input("the configuration has no node to run: all locations are external"));
     }
     let name = &*label(&deployment.name());
-    let files = match arguments.manager {
-        Manager::Systemd => Units { name, nodes: &nodes }.files(),
+    let program = &*package::name(&arguments.file, &deployment.name());
+    match arguments.manager {
+        Manager::Systemd => {
+            let files = Units { name, program, places: &deployment.config.places }.files();
+            let help = format!("put it into a folder below `/run`, such as `/run/{name}`");
+            write(files.map_err(|error| input(error).help(help))?, arguments)
+        }
         Manager::Kubernetes => {
             let image = arguments.image.as_deref().expect("clap requires it for Kubernetes");
-            vec![Pods { name, image, configuration: &deployment.configuration }.file()]
+            let pods = Pods::new(&deployment, name, program, image);
+            write(vec![pods.file()], arguments)?;
+            let Some(command) = pods.secret_command() else { return Ok(()) };
+            writeln!(std::io::stderr(), "# The pods need this secret:\n{command}")
+                .map_err(environment)
         }
-    };
+    }
+}
+
+/// Writes files, and prints their paths.
+fn write(files: Vec<File>, arguments: &Arguments) -> Outcome {
     for File { name, text } in files {
         let path = arguments.out.join(name);
         save(&path, &text, arguments.force)?;

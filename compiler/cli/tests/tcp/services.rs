@@ -4,10 +4,10 @@ use std::fs;
 use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 
-use expect_test::expect_file;
+use expect_test::{expect, expect_file};
 
 use crate::cluster::{Node, free_port, wait_for};
-use crate::command::{SPEC, evc, folder, root, run};
+use crate::command::{Ended, SPEC, end_of, evc, folder, root, run};
 
 /// The configuration of the ring of three, relative to the repository's root.
 const RING: &str = "examples/leader-ring/three.toml";
@@ -84,7 +84,7 @@ fn a_unit_lets_its_node_create_a_unix_socket() {
     let ring = fs::read_to_string(root().join(RING)).expect("the example is there");
     let sockets = ring
         .replace("127.0.0.1:7101", "unix:/run/ring/n1")
-        .replace("127.0.0.1:7102", "unix:/srv/100%/n2");
+        .replace("127.0.0.1:7102", "unix:/srv/$100%/n2");
     let config = home.join("ring.toml");
     fs::write(&config, sockets).expect("a new folder");
     let (config, out) = (config.to_str().expect("text"), home.to_str().expect("text"));
@@ -99,7 +99,7 @@ fn a_unit_lets_its_node_create_a_unix_socket() {
     });
     let [n1, n2, n3] = &folders;
     assert_eq!(n1[..], ["RuntimeDirectory=\"ring\"", "RuntimeDirectoryPreserve=yes"]);
-    assert_eq!(n2[..], ["ReadWritePaths=\"/srv/100%%/\""]);
+    assert_eq!(n2[..], ["ReadWritePaths=\"/srv/$100%%/\""]);
     assert_eq!(n3[..], [""; 0]);
 }
 
@@ -137,4 +137,118 @@ fn existing_files_are_kept_unless_told_otherwise() {
     let again = service(&[]);
     assert!(again.status == Some(2) && again.err.contains("File exists"), "{}", again.err);
     assert_eq!(service(&["--force"]).status, Some(0));
+}
+
+/// Runs `evc service` in a new folder, for the ring with a changed configuration.
+fn service_of(home: &Path, change: impl Fn(&str) -> String, more: &[&str]) -> Ended {
+    let ring = fs::read_to_string(root().join(RING)).expect("the example is there");
+    fs::write(home.join("ring.toml"), change(&ring)).expect("a new folder");
+    let mut command = evc(&["service", "--config", "ring.toml", "--force"]);
+    end_of(command.arg(root().join(SPEC)).args(more).current_dir(home), b"")
+}
+
+#[test]
+fn sockets_that_a_unit_hides_are_refused() {
+    let home = folder("hidden sockets");
+    for (port, path, why) in [
+        (7101, "/tmp/n1", "the units hide `/tmp`"),
+        (7101, "/home/me/ring/n1", "the units hide `/home`"),
+        (7101, "/run/n1", "only root can create files in `/run`"),
+        (7101, "/var/run//n1", "only root can create files in `/var/run`"),
+        (7100, "/var/tmp/client", "the units hide `/var/tmp`"),
+    ] {
+        let change =
+            |ring: &str| ring.replace(&format!("127.0.0.1:{port}"), &format!("unix:{path}"));
+        let ended = service_of(&home, change, &[]);
+        assert!(ended.status == Some(1) && ended.err.contains(why), "{}", ended.err);
+        assert_eq!(fs::read_dir(&home).expect("it is there").count(), 1);
+    }
+}
+
+#[test]
+fn metrics_avoid_the_ports_of_locations() {
+    let home = folder("metrics ports");
+    assert_eq!(service_of(&home, |ring| ring.replace(":7103", ":9102"), &[]).status, Some(0));
+    let unit = fs::read_to_string(home.join("leader-ring-n2.service")).expect("it is written");
+    assert!(unit.contains("--metrics 127.0.0.1:9103\n"), "{unit}");
+}
+
+#[test]
+fn services_run_the_program_of_evc_build_as_a_user_with_a_valid_name() {
+    let home = folder("service names");
+    let name = "a_ring_whose_name_is_longer_than_that_of_a_user";
+    let text = fs::read_to_string(root().join(SPEC)).expect("the example is there");
+    let spec = format!("{name}.evml");
+    fs::write(
+        home.join(&spec),
+        text.replace("specification leader_ring", &format!("specification {name}")),
+    )
+    .expect("a new folder");
+    fs::copy(root().join(RING), home.join("ring.toml")).expect("a new folder");
+    let inside = |arguments: &[&str]| end_of(evc(arguments).current_dir(&home), b"").out;
+    assert_eq!(inside(&["build", &spec, "--no-compile"]), format!("target/evc/{name}\n"));
+    let first = |more: &[&str]| {
+        let paths = inside(&[&["service", &spec, "--config", "ring.toml"], more].concat());
+        let path = paths.lines().next().expect("it writes a file");
+        fs::read_to_string(home.join(path)).expect("it is written")
+    };
+    let unit = first(&[]);
+    assert!(unit.contains(&format!("ExecStart=/usr/local/bin/{name} ")), "{unit}");
+    assert!(unit.contains("\nUser=a-ring-whose-name-is-longer-than\n"), "{unit}");
+    let pods = first(&["--for", "kubernetes", "--image", "ring:1"]);
+    assert!(pods.contains(&format!("command: [/usr/local/bin/{name}]")), "{pods}");
+}
+
+/// The test plays the part of Kubernetes: it fills the volume from the files in the command, and
+/// runs the second node with nothing but its folder.
+#[test]
+fn a_pod_has_the_keys_that_its_node_needs_and_no_others() {
+    let home = folder("secrets").join("ring");
+    fs::create_dir(&home).expect("a new folder");
+    let tls = "\n[tls]\nauthority = 'authority.pem'\ncertificate = '../{name}.pem'\n\
+               key = 'my keys/{name}.key'\n";
+    let ring = fs::read_to_string(root().join(RING)).expect("the example is there") + tls;
+    fs::write(home.join("ring.toml"), &ring).expect("a new folder");
+    let inside = |arguments: &[&str]| end_of(evc(arguments).current_dir(&home), b"");
+    assert_eq!(inside(&["certs", "--config", "ring.toml"]).status, Some(0));
+    let ring = ring + &inside(&["keys", "n2", "client", "--config", "ring.toml"]).out;
+    let made = service_of(&home, |_| ring.clone(), &["--for", "kubernetes", "--image", "ring:1"]);
+    expect![[r#"
+        # The pods need this secret:
+        kubectl create secret generic leader-ring-keys \
+          --from-file=authority=authority.pem \
+          --from-file=0.certificate=../n1.pem \
+          --from-file=1.certificate=../n2.pem \
+          --from-file=2.certificate=../n3.pem \
+          '--from-file=0.tls-key=my keys/n1.key' \
+          '--from-file=1.tls-key=my keys/n2.key' \
+          '--from-file=2.tls-key=my keys/n3.key' \
+          --from-file=1.signing-key=keys/n2.key
+    "#]]
+    .assert_eq(&made.err);
+
+    let text = fs::read_to_string(home.join("leader-ring.yaml")).expect("it is written");
+    assert!(
+        text.contains("mountPath: /etc/leader-ring-keys\n              subPathExpr: $(NUMBER)")
+    );
+    let mounted = home.join("mounted");
+    let mut keys = Vec::new();
+    for item in text.split("- key: ").skip(1) {
+        let (key, rest) = item.split_once('\n').expect("a path follows");
+        let path = rest.split('"').nth(1).expect("it is quoted");
+        let Some(path) = path.strip_prefix("1/") else { continue };
+        let (_, source) = made.err.split_once(&format!("={key}=")).expect("the command has it");
+        let source = source.lines().next().expect("a path").trim_end_matches([' ', '\\', '\'']);
+        let path = mounted.join(path);
+        fs::create_dir_all(path.with_file_name("")).expect("a new folder");
+        fs::copy(home.join(source), path).expect("the command names files that exist");
+        keys.push(key);
+    }
+    assert_eq!(keys, ["authority", "1.certificate", "1.tls-key", "1.signing-key"]);
+    let (_, settings) = text.split_once("leader-ring.toml: |\n").expect("it has the configuration");
+    let (settings, _) = settings.split_once("---\n").expect("another object follows");
+    let config = mounted.join("ring.toml");
+    fs::write(&config, settings.replace("/etc/leader-ring-keys/", "")).expect("a new folder");
+    let options = [("--config", ""), ("--node-number", "1"), ("--listen", ""), ("--metrics", "")];
+    assert!(start(&options, &mounted, config).log().contains("n2: listening at"));
 }

@@ -1,29 +1,43 @@
 //! Objects of Kubernetes.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Path, PathBuf};
-
 use evc_analysis::Configuration;
-use evc_net::config::{self, Tls};
-use evc_runtime::Loc;
 
+use super::secret::{Item, Secret};
 use super::{File, METRICS};
+use crate::Deployment;
 
 /// The port at which the nodes receive messages. Each has an address of its own.
 const PORT: u16 = 7000;
 
 /// The nodes of a configuration as the pods of a stateful set. The first pod runs the first node.
 pub struct Pods<'a> {
-    /// The name of the program and of all objects.
-    pub name: &'a str,
-    /// The image that contains the program.
-    pub image: &'a str,
-    /// The configuration, with the addresses that it has elsewhere.
-    pub configuration: &'a Configuration,
+    /// The name of all objects.
+    name: &'a str,
+    program: &'a str,
+    image: &'a str,
+    /// The configuration, with the addresses and paths that it has in the pods.
+    configuration: Configuration,
+    secret: Secret,
 }
 
-impl Pods<'_> {
-    /// The file with all objects.
+impl<'a> Pods<'a> {
+    /// The pods of a deployment, which run `program` from a container image.
+    pub fn new(deployment: &Deployment, name: &'a str, program: &'a str, image: &'a str) -> Self {
+        let mut configuration = deployment.configuration.clone();
+        let nodes = configuration.places.locations.iter_mut().filter(|location| !location.external);
+        for (number, node) in nodes.enumerate() {
+            node.address = format!("{name}-{number}.{name}:{PORT}");
+        }
+        let secret = Secret::take(name, &deployment.config, &mut configuration);
+        Self { name, program, image, configuration, secret }
+    }
+
+    /// The command that creates the secret with the certificates and keys, if the pods need one.
+    pub fn secret_command(&self) -> Option<String> {
+        self.secret.command()
+    }
+
+    /// The file with all objects but the secret.
     pub fn file(&self) -> File {
         let (name, nodes) = (self.name, self.nodes());
         let mut text = self.settings();
@@ -72,17 +86,13 @@ impl Pods<'_> {
         self.configuration.places.locations.iter().filter(|location| !location.external).count()
     }
 
-    /// The configuration with the addresses of the pods.
+    /// The object with the configuration.
     fn settings(&self) -> String {
-        let (name, mut own) = (self.name, self.configuration.clone());
-        let nodes = own.places.locations.iter_mut().filter(|location| !location.external);
-        for (number, node) in nodes.enumerate() {
-            node.address = format!("{name}-{number}.{name}:{PORT}");
-        }
+        let name = self.name;
         let mut text = format!(
             "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {name}\ndata:\n  {name}.toml: |\n"
         );
-        for line in own.to_toml().lines() {
+        for line in self.configuration.to_toml().lines() {
             text += format!("    {line}").trim_end();
             text.push('\n');
         }
@@ -91,7 +101,8 @@ impl Pods<'_> {
 
     /// The specification of one pod.
     fn pod(&self) -> String {
-        let (name, image) = (self.name, quoted(self.image));
+        let Self { name, program, .. } = self;
+        let image = quoted(self.image);
         let mut text = format!(
             "securityContext:\n  \
                runAsNonRoot: true\n  runAsUser: 1000\n  runAsGroup: 1000\n  fsGroup: 1000\n  \
@@ -103,13 +114,13 @@ impl Pods<'_> {
              containers:\n  \
                - name: node\n    \
                  image: {image}\n    \
-                 command: [/usr/local/bin/{name}]\n    \
+                 command: [/usr/local/bin/{program}]\n    \
                  args:\n      \
                    - --config=/etc/{name}/{name}.toml\n      \
                    - --node-number=$(NUMBER)\n      \
-                   - --listen=0.0.0.0:{PORT}\n      \
+                   - --listen=[::]:{PORT}\n      \
                    - --data=/var/lib/{name}\n      \
-                   - --metrics=0.0.0.0:{METRICS}\n    \
+                   - --metrics=[::]:{METRICS}\n    \
                  env:\n      \
                    - name: NUMBER\n        valueFrom:\n          fieldRef:\n            \
                        fieldPath: metadata.labels['apps.kubernetes.io/pod-index']\n    \
@@ -127,49 +138,25 @@ impl Pods<'_> {
                    - name: data\n        mountPath: /var/lib/{name}\n      \
                    - name: configuration\n        mountPath: /etc/{name}\n"
         );
-        text += &format!(
-            "volumes:\n  \
-               - name: configuration\n    \
-                 projected:\n      \
-                   defaultMode: 0440\n      \
-                   sources:\n        \
-                     - configMap:\n            name: {name}\n"
-        );
-        for (folder, files) in self.secrets() {
-            let secret = super::label(&folder);
+        let Secret { name: secret, mount, items } = &self.secret;
+        if !items.is_empty() {
             text += &format!(
-                "        - secret:\n            name: {name}-{secret}\n            items:\n"
+                "      # Only the files of this node.\n      \
+                 - name: keys\n        mountPath: {mount}\n        \
+                   subPathExpr: $(NUMBER)\n        readOnly: true\n"
             );
-            for file in files {
-                let (key, path) = (quoted(&file), quoted(&format!("{folder}/{file}")));
-                text += &format!("              - key: {key}\n                path: {path}\n");
-            }
+        }
+        text += &format!("volumes:\n  - name: configuration\n    configMap:\n      name: {name}\n");
+        if !items.is_empty() {
+            text += &format!(
+                "  - name: keys\n    secret:\n      \
+                 secretName: {secret}\n      defaultMode: 0440\n      items:\n"
+            );
+        }
+        for Item { key, path, .. } in items {
+            text += &format!("        - key: {key}\n          path: {}\n", quoted(path));
         }
         text
-    }
-
-    /// The certificates and keys that nodes read, by folder. Files with absolute paths have to be
-    /// in the image.
-    fn secrets(&self) -> BTreeMap<String, BTreeSet<String>> {
-        let (own, here) = (self.configuration, Path::new(""));
-        let tls = own.tls.as_ref().map(|tls| Tls::of_table(here, tls));
-        let keys = config::keys(here, own.keys.as_deref());
-        let mut paths: Vec<PathBuf> = tls.iter().map(|tls| tls.authority.clone()).collect();
-        for node in own.places.locations.iter().filter(|location| !location.external) {
-            let file = config::file_name(Loc::new(&node.name));
-            let certified =
-                tls.iter().flat_map(|tls| [tls.certificate_of(&file), tls.key_of(&file)]);
-            paths.extend(certified);
-            let signs = own.places.signers.iter().any(|signer| signer.name == node.name);
-            paths.extend(signs.then(|| config::of(&keys, &file)));
-        }
-        let mut files = BTreeMap::<String, BTreeSet<String>>::new();
-        for path in paths.iter().filter(|path| path.is_relative()) {
-            let (Some(folder), Some(file)) = (path.parent(), path.file_name()) else { continue };
-            let file = file.to_string_lossy().into_owned();
-            files.entry(folder.to_string_lossy().into_owned()).or_default().insert(file);
-        }
-        files
     }
 }
 

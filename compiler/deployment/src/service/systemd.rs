@@ -1,28 +1,64 @@
 //! Units of systemd.
 
+use std::path::Path;
+
 use evc_config::unix_socket;
 use evc_net::config::{Place, file_name};
+use evc_runtime::Loc;
 
 use super::{File, METRICS};
 
+/// The greatest length of a user's name for `useradd`.
+const USER_BYTES_MAX: usize = 32;
+
+/// The folders that a unit hides from its node, or replaces by private ones.
+const HIDDEN: [&str; 6] = ["/tmp", "/var/tmp", "/home", "/root", "/run/user", "/var/run/user"];
+
+/// The folder that is empty at each start of the machine, and its old name.
+const RUNTIME: [&str; 2] = ["/run", "/var/run"];
+
 /// The units of the nodes, one for each. Each machine needs those of its nodes.
 pub struct Units<'a> {
-    /// The name of the program, and of the user that runs it.
+    /// The name of the units, of their folders, and of the user that runs them.
     pub name: &'a str,
-    /// The nodes.
-    pub nodes: &'a [&'a Place],
+    /// The name of the program.
+    pub program: &'a str,
+    /// All locations.
+    pub places: &'a [Place],
+}
+
+/// A Unix socket that nodes under systemd cannot create or reach.
+#[derive(Debug, thiserror::Error)]
+#[error("the socket of `{loc}` cannot be at `{path}`: {why}")]
+pub struct HiddenSocket {
+    loc: Loc,
+    path: String,
+    why: String,
 }
 
 impl Units<'_> {
     /// The files, in the order of the nodes.
-    pub fn files(&self) -> Vec<File> {
-        let nodes = self.nodes.iter().zip(METRICS..);
-        nodes.map(|(node, metrics)| self.unit(node, metrics)).collect()
+    ///
+    /// # Errors
+    /// If the units would keep the nodes from a Unix socket.
+    pub fn files(&self) -> Result<Vec<File>, HiddenSocket> {
+        self.places.iter().try_for_each(check_socket)?;
+        let is_free = |port: &u16| {
+            let end = format!(":{port}");
+            self.places.iter().all(|place| !place.address.ends_with(&end))
+        };
+        let nodes = self.places.iter().filter(|place| !place.external);
+        let nodes = nodes.zip((METRICS..).filter(is_free));
+        Ok(nodes.map(|(node, metrics)| self.unit(node, metrics)).collect())
     }
 
     fn unit(&self, node: &Place, metrics: u16) -> File {
+        let Self { name, program, .. } = self;
         let folder = unix_socket(&node.address).map(socket_folder).unwrap_or_default();
-        let (name, at, node) = (self.name, file_name(node.loc), escaped(node.loc.name()));
+        let user = name.get(..USER_BYTES_MAX).unwrap_or(name);
+        let at = file_name(node.loc);
+        // Only command lines have variables.
+        let node = escaped(node.loc.name()).replace('$', "$$");
         let text = format!(
             "[Unit]\n\
              Description={name}: the node {at}\n\
@@ -32,14 +68,14 @@ impl Units<'_> {
              StartLimitIntervalSec=0\n\
              \n\
              [Service]\n\
-             ExecStart=/usr/local/bin/{name} \\\n    \
+             ExecStart=/usr/local/bin/{program} \\\n    \
                  --config /etc/{name}/{name}.toml \\\n    \
                  --node \"{node}\" \\\n    \
                  --data /var/lib/{name}/{at} \\\n    \
                  --metrics 127.0.0.1:{metrics}\n\
              # The node reads its configuration again.\n\
              ExecReload=/bin/kill -HUP $MAINPID\n\
-             User={name}\n\
+             User={user}\n\
              StateDirectory={name}/{at}\n\
              {folder}Restart=on-failure\n\
              RestartSec=1\n\
@@ -68,25 +104,44 @@ impl Units<'_> {
     }
 }
 
+/// Checks that the nodes can reach the Unix socket of a location, and that its node can create it.
+fn check_socket(place: &Place) -> Result<(), HiddenSocket> {
+    let Some(path) = unix_socket(&place.address) else { return Ok(()) };
+    let folder = folder_of(path);
+    let is_system = RUNTIME.iter().chain(&["/"]).any(|system| folder == Path::new(system));
+    let why = match HIDDEN.iter().find(|hidden| folder.starts_with(hidden)) {
+        Some(hidden) => format!("the units hide `{hidden}` from the nodes"),
+        None if is_system && !place.external => {
+            format!("only root can create files in `{}`", folder.display())
+        }
+        None => return Ok(()),
+    };
+    Err(HiddenSocket { loc: place.loc, path: path.to_owned(), why })
+}
+
+fn folder_of(socket: &str) -> &Path {
+    Path::new(socket).parent().unwrap_or(Path::new("/"))
+}
+
 /// Lets the node create its Unix socket. Below `/run`, systemd creates the folder at each start of
 /// the machine, and keeps it for the other nodes.
 fn socket_folder(socket: &str) -> String {
-    let folder = socket.rsplit_once('/').map_or("", |(folder, _)| folder);
-    match folder.strip_prefix("/run/") {
+    let folder = folder_of(socket);
+    match RUNTIME.iter().find_map(|runtime| folder.strip_prefix(runtime).ok()) {
         Some(below) => {
-            let below = escaped(below);
+            let below = escaped(&below.to_string_lossy());
             format!("RuntimeDirectory=\"{below}\"\nRuntimeDirectoryPreserve=yes\n")
         }
-        None => format!("ReadWritePaths=\"{}/\"\n", escaped(folder)),
+        None => format!("ReadWritePaths=\"{}/\"\n", escaped(&folder.to_string_lossy())),
     }
 }
 
-/// A text between double quotes, in which nothing is a variable, a specifier or an escape.
+/// A text between double quotes, in which nothing is a specifier or an escape.
 fn escaped(text: &str) -> String {
     let mut out = String::new();
     for c in text.chars() {
         match c {
-            '%' | '$' => out.extend([c, c]),
+            '%' => out += "%%",
             '\\' | '"' => out.extend(['\\', c]),
             c if c.is_ascii_control() => out += &format!("\\x{:02x}", u32::from(c)),
             c => out.push(c),

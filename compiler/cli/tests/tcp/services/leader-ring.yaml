@@ -105,9 +105,9 @@ spec:
           args:
             - --config=/etc/leader-ring/leader-ring.toml
             - --node-number=$(NUMBER)
-            - --listen=0.0.0.0:7000
+            - --listen=[::]:7000
             - --data=/var/lib/leader-ring
-            - --metrics=0.0.0.0:9101
+            - --metrics=[::]:9101
           env:
             - name: NUMBER
               valueFrom:
@@ -143,11 +143,8 @@ spec:
               mountPath: /etc/leader-ring
       volumes:
         - name: configuration
-          projected:
-            defaultMode: 0440
-            sources:
-              - configMap:
-                  name: leader-ring
+          configMap:
+            name: leader-ring
   volumeClaimTemplates:
     - metadata:
         name: data
