@@ -246,7 +246,7 @@ impl<'a> Stage<'a> {
         match choice {
             // In the simulator, a message that stays in flight is duplicated if it is needed again.
             Choice::Deliver(flight)
-                if self.system.network().keeps(flight) && is_repeated(flight, later) =>
+                if self.system.network().keeps(flight) && is_needed(flight, later) =>
             {
                 let message = self.find(flight);
                 vec![trace::Choice::Duplicate(message), trace::Choice::Deliver(message)]
@@ -389,10 +389,10 @@ impl<'a> Stage<'a> {
     }
 }
 
-/// Whether one of the choices delivers the same message.
-fn is_repeated(flight: &Flight<Message>, later: &[Choice<Message>]) -> bool {
+/// Whether one of the choices needs a copy of the same message.
+fn is_needed(flight: &Flight<Message>, later: &[Choice<Message>]) -> bool {
     later.iter().any(|choice| match choice {
-        Choice::Deliver(own) => {
+        Choice::Deliver(own) | Choice::Duplicate(own) | Choice::Lose(own) => {
             (own.to, own.local, &own.msg) == (flight.to, flight.local, &flight.msg)
         }
         _ => false,

@@ -322,6 +322,23 @@ fn duplicates_keep_a_property_possible_but_lies_do_not() {
 }
 
 #[test]
+fn the_duplicate_on_which_a_property_depends_can_be_lost() {
+    let text = r"input x : Unit
+        class Count = State (\slf. 0, \slf. \(). \n. if n < 2 then n + 1 else n, x'base) ;;
+        let twice = forall d : Event. x'base observes () @ d =>
+          exists e : Event. Count observes 2 @ e ;;
+        main Null @ {a; b}";
+    let protocol = Protocol::new("lost duplicate", text, &["a x ()"])
+        .check("twice", "--promises possible --dup any")
+        .check("twice", "--promises possible --dup any --drop 1");
+    expect![[r#"
+        let twice: held
+        let twice: violated
+    "#]]
+    .assert_eq(&protocol.said);
+}
+
+#[test]
 fn liars_use_values_that_only_they_receive() {
     let text = r"input go : Unit
         internal x : Int
