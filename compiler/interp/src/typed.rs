@@ -1,6 +1,7 @@
 //! Checks and encodes values according to types. The encoding depends only on the type.
 
 use std::collections::BTreeMap;
+use std::iter::repeat_n;
 use std::sync::Arc;
 
 use evc_ir::{System, Ty, TypeKind};
@@ -175,8 +176,8 @@ impl Types {
                     types.iter().map(|ty| self.decode(ty, input)).collect();
                 Value::tuple(parts?)
             }
-            Ty::List(ty) => Value::list(self.elements(ty, input)?),
-            Ty::Bag(ty) => Value::bag(self.elements(ty, input)?),
+            Ty::List(ty) => Value::List(self.elements(ty, input)?),
+            Ty::Bag(ty) => Value::Bag(self.elements(ty, input)?),
             Ty::Map(key, value) => {
                 let mut entries = Map::EMPTY;
                 for _ in 0..input.take_len()? {
@@ -213,11 +214,16 @@ impl Types {
         })
     }
 
-    fn elements(&self, ty: &Ty, input: &mut Reader<'_>) -> Result<Vec<Value>, WireError> {
+    fn elements(&self, ty: &Ty, input: &mut Reader<'_>) -> Result<Arc<[Value]>, WireError> {
         let length = input.take_len()?;
-        let mut elements = Vec::with_capacity(input.capacity::<Value>(length));
-        for _ in 0..length {
-            elements.push(self.decode(ty, input)?);
+        if length > input.remaining() {
+            // Either the elements have no bytes, or the length is wrong.
+            return (0..length).map(|_| self.decode(ty, input)).collect();
+        }
+        // They are decoded in place, because a copy would double the memory of a long message.
+        let mut elements: Arc<[Value]> = repeat_n(Value::Unit, length).collect();
+        for element in Arc::get_mut(&mut elements).expect("they are not shared yet") {
+            *element = self.decode(ty, input)?;
         }
         Ok(elements)
     }

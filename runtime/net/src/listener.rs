@@ -288,6 +288,7 @@ impl<S: Schema> Shared<S> {
                 error = refusal(origin.as_deref()) => return Err(Rejection::Signature(error)),
             };
             let Some(share) = read.map_err(Rejection::Frame)? else { break };
+            turn.used();
             self.inbox.room().await;
             // Messages that arrived together are delivered together, before waiting for more.
             let mut size = 0;

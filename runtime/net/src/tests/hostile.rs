@@ -219,6 +219,22 @@ async fn a_location_that_forgets_its_connections_leaves_room_for_others() {
 }
 
 #[tokio::test]
+async fn a_connection_in_use_outlasts_unused_ones_of_its_location() {
+    let config = config();
+    let mut nodes = start(&config, &["a", "b"]).await;
+    let mut used = introduce(&config, "client").await;
+    used.write_all(&framed(&msg("pong", 5))).await.unwrap();
+    nodes.until(Seen::Output("a -> client  done 5".into())).await;
+    let mut unused = Vec::new();
+    for _ in 0..CONNECTIONS_MAX / 3 {
+        unused.push(introduce(&config, "client").await);
+    }
+    assert_eq!(within(unused[0].read(&mut [0])).await.unwrap(), 0);
+    say_on(used, &[msg("pong", 6)]).await;
+    nodes.stop().await;
+}
+
+#[tokio::test]
 async fn what_arrives_before_garbage_counts() {
     let config = config();
     let mut nodes = start(&config, &["a", "b"]).await;
