@@ -36,6 +36,9 @@ use writer::{Progress, Writer};
 /// How many bytes of notes may wait when no message waits for them.
 const LAZY_BYTES_MAX: usize = 1 << 16;
 
+/// How many bytes of notes a busy node collects before it gives them to the writer.
+const NOTES_BYTES_MAX: usize = 1 << 20;
+
 /// How long a received message may wait from which nothing has followed yet. Syncing it at once
 /// would delay the next one, from which something follows.
 const LAZY_TIME_MAX: Duration = Duration::from_millis(20);
@@ -314,6 +317,9 @@ impl<M> Journal<M> {
                 self.contacts.initial += 1;
             }
             Entry::Own | Entry::Action(_) | Entry::Due(_) => {}
+        }
+        if self.notes.len() > NOTES_BYTES_MAX {
+            self.write();
         }
     }
 

@@ -310,13 +310,14 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             if next.is_some() {
                 return next;
             }
-            self.queues.events_in_a_row = 0;
             if !has_yielded && self.journal.as_ref().is_some_and(Journal::is_urgent) {
                 // What has reached this machine in the meantime is written together with the rest.
                 has_yielded = true;
                 yield_now().await;
                 continue;
             }
+            // Only now is the node idle: a message after each yield must not postpone the log.
+            self.queues.events_in_a_row = 0;
             let news = self.journal.as_mut().map(|journal| {
                 journal.flush();
                 journal.news()

@@ -1,19 +1,25 @@
 //! Nodes with a data folder end at any time, and go on as if they had been slow.
 
 use std::fs;
+use std::io::Write;
+use std::net::TcpStream;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+use std::sync::{Arc, OnceLock};
+use std::time::Duration;
 
-use evc_runtime::Loc;
+use evc_runtime::{Header, Loc, Value};
+use tokio::sync::SetOnce;
 use tokio::task::yield_now;
 
+use super::hostile::{framed, introduce};
 use super::kit::{
     LIMIT, Messages, Running, Seen, client, config, exchange, msg, player, receive, send,
     try_start, within,
 };
 use crate::journal::entry::Entry;
 use crate::journal::{BYTES_MAX, Journal, Opening};
-use crate::{Cluster, Config, DataError, Options, RunError, Silent};
+use crate::{Cluster, Config, DataError, Observer, Options, RunError, Silent};
 
 /// A folder of a test, which is removed at its end.
 pub struct Folder(pub PathBuf);
@@ -131,6 +137,7 @@ async fn a_node_waits_for_its_state_when_the_next_log_is_long() {
         journal.flush();
     };
     note(&mut journal);
+    within(journal.news()).await;
     let (write, written) = std::sync::mpsc::channel();
     journal.save(None, move |_| written.recv().unwrap());
     let mut notes = 0;
@@ -164,4 +171,58 @@ async fn a_node_that_cannot_write_ends_although_a_peer_is_not_reached() {
     drop(client.send(Loc::new("a"), &msg("burst", 1), LIMIT).await);
     let error = running.failure().await;
     assert!(matches!(error, RunError::Data { source: DataError::Store(_), .. }), "{error}");
+}
+
+/// A peer that sends its next message while the node handles the last one. In the last event it
+/// waits for the log.
+struct Trickle {
+    stream: OnceLock<TcpStream>,
+    left: AtomicUsize,
+    folder: PathBuf,
+    is_logged: SetOnce<bool>,
+}
+
+impl Trickle {
+    fn send(&self) {
+        self.stream.get().unwrap().write_all(&framed(&msg("pong", 1))).unwrap();
+    }
+}
+
+impl Observer for Trickle {
+    fn wants_events(&self) -> bool {
+        true
+    }
+
+    fn event(&self, _: Loc, _: Option<Loc>, _: &Header, _: &Value) {
+        if self.left.fetch_sub(1, Ordering::Relaxed) > 0 {
+            return self.send();
+        }
+        let is_logged = (0..LIMIT.as_millis() / 10).any(|_| {
+            std::thread::sleep(Duration::from_millis(10));
+            let kept = evc_store::read(&evc_store::Disk::reader(&self.folder)).unwrap();
+            kept.logs.iter().any(|log| !log.batches.is_empty())
+        });
+        self.is_logged.set(is_logged).unwrap();
+    }
+}
+
+/// Before it writes, an idle node looks for further messages, and here it always finds one.
+#[tokio::test]
+async fn a_trickle_of_messages_does_not_postpone_the_log() {
+    let folder = Folder::new("trickle");
+    let config = config();
+    let trickle = Arc::new(Trickle {
+        stream: OnceLock::new(),
+        left: AtomicUsize::new(200),
+        folder: folder.0.join("a"),
+        is_logged: SetOnce::new(),
+    });
+    let options = |_| Options { data: Some(folder.0.clone()), ..Options::watched(trickle.clone()) };
+    let nodes = try_start(&config, vec![player("a")], true, options).await.unwrap();
+    let stream = introduce(&config, "b").await.into_std().unwrap();
+    stream.set_nodelay(true).unwrap();
+    trickle.stream.set(stream).unwrap();
+    trickle.send();
+    assert!(*within(trickle.is_logged.wait()).await);
+    nodes.stop().await;
 }

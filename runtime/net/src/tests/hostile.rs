@@ -40,7 +40,7 @@ async fn resume(config: &Config, from: &str, first: Serial) -> TcpStream {
     stream
 }
 
-fn framed(message: &Msg) -> Vec<u8> {
+pub fn framed(message: &Msg) -> Vec<u8> {
     frame::frame(|out| Messages::new().encode(message, out)).unwrap()
 }
 
