@@ -398,3 +398,17 @@ fn deep_data_travels_and_is_replayed() {
     let last = out.lines().last().unwrap_or_default();
     assert_eq!(last, format!("{} events, {sent} outputs, 0 pending, 0 faults", 2 * sent));
 }
+
+#[cfg(unix)]
+#[test]
+fn a_run_can_end_with_an_internal_message_to_a_client() {
+    let folder = folder("until internal");
+    let text = fs::read_to_string(root().join("examples/two-thirds/four.toml"));
+    let addresses = evc_cluster::Addresses::fresh(&text.expect("the example is there"));
+    let config = folder.join("four.toml");
+    fs::write(&config, addresses.expect("there are free ports").text()).expect("a new folder");
+    let mut command = evc(&["run", "examples/two-thirds/two-thirds.evml", "--until", "decision"]);
+    let mut nodes = Node::start(command.arg("--config").arg(config), &folder, "all");
+    assert_eq!(nodes.end(), Some(0), "{}", nodes.log());
+    assert!(nodes.out().contains(" -> client  decision (1, "), "{}", nodes.out());
+}

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Parser;
-use evc_check::{Keeping, Network};
+use evc_check::{Choice, Keeping, Network};
 use evc_deployment::Deployment;
 use evc_driver::Disk;
 use evc_random::{Protocol, protocol};
@@ -237,6 +237,7 @@ fn same_verdict(reduced: &Findings, plain: &Findings) -> Compared {
         Some((found.end, found.choices.len()))
     });
     match lengths {
+        _ if has_further_lie(reduced, plain) => Ok(()),
         _ if words[0] != words[1] && !words.contains(&OPEN) => {
             Err(format!("with and without reductions {words:?}"))
         }
@@ -245,6 +246,16 @@ fn same_verdict(reduced: &Findings, plain: &Findings) -> Compared {
         }
         _ => Ok(()),
     }
+}
+
+/// Whether a counterexample has a lie that the plain search does not try. Reductions take values
+/// from the analysis of single processes, which knows more than those that occur.
+fn has_further_lie(reduced: &Findings, plain: &Findings) -> bool {
+    let (Some(found), Some(lies)) = (&reduced.found, &plain.lies) else { return false };
+    found.choices.iter().any(|choice| {
+        let Choice::Lie(told) = choice else { return false };
+        !lies.all().iter().any(|(lie, _)| lie.to == told.to && lies.stands_for(lie, &told.msg))
+    })
 }
 
 fn told(failure: Failure) -> String {
