@@ -45,9 +45,12 @@ pub struct StateGraph<M> {
 }
 
 impl<M: Clone> StateGraph<M> {
-    /// A graph without states, for a system with these nodes.
+    /// A graph with only the initial state, for a system with these nodes.
     pub fn new(nodes: Vec<Loc>) -> Self {
-        Self { graph: Graph::default(), choices: IdVec::new(), nodes, work: response::WORK_MAX }
+        let mut graph = Graph::default();
+        // A search may end before it has explored the initial state.
+        graph.resize(1);
+        Self { graph, choices: IdVec::new(), nodes, work: response::WORK_MAX }
     }
 
     /// Adds what happens at some transitions, and returns its number. `due` identifies the message

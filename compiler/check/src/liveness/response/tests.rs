@@ -296,3 +296,12 @@ fn the_definition_says_the_same_of_random_graphs() {
     // All kinds of runs occur.
     assert!(counts.len() == 10 && counts.values().all(|count| *count > 20), "{counts:?}");
 }
+
+#[test]
+fn a_search_that_ends_before_its_first_step_shows_no_violation() {
+    let open = MonitorState { is_first: true, from: [].into(), until: [].into() };
+    let mut rules = Monitor::new(vec![open]);
+    rules.due(0);
+    let mut runs = crate::StateGraph::<()>::new(Vec::new());
+    assert!(runs.breach(&rules, Keeping::Always).is_none());
+}
