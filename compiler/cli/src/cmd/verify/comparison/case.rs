@@ -4,9 +4,10 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Parser;
-use evc_check::{Choice, Keeping, Network};
+use evc_check::{Choice, Keeping, Lie, Network};
 use evc_deployment::Deployment;
 use evc_driver::Disk;
+use evc_interp::Message;
 use evc_random::{Protocol, protocol};
 use evc_reference::{Claim, Reference};
 use evc_runtime::Loc;
@@ -237,7 +238,7 @@ fn same_verdict(reduced: &Findings, plain: &Findings) -> Compared {
         Some((found.end, found.choices.len()))
     });
     match lengths {
-        _ if has_further_lie(reduced, plain) => Ok(()),
+        _ if follows_from_further_lies(reduced, plain) => Ok(()),
         _ if words[0] != words[1] && !words.contains(&OPEN) => {
             Err(format!("with and without reductions {words:?}"))
         }
@@ -248,14 +249,23 @@ fn same_verdict(reduced: &Findings, plain: &Findings) -> Compared {
     }
 }
 
-/// Whether a counterexample has a lie that the plain search does not try. Reductions take values
-/// from the analysis of single processes, which knows more than those that occur.
-fn has_further_lie(reduced: &Findings, plain: &Findings) -> bool {
-    let (Some(found), Some(lies)) = (&reduced.found, &plain.lies) else { return false };
-    found.choices.iter().any(|choice| {
-        let Choice::Lie(told) = choice else { return false };
-        !lies.all().iter().any(|(lie, _)| lie.to == told.to && lies.stands_for(lie, &told.msg))
-    })
+/// Whether lies that the plain search does not try explain a verdict: they are in the
+/// counterexample, or may make a claim apply. Reductions take values from the analysis of single
+/// processes, which knows more than those that occur.
+fn follows_from_further_lies(reduced: &Findings, plain: &Findings) -> bool {
+    let (Some(all), Some(tried)) = (&reduced.lies, &plain.lies) else { return false };
+    let is_further = |told: &Lie<Message>| {
+        !tried.all().iter().any(|(lie, _)| lie.to == told.to && tried.stands_for(lie, &told.msg))
+    };
+    match &reduced.found {
+        Some(found) => {
+            found.choices.iter().any(|choice| matches!(choice, Choice::Lie(lie) if is_further(lie)))
+        }
+        None => {
+            word(&plain.claims[0].status) == "vacuous"
+                && all.all().iter().any(|(lie, _)| is_further(lie))
+        }
+    }
 }
 
 fn told(failure: Failure) -> String {
