@@ -157,8 +157,8 @@ fn cargo_in(project: &Path) -> Command {
 }
 
 /// Unpacks a project of `evc new` and a package of `evc build` that a released version wrote.
-fn released(version: &str) -> PathBuf {
-    let folder = folder(&format!("packages of {version}"));
+fn released(version: &str, test: &str) -> PathBuf {
+    let folder = folder(&format!("{test} of {version}"));
     let archive = root().join(format!("compiler/cli/tests/released/packages-{version}.tar.gz"));
     let unpacked = end_of(Command::new("tar").arg("-xzmf").arg(archive).current_dir(&folder), b"");
     assert_eq!(unpacked.status, Some(0), "{}", unpacked.err);
@@ -170,7 +170,7 @@ fn projects_and_packages_of_released_versions_build() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
     for version in ["c02b75f", "780aadfc"] {
-        let folder = released(version);
+        let folder = released(version, "packages");
         let spec = folder.join("project/project.evml");
         let text = std::fs::read_to_string(&spec).expect("the project has one");
         std::fs::write(&spec, text.replace("sum + n", "n + sum")).expect("it can be changed");
@@ -189,7 +189,7 @@ fn projects_and_packages_of_released_versions_build() {
 
 #[test]
 fn the_oldest_runtime_takes_the_modules_of_today_or_they_are_not_written() {
-    let project = released("c02b75f").join("project");
+    let project = released("c02b75f", "modules").join("project");
     let generate = |spec: &str| {
         let mut command = evc(&["build", "--emit", "rust", "--out", "src/spec.rs"]);
         end_of(command.arg(root().join(spec)).current_dir(&project), b"")
