@@ -93,6 +93,7 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         observable,
     };
     let explored = search.explore(meter).and_then(|()| search.judge_again());
+    let explored = explored.and_then(|()| search.look_for_application(meter));
     search.observable.check()?;
     search.conclude(explored)
 }
@@ -105,29 +106,10 @@ impl Search<'_> {
         self.nodes.insert(Node { state: state.clone(), residual, colours: BTreeMap::new() });
         // This one stands for all states from which no violation can follow.
         self.nodes.insert(Node { state, residual: Formula::FALSE, colours: BTreeMap::new() });
-        let states_max = self.task.bounds.states_max.unwrap_or(STATES_MAX);
         let mut is_violated = self.verdict(residual)?[0];
         let mut next = 0;
         while let Some(node) = self.nodes.get_index(next).filter(|_| !is_violated).cloned() {
-            let states = self.nodes.len() as u64;
-            let progress = Progress {
-                states,
-                transitions: self.coverage.transitions,
-                depth: 0,
-                waiting: states - next as u64,
-                memory_bytes: 0,
-            };
-            let limit = match states > states_max {
-                true => Some(Limit::States(states_max)),
-                false if next % PROGRESS_STATES > 0 => None,
-                false => meter.watch(&progress).is_break().then(|| meter.reason(Limit::Stopped)),
-            };
-            if let Some(limit) = limit {
-                return Err(Refused::new(format!(
-                    "it needs a search without reductions that follows the causes of events, and \
-                     {limit}: check it with fewer nodes or messages"
-                )));
-            }
+            self.heed(meter, self.nodes.len(), next)?;
             let mut transitions = Vec::new();
             if node.residual != Formula::FALSE {
                 for (index, choice) in
@@ -148,6 +130,47 @@ impl Search<'_> {
             self.coverage.transitions += transitions.len() as u64;
             self.coverage.states = self.nodes.len() as u64;
             self.runs.add_state(transitions, self.nodes.len());
+            next += 1;
+        }
+        Ok(())
+    }
+
+    /// Reports the progress when so many states are known and visited, and ends at a limit.
+    fn heed(&self, meter: &mut dyn Meter, known: usize, visited: usize) -> Result<(), Refused> {
+        let states_max = self.task.bounds.states_max.unwrap_or(STATES_MAX);
+        let progress = Progress {
+            states: known as u64,
+            transitions: self.coverage.transitions,
+            depth: 0,
+            waiting: (known - visited) as u64,
+            memory_bytes: 0,
+        };
+        let limit = match progress.states > states_max {
+            true => Some(Limit::States(states_max)),
+            false if !visited.is_multiple_of(PROGRESS_STATES) => None,
+            false => meter.watch(&progress).is_break().then(|| meter.reason(Limit::Stopped)),
+        };
+        limit.map_or(Ok(()), |limit| {
+            Err(Refused::new(format!(
+                "it needs a search without reductions that follows the causes of events, and \
+                 {limit}: check it with fewer nodes or messages"
+            )))
+        })
+    }
+
+    /// Visits states until the claim is known not to be vacuous. The search for violations does not
+    /// go on where none can follow, but the claim may apply only there.
+    fn look_for_application(&mut self, meter: &mut dyn Meter) -> Result<(), Refused> {
+        let mut states = IndexSet::<_, FixedState>::default();
+        states.insert(self.observable.system.initial().clone());
+        let mut next = 0;
+        while let Some(state) = states.get_index(next).filter(|_| !self.claim.applies()).cloned() {
+            self.heed(meter, states.len(), next)?;
+            let node = Node { state, residual: Formula::FALSE, colours: BTreeMap::new() };
+            for (index, choice) in self.observable.system.choices(&node.state).iter().enumerate() {
+                let (successors, _) = self.successors(&node, index, choice)?;
+                states.extend(successors.into_iter().map(|successor| successor.state));
+            }
             next += 1;
         }
         Ok(())

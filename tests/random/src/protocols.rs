@@ -87,6 +87,7 @@ impl Writer<'_> {
         }
         if !is_timed && self.once_in(6) {
             add("--crashes", "1".to_owned());
+            add("--recovery", self.pick(&["fresh", "kept"]).to_owned());
         }
         if !is_timed && self.once_in(6) {
             add("--stops", "1".to_owned());

@@ -495,6 +495,40 @@ fn reductions_end_where_states_grow_without_bound() {
 }
 
 #[test]
+fn a_claim_that_applies_only_where_it_cannot_fail_is_not_vacuous() {
+    let text = r"input go : Int
+        internal x : Int
+        internal y : Int
+        output out : Int
+        let caused : Prop = forall e : Event. forall n : Int. out'base observes n @ e =>
+          (exists f : Event. exists m : Int. go'base observes m @ f /\ e before f)
+          \/ (exists g : Event. exists m : Int. x'base observes m @ g /\ location g = b) ;;
+        main (((\slf. \n. {x'send b n}) o go'base) || ((\slf. \n. {y'send a n}) o x'base)
+          || ((\slf. \n. {out'send ann n}) o y'base)) @ {a; b}";
+    let protocol = Protocol::new("late", text, &["a go 1"]);
+    expect![[r#"
+        let caused: held
+    "#]]
+    .assert_eq(&protocol.check("caused", "--delays timed").said);
+}
+
+#[test]
+fn messages_to_itself_keep_their_order_when_a_node_keeps_its_state() {
+    let text = r"input go : Int
+        internal x : Int
+        class Last = State (\slf. 0, \slf. \n. \s. n, x'base) ;;
+        let ordered : Prop = forall e f : Event.
+          Last observes 2 @ e /\ Last observes 1 @ f => f l-before e ;;
+        main ((\slf. \n. {x'send slf 1; x'send slf 2}) o go'base) @ {a}";
+    let protocol = Protocol::new("own order", text, &["a go 1"]);
+    let options = "--links fifo --crashes 1 --recovery kept";
+    expect![[r#"
+        let ordered: held
+    "#]]
+    .assert_eq(&protocol.check("ordered", options).said);
+}
+
+#[test]
 fn a_read_without_a_broadcast_is_not_linearizable() {
     let verdict = |command: &str, config: &str, more: &[&str]| {
         let config = format!("examples/kv/{config}.toml");

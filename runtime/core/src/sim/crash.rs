@@ -183,7 +183,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         }
         let loc = crashed.loc;
         let flights = self.in_flight.flights_mut();
-        let cut = flights.filter(|flight| flight.from == Some(node) || flight.to == node);
+        // Messages to the node itself use no connection.
+        let cut = flights.filter(|flight| (flight.from == Some(node)) != (flight.to == node));
         cut.for_each(|flight| flight.linked = false);
         self.offer(node, false);
         self.totals.crashed += 1;

@@ -83,6 +83,7 @@ impl<'a> Runs<'a> {
     pub fn judge(&self, reference: &Reference, claims: &[Claim]) -> Vec<Witness> {
         let none = Witness { prefix: None, complete: None, applies: false, is_decided: true };
         let mut witnesses = vec![none; claims.len()];
+        let assumption = reference.claim("assumed").ok();
         for player in &self.all {
             let trace = player.trace();
             let waiting = player.waiting();
@@ -90,6 +91,9 @@ impl<'a> Runs<'a> {
             let run =
                 Run::of(&trace).expect("it was simulated").among(player.session.config.internal());
             let run = if is_complete { run.ended(waiting) } else { run };
+            // An assumption that holds for the values of a run may fail for others.
+            let assumed = reference.judge(&run, assumption.as_slice());
+            let is_certain = !matches!(&assumed[..], [Verdict::Held(own)] if !own.is_empty());
             for (witness, verdict) in witnesses.iter_mut().zip(reference.judge(&run, claims)) {
                 match verdict {
                     Verdict::Violated(_) => {
@@ -99,7 +103,7 @@ impl<'a> Runs<'a> {
                         }
                     }
                     Verdict::Held(samples) => {
-                        witness.applies |= is_complete && samples.is_empty();
+                        witness.applies |= is_complete && is_certain && samples.is_empty();
                         witness.is_decided &= samples.is_empty();
                     }
                     Verdict::NotEvaluated(_) => witness.is_decided &= !is_complete,
