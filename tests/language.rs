@@ -182,14 +182,17 @@ fn every_finding_names_a_fix_and_begins_with_a_small_letter() {
 }
 
 /// The codes that no text of the corpus can have: of texts larger than memory, of constructs that
-/// cannot be compiled, of which there are none, of programs that are to be run, and of what only
-/// lowering finds.
+/// cannot be compiled, of which there are none, of programs that are to be run, of what only
+/// lowering finds, and of upgrades.
 const OUTSIDE: &[Code] = &[
     codes::FILE_TOO_LARGE,
     codes::NOT_YET,
     codes::NO_MAIN,
     codes::CANNOT_RUN,
     codes::SIGNS_FOR_ANOTHER,
+    codes::BAD_CARRY,
+    codes::FIRST_EVENT_PAST,
+    codes::UPGRADE_REFUSED,
 ];
 
 #[test]

@@ -1,7 +1,23 @@
 //! Compiles the specifications to the Rust modules that `src/service.rs` and `src/pbft/service.rs`
 //! include.
+//!
+//! `KV_ANERIS` names another `aneris.evml`, and `KV_FROM` the one that the program takes over from.
+
+use std::env;
+use std::path::PathBuf;
+use std::process::exit;
 
 fn main() {
-    evc_build::compile("../aneris/aneris.evml");
+    println!("cargo:rerun-if-env-changed=KV_ANERIS\ncargo:rerun-if-env-changed=KV_FROM");
+    println!("cargo:rustc-check-cfg=cfg(takes_over)");
+    evc_build::compile(env::var_os("KV_ANERIS").unwrap_or_else(|| "../aneris/aneris.evml".into()));
     evc_build::compile("../pbft/pbft.evml");
+    if let Some(old) = env::var_os("KV_FROM").map(PathBuf::from) {
+        let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo runs this script"));
+        println!("cargo:rerun-if-changed={}\ncargo:rustc-cfg=takes_over", old.display());
+        if let Err(error) = evc_build::try_compile(&old, out.join("old")) {
+            eprintln!("{error}");
+            exit(1);
+        }
+    }
 }

@@ -710,9 +710,17 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0xe1760a5d1b941d2083f750c3fe1c3232,
-            &["Progress : Bool * Int * Bool * Int * Bool * Bool * Bool"],
-        )
+                0xe1760a5d1b941d2083f750c3fe1c3232,
+                &["Progress : Bool * Int * Bool * Int * Bool * Bool * Bool"],
+            )
+            .described(
+                &[
+                    "version 567152f4c517651dda157e8346af8e22",
+                    "machine commit",
+                    "  state Progress : Bool * Int * Bool * Int * Bool * Bool * Bool = (false, 0, false, 0, false, true, false)",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -118,7 +118,18 @@ impl Process for Node {
     }
 
     fn storage(&self) -> saved::Storage {
-        saved::Storage::new(0xca2c3ffff2d5c04f82d2a7861d4d9836, &["Ring : Int * Loc * Bool * Bool"])
+        saved::Storage::new(
+                0xca2c3ffff2d5c04f82d2a7861d4d9836,
+                &["Ring : Int * Loc * Bool * Bool"],
+            )
+            .described(
+                &[
+                    "version a55a5e10537562f240a6b19e36433f9e",
+                    "machine leader_ring",
+                    "  state Ring : Int * Loc * Bool * Bool",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -62,6 +62,7 @@ const NAMED: &[&str] = &[
     "any",
     "application",
     "assume",
+    "carry",
     "case",
     "class",
     "class .. in",
@@ -188,6 +189,10 @@ impl Constructs {
                 self.ty(ty);
             }
             ItemKind::Include { args, .. } => args.iter().for_each(|arg| self.include_arg(arg)),
+            ItemKind::Carry { part, by, .. } => {
+                self.expr(part);
+                self.exprs(by);
+            }
             ItemKind::Refines { args, steps, .. } => {
                 args.iter().for_each(|arg| self.include_arg(arg));
                 steps.iter().for_each(|(_, class)| self.expr(class));
@@ -462,6 +467,7 @@ fn item_name(kind: &ItemKind) -> &'static str {
         ItemKind::ClassRec(_) => "classrec",
         ItemKind::AbsType { .. } => "abstype",
         ItemKind::Enable { .. } => "enable",
+        ItemKind::Carry { .. } => "carry",
         ItemKind::Refines { .. } => "refines",
         ItemKind::Property(property) => match property.kind {
             PropertyKind::Invariant => "invariant",

@@ -24,6 +24,8 @@ pub struct Configuration {
     pub boot: bool,
     /// Whether a node may restart with an empty state.
     pub restart: bool,
+    /// The parts of an older version's state that may be lost.
+    pub drop: Vec<String>,
     /// The locations.
     pub places: Places,
     /// The values of the type parameters, in the order of the file.

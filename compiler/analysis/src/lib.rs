@@ -4,6 +4,7 @@
 //! crate, so it does not depend on the phases before.
 
 mod configuration;
+mod version;
 
 use evc_base::{Diagnostic, FileId, SourceMap, Span};
 use evc_hir::{Hir, TypeDefKind, valueless};
@@ -12,6 +13,7 @@ use evc_lower::observe::Observation;
 use evc_syntax::ast::Program;
 
 pub use configuration::{Configuration, Initial, UNRECOGNISED, Value, key, string};
+pub use version::{Novelty, novelties};
 
 /// An analysed source text that has not been lowered.
 #[derive(Clone, Debug)]
@@ -52,7 +54,8 @@ impl Analysis {
 pub fn lower(analysis: &Analysis) -> Result<System, Vec<Diagnostic>> {
     runnable(analysis)?;
     let source = analysis.sources.source(analysis.file);
-    evc_lower::lower(&analysis.hir, base_name(&source.name))
+    let system = evc_lower::lower(&analysis.hir, base_name(&source.name))?;
+    Ok(System { version: version::version(analysis), ..system })
 }
 
 /// Like [`lower`], but also lowers the observed classes.

@@ -84,6 +84,9 @@ codes! {
     SIGNS_FOR_ANOTHER = 313, "a signature for another location";
     NOT_A_STATE = 314, "a convergence of what is not a state";
     SIGNATURE_IGNORED = 315, "a signed message of which no class looks at the signature";
+    BAD_CARRY = 316, "a `carry` that cannot apply";
+    FIRST_EVENT_PAST = 317, "a new class of the first event, which upgraded nodes are past";
+    UPGRADE_REFUSED = 318, "a version that cannot take over from the one after `--from`";
     // 0400-0499: configurations and values from outside
     CONFIG_SYNTAX = 401, "a malformed configuration";
     UNKNOWN_LOCATION = 402, "an unknown location in a configuration";

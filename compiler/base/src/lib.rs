@@ -3,11 +3,12 @@
 //! Reading order: [`span`] and [`source`] say where something is, [`diagnostic`] says what is
 //! wrong there, [`codes`] lists every finding the compiler can report, [`similar()`] guesses what a
 //! misspelt name was meant to be, and [`alternatives()`] says it. [`stack`] is for phases that
-//! recur where a text nests.
+//! recur where a text nests. [`digest()`] tells versions of a text apart.
 
 mod alternatives;
 pub mod codes;
 pub mod diagnostic;
+mod digest;
 mod similar;
 pub mod source;
 pub mod span;
@@ -16,6 +17,7 @@ pub mod stack;
 pub use alternatives::{alternatives, listed};
 pub use codes::Code;
 pub use diagnostic::{Diagnostic, Edit, Label, Severity};
+pub use digest::digest;
 pub use similar::similar;
 pub use source::{Position, Source, SourceMap};
 pub use span::{FileId, Span};

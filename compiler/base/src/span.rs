@@ -36,4 +36,9 @@ impl Span {
     pub fn after(self) -> Self {
         Self { file: self.file, start: self.end, end: self.end }
     }
+
+    /// Whether another span lies inside this one.
+    pub fn contains(self, other: Self) -> bool {
+        self.file == other.file && self.start <= other.start && other.end <= self.end
+    }
 }

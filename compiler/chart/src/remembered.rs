@@ -182,6 +182,7 @@ impl Conditions {
     /// Which of the conditions hold at a location. If one of them faults, none is known.
     fn at(&self, setting: Setting<'_>, system: &System, loc: Loc) -> Vec<bool> {
         let vars = self.all.iter().enumerate().map(|(at, condition)| StateVar {
+            parts: Vec::new(),
             name: format_smolstr!("c{at}"),
             ty: Ty::Bool,
             fields: Vec::new(),
@@ -195,6 +196,7 @@ impl Conditions {
         // A machine that only stores the values of the conditions.
         let machine = Machine {
             name: SmolStr::new("conditions"),
+            class: SmolStr::default(),
             yields: None,
             locals: self.locals.clone(),
             placement: Expr::new(ExprKind::Bool(true), Ty::Bool, span),

@@ -12,6 +12,7 @@ mod failure;
 mod liars;
 mod output;
 mod package;
+mod predecessor;
 mod script;
 mod session;
 mod terminal;

@@ -80,5 +80,17 @@ pub fn program(specification: &str, head: &str, configuration: Option<&str>) -> 
     )
 }
 
+/// The main program of a package that takes over from the version in its module `old`, which is
+/// generated from the file `origin`.
+pub fn successor(specification: &str, head: &str, origin: &str) -> String {
+    format!(
+        "{head}\n#[rustfmt::skip]\nmod old;\n#[rustfmt::skip]\nmod spec;\n\n\
+         use std::process::ExitCode;\n\n\
+         evc_net::program!(Specification, {specification:?}, spec);\n\
+         evc_net::program!(Old, {origin:?}, old);\n\n\
+         fn main() -> ExitCode {{\n    evc_net::node_main_from::<Specification, Old>()\n}}\n"
+    )
+}
+
 #[cfg(test)]
 mod tests;

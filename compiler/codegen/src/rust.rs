@@ -52,6 +52,8 @@ struct Context<'a> {
     names: Names,
     /// How states are stored; `None` for a runtime that has no data folders.
     storage: Option<Storage>,
+    /// Whether the runtime lets other versions take over states.
+    has_upgrades: bool,
 }
 
 /// A system that [`generate`] has accepted, ready to be printed as Rust.
@@ -78,6 +80,13 @@ impl Rust<'_> {
         Self(Context { storage: None, ..self.0 })
     }
 
+    /// Leaves out the description of states, which older runtimes do not know. The specification
+    /// must have no `carry`.
+    #[must_use]
+    pub fn without_upgrades(self) -> Self {
+        Self(Context { has_upgrades: false, ..self.0 })
+    }
+
     /// The formatted text of the module.
     pub fn module(&self) -> String {
         let tables = [("params", self.0.params_table()), ("schema", self.0.schema_table())];
@@ -101,8 +110,10 @@ impl Rust<'_> {
 
 impl<'a> Context<'a> {
     fn new(system: &'a System, sources: &'a SourceMap) -> Self {
-        let (facts, names) = (Facts::new(system, sources), Names::new(system));
-        Self { system, sources, facts, names, storage: Some(Storage::of(system, sources)) }
+        let storage = Storage::of(system, sources);
+        let facts = Facts::new(system, sources, &storage.carries);
+        let names = Names::new(system);
+        Self { system, sources, facts, names, storage: Some(storage), has_upgrades: true }
     }
 
     /// The comment at the beginning of the file. It is plain text, because comments are not tokens.

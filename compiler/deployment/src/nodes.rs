@@ -37,6 +37,7 @@ pub fn for_nodes(configuration: &Configuration, sources: &SourceMap) -> Config {
         file,
         boot: configuration.boot,
         restart: configuration.restart,
+        drop: configuration.drop.clone(),
         places: configuration.places.locations.iter().map(Place::from).collect(),
         parameters: configuration.parameters.iter().map(parameter).collect(),
         messages: configuration.messages.iter().filter_map(message).collect(),

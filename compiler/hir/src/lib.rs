@@ -12,6 +12,8 @@ pub mod ty;
 pub mod valueless;
 mod walk;
 
+use std::collections::BTreeSet;
+
 use evc_base::Span;
 pub use evc_syntax::ast::{ClassForm, Connective, Direction, PropertyKind, Quantifier, StateKind};
 use smol_str::SmolStr;
@@ -63,6 +65,8 @@ pub struct Hir {
     pub main: Option<Expr>,
     /// When actions may happen, in order.
     pub enables: Vec<Enable>,
+    /// How parts get their values from another version, in order.
+    pub carries: Vec<Carry>,
     /// The specifications that this one refines, in order.
     pub refinements: Vec<Refinement>,
     /// The meaning of every name in the texts of the specification and its includes, in no
@@ -74,6 +78,25 @@ impl Hir {
     /// Whether an `enable` says when an action may happen.
     pub fn is_enabled(&self, action: MessageId) -> bool {
         self.enables.iter().any(|enable| enable.action == action)
+    }
+
+    /// The definitions that some expressions use, directly or indirectly.
+    pub fn definitions_in<'h>(
+        &'h self,
+        exprs: impl IntoIterator<Item = &'h Expr>,
+    ) -> BTreeSet<DefId> {
+        let mut found = BTreeSet::new();
+        let mut left: Vec<&Expr> = exprs.into_iter().collect();
+        while let Some(expr) = left.pop() {
+            expr.each(&mut |part| {
+                if let ExprKind::Global(id, _) = part.kind
+                    && found.insert(id)
+                {
+                    left.push(&self[id].body);
+                }
+            });
+        }
+        found
     }
 }
 
@@ -277,6 +300,27 @@ pub struct Enable {
     pub doc: Option<String>,
     /// Where it names the action.
     pub span: Span,
+}
+
+/// `carry X from Old by f`: if the version that is taken over has no part for the state of `X`,
+/// this state is `f slf old`, where `old` is the value of its part `Old`.
+#[derive(Clone, Debug)]
+pub struct Carry {
+    /// The class whose state gets a value.
+    pub part: Expr,
+    /// The name of the old part.
+    pub from: String,
+    /// The function, of type `Loc -> A -> B` for a class of type `B Class`.
+    pub by: Option<Expr>,
+    /// The include that declares it, if it is not the specification itself.
+    pub include: Option<IncludeId>,
+}
+
+impl Carry {
+    /// The expressions in it.
+    pub fn exprs(&self) -> impl Iterator<Item = &Expr> {
+        std::iter::once(&self.part).chain(&self.by)
+    }
 }
 
 /// `refines F where … with a from X and b from Y`: each run of this specification is one of `F`.

@@ -27,4 +27,4 @@ pub use machine::Machine;
 pub use memoized::{Heed, Memoized, unknown};
 pub use program::{Program, Unusable};
 pub use responses::{Response, Responses};
-pub use schema::Messages;
+pub use schema::{Messages, table};

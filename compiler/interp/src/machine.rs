@@ -1,13 +1,15 @@
 //! An interpreted process.
 
+use evc_ir::{LocalId, VarId};
 use evc_runtime::dynamic::Message;
+use evc_runtime::upgrade::Description;
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Effects, Fault, Fixed, Loc, Process, Storage, Tok, Value};
 
 use crate::execution::compiled::Compiled;
 use crate::execution::instance::Instance;
 use crate::execution::instance::group::Group;
-use crate::execution::{Event, Out, Pool};
+use crate::execution::{Event, Frame, Out, Pool};
 use crate::storage;
 
 /// The machine of a location, with its state and the machines that it has spawned.
@@ -31,6 +33,21 @@ impl Machine {
         let machine = instance.map(|instance| Self { compiled, instance, begun: false });
         machine.iter().try_for_each(|machine| machine.offer(&mut Effects::new()))?;
         Ok(machine)
+    }
+
+    /// The values of its variables, in the order of their ids.
+    pub fn variables(&self) -> &[Value] {
+        &self.instance.vars
+    }
+
+    /// Gives a variable another value of its type.
+    pub fn assign(&mut self, id: VarId, value: Value) {
+        *self.instance.vars.get_mut(id.index()).expect("an id comes from its own machine") = value;
+    }
+
+    /// Whether it has spawned machines that still run.
+    pub fn has_children(&self) -> bool {
+        self.instance.groups.iter().any(|group| group.children().next().is_some())
     }
 
     fn end(&mut self, done: Result<(), Fault>) -> Result<(), Fault> {
@@ -70,6 +87,7 @@ impl Process for Machine {
         stored.map_or_else(Storage::unknown, |known| Storage {
             behaviour: known.behaviour,
             shape: known.shape.clone(),
+            description: Some(Description::new(&known.description, &[])),
         })
     }
 
@@ -88,6 +106,20 @@ impl Process for Machine {
         self.begun = input.take_bool()? && compiled.asks_first;
         self.instance.stopped = input.take_bool()?;
         storage::load(stored, &compiled, &mut self.instance, input)
+    }
+
+    fn carry(&self, number: usize, old: &Value) -> Result<Value, Fault> {
+        let stored = self.compiled.stored.as_ref().expect("a process with a description is stored");
+        let id = stored.storage.carries.get(number).expect("the description has this `carry`");
+        let function = self.compiled.functions.get(id.index()).expect("its function is compiled");
+        let nothing = Message { index: None, body: Value::Unit, authentic: false };
+        let (event, loc) = (Event::new(&self.compiled, &nothing, false), self.instance.loc);
+        Pool::with(|pool| {
+            let mut scratch = pool.take(function.locals, 0);
+            scratch.set_local(LocalId(0), Value::Loc(loc));
+            scratch.set_local(LocalId(1), old.clone());
+            (function.body)(&mut Frame::closed(event, loc, &[], scratch, pool))
+        })
     }
 
     fn state(&self) -> Vec<(String, Value)> {

@@ -3,6 +3,7 @@
 use evc_ir::{Direction, System, Ty};
 use evc_runtime::dynamic::Message;
 use evc_runtime::schema::{fingerprint, mentions_signed};
+use evc_runtime::upgrade::Table;
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Header, Schema, SchemaError, Value};
 
@@ -18,6 +19,17 @@ struct Declared {
     /// Whether its body may contain other messages.
     carries: bool,
     is_action: bool,
+}
+
+/// The messages of a system for which no parameters are known. A header that depends on them is
+/// replaced by the name of its message.
+pub fn table(system: &System) -> Table {
+    let header = |message: &evc_ir::Message| match message.header.literal() {
+        Some(tokens) => Header::new(tokens.iter().map(|token| &**token)),
+        None => Header::new([&*message.name]),
+    };
+    let headers: Vec<Header> = system.messages.iter().map(header).collect();
+    Table::of(&Messages::new(system, &headers, Types::new(system)))
 }
 
 /// The messages of a system.
@@ -83,6 +95,10 @@ impl Schema for Messages {
 
     fn headers(&self) -> Vec<&Header> {
         self.declared.iter().map(|message| &message.header).collect()
+    }
+
+    fn bodies(&self) -> Vec<String> {
+        self.declared.iter().map(|message| message.text.clone()).collect()
     }
 
     fn header<'a>(&'a self, msg: &'a Message) -> &'a Header {

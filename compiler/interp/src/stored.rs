@@ -1,7 +1,7 @@
 //! What is known about the states of a system when they are stored.
 
 use evc_base::SourceMap;
-use evc_ir::storage::{self, Storage};
+use evc_ir::storage::Storage;
 use evc_ir::{GroupId, System, Ty};
 
 use crate::typed::Types;
@@ -23,7 +23,7 @@ impl Stored {
         let vars = machines.map(|own| own.vars.iter().map(|var| var.ty.clone()).collect());
         let groups = system.machines.iter().map(|own| {
             let ids = (0..own.groups.len() as u32).map(GroupId);
-            ids.map(|id| !storage::spawned(own, Some(id)).is_empty()).collect()
+            ids.map(|id| !own.spawns(Some(id)).is_empty()).collect()
         });
         let (vars, groups) = (vars.collect(), groups.collect());
         Self { storage: Storage::of(system, sources), types: Types::new(system), vars, groups }

@@ -5,12 +5,30 @@
 //! not mention a variable leaves it unchanged, because a frame condition says which clauses may
 //! change it.
 
+use std::collections::BTreeSet;
+
 use crate::expr::{Expr, ExprKind, Primitive, Unary};
 use crate::system::{
-    GroupId, Machine, MessageId, Stmt, StmtKind, System, Trigger, TypeKind, VarId,
+    GroupId, Machine, MachineId, MessageId, Stmt, StmtKind, System, Trigger, TypeKind, VarId,
 };
 use crate::ty::Ty;
 use crate::visit;
+
+impl Machine {
+    /// The kinds of machines that it can spawn in a group, or in all.
+    pub fn spawns(&self, wanted: Option<GroupId>) -> BTreeSet<MachineId> {
+        let mut found = BTreeSet::new();
+        for action in &self.actions {
+            visit::each_stmt(&action.body, &mut |stmt| match &stmt.kind {
+                StmtKind::Spawn { group, machine, .. } if wanted.is_none_or(|it| it == *group) => {
+                    found.insert(*machine);
+                }
+                _ => {}
+            });
+        }
+        found
+    }
+}
 
 impl System {
     /// Whether any message is signed, or any expression tests whether one is.

@@ -40,8 +40,8 @@ mod tests;
 
 pub use expr::{Binary, Expr, ExprKind, Fold, FoldKind, Pat, Primitive, Reason, Shape, Unary};
 pub use system::{
-    Action, Direction, Function, FunctionId, Group, GroupId, Header, Local, LocalId, Machine,
-    MachineId, Message, MessageId, Param, ParamId, StateVar, Stmt, StmtKind, System, Trigger,
-    TypeDef, TypeKind, VarId,
+    Action, Carry, Direction, Function, FunctionId, Group, GroupId, Header, Local, LocalId,
+    Machine, MachineId, Message, MessageId, Param, ParamId, PartName, StateVar, Stmt, StmtKind,
+    System, Trigger, TypeDef, TypeKind, VarId,
 };
 pub use ty::Ty;

@@ -5,25 +5,31 @@
 //! the number of its machines, and of each the number of its kind ([`Storage::kinds`]), its
 //! location, its variables and its groups.
 
+mod description;
+
 use std::collections::BTreeSet;
 
 use evc_base::SourceMap;
 use smol_str::SmolStr;
 
-use crate::system::{GroupId, Machine, MachineId, StmtKind, System, TypeKind};
+use crate::system::{FunctionId, GroupId, MachineId, System, TypeKind};
 use crate::ty::Ty;
-use crate::visit;
+use description::Description;
 
 /// What every engine knows about the stored states of a system.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Storage {
-    /// A digest of the specification. It depends on its texts only, so another version of evc,
-    /// which may optimise more, computes the same.
+    /// A digest of the texts of the specification, by which it is recognised in the folders that
+    /// have no description.
     pub behaviour: u128,
     /// The machines that can exist, in the order of their numbers in stored states.
     pub kinds: Vec<MachineId>,
     /// The parts of a state, each with its type; or why states cannot be stored.
     pub shape: Result<Vec<String>, String>,
+    /// The lines of its description for other versions, as `evc_runtime::upgrade` reads them.
+    pub description: Vec<String>,
+    /// The functions of the `carry` declarations, in the order of the description.
+    pub carries: Vec<FunctionId>,
 }
 
 impl Storage {
@@ -31,18 +37,19 @@ impl Storage {
     pub fn of(system: &System, sources: &SourceMap) -> Self {
         let kinds = kinds(system);
         let shape = shape(system, &kinds);
-        Self { behaviour: digest(sources), kinds, shape }
+        let mut description = Description::new(system, &kinds);
+        if shape.is_ok() {
+            description.add_states();
+        }
+        let Description { lines: mut description, carries, .. } = description;
+        description.extend(system.firsts.iter().map(|(class, _)| format!("first {class}")));
+        Self { behaviour: digest(sources), kinds, shape, description, carries }
     }
 }
 
-/// FNV-1a over 128 bits, which distinguishes versions of a specification. Line ends and indentation
-/// do not count.
+/// The digest of texts. Line ends and indentation do not count.
 fn digest(sources: &SourceMap) -> u128 {
-    let words = sources.own_texts().flat_map(|text| text.split_whitespace().chain(["\n"]));
-    let bytes = words.flat_map(|word| word.bytes().chain([b' ']));
-    bytes.fold(0x6c62_272e_07bb_0142_62b8_2175_6295_c58d, |hash, byte| {
-        (hash ^ u128::from(byte)).wrapping_mul(0x0000_0000_0100_0000_0000_0000_0000_013b)
-    })
+    evc_base::digest(sources.own_texts().flat_map(|text| text.split_whitespace().chain(["\n"])))
 }
 
 /// The machine of a location, and those that it may spawn, directly or indirectly.
@@ -50,25 +57,11 @@ fn kinds(system: &System) -> Vec<MachineId> {
     let (mut found, mut next) = (vec![system.root], 0);
     while let Some(id) = found.get(next).copied() {
         next += 1;
-        for machine in spawned(&system[id], None) {
+        for machine in system[id].spawns(None) {
             if !found.contains(&machine) {
                 found.push(machine);
             }
         }
-    }
-    found
-}
-
-/// The kinds of machines that a machine can spawn in a group, or in all.
-pub fn spawned(machine: &Machine, wanted: Option<GroupId>) -> BTreeSet<MachineId> {
-    let mut found = BTreeSet::new();
-    for action in &machine.actions {
-        visit::each_stmt(&action.body, &mut |stmt| match &stmt.kind {
-            StmtKind::Spawn { group, machine, .. } if wanted.is_none_or(|own| own == *group) => {
-                found.insert(*machine);
-            }
-            _ => {}
-        });
     }
     found
 }
@@ -89,7 +82,7 @@ fn shape(system: &System, kinds: &[MachineId]) -> Result<Vec<String>, String> {
             lines.push(format!("{name} : {}", var.ty));
         }
         for (index, group) in machine.groups.iter().enumerate() {
-            let spawned = spawned(machine, Some(GroupId(index as u32)));
+            let spawned = machine.spawns(Some(GroupId(index as u32)));
             let names: Vec<_> = spawned.iter().map(|id| system[*id].name.as_str()).collect();
             if names.is_empty() {
                 continue;

@@ -48,6 +48,33 @@ pub struct System {
     pub machines: Vec<Machine>,
     /// The machine that is installed at locations.
     pub root: MachineId,
+    /// How parts of that machine get their values from another version.
+    pub carries: Vec<Carry>,
+    /// The classes of that machine that act only at its first event, with their places.
+    pub firsts: Vec<(SmolStr, Span)>,
+    /// A digest of the texts that determine what it does; 0 if it has no texts.
+    pub version: u128,
+}
+
+/// The name by which other versions of a specification know a variable or a group: that of the use
+/// of its class.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PartName {
+    /// The name if no other part of the machine has it.
+    pub short: SmolStr,
+    /// The name otherwise.
+    pub long: SmolStr,
+}
+
+/// How a part gets its value from another version.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Carry {
+    /// The part.
+    pub part: PartName,
+    /// The name of the old part.
+    pub from: SmolStr,
+    /// The function from the location and the old value to the new one.
+    pub function: Option<FunctionId>,
 }
 
 /// A declared type.
@@ -157,6 +184,8 @@ pub struct Function {
 pub struct Machine {
     /// Its name, unique in the system.
     pub name: SmolStr,
+    /// The name by which other versions know it.
+    pub class: SmolStr,
     /// The type of the values that it yields to the machine that spawned it; `None` if it sends
     /// messages itself.
     pub yields: Option<Ty>,
@@ -197,6 +226,8 @@ pub struct StateVar {
     pub name: SmolStr,
     /// Its type.
     pub ty: Ty,
+    /// Its names as a part: one for each class that shares it, and none if it records no events.
+    pub parts: Vec<PartName>,
     /// For a tuple, a name for each component, unique in the variable; empty otherwise.
     pub fields: Vec<SmolStr>,
     /// Its initial value, a function of the location, the parameters and the variables before it.
@@ -213,6 +244,8 @@ pub struct StateVar {
 pub struct Group {
     /// Its name, unique in the machine.
     pub name: SmolStr,
+    /// Its names as a part.
+    pub parts: Vec<PartName>,
     /// The kinds of machines in it.
     pub machines: Vec<MachineId>,
 }

@@ -197,6 +197,21 @@ fn whole(system: &System) -> String {
     out
 }
 
+/// Prints the initial value of a variable, and the functions that are given.
+pub(crate) fn definition(
+    system: &System,
+    machine: &Machine,
+    init: &Expr,
+    functions: &[&Function],
+) -> String {
+    ample(|| {
+        let printer = Printer::new(system, Some(machine), &machine.locals, &[(init, true)]);
+        let mut out = printer.expr(init);
+        functions.iter().for_each(|function| function_text(system, function, &mut out));
+        out
+    })
+}
+
 fn type_text(system: &System, def: &TypeDef, out: &mut String) {
     let own = names::type_name(&def.name);
     let _ = match &def.kind {

@@ -6,6 +6,7 @@
 
 mod build;
 pub(crate) mod halting;
+mod naming;
 pub(crate) mod plan;
 pub(crate) mod scope;
 pub(crate) mod triggers;

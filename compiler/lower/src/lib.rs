@@ -23,6 +23,7 @@
 
 mod actions;
 mod budget;
+mod carries;
 mod classes;
 mod conditions;
 mod foreign;
@@ -158,8 +159,9 @@ fn lower_here(
         return Err(signatures);
     }
     ir::simplify::simplify(&mut system, &passes.simplify);
+    let refused = carries::check(hir, &mut system);
     debug_verify(&system);
-    Ok(system)
+    if refused.is_empty() { Ok(system) } else { Err(refused) }
 }
 
 /// The diagnostic for a program without a main class.
@@ -213,6 +215,8 @@ struct Lowering<'a> {
     machine_names: Names,
     /// The spawned machines by the texts of their classes.
     spawned: BTreeMap<String, MachineId>,
+    /// The classes that act at the first event of a location.
+    firsts: Vec<(SmolStr, Span)>,
     /// The machines under construction, each spawned by the one before.
     scopes: Vec<Scope<'a>>,
     /// The locals of the action, initial value or function under construction.
@@ -254,6 +258,7 @@ impl<'a> Lowering<'a> {
             machines: Vec::new(),
             machine_names: Names::default(),
             spawned: BTreeMap::new(),
+            firsts: Vec::new(),
             scopes: Vec::new(),
             action: ActionBuilder::default(),
             constants: false,
@@ -296,6 +301,8 @@ impl<'a> Lowering<'a> {
         let params = self.params();
         let mut messages = self.messages()?;
         messages.extend(self.observations()?);
+        // What is only observed takes over no state.
+        let carries = if self.observed.is_empty() { self.carries()? } else { Vec::new() };
         let machines = std::mem::take(&mut self.machines);
         Ok(System {
             name,
@@ -306,6 +313,9 @@ impl<'a> Lowering<'a> {
             functions: self.functions.take(),
             machines: machines.into_iter().filter_map(|(_, machine)| machine).collect(),
             root,
+            carries,
+            firsts: std::mem::take(&mut self.firsts),
+            version: 0,
         })
     }
 

@@ -47,9 +47,9 @@ impl<'a> Lowering<'a> {
     /// The machine of the main class.
     pub(crate) fn root(&mut self, main: &'a hir::Expr) -> Lowered<MachineId> {
         let name = self.hir.name.clone().unwrap_or_else(|| "main".into());
-        let id = self.reserve(name);
+        let id = self.reserve(name.clone());
         let build = |this: &mut Self| this.class(main, &Default::default());
-        self.machine(id, Vec::new(), None, main.span, build)?;
+        self.machine(id, name, Scope::new(Vec::new(), None), main.span, build)?;
         Ok(id)
     }
 
@@ -72,14 +72,14 @@ impl<'a> Lowering<'a> {
         let own = self.captured_own(signs, &mut capture);
         let yields = self.scope().yielded.get(&spawner.group).cloned().flatten();
         let skips = spawner.skips;
-        let (code, env) = match class {
-            ClassValue::Form(code, env) | ClassValue::Choice(code, env) => (*code, env),
-            ClassValue::Recursive(closure, _) => (closure.code, &closure.env),
-        };
+        let (code, env) = class.code();
         let mut text = format!("{}{yields:?}{skips}", self.class_text(&inside));
         own.iter().for_each(|own| expr_text(own, &mut text));
-        let types: Vec<_> =
-            capture.args.iter().map(|(name, arg)| (name.clone(), arg.ty.clone())).collect();
+        let slots = capture.args.iter().zip(capture.part_names());
+        let slots = slots.map(|((name, arg), part)| {
+            Slot::argument(name.clone(), part, arg.ty.clone(), code.span)
+        });
+        let scope = Scope::new(slots.collect(), yields);
         let args = capture.args.into_iter().map(|(_, arg)| arg).collect();
         if let Some(known) = self.spawned.get(&text) {
             return Ok((*known, args));
@@ -88,7 +88,7 @@ impl<'a> Lowering<'a> {
         let id = self.reserve(name);
         self.spawned.insert(text, id);
         self.with_own(own, |this| {
-            this.machine(id, types, yields, code.span, |this| {
+            this.machine(id, this.class_name(env), scope, code.span, |this| {
                 let root = this.node(&inside, code.span)?;
                 let node = this.scope().get(root);
                 let (ty, span) = (node.ty.clone(), node.span);
@@ -105,13 +105,12 @@ impl<'a> Lowering<'a> {
     fn machine(
         &mut self,
         id: MachineId,
-        args: Vec<(SmolStr, Ty)>,
-        yields: Option<Ty>,
+        class: SmolStr,
+        scope: Scope<'a>,
         span: Span,
         build: impl FnOnce(&mut Self) -> Lowered<NodeId>,
     ) -> Lowered<()> {
-        let slots = args.into_iter().map(|(name, ty)| Slot::argument(name, ty, span)).collect();
-        self.scopes.push(Scope::new(slots, yields));
+        self.scopes.push(scope);
         let action = std::mem::take(&mut self.action);
         let constants = std::mem::replace(&mut self.constants, true);
         let made = build(self).and_then(|root| self.finished(root, span));
@@ -119,7 +118,7 @@ impl<'a> Lowering<'a> {
         self.scopes.pop();
         let made = made?;
         if let Some((name, machine)) = self.machines.get_mut(id.index()) {
-            *machine = Some(ir::Machine { name: name.clone(), ..made });
+            *machine = Some(ir::Machine { name: name.clone(), class, ..made });
         }
         Ok(())
     }
@@ -150,6 +149,7 @@ impl<'a> Lowering<'a> {
         let start = std::mem::take(&mut self.action);
         let mut machine = ir::Machine {
             name: SmolStr::default(),
+            class: SmolStr::default(),
             yields,
             locals,
             placement,
@@ -228,6 +228,7 @@ impl<'a> Lowering<'a> {
             };
             vars.push(ir::StateVar {
                 name: names.take(slot.name),
+                parts: slot.parts,
                 fields: Vec::new(),
                 ty,
                 init,

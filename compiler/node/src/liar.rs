@@ -268,6 +268,13 @@ impl Process for Actor {
         }
     }
 
+    fn carry(&self, number: usize, old: &Value) -> Result<Value, Fault> {
+        match self {
+            Self::Honest(process) => process.carry(number, old),
+            Self::Liar(process) => process.carry(number, old),
+        }
+    }
+
     fn state(&self) -> Vec<(String, Value)> {
         match self {
             Self::Honest(process) => process.state(),

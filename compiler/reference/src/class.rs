@@ -14,6 +14,7 @@ use std::slice::from_ref;
 use std::sync::{Arc, PoisonError};
 
 use evc_base::Span;
+use evc_hir::ty::{Con, View};
 use evc_hir::{Expr, MessageId, StateKind};
 use evc_runtime::value::Msg;
 use evc_runtime::{Fault, FaultKind, Loc};
@@ -193,7 +194,7 @@ impl Here<'_> {
     }
 
     /// Memory: `Memory(i, t1, X1, …)(e) = Pre(e) = {i loc(e)}` if `first(e)`, else
-    /// `State(i, t1, X1, …)(pred(e))`.
+    /// `State(i, t1, X1, …)(pred(e))`. A [takeover](crate::upgrade) may give it another value.
     fn before(
         &mut self,
         state: &State,
@@ -201,6 +202,15 @@ impl Here<'_> {
         o: &Arc<Order>,
         e: usize,
     ) -> Result<Bag, Fault> {
+        let takeover = self.past.takeover.as_ref().filter(|own| own.place == e && o.from == 0);
+        if let Some(value) = takeover.and_then(|takeover| takeover.states.get(&class.span)) {
+            let types = &self.reference.program.hir.types;
+            let meaning = match types.view(state.init.ty) {
+                View::Con(Con::Arrow, [_, ty]) => enter(self.reference, value, *ty),
+                _ => None,
+            };
+            return Ok([meaning.ok_or_else(|| self.reference.ill_typed(class.span))?].into());
+        }
         match self.past.pred(o, e) {
             None => Ok([self.reference.initial(state, class, o.loc)?].into()),
             Some(pred) => self.after(state, class, o, pred),

@@ -6,7 +6,8 @@
 use std::collections::BTreeSet;
 use std::ptr::from_ref;
 
-use evc_hir::{Component, Expr, ExprKind, Hir, MessageId};
+use evc_base::Span;
+use evc_hir::{Component, DefId, Expr, ExprKind, Hir, MessageId};
 use evc_runtime::{Fault, Header, Loc};
 
 use crate::Reference;
@@ -16,6 +17,8 @@ use crate::meaning::{Class, Env, Form, Meaning, Part};
 #[derive(Default)]
 struct Heard {
     messages: BTreeSet<MessageId>,
+    /// The places of the visited definitions and classes.
+    places: Vec<Span>,
     /// The visited definitions, classes and functions, by their addresses and those of their
     /// environments.
     known: BTreeSet<(usize, usize)>,
@@ -29,6 +32,14 @@ pub(crate) fn named_messages<'e>(
     let mut heard = Heard::default();
     exprs.into_iter().for_each(|expr| heard.expr(hir, expr, &Env::default()));
     heard.messages
+}
+
+/// Whether the class of an expression is made of one of some definitions.
+pub(crate) fn uses_any(hir: &Hir, class: &Expr, env: &Env, defs: &BTreeSet<DefId>) -> bool {
+    let mut heard = Heard::default();
+    heard.expr(hir, class, env);
+    let mut bodies = defs.iter().map(|id| hir[*id].body.span);
+    bodies.any(|body| heard.places.iter().any(|place| body.contains(*place)))
 }
 
 impl Reference {
@@ -95,6 +106,7 @@ impl Heard {
                 self.messages.insert(*message);
             }
             ExprKind::Global(id, _) if self.is_new(&hir[*id], &Env::default()) => {
+                self.places.push(hir[*id].body.span);
                 self.expr(hir, &hir[*id].body, &Env::default());
             }
             ExprKind::Local(id, _) => {
@@ -120,6 +132,7 @@ impl Heard {
         if !self.is_new(class, &class.env) {
             return;
         }
+        self.places.push(class.span);
         let env = &class.env;
         match &class.form {
             Form::Null | Form::Output(_) => {}

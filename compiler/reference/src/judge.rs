@@ -41,7 +41,7 @@ use evc_hir::{
 use evc_runtime::{Fault, Header, Loc, Value};
 
 use crate::equality::structure;
-use crate::heard::named_messages;
+use crate::heard::{named_messages, uses_any};
 use crate::meaning::{Bag, Env, Meaning, Part};
 use crate::past::{Here, Past};
 use crate::run::{Happened, Life, Run};
@@ -410,6 +410,8 @@ struct Judge<'a> {
     seen: BTreeMap<(u32, usize), Arc<Seen>>,
     /// The classes of expressions.
     classes: BTreeMap<ClassKey, Part>,
+    /// The numbers of those that produce nothing at the events of an older version.
+    changed: BTreeSet<u32>,
     /// The local variables in class expressions, by the addresses of these.
     locals: BTreeMap<usize, Arc<[LocalId]>>,
     /// Indexes of events by common values.
@@ -436,7 +438,10 @@ struct Judge<'a> {
 
 impl<'a> Judge<'a> {
     fn new(reference: &'a Reference, run: &'a Run) -> Self {
-        let past = |life: &Life| Past::of(life.loc, life.received.clone()).placed(life.is_outside);
+        let past = |life: &Life| {
+            let past = Past::of(life.loc, life.received.clone());
+            past.placed(life.is_outside).upgraded(life.takeover.clone())
+        };
         let events = run.events().iter().enumerate();
         Self {
             reference,
@@ -445,6 +450,7 @@ impl<'a> Judge<'a> {
             pasts: run.lives().iter().map(past).collect(),
             seen: BTreeMap::new(),
             classes: BTreeMap::new(),
+            changed: BTreeSet::new(),
             locals: BTreeMap::new(),
             relations: Relations::default(),
             tries_all: false,
@@ -578,7 +584,7 @@ impl<'a> Judge<'a> {
             let value = env.get(*id);
             match value.as_ref().map(structure) {
                 // If the values cannot be compared, a new class is created each time.
-                Some(None) => return Ok(self.reference.eval_class(expr, env)?),
+                Some(None) => return self.new_class(expr, env),
                 value => values.push(value.flatten()),
             }
         }
@@ -586,8 +592,17 @@ impl<'a> Judge<'a> {
         if let Some(class) = self.classes.get(&key) {
             return Ok(class.clone());
         }
-        let class = self.reference.eval_class(expr, env)?;
+        let class = self.new_class(expr, env)?;
         self.classes.insert(key, class.clone());
+        Ok(class)
+    }
+
+    fn new_class(&mut self, expr: &Expr, env: &Env) -> Decided<Part> {
+        let class = self.reference.eval_class(expr, env)?;
+        let changed = self.run.changed();
+        if !changed.is_empty() && uses_any(self.reference.hir(), expr, env, changed) {
+            self.changed.insert(class.id);
+        }
         Ok(class)
     }
 
@@ -627,11 +642,16 @@ impl<'a> Judge<'a> {
         if let Some(past) = self.pasts.get_mut(life) {
             past.forget();
             let (order, count) = (past.order(), past.len());
+            let first = match &past.takeover {
+                _ if past.is_outside || !self.changed.contains(&class.id) => 0,
+                takeover => takeover.as_ref().map_or(count, |takeover| takeover.place),
+            };
             let mut here = Here { reference: self.reference, past };
             for e in 0..count {
                 stack::spend(WORK_OF_CLASS);
                 match here.class(class, &order, e) {
                     _ if stack::is_spent() => return Err(Trouble::Spent),
+                    Ok(_) if e < first => seen.bags.push([].into()),
                     Ok(bag) => seen.bags.push(bag),
                     Err(fault) => {
                         seen.fault = Some(fault);

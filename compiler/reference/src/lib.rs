@@ -52,6 +52,7 @@ pub mod process;
 pub mod run;
 pub mod schema;
 mod stack;
+pub mod upgrade;
 pub mod watch;
 
 #[cfg(test)]

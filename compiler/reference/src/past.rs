@@ -9,6 +9,7 @@ use evc_runtime::value::Msg;
 use evc_runtime::{Fault, Header, Loc, Value};
 
 use crate::meaning::{Bag, Part};
+use crate::upgrade::Takeover;
 use crate::{Instruction, Reference, stack};
 
 /// The events of a location that did not fault, oldest first, identified by position.
@@ -26,6 +27,8 @@ pub(crate) struct Past {
     pub halted: bool,
     /// Whether the location is external: its events are the outputs that were sent there.
     pub is_outside: bool,
+    /// Where this version has taken over from another, if it has.
+    pub takeover: Option<Takeover>,
 }
 
 /// An ordering in which a class runs, restricted to its location: the events from a certain one on,
@@ -94,7 +97,7 @@ impl Past {
     /// Nothing has happened.
     pub fn new(loc: Loc) -> Self {
         let (events, known) = (Vec::new(), BTreeMap::new());
-        Self { loc, events, known, halted: false, is_outside: false }
+        Self { loc, events, known, halted: false, is_outside: false, takeover: None }
     }
 
     /// A history of those received messages.
@@ -105,6 +108,11 @@ impl Past {
     /// The same for the location of a client, if `is_outside`.
     pub fn placed(self, is_outside: bool) -> Self {
         Self { is_outside, ..self }
+    }
+
+    /// The same with a takeover from another version.
+    pub fn upgraded(self, takeover: Option<Takeover>) -> Self {
+        Self { takeover, ..self }
     }
 
     /// The number of events.

@@ -12,11 +12,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
+use evc_hir::DefId;
 use evc_runtime::ordering::{self, EventOrdering, OrderingError};
 use evc_runtime::sim::Recovery;
 use evc_runtime::trace::{Happening, Incident, Record, SendRecord, Trace};
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc};
+
+use crate::upgrade::{Takeover, Upgrade};
 
 /// The events of a finished run, in order, identified by index.
 #[derive(Debug, Default)]
@@ -31,6 +34,8 @@ pub struct Run {
     others: Vec<Msg>,
     /// The liars. Messages to them are no outputs, because claims are about honest locations.
     liars: BTreeSet<Loc>,
+    /// In an upgrade, the classes that produce nothing at the events of the old version.
+    changed: BTreeSet<DefId>,
     has_delays: bool,
     order: OnceLock<EventOrdering>,
     end: End,
@@ -95,11 +100,13 @@ pub(crate) struct Life {
     pub received: Vec<Msg>,
     /// Whether the location is external.
     pub is_outside: bool,
+    /// Where this version has taken over, in an upgrade.
+    pub takeover: Option<Takeover>,
 }
 
 impl Life {
     fn at(loc: Loc) -> Self {
-        Self { loc, received: Vec::new(), is_outside: false }
+        Self { loc, received: Vec::new(), is_outside: false, takeover: None }
     }
 }
 
@@ -109,8 +116,16 @@ impl Run {
     /// # Errors
     /// If an event comes before the one that causes it.
     pub fn of(trace: &Trace) -> Result<Self, OrderingError> {
+        Self::of_upgrade(trace, &Upgrade::default())
+    }
+
+    /// The run of a trace in which nodes turn from an older version to this one.
+    ///
+    /// # Errors
+    /// As for [`Run::of`].
+    pub fn of_upgrade(trace: &Trace, upgrade: &Upgrade) -> Result<Self, OrderingError> {
         let liars = trace.liars().iter().copied().collect();
-        let mut run = Self { liars, ..Self::default() };
+        let mut run = Self { liars, changed: upgrade.changed.clone(), ..Self::default() };
         let mut present = Present::default();
         let mut incidents = trace.incidents().iter().peekable();
         for record in trace.records() {
@@ -120,7 +135,14 @@ impl Run {
             if record.cause.is_some_and(|cause| cause.event >= record.event) {
                 return Err(OrderingError::NotCausal(record.event));
             }
-            if record.fault.is_none() && !present.crashed.contains(&record.loc) {
+            if let Some(states) = upgrade.takeovers.get(&record.event) {
+                let life = run.life(record.loc, &mut present);
+                let life = run.lives.get_mut(life).expect("it has begun");
+                life.takeover =
+                    Some(Takeover { place: life.received.len(), states: states.clone() });
+            }
+            let is_handled = record.fault.is_none() && !upgrade.unhandled.contains(&record.event);
+            if is_handled && !present.crashed.contains(&record.loc) {
                 run.enter(record, &mut present);
             }
         }
@@ -222,6 +244,7 @@ impl Run {
         let mut outputs = outputs.peekable();
         let mut run = Self { lives: self.lives.clone(), end: self.end.clone(), ..Self::default() };
         run.others.clone_from(&self.others);
+        run.changed.clone_from(&self.changed);
         run.outputs.clone_from(&self.outputs);
         // Maps the events of this run to the other one, with the lives of external locations.
         let mut places = Vec::new();
@@ -261,12 +284,17 @@ impl Run {
         self.events.push(event);
     }
 
-    fn enter(&mut self, record: &Record, present: &mut Present) {
-        let loc = record.loc;
-        let life = *present.lives.entry(loc).or_insert_with(|| {
+    /// The current life of a location, which begins if there is none.
+    fn life(&mut self, loc: Loc, present: &mut Present) -> usize {
+        *present.lives.entry(loc).or_insert_with(|| {
             self.lives.push(Life::at(loc));
             self.lives.len() - 1
-        });
+        })
+    }
+
+    fn enter(&mut self, record: &Record, present: &mut Present) {
+        let loc = record.loc;
+        let life = self.life(loc, present);
         let Some(Life { received, .. }) = self.lives.get_mut(life) else { return };
         let (event, step, place) = (record.event, record.step, received.len());
         let (header, body) = (record.header.clone(), record.value.clone());
@@ -318,6 +346,11 @@ impl Run {
     /// The indexes of the events at each location, in order.
     pub(crate) fn locations(&self) -> impl Iterator<Item = &[usize]> {
         self.places.values().map(Vec::as_slice)
+    }
+
+    /// In an upgrade, the classes that produce nothing at the events of the old version.
+    pub(crate) fn changed(&self) -> &BTreeSet<DefId> {
+        &self.changed
     }
 
     pub(crate) fn lives(&self) -> &[Life] {

@@ -18,6 +18,7 @@ pub(crate) struct Lengths {
     properties: usize,
     guarantees: usize,
     predicates: usize,
+    carries: usize,
     pub(crate) enables: usize,
 }
 
@@ -33,6 +34,7 @@ impl Lengths {
             properties: hir.properties.len(),
             guarantees: hir.guarantees.len(),
             predicates: hir.predicates.len(),
+            carries: hir.carries.len(),
             enables: hir.enables.len(),
         }
     }
@@ -52,6 +54,7 @@ pub(crate) fn detach(
     hir.properties.truncate(before.properties);
     hir.guarantees.truncate(before.guarantees);
     hir.predicates.truncate(before.predicates);
+    hir.carries.truncate(before.carries);
     let mut includes = hir.includes.split_off(before.includes);
     // The first one is the text itself.
     includes.drain(..includes.len().min(1));

@@ -7,6 +7,7 @@
 mod action;
 mod argument;
 mod arms;
+mod carry;
 mod case;
 mod check;
 mod class;

@@ -195,6 +195,15 @@ pub enum ItemKind {
         /// The class of the values with which the action may happen.
         class: Expr,
     },
+    /// `carry X from Old by f`
+    Carry {
+        /// The class whose state gets a value.
+        part: Expr,
+        /// The name of a part of the old version: a class of its text, or a string.
+        from: Expr,
+        /// The function from the location and the old value to the new one.
+        by: Option<Expr>,
+    },
     /// `refines F where … with a from X and b from Y`
     Refines {
         /// The file's name without its ending.

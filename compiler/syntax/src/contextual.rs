@@ -1,6 +1,6 @@
-//! Words that are reserved only where a declaration begins: `action`, `fair`, `enable`, `refines`
-//! and `convergence`; and `after` and `from` inside such a declaration. Everywhere else they are
-//! names, so a text that uses them as names keeps its meaning.
+//! Words that are reserved only where a declaration begins: `action`, `fair`, `enable`, `refines`,
+//! `carry` and `convergence`; and `after`, `from` and `by` inside such a declaration. Everywhere
+//! else they are names, so a text that uses them as names keeps its meaning.
 //!
 //! A declaration without `;;` ends where the next one begins. Names can follow a type in it,
 //! because types are applied to their arguments from the right, as in `input m : T Set`. There, a
@@ -9,6 +9,9 @@
 use crate::lexer::Spanned;
 use crate::nesting;
 use crate::token::Token;
+
+/// How far behind `carry` its `from` is looked for.
+const CARRIED_TOKENS_MAX: usize = 32;
 
 /// Replaces the names that are reserved words where they stand.
 pub(crate) fn reserve(text: &str, tokens: &mut [Spanned<'_>]) {
@@ -19,7 +22,7 @@ pub(crate) fn reserve(text: &str, tokens: &mut [Spanned<'_>]) {
     }
     let mut scan = Scan {
         never_names: never_names(text, tokens),
-        is_enable_declared: is_declared(tokens, "enable"),
+        declared: ["enable", "carry"].into_iter().filter(|it| is_declared(tokens, it)).collect(),
         place: Place::Between,
         depth: 0,
         previous: Token::Comment,
@@ -51,6 +54,7 @@ fn word(name: &str) -> Option<Token<'static>> {
         "fair" => Token::Fair,
         "enable" => Token::Enable,
         "refines" => Token::Refines,
+        "carry" => Token::Carry,
         "convergence" => Token::Convergence,
         _ => return None,
     })
@@ -67,6 +71,9 @@ enum Place {
     Enable { count: usize, is_paced: bool },
     /// After `refines`.
     Refines { is_step: bool },
+    /// After `carry`, before its function: whether `from` has been passed, and an operand since
+    /// the last of these words.
+    Carry { has_from: bool, has_operand: bool },
     /// In a declaration that ends where the next one begins; its last token so far may end it if
     /// `is_complete` holds.
     Open { kind: OpenKind, is_complete: bool },
@@ -93,8 +100,8 @@ enum OpenKind {
 struct Scan<'s> {
     /// The result of [`never_names`].
     never_names: Vec<&'s str>,
-    /// Whether the text declares a type or value named `enable`.
-    is_enable_declared: bool,
+    /// Those of `enable` and `carry` that the text declares as a type or value.
+    declared: Vec<&'static str>,
     place: Place,
     /// The number of open brackets.
     depth: usize,
@@ -122,6 +129,13 @@ impl<'s> Scan<'s> {
             }
             Place::Refines { is_step: true } if name == "from" && self.depth == 0 => {
                 return Some(Token::From);
+            }
+            Place::Carry { has_from, has_operand: true } if self.depth == 0 => {
+                match (name, has_from) {
+                    ("from", false) => return Some(Token::From),
+                    ("by", true) => return Some(Token::By),
+                    _ => {}
+                }
             }
             _ => {}
         }
@@ -155,7 +169,7 @@ impl<'s> Scan<'s> {
             }
             // `T enable a from b` can be a type, and `export f enable a from b` a list of names.
             Place::Open { is_complete: true, .. } => {
-                declares(tokens, at) && (name != "enable" || !self.is_enable_declared)
+                declares(tokens, at) && !self.declared.contains(&name)
             }
             _ => false,
         }
@@ -205,7 +219,12 @@ impl<'s> Scan<'s> {
         }
         let is_reserved = matches!(
             token,
-            Token::Action | Token::Fair | Token::Enable | Token::Refines | Token::Convergence
+            Token::Action
+                | Token::Fair
+                | Token::Enable
+                | Token::Refines
+                | Token::Carry
+                | Token::Convergence
         );
         let is_end = token == Token::Semicolon && self.previous == Token::Semicolon;
         if is_end || is_reserved || matches!(token, Token::Doc(_)) {
@@ -234,6 +253,11 @@ impl<'s> Scan<'s> {
             Place::Enable { count, is_paced } => {
                 Place::Enable { count: count + 1, is_paced: is_paced || token == Token::After }
             }
+            Place::Carry { .. } if token == Token::By => Place::Terminated,
+            Place::Carry { has_from, .. } => Place::Carry {
+                has_from: has_from || token == Token::From,
+                has_operand: token != Token::From,
+            },
             Place::Refines { .. } => Place::Refines {
                 is_step: is_name(&token) && matches!(self.previous, Token::With | Token::And),
             },
@@ -271,6 +295,7 @@ fn beginning(token: Token<'_>) -> Option<Place> {
     match token {
         Token::Enable => Some(Place::Enable { count: 0, is_paced: false }),
         Token::Refines => Some(Place::Refines { is_step: false }),
+        Token::Carry => Some(Place::Carry { has_from: false, has_operand: false }),
         Token::Parameter
         | Token::Constant
         | Token::Data
@@ -312,6 +337,14 @@ fn declares(tokens: &[Spanned<'_>], at: usize) -> bool {
         }
         Some(Token::Ident("refines")) => {
             is_named(1) && matches!(next(2), Some(Token::Where | Token::With))
+        }
+        Some(Token::Ident("carry")) => {
+            let is_operand = |token: &Token<'_>| {
+                is_name(token)
+                    || matches!(token, Token::Member(_) | Token::OpenParen | Token::CloseParen)
+            };
+            let mut operands = (2..CARRIED_TOKENS_MAX).map_while(next).take_while(is_operand);
+            is_named(1) && operands.any(|token| token == Token::Ident("from"))
         }
         Some(Token::Ident("convergence")) => is_named(1) && next(2) == Some(Token::On),
         _ => false,

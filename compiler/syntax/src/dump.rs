@@ -201,6 +201,9 @@ fn item_kind(kind: &ItemKind) -> Node {
         }
         ItemKind::ClassRec(b) => binding("classrec", b, []),
         ItemKind::Enable { action, after, class } => enable(action, after.as_ref(), class),
+        ItemKind::Carry { part, from, by } => {
+            list("carry", [part, from].into_iter().chain(by).map(expr))
+        }
         ItemKind::Refines { file, args, steps } => refines(file, args, steps),
         ItemKind::AbsType { name, ty: t, bindings } => {
             let bindings = bindings.iter().map(|b| binding("let", b, []));

@@ -202,6 +202,9 @@ impl<'d> Grouper<'d> {
                 bindings.iter_mut().for_each(|binding| self.binding(binding));
             }
             ItemKind::Property(property) => self.property(property),
+            ItemKind::Carry { part, from, by } => {
+                [part, from].into_iter().chain(by).for_each(|expr| self.expr(expr));
+            }
             ItemKind::Enable { after, class, .. } => {
                 after.iter_mut().for_each(|pace| self.expr(pace));
                 self.expr(class);

@@ -106,8 +106,7 @@ fn in_item<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
         }
         ItemKind::MapParameter { name, key, value } => {
             visit(Part::Name(name));
-            visit(Part::Type(key));
-            visit(Part::Type(value));
+            [key, value].into_iter().for_each(|ty| visit(Part::Type(ty)));
         }
         ItemKind::Constant { name, args, ty, .. } => {
             visit(Part::Name(name));
@@ -146,6 +145,9 @@ fn in_item<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
         | ItemKind::Class { binding, .. }
         | ItemKind::ClassRec(binding) => visit(Part::Binding(binding)),
         ItemKind::Enable { .. } | ItemKind::Refines { .. } => in_action(item, visit),
+        ItemKind::Carry { part, from, by } => {
+            [part, from].into_iter().chain(by).for_each(|expr| visit(Part::Expr(expr)));
+        }
         ItemKind::AbsType { name, ty, bindings } => {
             visit(Part::Name(name));
             visit(Part::Type(ty));

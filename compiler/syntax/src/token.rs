@@ -93,11 +93,15 @@ pub enum Token<'s> {
     Enable,
     /// `refines`, where a declaration begins.
     Refines,
+    /// `carry`, where a declaration begins.
+    Carry,
+    /// `by` in a `carry`.
+    By,
     /// `convergence`, where a property begins.
     Convergence,
     /// `after` in an `enable`.
     After,
-    /// `from` in an `enable` or a `refines`.
+    /// `from` in an `enable`, a `refines` or a `carry`.
     From,
     /// `abstype`
     #[token("abstype")]
@@ -461,6 +465,7 @@ impl Token<'_> {
                 | Self::Fair
                 | Self::Enable
                 | Self::Refines
+                | Self::Carry
                 | Self::Specification
                 | Self::Main
         ) || self.begins_property()

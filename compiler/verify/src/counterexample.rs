@@ -99,7 +99,8 @@ impl From<Refuted> for Refused {
 impl Task<'_> {
     /// The run of a trace. As in a search, the values of the first messages occur from the start.
     pub(crate) fn run(&self, trace: &Trace) -> Outcome<Run> {
-        let run = Run::of(trace).map_err(input)?;
+        let upgrade = self.upgrade.map(|upgrade| upgrade.of_trace(trace)).transpose()?;
+        let run = Run::of_upgrade(trace, &upgrade.unwrap_or_default()).map_err(input)?;
         Ok(run.among(self.deployment.config.internal()).knowing(self.messages()?))
     }
 

@@ -237,6 +237,18 @@ impl Findings {
         }
     }
 
+    /// Inserts the verdict on a claim that no round has judged.
+    pub(crate) fn refuse(&mut self, place: usize, claim: Claim, reason: &Refused) {
+        let status = Status::NotEvaluated(reason.to_string());
+        self.claims.insert(place, Judgement { claim, status, environment: Environment::Searched });
+    }
+
+    /// Takes back all verdicts, because what the searches have observed cannot be trusted.
+    pub(crate) fn withdraw(&mut self, reason: &str) {
+        self.found.take_if(|found| found.claim.is_some());
+        self.claims.iter_mut().for_each(|own| own.status = Status::NotEvaluated(reason.to_owned()));
+    }
+
     /// Records what liars have tried. A violation ends the rounds in which they get more values, so
     /// no other claim is known to hold then.
     pub(crate) fn record_lies(&mut self, lying: Lying) {

@@ -3,6 +3,8 @@
 use evc_interp::{Machine, Memoized, Message};
 use evc_runtime::{Effects, Fault, Process, Value};
 
+use crate::upgrade::Mixed;
+
 /// An interpreted process, whose steps may be remembered.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) enum Interpreted {
@@ -10,6 +12,8 @@ pub(crate) enum Interpreted {
     Machine(Box<Machine>),
     /// It remembers the parts of its steps.
     Memoized(Memoized),
+    /// It turns from one version to another.
+    Mixed(Box<Mixed>),
 }
 
 impl Interpreted {
@@ -27,6 +31,7 @@ impl Process for Interpreted {
         match self {
             Self::Machine(machine) => machine.step(msg, fx),
             Self::Memoized(machine) => machine.step(msg, fx),
+            Self::Mixed(node) => node.step(msg, fx),
         }
     }
 
@@ -34,6 +39,7 @@ impl Process for Interpreted {
         match self {
             Self::Machine(machine) => machine.offer(fx),
             Self::Memoized(machine) => machine.offer(fx),
+            Self::Mixed(node) => node.offer(fx),
         }
     }
 
@@ -41,6 +47,7 @@ impl Process for Interpreted {
         match self {
             Self::Machine(machine) => machine.halted(),
             Self::Memoized(machine) => machine.halted(),
+            Self::Mixed(node) => node.halted(),
         }
     }
 
@@ -48,6 +55,7 @@ impl Process for Interpreted {
         match self {
             Self::Machine(machine) => machine.state(),
             Self::Memoized(machine) => machine.state(),
+            Self::Mixed(node) => node.state(),
         }
     }
 }

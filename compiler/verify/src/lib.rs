@@ -17,7 +17,8 @@
 //! | `causal` | any violation of one claim, slowly but with `before` as the causal order |
 //! | `random_runs` | a violation that the searches have missed |
 //!
-//! `monitor` gives the residuals of `evc_claims` to a search as marks.
+//! `monitor` gives the residuals of `evc_claims` to a search as marks. In an `upgrade`, nodes
+//! begin with another version.
 
 #![expect(
     clippy::indexing_slicing,
@@ -51,6 +52,7 @@ mod symmetry_report;
 mod system;
 mod task;
 mod trouble;
+mod upgrade;
 
 pub use bounds::{Bounds, ReductionKind};
 pub use counterexample::{End, Found, Length};
@@ -66,3 +68,4 @@ pub use symmetry_report::listed;
 pub use system::Setup;
 pub use task::Engines;
 pub use trouble::{Outcome, Trouble};
+pub use upgrade::Upgrade;

@@ -50,9 +50,12 @@ pub fn verify(
     let system = evc_analysis::lower(&deployment.analysis).map_err(Trouble::NotLowered)?;
     reference.at_ease(|reference| {
         let whole = Task::new(engines, deployment.clone(), reference.clone(), &system)?;
+        let obstacle = |claim| engines.upgrade.and_then(|own| own.obstacle(reference, claim));
+        let judged: Vec<Claim> =
+            claims.iter().copied().filter(|it| obstacle(*it).is_none()).collect();
         let liars =
-            (!deployment.liars.is_empty()).then(|| liars(&whole, deployment, &system, claims));
-        let mut plan = Plan::new(whole, liars.transpose()?, claims)?;
+            (!deployment.liars.is_empty()).then(|| liars(&whole, deployment, &system, &judged));
+        let mut plan = Plan::new(whole, liars.transpose()?, &judged)?;
         let mut meter = engines.supervisor.begin();
         while let Some(round) = plan.rounds.pop_front() {
             if !plan.needs(&round) {
@@ -62,6 +65,12 @@ pub fn verify(
             if let Some(ending) = plan.take(&round, &mut *meter)? {
                 plan.follow(round, ending, &mut *meter)?;
             }
+        }
+        if let Some(reason) = engines.upgrade.and_then(|upgrade| upgrade.doubted()) {
+            plan.findings.withdraw(&reason);
+        }
+        for (place, claim) in claims.iter().enumerate() {
+            obstacle(*claim).iter().for_each(|reason| plan.findings.refuse(place, *claim, reason));
         }
         Ok((plan.findings, plan.whole.plain))
     })

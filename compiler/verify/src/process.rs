@@ -298,6 +298,11 @@ impl DifferentialProcess {
         Self { machine, generated: None, followed: None, unhandled: Unhandled::Dropped }
     }
 
+    /// A node in an upgrade.
+    pub(crate) fn mixed(node: Interpreted, unhandled: Unhandled) -> Self {
+        Self { machine: Some(node), generated: None, followed: None, unhandled }
+    }
+
     /// Whether no process handles messages there: there is none, or it has halted.
     pub fn is_idle(&self) -> bool {
         self.machine.as_ref().is_none_or(Process::halted)

@@ -14,6 +14,7 @@ use evc_runtime::sim::{Options, Pending, Schedule, Step, World};
 use evc_runtime::trace::{self, Happening, Trace};
 use evc_runtime::{Header, Loc, Process, Schema, Send, Value};
 
+use crate::interpreted::Interpreted;
 use crate::process::DifferentialProcess;
 use crate::system::Setup;
 use crate::trouble::{Outcome, input};
@@ -123,7 +124,7 @@ pub(crate) struct Stage<'a> {
     said: BTreeSet<Message>,
     system: System<DifferentialProcess>,
     state: State<DifferentialProcess>,
-    world: World<Machine, Messages>,
+    world: World<Interpreted, Messages>,
     /// The steps of the simulator so far.
     steps: Vec<Step>,
     /// The time in the system, in milliseconds. The simulator advances its time only when a message
@@ -141,7 +142,16 @@ impl<'a> Stage<'a> {
     pub(crate) fn new(setup: &Setup<'a>, copies: &'a [usize]) -> Outcome<Self> {
         let Setup { session, program, network, .. } = *setup;
         let config = &session.config;
-        let nodes = machines(program, config.internal())?;
+        let plain = |(loc, own): (Loc, Option<Machine>)| {
+            (loc, own.map(|machine| Interpreted::Machine(machine.into())))
+        };
+        let nodes: Vec<_> = match setup.upgrade {
+            Some(upgrade) => {
+                let nodes = upgrade.nodes(config.internal())?.into_iter();
+                nodes.map(|(loc, node)| (loc, Some(node))).collect()
+            }
+            None => machines(program, config.internal())?.into_iter().map(plain).collect(),
+        };
         let schema = program.schema();
         let external = config.external().collect();
         let schedule = match network.delays {

@@ -3,14 +3,16 @@
 use std::sync::Arc;
 
 use evc_check::{Lies, Model, Network, Outputs, System};
-use evc_deployment::{Deployment, MessageFilter};
+use evc_deployment::{Deployment, MessageFilter, installed};
 use evc_interp::{Message, Program};
 use evc_net::remote::Remote;
-use evc_runtime::Schema;
+use evc_runtime::{Loc, Schema};
 
+use crate::interpreted::Interpreted;
 use crate::memory::Memory;
 use crate::process::{DifferentialProcess, EnginePair, Unhandled, processes};
 use crate::trouble::{Outcome, input};
+use crate::upgrade::{Mixed, Shadow, Upgrade};
 
 /// The processes of a program at the nodes of a deployment, in an environment.
 #[derive(Clone, Copy)]
@@ -27,6 +29,24 @@ pub struct Setup<'a> {
     pub lies: Option<&'a Lies<Message>>,
     /// What several searches share, if there are several.
     pub memory: Option<&'a Memory>,
+    /// The upgrade that the nodes go through, if any.
+    pub upgrade: Option<Upgrading<'a>>,
+}
+
+/// An upgrade as a search has it.
+#[derive(Clone, Copy)]
+pub struct Upgrading<'a> {
+    pub(crate) upgrade: &'a Arc<Upgrade>,
+    /// What makes observations, if the search needs any.
+    pub(crate) shadow: Option<&'a Arc<Shadow>>,
+}
+
+impl Upgrading<'_> {
+    /// The nodes at some locations.
+    pub(crate) fn nodes(self, locs: impl Iterator<Item = Loc>) -> Outcome<Vec<(Loc, Interpreted)>> {
+        let node = |loc| Mixed::at(self.upgrade, loc, self.shadow);
+        Ok(installed(locs, |loc| node(loc).map(|node| Interpreted::Mixed(node.into())))?)
+    }
 }
 
 impl Setup<'_> {
@@ -39,13 +59,17 @@ impl Setup<'_> {
         &self,
         generated: Option<&(&Remote, Arc<EnginePair>)>,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
-        let Self { session, program, network, unhandled, lies, memory } = *self;
+        let Self { session, program, network, unhandled, lies, memory, upgrade } = *self;
         let schema = program.schema();
         let followed = MessageFilter::new(session, program.schema())?;
         let create = || processes(program, session.config.internal(), generated, unhandled);
-        let nodes = match memory.filter(|_| generated.is_none()) {
-            Some(memory) => memory.nodes(program, create)?,
-            None => create()?,
+        let mixed = |(loc, node)| (loc, Some(DifferentialProcess::mixed(node, unhandled)));
+        let nodes = match (upgrade, memory.filter(|_| generated.is_none())) {
+            (Some(upgrade), _) => {
+                upgrade.nodes(session.config.internal())?.into_iter().map(mixed).collect()
+            }
+            (None, Some(memory)) => memory.nodes(program, create)?,
+            (None, None) => create()?,
         };
         let within = |node: DifferentialProcess| node.within(&followed);
         let model = Model {

@@ -20,8 +20,9 @@ use crate::memory::Memory;
 use crate::observations::{Observations, told};
 use crate::process::{DifferentialProcess, EnginePair, Unhandled};
 use crate::supervisor::{Meter, Supervisor};
-use crate::system::Setup;
+use crate::system::{Setup, Upgrading};
 use crate::trouble::{Outcome, Trouble, input};
+use crate::upgrade::{Shadow, Upgrade};
 
 /// Why liveness properties cannot be judged with `[verify.only]`.
 const CUT_SHORT: &str = "it is a liveness property, and `[verify.only]` cuts runs short";
@@ -38,6 +39,8 @@ pub struct Engines<'a> {
     pub generated: Option<&'a Remote>,
     /// What happens to messages that no process handles.
     pub unhandled: Unhandled,
+    /// The upgrade that the nodes go through, if any.
+    pub upgrade: Option<&'a Arc<Upgrade>>,
 }
 
 /// The verification of a deployment.
@@ -50,10 +53,17 @@ pub(crate) struct Task<'a> {
     pub(crate) supervisor: &'a dyn Supervisor,
     generated: Option<&'a Remote>,
     unhandled: Unhandled,
+    pub(crate) upgrade: Option<&'a Arc<Upgrade>>,
     /// The number of properties in the text; others are instances.
     properties: usize,
     /// What the searches with liars share.
     memory: Option<Memory>,
+}
+
+/// A specification that was lowered with observations.
+pub(crate) struct Lowered {
+    pub(crate) system: evc_ir::System,
+    observed: Vec<Observed>,
 }
 
 /// The processes of a deployment on a network, which make observations.
@@ -83,6 +93,7 @@ impl<'a> Task<'a> {
             supervisor: engines.supervisor,
             generated: engines.generated,
             unhandled: engines.unhandled,
+            upgrade: engines.upgrade,
         })
     }
 
@@ -101,10 +112,14 @@ impl<'a> Task<'a> {
     }
 
     /// The specification with observations of some classes, or why they cannot be observed.
-    pub(crate) fn lower(&self, observed: &[Observed]) -> Result<evc_ir::System, Refused> {
-        let observed: Vec<_> = observed.iter().map(observation).collect();
-        let system = evc_analysis::lower_observed(&self.deployment.analysis, &observed);
-        system.map_err(|found| self.refusal(found))
+    pub(crate) fn lower(&self, observed: &[Observed]) -> Result<Lowered, Refused> {
+        let observations: Vec<_> = observed.iter().map(observation).collect();
+        let analysis = &self.deployment.analysis;
+        let shadow = self.upgrade.map(|_| Shadow::text(analysis));
+        let system =
+            evc_analysis::lower_observed(shadow.as_ref().unwrap_or(analysis), &observations);
+        let system = system.map_err(|found| self.refusal(found))?;
+        Ok(Lowered { system, observed: observed.to_vec() })
     }
 
     /// Why something cannot be lowered: the first diagnostic.
@@ -116,7 +131,7 @@ impl<'a> Task<'a> {
     /// The processes of a specification with observations on a network.
     pub(crate) fn observable(
         &self,
-        system: &evc_ir::System,
+        Lowered { system, observed }: &Lowered,
         network: Network,
     ) -> Outcome<Observable> {
         let program = match &self.memory {
@@ -137,7 +152,11 @@ impl<'a> Task<'a> {
         };
         let pair = |remote| (remote, EnginePair::new(remote, &program, declared, false));
         let generated = self.generated.map(pair);
-        let setup = Setup { program: &program, ..self.setup(network) };
+        let analysis = &self.deployment.analysis;
+        let shadow = |upgrade| Shadow::new(upgrade, analysis, observed, system, program.clone());
+        let shadow = self.upgrade.map(|upgrade| Arc::new(shadow(upgrade)));
+        let upgrade = self.upgrade.map(|upgrade| Upgrading { upgrade, shadow: shadow.as_ref() });
+        let setup = Setup { program: &program, upgrade, ..self.setup(network) };
         let (system, filter) = setup.system(generated.as_ref())?;
         Ok(Observable { system, observations, pair: generated.map(|(_, pair)| pair), filter })
     }
@@ -151,6 +170,7 @@ impl<'a> Task<'a> {
             unhandled: self.unhandled,
             lies: self.bounds.lies.as_deref(),
             memory: self.memory.as_ref(),
+            upgrade: self.upgrade.map(|upgrade| Upgrading { upgrade, shadow: None }),
         }
     }
 

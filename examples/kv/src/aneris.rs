@@ -7,6 +7,7 @@ use tokio::task::JoinSet;
 
 use crate::connection::{self, listen};
 use crate::options::{Request, Swap};
+use crate::predecessor;
 use crate::replica::{REPLICAS_MAX, Replica};
 use crate::script::Script;
 use crate::service::{Service, spec::Messages};
@@ -31,7 +32,11 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
     let nodes = nodes.collect::<Result<_, ServiceError>>()?;
     let Request { metrics, data, listen: address, .. } = request;
     let options = Options { metrics, data, ..Options::watched(Arc::new(Silent)) };
-    let mut cluster = Cluster::bind(&config, Messages::<Script>::new(), nodes, options).await?;
+    let schema = Messages::<Script>::new();
+    let mut cluster = match predecessor::of(&config) {
+        Some(old) => Cluster::bind_from(&config, schema, nodes, options, old).await?,
+        None => Cluster::bind(&config, schema, nodes, options).await?,
+    };
 
     let replicas = service.replicas();
     let mut tasks = JoinSet::new();

@@ -18,6 +18,7 @@ mod greeting;
 mod options;
 mod order;
 mod pbft;
+mod predecessor;
 mod replica;
 mod resp;
 mod script;

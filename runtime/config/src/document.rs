@@ -45,6 +45,8 @@ pub struct Document {
     pub boot: bool,
     /// Whether a node may restart with an empty state.
     pub restart: bool,
+    /// The parts of an older version's state that may be lost.
+    pub drop: Vec<String>,
     /// The declared locations.
     pub locations: Vec<Declared>,
     /// The groups. In TOML, only external locations form a group.
@@ -82,6 +84,7 @@ impl Document {
             format,
             boot: format == Format::Toml,
             restart: true,
+            drop: Vec::new(),
             locations: Vec::new(),
             groups: Vec::new(),
             groups_unread: false,

@@ -84,6 +84,9 @@ impl Tables<'_> {
         let flag = |key| section(key).and_then(|(_, _, value)| value.get_ref().as_bool());
         let Document { boot, restart, .. } = &mut self.document;
         (*boot, *restart) = (flag("boot").unwrap_or(*boot), flag("restart").unwrap_or(*restart));
+        let dropped = section("drop").and_then(|(_, _, value)| value.get_ref().as_array());
+        let dropped = dropped.into_iter().flatten().filter_map(|name| name.get_ref().as_str());
+        self.document.drop = dropped.map(str::to_owned).collect();
         if let Some(table) = table("locations") {
             self.locations(table);
         }
@@ -120,11 +123,12 @@ impl Tables<'_> {
 
     /// Reports an unknown section, or one of the wrong kind.
     fn section_form(&mut self, key: &str, span: Range<usize>, value: &Spanned<DeValue<'_>>) {
-        const PARTS: &str = "the parts of a configuration are `boot`, `restart`, `keys`, \
+        const PARTS: &str = "the parts of a configuration are `boot`, `restart`, `drop`, `keys`, \
                             `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[signers]`, `[tls]` and \
                             `[verify]`";
         let wanted = match key {
             "boot" | "restart" => "`true` or `false`",
+            "drop" => "a list of names in quotes",
             "keys" => "a path in quotes",
             "locations" | "groups" | "parameters" | "signers" | "tls" | "verify" => "a table",
             "messages" => "an array of tables",
@@ -136,6 +140,9 @@ impl Tables<'_> {
         };
         let fits = match (key, value.get_ref()) {
             ("boot" | "restart", value) => value.is_bool(),
+            ("drop", value) => {
+                value.as_array().is_some_and(|names| names.iter().all(|it| it.get_ref().is_str()))
+            }
             ("keys", value) => value.is_str(),
             ("messages", value) => value.is_array(),
             (_, value) => value.is_table(),
@@ -143,6 +150,7 @@ impl Tables<'_> {
         if !fits {
             self.wrong_form(key, value, wanted).help = Some(match key {
                 "boot" | "restart" => format!("write `{key} = true` or `{key} = false`"),
+                "drop" => "write it as in `drop = [\"Sum\"]`".to_owned(),
                 "keys" => format!("write it as in `keys = {KEYS:?}`"),
                 "messages" => "write `[[messages]]` above each message".to_owned(),
                 _ => format!("write `[{key}]` on a line of its own"),

@@ -135,7 +135,10 @@ impl Fault {
 
 impl fmt::Display for Fault {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.site, self.kind)
+        match self.site == Site::UNKNOWN {
+            true => self.kind.fmt(f),
+            false => write!(f, "{}: {}", self.site, self.kind),
+        }
     }
 }
 

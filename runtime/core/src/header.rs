@@ -47,6 +47,12 @@ impl Header {
         Self::new(["evc", "boot"])
     }
 
+    /// The header of the message that a node receives first when it has taken over the state of
+    /// another version, if its specification declares it.
+    pub fn upgraded() -> Self {
+        Self::new(["evc", "upgraded"])
+    }
+
     /// Its tokens.
     pub fn tokens(&self) -> &[Tok] {
         &self.0

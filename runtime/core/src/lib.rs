@@ -7,9 +7,9 @@
 //! Reading order: [`loc`], [`header`], [`value`], [`signed`] and [`digest`] define the data;
 //! [`process`], [`effects`] and [`fault`] define processes; [`mod@schema`], [`datum`], [`wire`],
 //! [`text`] and [`json`] convert messages; [`trace`] records a run, [`ordering`] provides its
-//! causal order, and [`sim`] simulates one; [`encoding`] decodes files of users, and [`saved`]
-//! stores states. Generated code also uses [`group`], [`depth`], [`list`], [`map`] and [`num`];
-//! deep recursion uses [`stack`].
+//! causal order, and [`sim`] simulates one; [`encoding`] decodes files of users, [`saved`]
+//! stores states, and [`upgrade`] gives them to other versions. Generated code also uses [`group`],
+//! [`depth`], [`list`], [`map`] and [`num`]; deep recursion uses [`stack`].
 //!
 //! The crate needs no dependencies, so that generated code is self-contained. Only in programs with
 //! nodes it has one, for faster hashes.
@@ -44,8 +44,10 @@ pub mod signed;
 pub mod sim;
 pub mod stack;
 mod sum;
+pub mod takeover;
 pub mod text;
 pub mod trace;
+pub mod upgrade;
 pub mod value;
 pub mod wire;
 

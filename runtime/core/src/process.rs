@@ -63,6 +63,18 @@ pub trait Process: Clone + Eq + Ord + Hash + std::marker::Send + 'static {
         Err(WireError::Truncated)
     }
 
+    /// Applies the function of a `carry` to the value of an old part. The functions are numbered in
+    /// the order of the [description](Storage::description).
+    ///
+    /// # Errors
+    /// A [`Fault`] if the function has no value.
+    ///
+    /// # Panics
+    /// If there is no such function, or the value is not of the type of its argument.
+    fn carry(&self, number: usize, old: &Value) -> Result<Value, Fault> {
+        panic!("the process has no `carry` {number} for {old}")
+    }
+
     /// Its state variables with their values, for display, in a stable order.
     fn state(&self) -> Vec<(String, Value)>;
 }

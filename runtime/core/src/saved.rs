@@ -2,6 +2,7 @@
 
 use crate::datum::Datum;
 use crate::schema::other_types;
+use crate::upgrade::{Codec, Description};
 use crate::wire::{Reader, WireError};
 
 /// What the stored states of a process consist of.
@@ -12,6 +13,9 @@ pub struct Storage {
     pub behaviour: u128,
     /// The parts of a state, each with its type; or why states cannot be stored.
     pub shape: Result<Vec<String>, String>,
+    /// The version of the specification and the names of the parts, for other versions. Modules of
+    /// an older evc have none.
+    pub description: Option<Description>,
 }
 
 impl Storage {
@@ -19,12 +23,13 @@ impl Storage {
     /// generated.
     pub fn unknown() -> Self {
         let why = "an older version of evc has generated its module";
-        Self { behaviour: 0, shape: Err(why.to_owned()) }
+        Self::none(0, why)
     }
 
     /// The states of a generated process with these parts.
     pub fn new(behaviour: u128, parts: &[&str]) -> Self {
-        Self { behaviour, shape: Ok(parts.iter().map(|part| (*part).to_owned()).collect()) }
+        let shape = Ok(parts.iter().map(|part| (*part).to_owned()).collect());
+        Self { behaviour, shape, description: None }
     }
 
     /// The same for a module with type parameters, `Types`, a tuple.
@@ -39,7 +44,13 @@ impl Storage {
 
     /// The same for states that cannot be stored.
     pub fn none(behaviour: u128, why: &str) -> Self {
-        Self { behaviour, shape: Err(why.to_owned()) }
+        Self { behaviour, shape: Err(why.to_owned()), description: None }
+    }
+
+    /// The same with the lines of a description, and the codecs of the module's type parameters.
+    #[must_use]
+    pub fn described(self, lines: &[&str], codecs: &[Codec]) -> Self {
+        Self { description: Some(Description::new(lines, codecs)), ..self }
     }
 }
 

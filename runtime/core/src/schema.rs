@@ -33,6 +33,12 @@ pub trait Schema: std::marker::Send + Sync + 'static {
         Vec::new()
     }
 
+    /// The types of their bodies, in the same order, if the schema provides them: each as evml
+    /// text, followed by the data types in it. Other versions compare messages by these.
+    fn bodies(&self) -> Vec<String> {
+        Vec::new()
+    }
+
     /// The header of a message.
     fn header<'a>(&'a self, msg: &'a Self::Msg) -> &'a Header;
 
@@ -88,8 +94,8 @@ pub trait Schema: std::marker::Send + Sync + 'static {
     /// memory than the length of the bytes.
     fn decode(&self, input: &mut Reader<'_>) -> Result<Self::Msg, WireError>;
 
-    /// A digest of all headers and body types. Two nodes can communicate exactly if theirs are
-    /// equal.
+    /// A digest of all headers and body types. Two nodes whose fingerprints are equal need not
+    /// compare their messages.
     fn fingerprint(&self) -> u128;
 }
 
@@ -124,6 +130,12 @@ pub fn typed<Types: 'static>(table: u128) -> u128 {
         None => table,
         Some(name) => table ^ fingerprint([(&Header::new([name]), "")]),
     }
+}
+
+/// The [bodies](Schema::bodies) of a message table with the type parameters `Types`, a tuple.
+pub fn bodies<Types: 'static>(types: &[&str]) -> Vec<String> {
+    let others = other_types::<Types>().map(|names| format!("; types {names}")).unwrap_or_default();
+    types.iter().map(|ty| format!("{ty}{others}")).collect()
 }
 
 /// The names of those type parameters, if any is not [`Value`].

@@ -2,8 +2,8 @@
 //!
 //! Both engines use one encoding. A message consists of its number among the messages of the
 //! specification, counted from 0 in the order of declaration (included texts count where they are
-//! included), and its body. The type of the body is not encoded: both sides know it, because their
-//! [fingerprints](crate::schema::fingerprint) are equal.
+//! included), and its body. The type of the body is not encoded: both sides know it, because they
+//! have compared their [tables](crate::upgrade::Table).
 //!
 //! Lengths and the numbers of messages and constructors are *varints*: seven bits per byte, lowest
 //! first; every byte but the last has its highest bit set.

@@ -6,25 +6,28 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use evc_runtime::upgrade::Table;
 use evc_runtime::{Header, Loc, Schema, Value};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::addresses::Address;
-use crate::config::{Config, ConfigError, Place};
+use crate::config::{Config, ConfigError};
 use crate::connection::{Connection, Door};
+use crate::dialect::Dialect;
 use crate::frame::{self, FrameError};
-use crate::handshake::{self, Hello, Lasting, Serial, TAKEN, Welcome};
+use crate::handshake::{self, Hello, Lasting, Met, Serial, TAKEN, Welcome};
 use crate::inbox::{Delivery, Inbox, inbox};
-use crate::link::{BACK_OFF, Route, dial};
+use crate::link::{BACK_OFF, Route, Speaker, dial};
 use crate::listener::Listener;
-use crate::observe::{DialError, Silent, Watch};
+use crate::observe::{DialError, Loss, Silent, Watch};
 use crate::security::Security;
 use crate::signing::{LazySigner, PublicKeys, SignatureError, Signers};
 use crate::socket::Acceptor;
 use crate::stop::{Stopper, Stopping};
 use crate::tally::Tally;
+use crate::versions::{Introduction, Purpose, Versions};
 
 /// Why a client failed.
 #[derive(Debug, thiserror::Error)]
@@ -67,6 +70,14 @@ pub enum ClientError {
     /// A signed value in the message has no valid signature.
     #[error("the message cannot be sent: {0}")]
     Signature(#[from] SignatureError),
+    /// The destination runs a version that cannot get the message.
+    #[error("the message is not sent to `{to}`: {source}")]
+    NotSent {
+        /// The destination.
+        to: Loc,
+        /// The reason.
+        source: Loss,
+    },
     /// The connection ended before the destination confirmed the message.
     #[error("`{to}` did not accept the message: {source}")]
     NotTaken {
@@ -104,21 +115,33 @@ impl ClientError {
             | Self::NotHere(_)
             | Self::Bind { .. }
             | Self::Unreached { .. }
+            | Self::NotSent { .. }
             | Self::NotTaken { .. } => 2,
         }
     }
 }
 
+/// One connection of a client to a node.
+#[derive(Clone, Copy)]
+pub(crate) struct Errand<'e> {
+    pub to: Loc,
+    pub versions: &'e Arc<Versions>,
+    pub purpose: Purpose,
+    /// How long the client tries to reach the node, and how long it then waits for it.
+    pub patience: Duration,
+}
+
 /// An external location that sends and receives.
 pub struct Client<S: Schema> {
     at: Loc,
-    config: Config,
+    pub(crate) config: Config,
+    versions: Arc<Versions>,
     /// Its private key.
     signer: LazySigner,
     /// The public keys of all.
     signers: Arc<Signers>,
     security: Security,
-    schema: Arc<S>,
+    pub(crate) schema: Arc<S>,
     inbox: Inbox<S::Msg>,
     tally: Arc<Tally>,
     /// Keeps the listener running, which ends when its last stopper is dropped.
@@ -143,11 +166,13 @@ impl<S: Schema> Client<S> {
         // Never used: the task ends when the client is dropped.
         let (listener, inbox) = listen(config, &schema, &keys, watch, stopper.stopping()).await?;
         let (security, signers) = (listener.security.clone(), Arc::clone(&listener.signers));
+        let versions = Arc::clone(&listener.versions);
         let mut listening = JoinSet::new();
         listening.spawn(listener.run());
         Ok(Self {
             at,
             config: config.clone(),
+            versions,
             signer: LazySigner::of(config, at, schema.fingerprint()),
             signers,
             security,
@@ -172,9 +197,8 @@ impl<S: Schema> Client<S> {
     /// If `to` is not in the configuration, is not reached in time, refuses the client, or ends the
     /// connection without accepting the message; or if a signed value in it has no valid signature.
     pub async fn send(&self, to: Loc, msg: &S::Msg, patience: Duration) -> Result<(), ClientError> {
-        self.prove(msg)?;
-        let frame = frame::frame(|out| self.schema.encode(msg, out));
-        self.deliver(to, &frame.map_err(ClientError::TooLong)?, patience).await
+        let errand = Errand { to, versions: &self.versions, purpose: Purpose::Messages, patience };
+        self.deliver(errand, msg, false).await
     }
 
     /// The same, signed with the private key of the client's location.
@@ -187,44 +211,86 @@ impl<S: Schema> Client<S> {
         msg: &S::Msg,
         patience: Duration,
     ) -> Result<(), ClientError> {
-        let signer = self.signer.get()?;
-        self.prove(msg)?;
-        let encode = |out: &mut Vec<u8>| self.schema.encode(msg, out);
-        let frame = frame::frame(|out| signer.seal(to, out, encode));
-        self.deliver(to, &frame.map_err(ClientError::TooLong)?, patience).await
+        let errand = Errand { to, versions: &self.versions, purpose: Purpose::Messages, patience };
+        self.deliver(errand, msg, true).await
     }
 
-    /// Signs the values in a message that the client has signed.
-    fn prove(&self, msg: &S::Msg) -> Result<(), ClientError> {
+    /// Signs the values in a message that the client has signed, and checks that it has the key for
+    /// a signed message.
+    pub(crate) fn check_signatures(
+        &self,
+        msg: &S::Msg,
+        is_signed: bool,
+    ) -> Result<(), ClientError> {
+        is_signed.then(|| self.signer.get()).transpose()?;
         self.signers.prove(&*self.schema, msg, || self.signer.get().map_err(ClientError::from))
     }
 
-    async fn deliver(&self, to: Loc, frame: &[u8], patience: Duration) -> Result<(), ClientError> {
-        let place = self.config.named(to.name())?;
-        let stream = self.connect(place, patience).await?;
-        let sent = timeout(patience, hand_over(stream, frame)).await;
-        sent.unwrap_or_else(|_| Err(std::io::ErrorKind::TimedOut.into()))
-            .map_err(|source| ClientError::NotTaken { to, source })
+    /// Sends a message, and waits until the node has accepted it.
+    pub(crate) async fn deliver(
+        &self,
+        errand: Errand<'_>,
+        msg: &S::Msg,
+        is_signed: bool,
+    ) -> Result<(), ClientError> {
+        let to = errand.to;
+        self.check_signatures(msg, is_signed)?;
+        let signer = is_signed.then(|| self.signer.get()).transpose()?;
+        let encode = |out: &mut Vec<u8>| self.schema.encode(msg, out);
+        let framed = || match signer {
+            Some(signer) => frame::frame(|out| signer.seal(to, out, encode)),
+            None => frame::frame(encode),
+        };
+        let mut frame = framed().map_err(ClientError::TooLong)?;
+        let (stream, met) = self.connect(errand).await?;
+        if met.is_plain
+            && self.schema.has_signed_values()
+            && let Ok(signer) = self.signer.get()
+        {
+            signer.prove_own(met.table.fingerprint, &self.schema.body(msg));
+            frame = framed().map_err(ClientError::TooLong)?;
+        }
+        if let Some(dialect) = Dialect::new(&errand.versions.table, &met.table, to, signer) {
+            let mut lost = None;
+            frame = dialect.translate(&frame, &mut |loss| lost = Some(loss));
+            if let Some(source) = lost {
+                hand_over(errand, stream, &[]).await?;
+                return Err(ClientError::NotSent { to, source });
+            }
+        }
+        hand_over(errand, stream, &frame).await
     }
 
-    async fn connect(&self, place: &Place, patience: Duration) -> Result<Connection, ClientError> {
+    /// Connects to a node without a message, and returns what it says about itself.
+    pub(crate) async fn ask(&self, errand: Errand<'_>) -> Result<Introduction, ClientError> {
+        let (stream, met) = self.connect(errand).await?;
+        hand_over(errand, stream, &[]).await.map(|()| met.introduction)
+    }
+
+    async fn connect(&self, errand: Errand<'_>) -> Result<(Connection, Met), ClientError> {
+        let Errand { to, versions, purpose, patience } = errand;
+        let place = self.config.named(to.name())?;
         let started = Instant::now();
         let fingerprint = self.schema.fingerprint();
         let version = handshake::version(self.schema.has_signed_values());
-        let (to, first) = (place.loc, Serial::begin());
-        let hello = Hello { version, fingerprint, from: self.at, to, first };
-        let (address, security) = (Address::fixed(&place.address), self.security.clone());
-        let route =
-            Route { hello, address, security, door: None, at_once: false, stays_connected: false };
+        let keys = Arc::clone(&self.signers.keys);
+        let route = Route {
+            hello: Hello { version, fingerprint, from: self.at, to, first: Serial::begin() },
+            speaker: Speaker { versions: Arc::clone(versions), keys, signer: None },
+            address: Address::fixed(&place.address),
+            security: self.security.clone(),
+            door: None,
+            at_once: false,
+            stays_connected: false,
+        };
         let (mut pause, pause_max) = BACK_OFF;
         loop {
-            let source = match dial(&route).await {
+            let source = match dial(&route, purpose).await {
                 Ok(connection) => return Ok(connection),
                 Err(error) => error,
             };
             if !may_pass(&source) || started.elapsed() + pause > patience {
-                let (to, address) = (place.loc, place.address.clone());
-                return Err(ClientError::Unreached { to, address, source });
+                return Err(ClientError::Unreached { to, address: place.address.clone(), source });
             }
             sleep(pause).await;
             pause = pause_max.min(pause * 2);
@@ -271,6 +337,7 @@ pub(crate) async fn listen<S: Schema>(
         address: Address::fixed(address),
         near: Door::new().1,
         welcome: Welcome { version, fingerprint, at, known, lasting: Lasting::default() },
+        versions: Arc::new(Versions::of_client(Table::of(&**schema), None)),
         security,
         signers,
         schema: Arc::clone(schema),
@@ -290,7 +357,18 @@ fn may_pass(error: &DialError) -> bool {
     }
 }
 
-async fn hand_over(mut stream: Connection, frame: &[u8]) -> std::io::Result<()> {
+/// Sends frames, ends the connection, and waits until the node has accepted them.
+async fn hand_over(
+    errand: Errand<'_>,
+    stream: Connection,
+    frames: &[u8],
+) -> Result<(), ClientError> {
+    let sent = timeout(errand.patience, send_last(stream, frames)).await;
+    sent.unwrap_or_else(|_| Err(std::io::ErrorKind::TimedOut.into()))
+        .map_err(|source| ClientError::NotTaken { to: errand.to, source })
+}
+
+async fn send_last(mut stream: Connection, frame: &[u8]) -> std::io::Result<()> {
     stream.write_all(frame).await?;
     stream.shutdown().await?;
     match stream.read_u8().await {

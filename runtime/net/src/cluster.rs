@@ -2,11 +2,13 @@
 
 mod error;
 mod foreground;
+mod upgrade;
 
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::Arc;
 
+use evc_runtime::upgrade::Table;
 use evc_runtime::{Header, Loc, Process, Schema};
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
@@ -22,8 +24,9 @@ use crate::doubt::Copier;
 use crate::embedded::{EmbeddedClient, Reach, Sender};
 use crate::handshake::{self, Hello, Lasting, Serial, Welcome};
 use crate::inbox::{Near, inbox};
-use crate::journal::{Asked, DataError, Opening};
-use crate::link::{Link, Route};
+use crate::journal::restore::Restorer;
+use crate::journal::{Asked, DataError, Predecessor};
+use crate::link::{Link, Route, Speaker};
 use crate::listener::Listener;
 use crate::metrics::{self, Gauges};
 use crate::node::{Node, Outlet};
@@ -37,9 +40,10 @@ use crate::start::{Forgotten, Start};
 use crate::stop::Stopper;
 use crate::streams;
 use crate::tally::Tally;
+use crate::versions::Versions;
 
 pub use error::RunError;
-pub use foreground::{block_on, run, run_with_liars};
+pub use foreground::{block_on, run, run_from, run_with_liars};
 
 /// Optional features of a run.
 #[derive(Clone)]
@@ -75,6 +79,9 @@ pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     nodes: Vec<Prepared<P, S>>,
     schema: Arc<S>,
     keys: Arc<PublicKeys>,
+    /// The version that the nodes take over from, and its messages.
+    predecessor: Option<Predecessor>,
+    old: Option<Table>,
     observer: Arc<dyn Observer>,
     /// Connections to the clients in this program.
     clients: BTreeMap<Loc, Near<P::Msg>>,
@@ -107,7 +114,22 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         nodes: Vec<(Loc, Option<P>)>,
         options: Options,
     ) -> Result<Self, RunError> {
-        Self::bind_with(config, schema, nodes, options, &[]).await
+        Self::bind_with(config, schema, nodes, options, None, &[]).await
+    }
+
+    /// Does the same for nodes that take over from another version: they repeat its events, and
+    /// speak with nodes of an older evc that still run it.
+    ///
+    /// # Errors
+    /// As for [`Cluster::bind`].
+    pub async fn bind_from(
+        config: &Config,
+        schema: S,
+        nodes: Vec<(Loc, Option<P>)>,
+        options: Options,
+        predecessor: Predecessor,
+    ) -> Result<Self, RunError> {
+        Self::bind_with(config, schema, nodes, options, Some(predecessor), &[]).await
     }
 
     /// Does the same for nodes of which some lie.
@@ -116,6 +138,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         schema: S,
         nodes: Vec<(Loc, Option<P>)>,
         options: Options,
+        predecessor: Option<Predecessor>,
         liars: &[Loc],
     ) -> Result<Self, RunError> {
         if nodes.is_empty() {
@@ -146,6 +169,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             nodes: Vec::new(),
             schema: Arc::clone(&schema),
             keys: PublicKeys::of(config, schema.fingerprint())?,
+            predecessor,
+            old: None,
             observer: Arc::clone(&options.observer),
             clients: BTreeMap::new(),
             first,
@@ -165,8 +190,30 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         Ok(cluster)
     }
 
+    /// What a node begins with, from its folder if it has one, and what it knows about versions.
+    fn start(
+        &mut self,
+        config: &Config,
+        schema: &S,
+        (at, process): (Loc, Option<P>),
+        first: Vec<P::Msg>,
+        options: &Options,
+    ) -> Result<(Start<P>, Arc<Versions>), DataError> {
+        let predecessor = self.predecessor.as_ref();
+        let mut start = match (options.data.as_deref(), process) {
+            (Some(folder), Some(process)) => {
+                Start::open(folder, Restorer { at, config, schema, process, predecessor }, first)?
+            }
+            (_, process) => Start::new(process, first, self.first),
+        };
+        let node = upgrade::Node { at, config, table: Table::of(schema), predecessor };
+        let versions = Arc::new(node.versions(&mut start, &self.keys)?);
+        self.old = versions.old.as_deref().cloned();
+        Ok((start, versions))
+    }
+
     async fn prepare(
-        &self,
+        &mut self,
         config: &Config,
         schema: &Arc<S>,
         (loc, process): (Loc, Option<P>),
@@ -178,20 +225,16 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         }
         let (security, fingerprint) = (Security::of(config, loc)?, schema.fingerprint());
         let signers = Arc::new(Signers::new(loc, Arc::clone(&self.keys)));
-        let signer = Signer::of(config, loc, fingerprint)?;
+        let signer = Signer::of(config, loc, fingerprint)?.map(Arc::new);
         let address = options.listen.as_deref().map(Address::fixed);
         let address = address.unwrap_or_else(|| self.addresses.follow(loc));
         let socket = listen(loc, address.now()).await?;
         let watch = self.watch(config, loc, options);
         let ((sender, inbox), (door, near)) = (inbox(), Door::new());
-        let start = match (options.data.as_deref(), process) {
-            (Some(folder), Some(process)) => {
-                let (schema, signs) = (&**schema, signer.is_some());
-                let opening = Opening { folder, at: loc, config, schema, signs, process };
-                Start::open(opening, first).map_err(|source| RunError::Data { loc, source })?
-            }
-            (_, process) => Start::new(process, first, self.first),
-        };
+        let started = self.start(config, schema, (loc, process), first, options);
+        let (start, versions) = started.map_err(|source| RunError::Data { loc, source })?;
+        let keys = Arc::clone(&self.keys);
+        let speaker = Speaker { versions: Arc::clone(&versions), keys, signer: signer.clone() };
         let welcome = self.welcome(config, loc, &start.contacts.met);
         let hello = welcome.hello(start.serial);
         // Logs and traces contain every message, and need all signatures.
@@ -201,6 +244,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             address,
             near,
             welcome,
+            versions,
             security: security.clone(),
             signers: Arc::clone(&signers),
             schema: Arc::clone(schema),
@@ -209,7 +253,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             stopping: self.stopper.stopping(),
             leaves_doubts: schema.has_signed_values() && !keeps_all,
         };
-        let routes = routes(config, &self.addresses, hello, &security, &start);
+        let routes = routes(config, &self.addresses, hello, &security, &speaker, &start);
         let node = Node {
             watch,
             process: start.process,
@@ -319,7 +363,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let route = move |to| (hello(to), doors.get(&to).cloned());
         let (schema, stopping) = (&self.schema, self.stopper.stopping());
         let (addresses, keys) = (&self.addresses, &self.keys);
-        Reach { config, schema, keys, watch, stopping, addresses, route }
+        Reach { config, schema, keys, old: self.old.as_ref(), watch, stopping, addresses, route }
     }
 
     /// How nodes of this program reach each node.
@@ -435,6 +479,7 @@ fn routes<P: Process>(
     addresses: &Addresses,
     hello: Hello,
     security: &Security,
+    speaker: &Speaker,
     start: &Start<P>,
 ) -> Vec<(Route, bool)> {
     // Peers have to know the node to notice if it forgets something.
@@ -446,7 +491,10 @@ fn routes<P: Process>(
         let (address, security) = (addresses.follow(place.loc), security.clone());
         let stays_connected = !place.external;
         let at_once = is_lasting && stays_connected;
-        (Route { hello, address, security, door: None, at_once, stays_connected }, place.external)
+        let speaker = speaker.clone();
+        let route =
+            Route { hello, speaker, address, security, door: None, at_once, stays_connected };
+        (route, place.external)
     };
     config.places.iter().filter(|place| place.loc != hello.from).map(route).collect()
 }

@@ -37,6 +37,8 @@ pub struct Config {
     /// Whether a node may restart. If not, the others refuse a restarted node, because it has lost
     /// its state.
     pub restart: bool,
+    /// The parts of an older version's state that may be lost.
+    pub drop: Vec<String>,
     /// The locations, in the order of the file.
     pub places: Vec<Place>,
     /// The parameters, in the order of the file.

@@ -11,6 +11,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use evc_runtime::upgrade::Table;
 use evc_runtime::{Loc, Schema};
 use tokio::task::JoinSet;
 
@@ -21,11 +22,12 @@ use crate::connection::Door;
 use crate::frame;
 use crate::handshake::Hello;
 use crate::inbox::{Delivery, Inbox, Near};
-use crate::link::{Link, Route};
+use crate::link::{Link, Route, Speaker};
 use crate::observe::{Loss, Watch};
 use crate::security::Security;
 use crate::signing::{PublicKeys, Signer, Signers};
 use crate::stop::Stopping;
+use crate::versions::Versions;
 
 /// An external location within the program of some nodes, while these run; created by
 /// [`Cluster::client`](crate::Cluster::client).
@@ -53,11 +55,19 @@ pub(crate) struct Reach<'a, S, F> {
     pub config: &'a Config,
     pub schema: &'a Arc<S>,
     pub keys: &'a Arc<PublicKeys>,
+    /// The messages of the version that the nodes take over from.
+    pub old: Option<&'a Table>,
     pub watch: Watch,
     pub stopping: Stopping,
     pub addresses: &'a Addresses,
     /// Its introduction to each location, and the dialers of nodes in this program.
     pub route: F,
+}
+
+impl<S: Schema, F> Reach<'_, S, F> {
+    fn versions(&self) -> Versions {
+        Versions::of_client(Table::of(&**self.schema), self.old.cloned())
+    }
 }
 
 impl<S: Schema> Sender<S> {
@@ -75,12 +85,21 @@ impl<S: Schema> Sender<S> {
             }
             false => None,
         };
+        let versions = Arc::new(reach.versions());
+        let speaker = Speaker { versions, keys: Arc::clone(reach.keys), signer: None };
         let (mut tasks, mut links) = (JoinSet::new(), BTreeMap::new());
         for place in reach.config.places.iter().filter(|place| !place.external) {
             let (hello, door) = (reach.route)(place.loc);
             let (address, security) = (reach.addresses.follow(place.loc), security.clone());
-            let route =
-                Route { hello, address, security, door, at_once: false, stays_connected: false };
+            let route = Route {
+                hello,
+                speaker: speaker.clone(),
+                address,
+                security,
+                door,
+                at_once: false,
+                stays_connected: false,
+            };
             let (link, work) = Link::new(route, reach.watch.clone(), reach.stopping.clone());
             tasks.spawn(work);
             links.insert(place.loc, link);
@@ -109,8 +128,9 @@ impl<S: Schema> EmbeddedClient<S> {
         F: Fn(Loc) -> (Hello, Option<Door>),
     {
         let (watch, stopping) = (reach.watch.clone(), reach.stopping.clone());
-        let (listener, inbox) =
+        let (mut listener, inbox) =
             listen(reach.config, reach.schema, reach.keys, watch, stopping).await?;
+        listener.versions = Arc::new(reach.versions());
         let (near, mut listening) = (listener.inbox.near(), JoinSet::new());
         listening.spawn(listener.run());
         Ok((Self { sender: Sender::open(&reach)?, inbox, _listening: listening }, near))

@@ -102,7 +102,7 @@ fn truncated(error: std::io::Error) -> FrameError {
 
 /// The payload of the first frame and the remaining bytes, if the frame is complete and has a valid
 /// length.
-fn split(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
+pub(crate) fn split(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     let (length, rest) = bytes.split_first_chunk()?;
     let length = u32::from_be_bytes(*length) as usize;
     if length > PAYLOAD_BYTES_MAX { None } else { rest.split_at_checked(length) }
@@ -116,6 +116,15 @@ pub(crate) fn whole(bytes: &[u8]) -> (usize, usize) {
         frames += 1;
     }
     (bytes.len() - rest.len(), frames)
+}
+
+/// Appends the frame of a payload that is known not to be too long.
+pub(crate) fn append(bytes: &mut Vec<u8>, encode: impl FnOnce(&mut Vec<u8>)) {
+    let start = bytes.len();
+    bytes.extend([0; LENGTH_BYTES]);
+    encode(bytes);
+    let length = (bytes.len() - start - LENGTH_BYTES) as u32;
+    bytes.splice(start..start + LENGTH_BYTES, length.to_be_bytes());
 }
 
 /// The frame whose payload `encode` appends.

@@ -5,7 +5,7 @@
 //! ```text
 //! offset  bytes  what
 //!      0      4  magic: the characters `evml`
-//!      4      2  protocol version: 3 if messages can contain signed values, otherwise 2
+//!      4      2  protocol version: 4
 //!      6     16  fingerprint of the specification's messages (`Schema::fingerprint`)
 //!     22      8  run of the dialling side, a number by chance that it keeps until it ends
 //!     30      8  number of the message that comes first, among all from here to there in that run
@@ -13,7 +13,12 @@
 //!     39      n  name of the location that dials, UTF-8
 //!   39+n      1  length m of the next name
 //!   40+n      m  name of the location it wants to reach, UTF-8
+//! 40+n+m      1  purpose: 0 for messages; 1 to 3 are the steps of a [switch](crate::switch)
+//! 41+n+m     33  introduction
 //! ```
+//!
+//! An *introduction* is one byte for how far a node has come in a switch, the digest of its
+//! specification's version, and that of the version before it. 0 is an unknown version.
 //!
 //! Messages are counted from 0 without gaps, so the run and the number identify every message.
 //! Traces use this, and a node skips the messages of another node that it has already received. If
@@ -25,10 +30,18 @@
 //! offset  bytes  what
 //!      0      4  magic: the characters `evml`
 //!      4      2  protocol version
-//!      6      1  0: accepted, the answer ends here; 1: refused
-//!      7      2  length n of the reason
+//!      6      1  0: accepted, and an introduction follows; 1: refused; 2: the fingerprints differ
+//!      7      2  if refused: length n of the reason
 //!      9      n  the reason, text for people, UTF-8, at most 1024 bytes
 //! ```
+//!
+//! If the fingerprints differ, the accepting side sends its [table](Table) of messages, and the
+//! connecting side its own, each behind its length in 4 bytes. Then the accepting side answers
+//! again. Frames have the numbers and the fingerprint of the accepting side.
+//!
+//! The *plain* handshake of the versions 2 and 3 has no purpose, introductions or tables. Nodes
+//! accept it with their own fingerprint and with that of their
+//! [predecessor](crate::Predecessor), and try both if a peer refuses the version 4.
 //!
 //! A connection that does not start with the magic is closed without an answer. After an
 //! acceptance, the connecting side sends [frames](crate::frame), and the accepting side sends
@@ -42,34 +55,41 @@
 //! hello must be one of the certificate. A node with TLS answers a plain hello with a refusal; one
 //! without TLS answers a TLS handshake with the alert `handshake_failure`.
 
+mod error;
+mod lasting;
 #[cfg(test)]
 mod tests;
 #[cfg(feature = "tls")]
 mod tls_error;
 
-use std::collections::BTreeMap;
-use std::hash::{BuildHasher, Hasher};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 use std::time::Duration;
 
 use evc_runtime::Loc;
+use evc_runtime::upgrade::{Conflict, Table};
+use evc_runtime::wire::Reader;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::timeout;
 
-use crate::connection::GONE;
+use crate::lineage::Stage;
+use crate::versions::{Introduction, Purpose, Versions};
+use error::shown;
+
+pub use error::{HANDSHAKE_TIME_MAX, HandshakeError};
+pub use lasting::{Lasting, Serial};
 
 /// The first bytes of a connection.
 pub const MAGIC: [u8; 4] = *b"evml";
 
-/// The protocol version of nodes whose messages can contain signed values, or cannot. In version 2,
-/// such a value had a signature of its own.
+/// The version of the protocol that nodes speak.
+pub const VERSION: u16 = 4;
+
+/// The version of the plain handshake, for messages that can contain signed values, or cannot. In
+/// version 2, such a value had a signature of its own.
 #[must_use]
 pub const fn version(has_signed_values: bool) -> u16 {
     if has_signed_values { 3 } else { 2 }
 }
-
-/// How long a handshake may take.
-pub const HANDSHAKE_TIME_MAX: Duration = Duration::from_secs(5);
 
 /// The byte with which the accepting side confirms all frames.
 pub const TAKEN: u8 = 1;
@@ -87,202 +107,18 @@ const TLS_START: [u8; 2] = [0x16, 3];
 /// The fatal alert `handshake_failure` of TLS.
 const TLS_REFUSAL: [u8; 7] = [0x15, 3, 3, 0, 2, 2, 40];
 
-/// The bit in the number of a run that says that the node keeps its state on disk.
-const LASTING: u64 = 1 << 53;
-
 const ACCEPTED: u8 = 0;
 const REFUSED: u8 = 1;
+const COMPARE: u8 = 2;
 
-/// Why a handshake failed. Names and reasons from the peer are escaped.
-#[derive(Debug, thiserror::Error)]
-pub enum HandshakeError {
-    /// The connection failed or ended.
-    #[error("the connection was cut: {0}")]
-    Cut(std::io::Error),
-    /// The two sides do not agree on TLS, or one rejects the other's certificate.
-    #[error("{0}")]
-    Tls(String),
-    /// The peer uses TLS, but this side does not.
-    #[error("the peer speaks TLS, but the configuration here has no table [tls]")]
-    UnwantedTls,
-    /// The peer does not use TLS, but this side does.
-    #[error("the peer does not speak TLS, but the configuration here has a table [tls]")]
-    WithoutTls,
-    /// The peer claims to be a location that is not in its certificate.
-    #[error("the peer says it is `{0}`, but its certificate is not for that location")]
-    NotCertified(Loc),
-    /// The handshake was not complete in time.
-    #[error("no handshake within {} s", HANDSHAKE_TIME_MAX.as_secs())]
-    TimedOut,
-    /// The peer does not speak this protocol.
-    #[error("the peer does not speak the protocol of evml nodes")]
-    Magic,
-    /// The peer speaks another version of it.
-    #[error("the peer speaks version {theirs} of the protocol, this node version {ours}")]
-    Version {
-        /// The peer's version.
-        theirs: u16,
-        /// The version here.
-        ours: u16,
-    },
-    /// The peer runs a specification with other messages.
-    #[error(
-        "the peer's messages have the fingerprint {theirs:032x}, this node's {ours:032x}: \
-         the two run different specifications"
-    )]
-    Fingerprint {
-        /// The peer's fingerprint.
-        theirs: u128,
-        /// The fingerprint here.
-        ours: u128,
-    },
-    /// The peer claims to be a location that is not in the configuration.
-    #[error("the peer says it is `{0}`, which the configuration does not have")]
-    UnknownPeer(String),
-    /// The peer wants to reach another location.
-    #[error("the peer wants to reach `{wanted}`, but this is `{here}`")]
-    WrongPlace {
-        /// The location the peer wants to reach.
-        wanted: String,
-        /// The location of this side.
-        here: Loc,
-    },
-    /// The peer has restarted, which the configuration forbids.
-    #[error(
-        "`{0}` was started again and has forgotten what it did, which `restart = false` in the \
-         configuration forbids"
-    )]
-    Restarted(Loc),
-    /// The peer kept its state on disk, and was started without it.
-    #[error(
-        "`{0}` was started without the data folder that it had, and has forgotten what it did; it \
-         can come back only with that folder"
-    )]
-    Lost(Loc),
-    /// The peer keeps its state on disk, and was started with an old one.
-    #[error(
-        "`{0}` was started with an old copy of its data folder, and has forgotten what it did since \
-         then; it can come back only with the newest one"
-    )]
-    Old(Loc),
-    /// The accepting peer refused.
-    #[error(
-        "the peer (protocol version {theirs}) refused this node (protocol version {ours}, \
-         fingerprint {fingerprint:032x}): {reason}"
-    )]
-    Refused {
-        /// The peer's version of the protocol.
-        theirs: u16,
-        /// The version here.
-        ours: u16,
-        /// The fingerprint here.
-        fingerprint: u128,
-        /// The reason it gave.
-        reason: String,
-    },
-    /// The answer is invalid.
-    #[error("the peer's answer is neither an acceptance nor a refusal")]
-    Answer,
-}
-
-impl From<std::io::Error> for HandshakeError {
-    fn from(error: std::io::Error) -> Self {
-        #[cfg(feature = "tls")]
-        if let Some(reason) = tls_error::reason(&error) {
-            return Self::Tls(shown(&reason));
-        }
-        if error.kind() == std::io::ErrorKind::UnexpectedEof {
-            return Self::Cut(std::io::Error::new(error.kind(), GONE));
-        }
-        Self::Cut(error)
-    }
-}
-
-impl HandshakeError {
-    /// Whether to send the reason to the peer.
-    fn is_refusal(&self) -> bool {
-        match self {
-            Self::Version { .. }
-            | Self::Fingerprint { .. }
-            | Self::UnknownPeer(_)
-            | Self::WrongPlace { .. }
-            | Self::UnwantedTls
-            | Self::WithoutTls
-            | Self::NotCertified(_)
-            | Self::Restarted(_)
-            | Self::Lost(_)
-            | Self::Old(_) => true,
-            Self::Cut(_)
-            | Self::TimedOut
-            | Self::Magic
-            | Self::Refused { .. }
-            | Self::Answer
-            | Self::Tls(_) => false,
-        }
-    }
-
-    /// The reason from the peer's point of view: its *this node* is our peer.
-    fn reason(&self) -> String {
-        match self {
-            Self::Version { theirs, ours } => {
-                format!("protocol version {ours} is spoken here, not {theirs}")
-            }
-            Self::Fingerprint { theirs, ours } => format!(
-                "messages with the fingerprint {ours:032x} are spoken here, not {theirs:032x}: \
-                 the two nodes run different specifications"
-            ),
-            Self::UnknownPeer(name) => {
-                format!("the configuration here has no location `{name}`")
-            }
-            Self::WrongPlace { here, .. } => format!("this is `{here}`"),
-            Self::WithoutTls => {
-                "TLS is spoken here: the configuration needs a table [tls]".to_owned()
-            }
-            Self::NotCertified(loc) => format!("the certificate is not for `{loc}`"),
-            Self::Cut(_)
-            | Self::TimedOut
-            | Self::Magic
-            | Self::Refused { .. }
-            | Self::Answer
-            | Self::Tls(_)
-            | Self::Restarted(_)
-            | Self::Lost(_)
-            | Self::Old(_)
-            | Self::UnwantedTls => self.to_string(),
-        }
-    }
-}
-
-/// Identifies one of the messages from one location to another.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Serial {
-    /// The run of the sender's program: a random number.
-    pub run: u64,
-    /// The number of earlier messages on the same link in that run.
-    pub number: u64,
-}
-
-impl Serial {
-    /// The first message of a new run.
-    pub fn begin() -> Self {
-        // The standard library's source of randomness without a dependency. Readers of traces may
-        // support only numbers of 53 bits.
-        let chance = std::collections::hash_map::RandomState::new().build_hasher().finish();
-        Self { run: chance >> 11, number: 0 }
-    }
-
-    /// The first message of a node that keeps its state on disk. Others recognise this by the
-    /// number.
-    pub fn lasting() -> Self {
-        let Self { run, number } = Self::begin();
-        Self { run: run | LASTING, number }
-    }
-}
+/// The greatest length of a table of messages in bytes, and the greatest number of its messages.
+const TABLE_BYTES_MAX: u32 = 1 << 20;
+const TABLE_MESSAGES_MAX: usize = 1 << 12;
 
 /// The hello of the connecting side.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Hello {
-    /// The [version] of the protocol.
+    /// The [version] of the plain handshake.
     pub version: u16,
     /// The fingerprint of its messages.
     pub fingerprint: u128,
@@ -297,7 +133,7 @@ pub struct Hello {
 /// What the accepting side requires.
 #[derive(Clone, Debug)]
 pub struct Welcome {
-    /// The [version] of the protocol.
+    /// The [version] of the plain handshake.
     pub version: u16,
     /// The fingerprint of its messages.
     pub fingerprint: u128,
@@ -317,68 +153,6 @@ impl Welcome {
     }
 }
 
-/// Detects nodes that have forgotten their state: the run of each location that was seen, and the
-/// number of its next message.
-#[derive(Clone, Debug, Default)]
-pub struct Lasting {
-    runs: Arc<BTreeMap<Loc, Mutex<Option<Serial>>>>,
-    /// Whether nodes without a data folder may restart.
-    may_restart: bool,
-}
-
-impl Lasting {
-    /// Creates it for those locations.
-    pub fn new(locs: impl IntoIterator<Item = Loc>, may_restart: bool) -> Self {
-        let runs = Arc::new(locs.into_iter().map(|loc| (loc, Mutex::default())).collect());
-        Self { runs, may_restart }
-    }
-
-    /// Notes the next message of a location, unless another run of it has connected since.
-    pub(crate) fn note(&self, loc: Loc, next: Serial) {
-        let Some(known) = self.runs.get(&loc) else { return };
-        let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(known) = known.as_mut().filter(|known| known.run == next.run) {
-            known.number = known.number.max(next.number);
-        }
-    }
-
-    /// How many messages of a location, from `first` on, have already been received.
-    pub(crate) fn duplicates(&self, loc: Loc, first: Serial) -> u64 {
-        let Some(known) = self.runs.get(&loc) else { return 0 };
-        match *known.lock().unwrap_or_else(PoisonError::into_inner) {
-            Some(next) if next.run == first.run => next.number.saturating_sub(first.number),
-            _ => 0,
-        }
-    }
-
-    /// Notes the next message of a location that was seen before this program started.
-    pub(crate) fn remember(&self, loc: Loc, next: Serial) {
-        if let Some(known) = self.runs.get(&loc) {
-            *known.lock().unwrap_or_else(PoisonError::into_inner) = Some(next);
-        }
-    }
-
-    /// Checks whether a location may connect with that message as the next one.
-    fn admit(&self, loc: Loc, next: Serial) -> Result<(), HandshakeError> {
-        let Some(known) = self.runs.get(&loc) else { return Ok(()) };
-        let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
-        match *known {
-            Some(before) if before.run & LASTING != 0 => {
-                if before.run != next.run {
-                    return Err(HandshakeError::Lost(loc));
-                }
-                if before.number > next.number {
-                    return Err(HandshakeError::Old(loc));
-                }
-            }
-            Some(before) if before.run == next.run => {}
-            Some(_) if !self.may_restart => return Err(HandshakeError::Restarted(loc)),
-            _ => *known = Some(next),
-        }
-        Ok(())
-    }
-}
-
 /// The peer's authenticated identity.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Proof {
@@ -390,7 +164,24 @@ pub enum Proof {
     Of(Vec<Loc>),
 }
 
-/// Handshake of the connecting side.
+/// What a handshake has found out about the peer.
+#[derive(Clone, Debug)]
+pub(crate) struct Met {
+    pub introduction: Introduction,
+    /// The table by which the frames of the connection are encoded.
+    pub table: Arc<Table>,
+    /// Whether the handshake was plain, as those of an older evc are.
+    pub is_plain: bool,
+}
+
+impl Met {
+    /// A peer that has taken part in a plain handshake for this table.
+    pub fn plain(table: Arc<Table>) -> Self {
+        Self { introduction: Introduction::default(), table, is_plain: true }
+    }
+}
+
+/// Plain handshake of the connecting side.
 ///
 /// # Errors
 /// If the peer refuses, is not a node, fails, or takes too long.
@@ -398,25 +189,75 @@ pub async fn dial(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     hello: Hello,
 ) -> Result<(), HandshakeError> {
-    let shake = async {
-        stream.write_all(&hello_bytes(hello)).await?;
-        stream.flush().await?;
-        let (theirs, ours) = (read_start(stream).await?, hello.version);
-        match stream.read_u8().await? {
-            ACCEPTED if theirs == ours => Ok(()),
-            ACCEPTED => Err(HandshakeError::Version { theirs, ours }),
-            REFUSED => {
-                let (fingerprint, reason) = (hello.fingerprint, shown(&read_reason(stream).await?));
-                Err(HandshakeError::Refused { theirs, ours, fingerprint, reason })
-            }
+    in_time(async {
+        send(stream, &hello_bytes(hello)).await?;
+        match read_answer(stream, hello).await? {
+            ACCEPTED => Ok(()),
             _ => Err(HandshakeError::Answer),
         }
-    };
+    })
+    .await
+}
+
+/// Handshake of the connecting side.
+pub(crate) async fn introduce(
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    hello: Hello,
+    versions: &Versions,
+    purpose: Purpose,
+) -> Result<Met, HandshakeError> {
+    let hello = Hello { version: VERSION, ..hello };
+    in_time(async {
+        let mut bytes = hello_bytes(hello);
+        bytes.push(purpose as u8);
+        push_introduction(&mut bytes, versions.introduction());
+        send(stream, &bytes).await?;
+        let mut table = Arc::clone(&versions.table);
+        let mut answer = read_answer(stream, hello).await?;
+        if answer == COMPARE {
+            table = Arc::new(read_table(stream).await?);
+            send(stream, &table_bytes(&versions.table)).await?;
+            answer = read_answer(stream, hello).await?;
+        }
+        if answer != ACCEPTED {
+            return Err(HandshakeError::Answer);
+        }
+        let introduction = read_introduction(stream).await?;
+        versions.admit(hello.to, introduction).map_err(HandshakeError::Incompatible)?;
+        Ok(Met { introduction, table, is_plain: false })
+    })
+    .await
+}
+
+async fn in_time<T>(
+    shake: impl Future<Output = Result<T, HandshakeError>>,
+) -> Result<T, HandshakeError> {
     timeout(HANDSHAKE_TIME_MAX, shake).await.unwrap_or(Err(HandshakeError::TimedOut))
 }
 
-/// Handshake of the accepting side. Returns the hello if `proof` confirms its location. A peer that
-/// speaks the protocol but is refused is told the reason.
+async fn send(stream: &mut (impl AsyncWrite + Unpin), bytes: &[u8]) -> std::io::Result<()> {
+    stream.write_all(bytes).await?;
+    stream.flush().await
+}
+
+/// Reads the start of an answer that is no refusal.
+async fn read_answer(
+    stream: &mut (impl AsyncRead + Unpin),
+    hello: Hello,
+) -> Result<u8, HandshakeError> {
+    let (theirs, ours) = (read_start(stream).await?, hello.version);
+    match stream.read_u8().await? {
+        REFUSED => {
+            let (fingerprint, reason) = (hello.fingerprint, shown(&read_reason(stream).await?));
+            Err(HandshakeError::Refused { theirs, ours, fingerprint, reason })
+        }
+        ACCEPTED if theirs != ours => Err(HandshakeError::Version { theirs, ours }),
+        answer => Ok(answer),
+    }
+}
+
+/// Handshake of an accepting side that knows only its own messages. Returns the hello if `proof`
+/// confirms its location. A peer that speaks the protocol but is refused is told the reason.
 ///
 /// # Errors
 /// If the peer cannot be accepted, is not a node, fails, or takes too long.
@@ -425,20 +266,35 @@ pub async fn accept(
     welcome: &Welcome,
     proof: &Proof,
 ) -> Result<Hello, HandshakeError> {
-    let shake = async {
-        let judged = judge(stream, welcome, proof).await;
-        let mut answer = start(welcome.version);
+    let table = Table { fingerprint: welcome.fingerprint, messages: Vec::new() };
+    let (hello, _) = greet(stream, welcome, &Versions::of_client(table, None), proof).await?;
+    Ok(hello)
+}
+
+/// Handshake of the accepting side. Otherwise the same as [`accept`].
+pub(crate) async fn greet(
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    welcome: &Welcome,
+    versions: &Versions,
+    proof: &Proof,
+) -> Result<(Hello, Met), HandshakeError> {
+    let judged = in_time(async {
+        let judged = judge(stream, welcome, versions, proof).await;
+        let mut answer = start(judged.as_ref().map_or(VERSION, |(hello, _)| hello.version));
         match &judged {
-            Ok(_) => answer.push(ACCEPTED),
+            Ok((_, met)) if met.is_plain => answer.push(ACCEPTED),
+            Ok(_) => {
+                answer.push(ACCEPTED);
+                push_introduction(&mut answer, versions.introduction());
+            }
             Err(HandshakeError::UnwantedTls) => answer = TLS_REFUSAL.to_vec(),
             Err(error) if error.is_refusal() => push_refusal(&mut answer, &error.reason()),
             Err(_) => return judged,
         }
-        stream.write_all(&answer).await?;
-        stream.flush().await?;
+        send(stream, &answer).await?;
         judged
-    };
-    let judged = timeout(HANDSHAKE_TIME_MAX, shake).await.unwrap_or(Err(HandshakeError::TimedOut));
+    })
+    .await;
     if judged.as_ref().is_err_and(HandshakeError::is_refusal) {
         linger(stream).await;
     }
@@ -458,26 +314,32 @@ pub(crate) async fn linger(stream: &mut (impl AsyncRead + AsyncWrite + Unpin)) {
 }
 
 async fn judge(
-    stream: &mut (impl AsyncRead + Unpin),
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     welcome: &Welcome,
+    versions: &Versions,
     proof: &Proof,
-) -> Result<Hello, HandshakeError> {
-    let theirs = read_start(stream).await?;
+) -> Result<(Hello, Met), HandshakeError> {
+    let spoken = read_start(stream).await?;
     // Before anything else is read from an unauthenticated peer.
     if *proof == Proof::Missing {
         return Err(HandshakeError::WithoutTls);
     }
-    let version = welcome.version;
-    if theirs != version {
-        return Err(HandshakeError::Version { theirs, ours: version });
+    if ![version(false), version(true), VERSION].contains(&spoken) {
+        return Err(HandshakeError::Version { theirs: spoken, ours: VERSION });
     }
-    let theirs = stream.read_u128().await?;
+    let fingerprint = stream.read_u128().await?;
     let first = Serial { run: stream.read_u64().await?, number: stream.read_u64().await? };
     let from = read_name(stream).await?;
     let wanted = read_name(stream).await?;
-    if theirs != welcome.fingerprint {
-        return Err(HandshakeError::Fingerprint { theirs, ours: welcome.fingerprint });
-    }
+    let (purpose, met) = match spoken {
+        VERSION => {
+            let purpose =
+                Purpose::numbered(stream.read_u8().await?).ok_or(HandshakeError::Magic)?;
+            let (introduction, table) = (read_introduction(stream).await?, &versions.table);
+            (purpose, Met { introduction, table: Arc::clone(table), is_plain: false })
+        }
+        _ => (Purpose::Messages, Met::plain(plain_table(welcome, versions, spoken, fingerprint)?)),
+    };
     if wanted != welcome.at.name() {
         return Err(HandshakeError::WrongPlace { wanted: shown(&wanted), here: welcome.at });
     }
@@ -488,8 +350,86 @@ async fn judge(
         Proof::Of(locs) if locs.contains(&from) => {}
         Proof::Of(_) | Proof::Missing => return Err(HandshakeError::NotCertified(from)),
     }
+    if fingerprint != met.table.fingerprint {
+        if versions.table.messages.is_empty() {
+            return Err(HandshakeError::Fingerprint {
+                theirs: fingerprint,
+                ours: welcome.fingerprint,
+            });
+        }
+        send(stream, &[start(VERSION), vec![COMPARE], table_bytes(&versions.table)].concat())
+            .await?;
+        compare(&versions.table, &read_table(stream).await?)?;
+    }
+    versions.admit(from, met.introduction).map_err(HandshakeError::Incompatible)?;
     welcome.lasting.admit(from, first)?;
-    Ok(Hello { version, fingerprint: theirs, from, to: welcome.at, first })
+    versions.serve(purpose, from, met.introduction).await.map_err(HandshakeError::Incompatible)?;
+    Ok((Hello { version: spoken, fingerprint, from, to: welcome.at, first }, met))
+}
+
+/// The table that a plain hello stands for.
+fn plain_table(
+    welcome: &Welcome,
+    versions: &Versions,
+    spoken: u16,
+    fingerprint: u128,
+) -> Result<Arc<Table>, HandshakeError> {
+    let (table, expected) = match &versions.old {
+        _ if fingerprint == welcome.fingerprint => (&versions.table, welcome.version),
+        Some(old) if fingerprint == old.fingerprint => (old, version(old.has_signed_values())),
+        _ => {
+            return Err(HandshakeError::Fingerprint {
+                theirs: fingerprint,
+                ours: welcome.fingerprint,
+            });
+        }
+    };
+    if spoken != expected {
+        return Err(HandshakeError::Version { theirs: spoken, ours: expected });
+    }
+    compare(&versions.table, table).map(|()| Arc::clone(table))
+}
+
+/// Checks that the nodes with two tables of messages can work together.
+pub(crate) fn compare(ours: &Table, theirs: &Table) -> Result<(), HandshakeError> {
+    match ours.compare(theirs).conflicts.first() {
+        None => Ok(()),
+        Some(Conflict::Unrelated) => {
+            Err(HandshakeError::Fingerprint { theirs: theirs.fingerprint, ours: ours.fingerprint })
+        }
+        Some(conflict) => Err(HandshakeError::Incompatible(shown(&conflict.to_string()))),
+    }
+}
+
+async fn read_table(stream: &mut (impl AsyncRead + Unpin)) -> Result<Table, HandshakeError> {
+    let too_long = || HandshakeError::Incompatible("a table of messages is too long".to_owned());
+    let length = Some(stream.read_u32().await?).filter(|length| *length <= TABLE_BYTES_MAX);
+    let mut bytes = Vec::new();
+    stream.take(length.ok_or_else(too_long)?.into()).read_to_end(&mut bytes).await?;
+    let table = Table::decode(&mut Reader::new(&bytes)).map_err(|_| HandshakeError::Magic)?;
+    if table.messages.len() > TABLE_MESSAGES_MAX { Err(too_long()) } else { Ok(table) }
+}
+
+fn table_bytes(table: &Table) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    table.encode(&mut bytes);
+    [&u32::try_from(bytes.len()).unwrap_or(u32::MAX).to_be_bytes(), &bytes[..]].concat()
+}
+
+async fn read_introduction(
+    stream: &mut (impl AsyncRead + Unpin),
+) -> Result<Introduction, HandshakeError> {
+    Ok(Introduction {
+        stage: Stage::numbered(stream.read_u8().await?).ok_or(HandshakeError::Magic)?,
+        version: stream.read_u128().await?,
+        predecessor: stream.read_u128().await?,
+    })
+}
+
+fn push_introduction(bytes: &mut Vec<u8>, introduction: Introduction) {
+    bytes.push(introduction.stage as u8);
+    bytes.extend(introduction.version.to_be_bytes());
+    bytes.extend(introduction.predecessor.to_be_bytes());
 }
 
 /// Reads magic and version, which come first in every version.
@@ -525,28 +465,6 @@ async fn read_text(
     let mut bytes = vec![0; length];
     stream.read_exact(&mut bytes).await?;
     Ok(String::from_utf8_lossy(&bytes).into_owned())
-}
-
-impl HandshakeError {
-    /// Whether another attempt may succeed, because the peer was unavailable rather than
-    /// incompatible.
-    pub fn is_passing(&self) -> bool {
-        matches!(self, Self::Cut(_) | Self::TimedOut)
-    }
-}
-
-/// Escapes all characters in a peer's text that could confuse a terminal or a log.
-fn shown(text: &str) -> String {
-    // Besides control characters, these change the direction of a line or are invisible.
-    let hidden = |c: char| {
-        matches!(c, '\u{200b}'..='\u{200f}' | '\u{2028}'..='\u{202e}')
-            || matches!(c, '\u{2060}'..='\u{206f}' | '\u{feff}')
-    };
-    let escape = |c: char| match c.is_control() || hidden(c) {
-        true => c.escape_default().to_string(),
-        false => c.into(),
-    };
-    text.chars().map(escape).collect()
 }
 
 fn start(version: u16) -> Vec<u8> {

@@ -4,13 +4,17 @@
 //! notes to a [`Store`] (`writer`). Messages that follow from an event are held back until the
 //! event would survive a crash; the node goes on in the meantime. Only messages to itself need not
 //! wait. When the log has become long, the state of the node (`past`) replaces it. When the node
-//! starts again, `replay` lets the process handle the events since then.
+//! starts again, `restore` reads that state, and `replay` lets the process handle the events since
+//! then. Each log begins with a `head`, by which another version recognises it for a `takeover`.
 
 pub(crate) mod entry;
+mod error;
 mod head;
 pub mod history;
 pub(crate) mod past;
 mod replay;
+pub(crate) mod restore;
+mod takeover;
 mod writer;
 
 use std::collections::{BTreeMap, VecDeque};
@@ -18,20 +22,23 @@ use std::path::Path;
 use std::time::Duration;
 
 use evc_runtime::trace::live::Sent;
-use evc_runtime::{Effects, Loc, Process, Schema};
-use evc_store::{Disk, Kept, Store, StoreError};
+use evc_runtime::{Loc, Process, Schema};
+use evc_store::{Disk, Notes, StoreError, Untouched};
 use tokio::sync::mpsc;
 use tokio::time::Instant;
 use tracing::{info, warn};
 
-use crate::config::{Config, file_name};
+use crate::config::file_name;
 use crate::handshake::Serial;
+use crate::lineage::Lineage;
 use entry::Entry;
-use head::Head;
-use history::Happened;
 use past::{Contacts, Past};
-use replay::Replay;
+use restore::{Restored, Restorer};
 use writer::{Progress, Writer};
+
+pub use error::DataError;
+pub use restore::Predecessor;
+pub use takeover::Report;
 
 /// How many bytes of notes may wait when no message waits for them.
 const LAZY_BYTES_MAX: usize = 1 << 16;
@@ -52,71 +59,6 @@ pub(crate) const BYTES_MAX: usize = 16 << 20;
 
 /// How many messages may wait for the disk before the node waits, too.
 const HELD_MAX: usize = 1 << 16;
-
-/// Why a node cannot keep its state.
-#[derive(Debug, thiserror::Error)]
-pub enum DataError {
-    /// The folder cannot be opened.
-    #[error("cannot use the folder `{folder}`: {source}")]
-    Folder {
-        /// The folder.
-        folder: String,
-        /// What the system says.
-        source: std::io::Error,
-    },
-    /// Two programs would write to the same files.
-    #[error("another program uses the folder `{0}`: is the node running already?")]
-    Busy(String),
-    /// The files are damaged, or the system refuses something.
-    #[error("{0}")]
-    Store(#[from] StoreError),
-    /// The folder belongs to another node.
-    #[error("the folder `{folder}` belongs to the node `{owner}`")]
-    Foreign {
-        /// The folder.
-        folder: String,
-        /// Its node.
-        owner: String,
-    },
-    /// A new version of the specification has other states.
-    #[error(
-        "the state in the folder `{folder}` does not fit this version of the specification:\n\
-         {difference}\nStart the old version, or remove the folders of all nodes to begin anew"
-    )]
-    Shape {
-        /// The folder.
-        folder: String,
-        /// The parts of the state that have changed, each on a line.
-        difference: String,
-    },
-    /// The events were handled by another version of the specification.
-    #[error(
-        "the folder `{folder}` contains events that were handled with {what}. With these, the node \
-         could come to another state than the one that others know. Start it once as it was \
-         before, stop it with SIGTERM or Ctrl-C, and then start the new version"
-    )]
-    Changed {
-        /// The folder.
-        folder: String,
-        /// What has changed.
-        what: &'static str,
-    },
-    /// The log contains something that this program does not understand.
-    #[error("the folder `{folder}` cannot be read: {problem}")]
-    Unreadable {
-        /// The folder.
-        folder: String,
-        /// What is wrong.
-        problem: String,
-    },
-}
-
-impl DataError {
-    /// The exit status for this error: that of all problems with files.
-    pub fn exit_code(&self) -> u8 {
-        2
-    }
-}
 
 /// Something that waits until the events before it would survive a crash.
 pub(crate) enum Held<M> {
@@ -156,134 +98,85 @@ pub(crate) struct Journal<M> {
     bytes: usize,
 }
 
-/// What a node needs to open its folder.
-pub(crate) struct Opening<'a, P: Process, S> {
-    pub folder: &'a Path,
-    pub at: Loc,
-    pub config: &'a Config,
-    pub schema: &'a S,
-    /// Whether the node signs its messages.
-    pub signs: bool,
-    pub process: P,
-}
-
 /// A node that goes on.
 pub(crate) struct Reopened<P: Process> {
     pub journal: Journal<P::Msg>,
-    pub past: Past<P>,
-    /// The messages to each external location since the state in the folder.
-    pub outputs: BTreeMap<Loc, VecDeque<P::Msg>>,
+    pub past: Past<P, P::Msg>,
     /// The number by which others recognise the node.
     pub run: u64,
     pub is_new: bool,
+    pub lineage: Lineage,
+    /// What writes the [`Lineage::agreement`].
+    pub notes: Notes<Disk>,
 }
 
-/// What a folder contains.
-struct Restored<P: Process> {
-    past: Past<P>,
-    outputs: BTreeMap<Loc, VecDeque<P::Msg>>,
-    /// How many events the stored state comprises.
-    comprised: u64,
-}
-
-impl<P: Process, S: Schema<Msg = P::Msg>> Opening<'_, P, S> {
-    /// Opens the folder and restores what the node was doing.
-    ///
-    /// # Errors
-    /// If the folder cannot be used, is damaged, or belongs to another specification.
-    pub fn open(self) -> Result<Reopened<P>, DataError> {
-        let (at, started) = (self.at, Instant::now());
-        let folder = self.folder.join(file_name(at));
-        let shown = folder.display().to_string();
-        let disk = Disk::open(&folder).map_err(|source| match source.kind() {
-            std::io::ErrorKind::WouldBlock => DataError::Busy(shown.clone()),
-            _ => DataError::Folder { folder: shown.clone(), source },
-        })?;
-        let (mut store, kept) = Store::open(disk, Serial::lasting().run)?;
-        kept.notices.iter().for_each(|notice| warn!("{at}: {notice}"));
-        let storage = self.process.storage();
-        let head = Head::of(at, self.config, self.schema.fingerprint(), self.signs, &storage);
-        let is_new = kept.run.is_none();
-        let batches = kept.logs.iter().flat_map(|log| &log.batches);
-        let bytes = batches.map(Vec::len).sum();
-        let Restored { past, outputs, comprised } = self.restore(&shown, &head, kept, None)?;
-        match is_new {
-            true => info!("{at}: keeps its state in `{shown}`"),
-            false => info!(
-                "{at}: goes on after {} events, restored from `{shown}` in {} ms",
-                past.events,
-                started.elapsed().as_millis()
-            ),
-        }
-        if let Err(why) = &storage.shape {
-            warn!(
-                "{at}: its state cannot be stored, because {why}. So the node keeps all events, and \
-                 takes longer to start with each"
-            );
-        }
-        let head = head.bytes();
-        store.begin(&head)?;
-        store.notices().iter().for_each(|notice| warn!("{at}: {notice}"));
-        let run = store.run();
-        let writer = Writer::start(at, head, store)
-            .map_err(|source| DataError::Folder { folder: shown, source })?;
-        let journal = Journal {
-            writer,
-            notes: Vec::new(),
-            entries: 0,
-            appended: 0,
-            backlog_bytes: 0,
-            is_urgent: false,
-            due: None,
-            held: VecDeque::new(),
-            contacts: past.contacts.clone(),
-            began: Instant::now(),
-            age_before: past.age,
-            age: past.age,
-            is_stored: storage.shape.is_ok(),
-            since: past.events - comprised,
-            bytes,
-        };
-        Ok(Reopened { journal, past, outputs, run, is_new })
+/// Opens the folder of a node, and restores what it was doing. If that is refused, nothing in the
+/// folder changes.
+///
+/// # Errors
+/// If the folder cannot be used, is damaged, or does not fit the specification.
+pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
+    folder: &Path,
+    restorer: Restorer<'_, P, S>,
+) -> Result<Reopened<P>, DataError> {
+    let (at, schema, started) = (restorer.at, restorer.schema, Instant::now());
+    let folder = folder.join(file_name(at));
+    let shown = folder.display().to_string();
+    let disk = Disk::open(&folder).map_err(|source| match source.kind() {
+        std::io::ErrorKind::WouldBlock => DataError::Busy(shown.clone()),
+        _ => DataError::Folder { folder: shown.clone(), source },
+    })?;
+    let (untouched, kept) = Untouched::read(disk)?;
+    let storage = restorer.process.storage();
+    let Restored { past, head, lineage, comprised, takeover } =
+        restorer.restore(&shown, &kept, None)?;
+    let mut store = untouched.open(Serial::lasting().run)?;
+    kept.notices.iter().for_each(|notice| warn!("{at}: {notice}"));
+    let head = head.bytes();
+    let log = store.begin(&head)?;
+    if let Some(takeover) = &takeover {
+        store.states().keep(log, &past.save(schema))?;
+        info!("{at}: {takeover}");
+        takeover.warnings().for_each(|warning| warn!("{at}: {warning}"));
     }
-
-    /// Restores the last state, and repeats what has happened since. `see` is shown each event.
-    fn restore<'s>(
-        self,
-        folder: &str,
-        head: &Head,
-        kept: Kept,
-        see: Option<&'s mut (dyn FnMut(u64, Happened) + 's)>,
-    ) -> Result<Restored<P>, DataError> {
-        let unreadable = |problem: &dyn std::fmt::Display| DataError::Unreadable {
-            folder: folder.to_owned(),
-            problem: problem.to_string(),
-        };
-        let heads = kept.logs.iter().map(|log| Head::read(&log.head));
-        let heads: Vec<Head> =
-            heads.collect::<Result<_, _>>().map_err(|error| unreadable(&error))?;
-        if let Some(first) = heads.first() {
-            first.check_owner(head, folder)?;
-        }
-        let past = match (&kept.state, heads.first()) {
-            (Some(state), Some(first)) => {
-                first.check_shape(head, folder)?;
-                Past::load(self.schema, self.process, state).map_err(|error| unreadable(&error))?
-            }
-            _ => Past::none(self.process),
-        };
-        let (comprised, run) = (past.events, kept.run.unwrap_or_default());
-        let outputs = self.config.external().map(|loc| (loc, VecDeque::new())).collect();
-        let (at, schema, signs, fx) = (self.at, self.schema, self.signs, Effects::new());
-        let mut replay = Replay { at, run, schema, signs, past, fx, outputs, see };
-        for (log, old) in kept.logs.iter().zip(&heads).filter(|(log, _)| !log.batches.is_empty()) {
-            old.check_behaviour(head, folder)?;
-            for batch in &log.batches {
-                replay.batch(batch).map_err(|problem| unreadable(&problem))?;
-            }
-        }
-        Ok(Restored { past: replay.past, outputs: replay.outputs, comprised })
+    let is_new = kept.run.is_none();
+    match is_new {
+        true => info!("{at}: keeps its state in `{shown}`"),
+        false => info!(
+            "{at}: goes on after {} events, restored from `{shown}` in {} ms",
+            past.events,
+            started.elapsed().as_millis()
+        ),
     }
+    if let Err(why) = &storage.shape {
+        warn!(
+            "{at}: its state cannot be stored, because {why}. So the node keeps all events, and \
+             takes longer to start with each"
+        );
+    }
+    store.notices().iter().for_each(|notice| warn!("{at}: {notice}"));
+    let (run, notes) = (store.run(), store.notes());
+    let writer = Writer::start(at, head, store)
+        .map_err(|source| DataError::Folder { folder: shown, source })?;
+    let batches = kept.logs.iter().flat_map(|log| &log.batches).filter(|_| takeover.is_none());
+    let journal = Journal {
+        writer,
+        notes: Vec::new(),
+        entries: 0,
+        appended: 0,
+        backlog_bytes: 0,
+        is_urgent: false,
+        due: None,
+        held: VecDeque::new(),
+        contacts: past.contacts.clone(),
+        began: Instant::now(),
+        age_before: past.age,
+        age: past.age,
+        is_stored: storage.shape.is_ok(),
+        since: if takeover.is_some() { 0 } else { past.events - comprised },
+        bytes: batches.map(Vec::len).sum(),
+    };
+    Ok(Reopened { journal, past, run, is_new, lineage, notes })
 }
 
 impl<M> Journal<M> {

@@ -9,7 +9,8 @@
 //! a process; [`cluster`] runs nodes, [`client`] communicates with them, [`embedded`] and
 //! [`companion`] do so from within their program, and [`mod@program`] is the `main` of a generated
 //! program, whose processes a simulator may step through [`remote`]. [`observe`], [`tally`] and
-//! [`metrics`] report what happens.
+//! [`metrics`] report what happens. In an upgrade, `versions` says which peers a node works with,
+//! `dialect` translates frames for them, and [`switch`] leaves the old ones behind.
 //!
 //! Bytes from the network are validated before they reach a process, and never stop a node. Without
 //! TLS, anyone who can connect to a node can impersonate any location. With a table `[tls]` in the
@@ -26,6 +27,7 @@ pub mod cluster;
 pub mod companion;
 pub mod config;
 mod connection;
+mod dialect;
 mod doubt;
 pub mod embedded;
 mod files;
@@ -33,6 +35,7 @@ pub mod frame;
 pub mod handshake;
 mod inbox;
 pub mod journal;
+mod lineage;
 pub mod link;
 pub mod listener;
 pub mod metrics;
@@ -43,6 +46,7 @@ mod queue;
 mod reassembly;
 mod recorder;
 pub mod remote;
+mod renumbering;
 mod security;
 mod signals;
 pub mod signing;
@@ -52,10 +56,12 @@ mod spool;
 mod start;
 mod stop;
 mod streams;
+pub mod switch;
 pub mod tally;
 #[cfg(feature = "tls")]
 pub mod tls;
 mod turns;
+mod versions;
 mod waiting;
 
 #[cfg(test)]
@@ -67,14 +73,14 @@ pub use evc_runtime as runtime;
 
 pub use addresses::Addresses;
 pub use client::{Client, ClientError};
-pub use cluster::{Cluster, Options, RunError, block_on, run, run_with_liars};
+pub use cluster::{Cluster, Options, RunError, block_on, run, run_from, run_with_liars};
 pub use companion::Companion;
 pub use config::{Config, ConfigError};
 pub use embedded::EmbeddedClient;
 pub use inbox::INBOX_MAX;
-pub use journal::DataError;
+pub use journal::{DataError, Predecessor};
 pub use observe::{Console, DialError, Loss, Observer, Rejection, Silent};
-pub use program::{LOG_LEVELS, Log, Program, node_main, node_main_with, start_log};
+pub use program::{LOG_LEVELS, Log, Program, node_main, node_main_from, node_main_with, start_log};
 pub use stop::Stopper;
 pub use tally::Tally;
 pub use tracing::level_filters::LevelFilter;

@@ -16,33 +16,38 @@
 //!   [fewer long ones](QUEUE_BYTES_MAX)), if it is longer than a frame, if the node stops, if the
 //!   connection was cut after the system had taken the whole message, or if the peer refuses it,
 //!   such as one that names a location the peer's configuration does not have: then the peer closes
-//!   the connection, and what was sent behind it is lost with it.
+//!   the connection, and what was sent behind it is lost with it;
+//! - a message that the peer's version of the specification lacks is counted, and not sent.
 //!
-//! The last kind of loss cannot be detected without acknowledgements, which the protocol leaves to
-//! the specification; the cut itself is counted and reported. A message that was written only
-//! partly has certainly not arrived, because only complete frames are accepted, so it is sent again
-//! on the next connection. To detect a cut early, an idle link listens for the peer's end of the
-//! connection.
+//! The loss in a cut connection cannot be detected without acknowledgements, which the protocol
+//! leaves to the specification; the cut itself is counted and reported. A message that was written
+//! only partly has certainly not arrived, because only complete frames are accepted, so it is sent
+//! again on the next connection. To detect a cut early, an idle link listens for the peer's end of
+//! the connection.
 
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
 
 use evc_runtime::Loc;
+use evc_runtime::upgrade::Table;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::task::yield_now;
 use tokio::time::{sleep, timeout};
 
 use crate::addresses::Address;
 use crate::connection::{Connection, Door, GONE};
+use crate::dialect::Dialect;
 use crate::frame;
-use crate::handshake::{self, Hello, TAKEN};
+use crate::handshake::{self, HandshakeError, Hello, Met, TAKEN};
 use crate::metrics::Gauge;
 use crate::observe::{DialError, Watch};
 use crate::queue::{Loss, Queue};
 use crate::security::Security;
+use crate::signing::{PublicKeys, Signer};
 use crate::socket;
 use crate::stop::Stopping;
+use crate::versions::{Introduction, Purpose, Versions};
 
 pub use crate::queue::{QUEUE_BYTES_MAX, QUEUE_MAX};
 pub use crate::socket::SILENCE_MAX;
@@ -56,10 +61,20 @@ pub const FLUSH_TIME_MAX: Duration = Duration::from_secs(1);
 /// How often other tasks may run before a message for a full queue is lost.
 const TURNS_WHEN_FULL: u32 = 8;
 
+/// What the links of a location need to speak with other versions.
+#[derive(Clone)]
+pub(crate) struct Speaker {
+    pub versions: Arc<Versions>,
+    pub keys: Arc<PublicKeys>,
+    /// Its private key, if it signs messages.
+    pub signer: Option<Arc<Signer>>,
+}
+
 /// Where a link goes.
 #[derive(Clone)]
 pub(crate) struct Route {
     pub hello: Hello,
+    pub speaker: Speaker,
     pub address: Address,
     pub security: Security,
     /// The connection to a node of the same program.
@@ -79,11 +94,11 @@ impl Link {
     pub fn new(route: Route, watch: Watch, stopping: Stopping) -> (Self, impl Future<Output = ()>) {
         let queue = Arc::new(Queue::default());
         let link = Self(Arc::clone(&queue));
-        (
-            link,
-            Worker { route, watch, stopping, queue, pending: Vec::new(), begin: 0, failing: None }
-                .run(),
-        )
+        let table = Arc::clone(&route.speaker.versions.table);
+        let pending = Vec::new();
+        let worker =
+            Worker { route, watch, stopping, queue, pending, table, begin: 0, failing: None };
+        (link, worker.run())
     }
 
     /// Reports how many messages wait.
@@ -123,16 +138,50 @@ impl Drop for Link {
 }
 
 /// Connects and shakes hands.
-pub(crate) async fn dial(route: &Route) -> Result<Connection, DialError> {
-    let mut connection = match &route.door {
-        Some(door) => door.dial().map_err(DialError::Connect)?,
-        None => connect(route).await?,
+pub(crate) async fn dial(route: &Route, purpose: Purpose) -> Result<(Connection, Met), DialError> {
+    let Speaker { versions, keys, .. } = &route.speaker;
+    let mut connection = connect(route).await?;
+    let dialled = match handshake::introduce(&mut connection, route.hello, versions, purpose).await
+    {
+        Ok(met) => (connection, met),
+        Err(HandshakeError::Refused { theirs, .. })
+            if theirs < handshake::VERSION && purpose == Purpose::Messages =>
+        {
+            drop(connection);
+            dial_plainly(route).await?
+        }
+        Err(error) => return Err(DialError::Handshake(error)),
     };
-    handshake::dial(&mut connection, route.hello).await.map_err(DialError::Handshake)?;
-    Ok(connection)
+    keys.scopes.meet(route.hello.to, dialled.1.is_plain.then_some(dialled.1.table.fingerprint));
+    Ok(dialled)
+}
+
+/// Connects to a node of an older evc, which accepts only its own messages: as the predecessor, or
+/// else as this version.
+async fn dial_plainly(route: &Route) -> Result<(Connection, Met), DialError> {
+    let versions = &route.speaker.versions;
+    let admitted = versions.admit(route.hello.to, Introduction::default());
+    admitted.map_err(|why| DialError::Handshake(HandshakeError::Incompatible(why)))?;
+    let shake = async |hello, table: &Arc<Table>| {
+        let mut connection = connect(route).await?;
+        handshake::dial(&mut connection, hello).await.map_err(DialError::Handshake)?;
+        handshake::compare(&versions.table, table).map_err(DialError::Handshake)?;
+        Ok((connection, Met::plain(Arc::clone(table))))
+    };
+    if let Some(old) = &versions.old {
+        let version = handshake::version(old.has_signed_values());
+        match shake(Hello { version, fingerprint: old.fingerprint, ..route.hello }, old).await {
+            Err(DialError::Handshake(HandshakeError::Refused { .. })) => {}
+            dialled => return dialled,
+        }
+    }
+    shake(route.hello, &versions.table).await
 }
 
 async fn connect(route: &Route) -> Result<Connection, DialError> {
+    if let Some(door) = &route.door {
+        return door.dial().map_err(DialError::Connect);
+    }
     let stream = socket::connect(&route.address.now()).await.map_err(DialError::Connect)?;
     let secured = route.security.dial(stream, route.hello.to).await;
     secured.map_err(DialError::Handshake)
@@ -145,6 +194,8 @@ struct Worker {
     queue: Arc<Queue>,
     /// Messages taken from the queue, in the form in which they are written.
     pending: Vec<u8>,
+    /// The table by which they are encoded.
+    table: Arc<Table>,
     /// The start of the first message that no connection has written completely.
     begin: usize,
     /// Why the last connection attempt failed; `None` if it succeeded.
@@ -188,8 +239,8 @@ impl Worker {
             if self.pending.is_empty() && !self.is_needed().await {
                 return;
             }
-            let Some(mut connection) = self.connect().await else { return };
-            match self.serve(&mut connection).await {
+            let Some((mut connection, met)) = self.connect().await else { return };
+            match self.serve(&mut connection, &met).await {
                 End::Done => return,
                 // When a run stops, nodes close each other's connections; this loses nothing.
                 End::Cut(_) if self.stopping.is_set() && self.pending.is_empty() => {}
@@ -217,12 +268,12 @@ impl Worker {
     }
 
     /// Connects, with retries; gives up at the first failure after the node has stopped.
-    async fn connect(&mut self) -> Option<Connection> {
+    async fn connect(&mut self) -> Option<(Connection, Met)> {
         let (mut pause, pause_max) = BACK_OFF;
         loop {
             let last = self.stopping.is_set();
             self.route.address.forget_changes();
-            match dial(&self.route).await {
+            match dial(&self.route, Purpose::Messages).await {
                 Ok(connection) => {
                     self.watch.reached(
                         self.to(),
@@ -245,7 +296,7 @@ impl Worker {
         }
     }
 
-    async fn serve(&mut self, connection: &mut Connection) -> End {
+    async fn serve(&mut self, connection: &mut Connection, met: &Met) -> End {
         loop {
             if self.pending.is_empty() {
                 tokio::select! {
@@ -262,6 +313,10 @@ impl Worker {
                 }
                 self.gather();
             }
+            if let Err(why) = self.route.speaker.versions.admit(self.to(), met.introduction) {
+                return End::Cut(io::Error::other(why));
+            }
+            self.translate(&met.table);
             if let Err(error) = self.write(connection).await {
                 return End::Cut(error);
             }
@@ -272,9 +327,23 @@ impl Worker {
     fn gather(&mut self) {
         frame::empty(&mut self.pending);
         self.queue.take(&mut self.pending);
+        if !Arc::ptr_eq(&self.table, &self.route.speaker.versions.table) {
+            self.table = Arc::clone(&self.route.speaker.versions.table);
+        }
         if self.route.door.is_none() {
             self.watch.flush_trace();
         }
+    }
+
+    /// Encodes the pending messages by the table of a connection.
+    fn translate(&mut self, table: &Arc<Table>) {
+        let (to, signer) = (self.to(), self.route.speaker.signer.as_deref());
+        let Some(dialect) = Dialect::new(&self.table, table, to, signer) else { return };
+        let frames = self.pending.get(self.begin..).unwrap_or_default();
+        self.pending = dialect.translate(frames, &mut |loss| self.watch.lost(to, &loss));
+        self.begin = 0;
+        self.table = Arc::clone(table);
+        self.queue.resized(self.pending.len());
     }
 
     /// Writes everything pending. After an error, messages that were not written completely remain

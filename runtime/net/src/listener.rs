@@ -25,18 +25,20 @@ use crate::addresses::Address;
 use crate::connection::Connection;
 use crate::doubt::Origin;
 use crate::frame::{self, FrameError};
-use crate::handshake::{self, HandshakeError, Hello, Proof, TAKEN, Welcome};
+use crate::handshake::{self, HandshakeError, Hello, Met, Proof, TAKEN, Welcome};
 use crate::inbox::{Delivery, SIZE_MAX, Slot};
 use crate::link::BACK_OFF;
 use crate::metrics::Gauge;
 use crate::observe::{Rejection, Watch};
 use crate::reassembly::{Budget, Reassembly};
+use crate::renumbering::{Renumbered, Renumbering};
 use crate::security::Security;
 use crate::signing::values::{Claim, is_few};
 use crate::signing::{SignatureError, Signers};
 use crate::socket::{Acceptor, Peer};
 use crate::stop::Stopping;
 use crate::turns::Turns;
+use crate::versions::Versions;
 
 /// The greatest number of connections to one node, or two for each location of the configuration if
 /// that is more. Each location has an equal share; beyond it, its oldest connections are closed.
@@ -57,6 +59,7 @@ pub(crate) struct Listener<S: Schema> {
     /// Connections from nodes of the same program.
     pub near: mpsc::UnboundedReceiver<Connection>,
     pub welcome: Welcome,
+    pub versions: Arc<Versions>,
     pub security: Security,
     pub signers: Arc<Signers>,
     pub schema: Arc<S>,
@@ -80,6 +83,7 @@ impl<S: Schema> Listener<S> {
             address,
             mut near,
             welcome,
+            versions,
             security,
             signers,
             schema,
@@ -91,8 +95,9 @@ impl<S: Schema> Listener<S> {
         let connections_max = CONNECTIONS_MAX.max(2 * welcome.known.len());
         let turns = Turns::new(connections_max / welcome.known.len().max(1));
         let budget = Budget::new(&welcome.known);
-        let shared = Shared {
+        let shared = Arc::new(Shared {
             welcome,
+            versions,
             security,
             signers,
             schema,
@@ -101,8 +106,7 @@ impl<S: Schema> Listener<S> {
             turns,
             budget,
             leaves_doubts,
-        };
-        let shared = Arc::new(shared);
+        });
         let mut connections = JoinSet::new();
         let mut handshakes = VecDeque::<Handshake>::new();
         let here = socket.here();
@@ -203,6 +207,7 @@ fn report_panic(ended: Result<(), JoinError>) {
 /// The shared data of the connections of one listener.
 struct Shared<S: Schema> {
     welcome: Welcome,
+    versions: Arc<Versions>,
     security: Security,
     signers: Arc<Signers>,
     schema: Arc<S>,
@@ -222,7 +227,7 @@ async fn refusal(origin: Option<&Origin>) -> SignatureError {
 }
 
 /// The result of a handshake.
-type Accepted = Result<(BufReader<Connection>, Hello), HandshakeError>;
+type Accepted = Result<(BufReader<Connection>, Hello, Met), HandshakeError>;
 
 /// The message in a frame.
 struct Decoded<M> {
@@ -252,16 +257,18 @@ impl<S: Schema> Shared<S> {
 
     async fn accept(&self, connection: Connection, proof: &Proof) -> Accepted {
         let mut stream = BufReader::new(connection);
-        let hello = handshake::accept(&mut stream, &self.welcome, proof).await?;
-        Ok((stream, hello))
+        let greeted = handshake::greet(&mut stream, &self.welcome, &self.versions, proof);
+        let (hello, met) = greeted.await?;
+        self.signers.keys.scopes.meet(hello.from, met.is_plain.then_some(met.table.fingerprint));
+        Ok((stream, hello, met))
     }
 
     /// Receives the messages of a connection, and reports why it is closed.
     async fn receive(&self, accepted: Accepted, peer: &Peer, is_near: bool) {
         match accepted {
             Err(error) => self.watch.rejected(peer, None, &Rejection::Handshake(error)),
-            Ok((stream, hello)) => {
-                if let Err(rejection) = self.take_frames(stream, hello, is_near).await {
+            Ok((stream, hello, met)) => {
+                if let Err(rejection) = self.take_frames(stream, hello, &met, is_near).await {
                     self.watch.rejected(peer, Some(hello.from), &rejection);
                 }
             }
@@ -273,12 +280,14 @@ impl<S: Schema> Shared<S> {
         &self,
         mut stream: BufReader<Connection>,
         Hello { from, first: mut serial, .. }: Hello,
+        met: &Met,
         is_near: bool,
     ) -> Result<(), Rejection> {
         let mut turn = self.turns.wait(from, serial.run).await;
         let mut duplicates = self.welcome.lasting.duplicates(from, serial);
         let reassembly = Reassembly { budget: &self.budget, from, is_near };
         let (mut payload, mut batch, mut claims) = (Vec::new(), Vec::new(), Vec::new());
+        let numbers = Renumbering::between(&met.table, &self.versions.table);
         let origin = self.leaves_doubts.then(Arc::<Origin>::default);
         loop {
             let read = tokio::select! {
@@ -299,13 +308,15 @@ impl<S: Schema> Shared<S> {
                 if duplicates > 0 {
                     duplicates -= 1;
                 } else {
-                    let next = match self.decode(from, &payload) {
-                        Ok(next) => next,
+                    match self.decode(from, met, numbers.as_ref(), &payload) {
+                        Ok(Some(Decoded { msg, claims: own, size: more })) => {
+                            size += more;
+                            claims.extend(own.into_iter().map(|claim| (batch.len(), claim)));
+                            batch.push(Delivery { from: Some((from, number)), msg, doubt: None });
+                        }
+                        Ok(None) => {}
                         Err(rejection) => break Err(rejection),
-                    };
-                    size += next.size;
-                    claims.extend(next.claims.into_iter().map(|claim| (batch.len(), claim)));
-                    batch.push(Delivery { from: Some((from, number)), msg: next.msg, doubt: None });
+                    }
                 }
                 if size >= BATCH_SIZE_MAX || !frame::take_buffered(&mut stream, &mut payload) {
                     break Ok(());
@@ -315,6 +326,8 @@ impl<S: Schema> Shared<S> {
             frame::empty(&mut payload);
             drop(share);
             let verified = self.verify(&mut claims, &mut batch, origin.as_ref()).await;
+            let refused = |why| Rejection::Handshake(HandshakeError::Incompatible(why));
+            self.versions.admit(from, met.introduction).map_err(refused)?;
             if !self.inbox.deliver(&mut batch, reservation) {
                 // The node has stopped. Closing without the last byte informs the peer.
                 return Ok(());
@@ -357,8 +370,25 @@ impl<S: Schema> Shared<S> {
         verified.map_err(|(_, error)| Rejection::Signature(error))
     }
 
-    fn decode(&self, from: Loc, payload: &[u8]) -> Result<Decoded<S::Msg>, Rejection> {
-        let (message, signed) = self.signers.open(from, payload).map_err(Rejection::Signature)?;
+    /// The message in a frame; `None` if only the peer's version has it.
+    fn decode(
+        &self,
+        from: Loc,
+        met: &Met,
+        numbers: Option<&Renumbering>,
+        payload: &[u8],
+    ) -> Result<Option<Decoded<S::Msg>>, Rejection> {
+        let opened = self.signers.open(met.table.fingerprint, from, payload);
+        let (mut message, signed) = opened.map_err(Rejection::Signature)?;
+        let mut renumbered = Vec::new();
+        if let Some(numbers) = numbers {
+            let written = numbers.write(message, &mut renumbered).map_err(Rejection::Message)?;
+            if let Renumbered::Unknown(header) = written {
+                self.watch.skipped(from, header);
+                return Ok(None);
+            }
+            message = &renumbered;
+        }
         let mut reader = Reader::new(message);
         let elements_max = reader.elements_left();
         let msg = self.schema.decode(&mut reader).map_err(Rejection::Message)?;
@@ -373,6 +403,6 @@ impl<S: Schema> Shared<S> {
             false => Vec::new(),
         };
         let msg = if signed { self.schema.mark(msg, true) } else { msg };
-        Ok(Decoded { msg, claims, size })
+        Ok(Some(Decoded { msg, claims, size }))
     }
 }

@@ -1,12 +1,13 @@
 //! The main loop of a node, which drives one process.
 //!
-//! Events are handled one at a time: the boot message if there is one, the initial messages in the
-//! order of the configuration, then arriving messages. Resulting messages go to the links. A
-//! message to the node itself goes to a separate unbounded queue, so that a node never waits for
-//! itself, even if its inbox is full. The node alternates between that queue and the inbox, so
-//! neither blocks the other; while that queue is long, it handles all of it between two messages
-//! from the inbox, so that peers cannot make it grow. If no message waits, the node takes an action
-//! that the process offers (`actions`); a busy node does so after each [`EVENTS_IN_A_ROW`] events.
+//! Events are handled one at a time: the message of a takeover and the boot message if there are
+//! such, the initial messages in the order of the configuration, then arriving messages. Resulting
+//! messages go to the links. A message to the node itself goes to a separate unbounded queue, so
+//! that a node never waits for itself, even if its inbox is full. The node alternates between that
+//! queue and the inbox, so neither blocks the other; while that queue is long, it handles all of it
+//! between two messages from the inbox, so that peers cannot make it grow. If no message waits, the
+//! node takes an action that the process offers (`actions`); a busy node does so after each
+//! [`EVENTS_IN_A_ROW`] events.
 //!
 //! A fault is reported, and the node continues with the state before the step. A process that has
 //! halted, or a location without one, consumes its messages without effect.
@@ -61,7 +62,7 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub process: Option<P>,
     pub schema: Arc<S>,
     /// Its private key, if it signs.
-    pub signer: Option<Signer>,
+    pub signer: Option<Arc<Signer>>,
     /// The public keys of all; `None` if its messages contain no signed values.
     pub signers: Option<Arc<Signers>>,
     pub copier: Copier,
@@ -158,6 +159,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         if let (Some(fault), Some(recorder)) = (self.offer(), &self.watch.recorder) {
             recorder.offer_fault(self.watch.at, &fault);
         }
+        if self.queues.own.front().is_some_and(|msg| *self.schema.header(msg) == Header::upgraded())
+        {
+            self.queues.own_first = 1;
+            let input = self.waiting().expect("the message waits");
+            self.handle(input, &mut fx).await;
+        }
         for msg in first {
             self.handle(Input::new(Cause::Message(None), msg), &mut fx).await;
         }
@@ -239,6 +246,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             received: self.serial.number,
             contacts: journal.contacts.clone(),
             clients: BTreeMap::new(),
+            outputs: BTreeMap::new(),
         };
         let schema = Arc::clone(&self.schema);
         journal.save(self.companion.as_ref().map(|(asked, _)| asked), move |clients| {
@@ -578,7 +586,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// Signs the values in a message that the process has signed.
     fn prove(&self, msg: &P::Msg) -> Result<(), SignatureError> {
         let Some(signers) = &self.signers else { return Ok(()) };
-        signers.prove(&*self.schema, msg, || self.signer.as_ref().ok_or(signers.nobody()))
+        signers.prove(&*self.schema, msg, || self.signer.as_deref().ok_or(signers.nobody()))
     }
 
     /// Gives a message to a client in this program.

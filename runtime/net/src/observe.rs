@@ -152,6 +152,7 @@ impl Rejection {
                 HandshakeError::Magic | HandshakeError::Answer => "rejected: garbage",
                 HandshakeError::Version { .. } => "rejected: protocol version",
                 HandshakeError::Fingerprint { .. } => "rejected: fingerprint",
+                HandshakeError::Incompatible(_) => "rejected: version",
                 HandshakeError::UnknownPeer(_) => "rejected: unknown peer",
                 HandshakeError::WrongPlace { .. } => "rejected: wrong location",
                 HandshakeError::Refused { .. } => "rejected: refused",
@@ -212,14 +213,22 @@ impl Watch {
         if let Some(hushed) = self.count(loss.cause(), Some(to)) {
             let hushed = Hushed(hushed);
             match loss {
-                // Messages that a stopping run does not send are not an error.
-                Loss::Stopped => {
+                // Messages that a stopping run or an upgrade leaves out are not an error.
+                Loss::Stopped | Loss::Version(_) => {
                     info!("{}: a message to {to} is not sent: {loss}{hushed}", self.at)
                 }
                 _ => warn!("{}: a message to {to} is lost: {loss}{hushed}", self.at),
             }
         }
         self.observer.lost(self.at, to, loss);
+    }
+
+    /// Reports a message that this version lacks, from a peer that could not know that.
+    pub fn skipped(&self, from: Loc, header: &Header) {
+        if let Some(hushed) = self.count(Loss::Version(header.clone()).cause(), Some(from)) {
+            let (at, hushed) = (self.at, Hushed(hushed));
+            info!("{at}: a message from {from} is skipped: this version has no `{header}`{hushed}");
+        }
     }
 
     /// Reports the messages that remain when the node stops, in one line: no later line could

@@ -18,7 +18,8 @@ use tracing::level_filters::LevelFilter;
 
 use crate::cluster::{self, Options, RunError};
 use crate::config::{Config, ConfigError};
-use crate::handshake::version;
+use crate::handshake::VERSION;
+use crate::journal::Predecessor;
 use crate::observe::Console;
 use crate::remote;
 use crate::streams::LogWriter;
@@ -102,27 +103,35 @@ macro_rules! program {
 /// Runs the program with its command line and returns its exit status: 0 success; 1 the
 /// configuration is wrong; 2 usage, or an error of the system.
 pub fn node_main<P: Program>() -> ExitCode {
-    run::<P>(None)
+    run::<P>(None, None)
+}
+
+/// Like [`node_main`], for nodes that take over from the version `Old`.
+pub fn node_main_from<P: Program, Old: Program>() -> ExitCode {
+    run::<P>(None, Some(Predecessor::of::<Old>))
 }
 
 /// Like [`node_main`], with a default configuration for command lines that name none. Its path is
 /// relative to the current folder.
 pub fn node_main_with<P: Program>(configuration: &str) -> ExitCode {
-    run::<P>(Some(configuration))
+    run::<P>(Some(configuration), None)
 }
 
-fn run<P: Program>(usual: Option<&str>) -> ExitCode {
+/// What gives the version that a program takes over from, for its configuration.
+type Before = Option<fn(&Config) -> Predecessor>;
+
+fn run<P: Program>(usual: Option<&str>, from: Before) -> ExitCode {
     // Values may be nested as deep as specifications make them.
-    stack::ample(|| run_here::<P>(usual))
+    stack::ample(|| run_here::<P>(usual, from))
 }
 
-fn run_here<P: Program>(usual: Option<&str>) -> ExitCode {
+fn run_here<P: Program>(usual: Option<&str>, from: Before) -> ExitCode {
     let code = match parse(std::env::args_os(), usual) {
         Ok(Command::Help) => print(&help(P::NAME, usual)),
         Ok(Command::Version) => print(&version_text(P::NAME)),
         Ok(Command::Run(request)) => {
             request.log.start();
-            ended(P::NAME, serve::<P>(&request))
+            ended(P::NAME, serve::<P>(&request, from))
         }
         Ok(Command::Step(config)) => ended(P::NAME, be_stepped::<P>(&config)),
         Err(error) => fail(P::NAME, &format!("{error}; try `--help`"), 2),
@@ -306,9 +315,8 @@ fn level(text: &str) -> Result<LevelFilter, lexopt::Error> {
     known.ok_or_else(|| format!("`--log` is one of {}", LOG_LEVELS.join(", ")).into())
 }
 
-/// Reads a configuration and creates the specification with its values.
-fn configured<P: Program>(path: &Path) -> Result<(Config, P), ProgramError> {
-    let mut config = Config::read(path)?;
+/// Creates the specification with the values of a configuration.
+fn configured<P: Program>(mut config: Config) -> Result<(Config, P), ProgramError> {
     config.constructors = P::CONSTRUCTORS.iter().map(ToString::to_string).collect();
     let values = config.values(P::PARAMETERS)?;
     // The compiled program has types instead of the type parameters that a file may set.
@@ -321,13 +329,15 @@ fn configured<P: Program>(path: &Path) -> Result<(Config, P), ProgramError> {
 
 /// Lets the program at standard input and output step the processes.
 fn be_stepped<P: Program>(config: &Path) -> Result<(), ProgramError> {
-    let (_, program) = configured::<P>(config)?;
+    let (_, program) = configured::<P>(Config::read(config)?)?;
     let (input, output) = (std::io::stdin().lock(), std::io::stdout().lock());
     remote::serve(&program, input, output).map_err(ProgramError::Stepped)
 }
 
-fn serve<P: Program>(request: &Request) -> Result<(), ProgramError> {
-    let (config, program) = configured::<P>(&request.config)?;
+fn serve<P: Program>(request: &Request, from: Before) -> Result<(), ProgramError> {
+    let config = Config::read(&request.config)?;
+    let predecessor = from.map(|from| from(&config));
+    let (config, program) = configured::<P>(config)?;
     let places = request.nodes.iter().map(|name| config.named(name));
     let mut locs: Vec<Loc> =
         places.map(|place| place.map(|place| place.loc)).collect::<Result<_, _>>()?;
@@ -345,7 +355,10 @@ fn serve<P: Program>(request: &Request) -> Result<(), ProgramError> {
     let nodes = locs.into_iter().map(place).collect::<Result<_, _>>()?;
     let Request { until, listen, metrics, trace, data, .. } = request.clone();
     let options = Options { until, observer: Arc::new(Console), listen, metrics, trace, data };
-    Ok(cluster::run(&config, program.schema(), nodes, options)?)
+    Ok(match predecessor {
+        Some(old) => cluster::run_from(&config, program.schema(), nodes, options, old),
+        None => cluster::run(&config, program.schema(), nodes, options),
+    }?)
 }
 
 fn help(name: &str, usual: Option<&str>) -> String {
@@ -383,8 +396,7 @@ fn help(name: &str, usual: Option<&str>) -> String {
 }
 
 fn version_text(name: &str) -> String {
-    let (crate_version, [plain, signed]) = (env!("CARGO_PKG_VERSION"), [false, true].map(version));
-    format!("{name} (evc-net {crate_version}, protocol {plain}, with signed values {signed})\n")
+    format!("{name} (evc-net {}, protocol {VERSION})\n", env!("CARGO_PKG_VERSION"))
 }
 
 fn print(text: &str) -> u8 {

@@ -30,6 +30,9 @@ pub enum Loss {
     /// A signed value in it has no valid signature.
     #[error("{0}")]
     Signature(SignatureError),
+    /// The version at that location has no message with this header.
+    #[error("the version there has no message `{0}`")]
+    Version(evc_runtime::Header),
     /// The node stopped before it could be sent.
     #[error("the node stops")]
     Stopped,
@@ -43,6 +46,7 @@ impl Loss {
             Self::TooLong(_) => "lost: too long",
             Self::NoPlace => "lost: no such location",
             Self::Signature(_) => "lost: signature",
+            Self::Version(_) => "lost: version",
             Self::Stopped => "lost: stopped",
         }
     }
@@ -124,6 +128,11 @@ impl Queue {
         std::mem::swap(&mut waiting.frames, batch);
         waiting.in_writing = batch.len();
         waiting.messages = 0;
+    }
+
+    /// Notes that the messages that were taken and not written have another length now.
+    pub fn resized(&self, bytes: usize) {
+        self.lock().in_writing = bytes;
     }
 
     /// Makes room for as many bytes as have been written.

@@ -17,7 +17,7 @@
 //! ```text
 //! offset  bytes  what
 //!      0     22  the characters `evml signed message v1`
-//!     22     16  fingerprint of the specification's messages, big-endian
+//!     22     16  fingerprint of the messages of the connection, big-endian
 //!     38      1  length n of the next name
 //!     39      n  name of the location that sends, UTF-8
 //!   39+n      1  length m of the next name
@@ -39,6 +39,7 @@ mod keys;
 #[cfg(not(feature = "signing"))]
 #[path = "signing/absent.rs"]
 mod keys;
+pub(crate) mod scopes;
 mod tree;
 pub(crate) mod values;
 
@@ -47,12 +48,14 @@ use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
 use evc_runtime::canonical::each_signed;
+use evc_runtime::signed::SIGNATURE_BYTES;
 use evc_runtime::{Loc, Value};
 
 use crate::config::{self, Config, ConfigError, Problem, PublicKey, file_name};
 use crate::files;
 use crate::handshake::push_name;
 use keys::{Checker, Secret};
+use scopes::{EVERY_VERSION, Scopes};
 use values::Values;
 
 /// The first byte of a signed message's payload.
@@ -119,13 +122,29 @@ impl Signer {
 
     /// Appends the payload of a signed message to `to`, where `encode` appends the message.
     pub fn seal(&self, to: Loc, out: &mut Vec<u8>, encode: impl FnOnce(&mut Vec<u8>)) {
+        self.seal_for(self.fingerprint, to, out, encode);
+    }
+
+    /// The same for the messages of another version, which have that fingerprint.
+    pub fn seal_for(
+        &self,
+        fingerprint: u128,
+        to: Loc,
+        out: &mut Vec<u8>,
+        encode: impl FnOnce(&mut Vec<u8>),
+    ) {
         out.extend(MARK);
         let start = out.len();
         encode(out);
         let message = out.get(start..).unwrap_or_default();
-        let signature = self.secret.sign(&signed(self.fingerprint, self.at, to, message));
+        let signature = self.secret.sign(&signed(fingerprint, self.at, to, message));
         out.extend(signature);
     }
+}
+
+/// The message and the signature in a payload, if it is signed.
+pub(crate) fn unsealed(payload: &[u8]) -> Option<(&[u8], &[u8; SIGNATURE_BYTES])> {
+    payload.strip_prefix(&MARK)?.split_last_chunk()
 }
 
 /// The signing key of a client, which is read when it is needed: clients that never sign have none.
@@ -171,7 +190,7 @@ pub(crate) fn prove_external(
         signers.insert(*value.signer());
     });
     for at in signers {
-        LazySigner::of(config, at, fingerprint).get()?.prove_own(body);
+        LazySigner::of(config, at, fingerprint).get()?.prove_own(EVERY_VERSION, body);
     }
     Ok(())
 }
@@ -201,7 +220,7 @@ pub fn portable(text: &str) -> Result<String, String> {
 /// The public keys of all locations, and the signatures of values that were found valid. The nodes
 /// of a program share them.
 pub(crate) struct PublicKeys {
-    fingerprint: u128,
+    pub scopes: Scopes,
     known: BTreeMap<Loc, Checker>,
     values: Values,
 }
@@ -221,14 +240,14 @@ impl PublicKeys {
             checker.map(|checker| (*loc, checker))
         };
         let known = config.signers.iter().map(checker).collect::<Result<_, _>>()?;
-        Ok(Arc::new(Self { fingerprint, known, values: Values::new() }))
+        Ok(Arc::new(Self { scopes: Scopes::new(fingerprint), known, values: Values::new() }))
     }
 }
 
 /// Verifies signatures at one location.
 pub(crate) struct Signers {
     at: Loc,
-    keys: Arc<PublicKeys>,
+    pub keys: Arc<PublicKeys>,
 }
 
 impl Signers {
@@ -237,19 +256,20 @@ impl Signers {
         Self { at, keys }
     }
 
-    /// Decodes the payload of a frame from `from`: the message, and whether it is signed.
+    /// Decodes the payload of a frame from `from` on a connection with that fingerprint: the
+    /// message, and whether it is signed.
     ///
     /// # Errors
     /// If it has a signature that `from` did not make.
     pub fn open<'p>(
         &self,
+        fingerprint: u128,
         from: Loc,
         payload: &'p [u8],
     ) -> Result<(&'p [u8], bool), SignatureError> {
-        let sealed = payload.strip_prefix(&MARK).and_then(<[u8]>::split_last_chunk);
-        let Some((message, signature)) = sealed else { return Ok((payload, false)) };
+        let Some((message, signature)) = unsealed(payload) else { return Ok((payload, false)) };
         let checker = self.keys.known.get(&from).ok_or(SignatureError::Unknown(from))?;
-        match checker.accepts(&signed(self.keys.fingerprint, from, self.at, message), signature) {
+        match checker.accepts(&signed(fingerprint, from, self.at, message), signature) {
             true => Ok((message, true)),
             false => Err(SignatureError::False(from)),
         }

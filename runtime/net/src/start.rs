@@ -2,14 +2,18 @@
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
+use std::path::Path;
 
 use evc_runtime::{Loc, Process, Schema};
+use evc_store::{Disk, Notes};
 use tokio::time::Instant;
 
 use crate::actions::after;
 use crate::handshake::Serial;
 use crate::journal::past::{Contacts, Timer};
-use crate::journal::{DataError, Journal, Opening, Reopened};
+use crate::journal::restore::Restorer;
+use crate::journal::{self, DataError, Journal, Reopened};
+use crate::lineage::Lineage;
 use crate::waiting::{Delayed, Queues};
 
 /// The state in which a node starts.
@@ -27,6 +31,8 @@ pub(crate) struct Start<P: Process> {
     pub journal: Option<Journal<P::Msg>>,
     /// What clients in this program have forgotten.
     pub forgotten: Forgotten<P::Msg>,
+    /// What its folder says about its versions, and what writes agreements there.
+    pub lineage: Option<(Lineage, Notes<Disk>)>,
 }
 
 /// What clients in this program have forgotten: their last states, and the messages since then.
@@ -52,6 +58,7 @@ impl<P: Process> Start<P> {
             first,
             journal: None,
             forgotten: Forgotten { has_run: false, sent, states, messages },
+            lineage: None,
         }
     }
 
@@ -59,11 +66,13 @@ impl<P: Process> Start<P> {
     ///
     /// # Errors
     /// If its folder cannot be used.
-    pub fn open<S>(opening: Opening<'_, P, S>, first: Vec<P::Msg>) -> Result<Self, DataError>
-    where
-        S: Schema<Msg = P::Msg>,
-    {
-        let Reopened { journal, past, outputs, run, is_new } = opening.open()?;
+    pub fn open<S: Schema<Msg = P::Msg>>(
+        folder: &Path,
+        restorer: Restorer<'_, P, S>,
+        first: Vec<P::Msg>,
+    ) -> Result<Self, DataError> {
+        let Reopened { journal, past, run, is_new, lineage, notes } =
+            journal::open(folder, restorer)?;
         let now = Instant::now();
         let timers = past.timers.into_iter().map(|(number, Timer { due, to, msg, sent })| {
             // The time in which the node did not run does not count.
@@ -84,8 +93,9 @@ impl<P: Process> Start<P> {
                 has_run: !is_new,
                 sent,
                 states: past.clients,
-                messages: outputs,
+                messages: past.outputs,
             },
+            lineage: Some((lineage, notes)),
         })
     }
 }

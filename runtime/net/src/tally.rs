@@ -33,13 +33,14 @@ pub(crate) enum About {
 }
 
 /// Every error that a [`Tally`] counts.
-pub(crate) const CAUSES: [(&str, About); 28] = [
+pub(crate) const CAUSES: [(&str, About); 30] = [
     ("fault", About::Node),
     ("lost: no such location", About::Nowhere),
     ("lost: queue full", About::Other),
     ("lost: signature", About::Other),
     ("lost: stopped", About::Other),
     ("lost: too long", About::Other),
+    ("lost: version", About::Other),
     ("rejected: TLS", About::Node),
     ("rejected: cannot accept", About::Node),
     ("rejected: certificate", About::Node),
@@ -57,6 +58,7 @@ pub(crate) const CAUSES: [(&str, About); 28] = [
     ("rejected: too many connections", About::Node),
     ("rejected: truncated frame", About::Node),
     ("rejected: unknown peer", About::Node),
+    ("rejected: version", About::Node),
     ("rejected: wrong location", About::Node),
     ("unreached: cut", About::Other),
     ("unreached: handshake", About::Other),

@@ -6,16 +6,17 @@
 //! |---|---|
 //! | `log-N` | the frames from the number N on; the first one describes who writes the log |
 //! | `state-N` | one frame, which replaces all frames before the number N |
+//! | `note` | one frame with the number 0, which the caller replaces as it likes |
 //! | `reserve` | zeros, which are given up when the disk is full |
 //! | `lock` | nothing; locked by the program that uses the folder |
 //!
-//! A file whose name ends in `.new` is incomplete, and ignored. Every other log or state starts
+//! A file whose name ends in `.new` is incomplete, and ignored. Every log, state or note starts
 //! with the same 16 bytes, followed by frames. Numbers are big-endian:
 //!
 //! ```text
 //! offset  bytes  what
 //!      0      7  the characters `evcdata`
-//!      7      1  version of the format, now 2
+//!      7      1  version of the format, now 3
 //!      8      8  run: a random number that the node keeps as long as it has its folder
 //! ```
 //!
@@ -39,6 +40,7 @@
 //! log can be incomplete, and intact ones can be behind them. Nothing has followed from any of
 //! these. But a damaged frame that was synced when an intact one was written is a damaged disk.
 //!
+//! Version 2 has the same frames, but no note, and nodes have put less into its frames.
 //! In version 1, frames have neither a character nor `synced`, and are not compressed. Each was
 //! synced before the next one was written, directly behind it.
 
@@ -48,7 +50,7 @@ use lz4_flex::block;
 use sha2::{Digest, Sha256};
 
 /// The version of the format that is written. Older ones are read.
-pub const VERSION: u8 = 2;
+pub const VERSION: u8 = 3;
 
 /// The first bytes of a file.
 const MAGIC: [u8; 7] = *b"evcdata";

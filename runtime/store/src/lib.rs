@@ -31,4 +31,4 @@ pub use disk::Disk;
 pub use files::Files;
 pub use problems::{Notice, StoreError};
 pub use reading::{Kept, Log, read};
-pub use store::{Pen, Placed, States, Store};
+pub use store::{Notes, Pen, Placed, States, Store, Untouched};

@@ -14,6 +14,9 @@ pub(crate) fn state(number: u64) -> String {
     format!("state-{number:020}")
 }
 
+/// The name of the note.
+pub(crate) const NOTE: &str = "note";
+
 /// The numbers in the names that start with `kind`, in order.
 pub(crate) fn numbers(names: &[String], kind: &str) -> Vec<u64> {
     let number = |name: &String| {
@@ -43,6 +46,8 @@ pub struct Kept {
     pub state: Option<Vec<u8>>,
     /// What has happened since, or since the beginning.
     pub logs: Vec<Log>,
+    /// What [`Notes::write`](crate::Notes::write) was given last.
+    pub note: Option<Vec<u8>>,
     /// What the user should know.
     pub notices: Vec<Notice>,
 }
@@ -86,7 +91,10 @@ impl Reading {
         logs.retain(|number| *number >= first);
         let mut found = Self { kept: Kept::default(), last: None, next: first };
         if let Some(number) = newest {
-            found.state(files, number)?;
+            found.kept.state = Some(found.single(files, &state(number), number)?);
+        }
+        if names.iter().any(|name| name == NOTE) {
+            found.kept.note = Some(found.single(files, NOTE, 0)?);
         }
         if logs.is_empty() && newest.is_none() {
             return Ok(found);
@@ -117,17 +125,18 @@ impl Reading {
         Ok((start, bytes))
     }
 
-    fn state<F: Files>(&mut self, files: &F, number: u64) -> Result<(), StoreError> {
-        let name = state(number);
-        let (start, bytes) = self.open(files, &name)?;
+    /// The content of a file with one frame of that number.
+    fn single<F: Files>(
+        &mut self,
+        files: &F,
+        name: &str,
+        number: u64,
+    ) -> Result<Vec<u8>, StoreError> {
+        let (start, bytes) = self.open(files, name)?;
         match start.take(number, &bytes) {
-            Some(Frame { content, rest: [], .. }) => self.kept.state = Some(content.into_owned()),
-            _ => {
-                let path = files.path(&name);
-                return Err(StoreError::Damaged { path, place: START_BYTES });
-            }
+            Some(Frame { content, rest: [], .. }) => Ok(content.into_owned()),
+            _ => Err(StoreError::Damaged { path: files.path(name), place: START_BYTES }),
         }
-        Ok(())
     }
 
     fn log<F: Files>(&mut self, files: &F, number: u64, is_last: bool) -> Result<(), StoreError> {

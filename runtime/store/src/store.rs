@@ -6,7 +6,7 @@ use crate::files::Files;
 use crate::folder::{Folder, NEW};
 use crate::format::{self, CONTENT_BYTES_MAX};
 use crate::problems::{Notice, StoreError, is_full, system};
-use crate::reading::{Kept, Reading, log, numbers, state};
+use crate::reading::{Kept, NOTE, Reading, log, numbers, state};
 
 /// A folder to which batches are appended. The store gives each its place, and [`Pens`](Pen) write
 /// them, several at the same time.
@@ -43,23 +43,43 @@ impl Placed {
     }
 }
 
-impl<F: Files> Store<F> {
-    /// Opens a folder and returns what it contains. A new folder gets the run `run`. Incomplete
-    /// writes at the end of the log are cut off. [`Store::begin`] has to follow.
+/// A folder that has been read, and is still as it was.
+#[derive(Debug)]
+pub struct Untouched<F> {
+    files: F,
+    run: Option<u64>,
+    /// The last log, and the length of its intact part.
+    last: Option<(u64, usize)>,
+    /// The number of the next frame.
+    next: u64,
+}
+
+impl<F: Files> Untouched<F> {
+    /// Reads a folder that no other program writes, and returns what it contains.
     ///
     /// # Errors
     /// If something is damaged or missing, or the system refuses something.
-    pub fn open(mut files: F, run: u64) -> Result<(Self, Kept), StoreError> {
+    pub fn read(files: F) -> Result<(Self, Kept), StoreError> {
         let Reading { kept, last, next } = Reading::of(&files)?;
+        Ok((Self { files, run: kept.run, last, next }, kept))
+    }
+
+    /// Opens the folder for writing. A new folder gets the run `run`. Incomplete writes at the end
+    /// of the log are cut off. [`Store::begin`] has to follow.
+    ///
+    /// # Errors
+    /// If the system refuses something.
+    pub fn open(self, run: u64) -> Result<Store<F>, StoreError> {
+        let Self { mut files, run: own, last, next } = self;
         // A program that was killed may have created or written more than it had synced.
         files.sync_folder().map_err(system("sync", files.path("")))?;
-        let mut folder = Folder::new(files, kept.run.unwrap_or(run));
+        let mut folder = Folder::new(files, own.unwrap_or(run));
         for name in folder.names()?.iter().filter(|name| name.ends_with(NEW)) {
             folder.remove(name)?;
         }
         let (name, length) = last.map_or((String::new(), 0), |(number, end)| (log(number), end));
         let length = length as u64;
-        let mut store = Self {
+        let mut store = Store {
             folder,
             log: name,
             length,
@@ -71,7 +91,18 @@ impl<F: Files> Store<F> {
         if last.is_some() {
             store.end()?;
         }
-        Ok((store, kept))
+        Ok(store)
+    }
+}
+
+impl<F: Files> Store<F> {
+    /// [Reads](Untouched::read) a folder and [opens](Untouched::open) it.
+    ///
+    /// # Errors
+    /// As for these.
+    pub fn open(files: F, run: u64) -> Result<(Self, Kept), StoreError> {
+        let (folder, kept) = Untouched::read(files)?;
+        Ok((folder.open(run)?, kept))
     }
 
     /// The number by which others recognise the node.
@@ -87,6 +118,11 @@ impl<F: Files> Store<F> {
     /// What writes states, while this goes on with the log.
     pub fn states(&self) -> States<F> {
         States(self.folder.another())
+    }
+
+    /// What writes the note, while this goes on with the log.
+    pub fn notes(&self) -> Notes<F> {
+        Notes(self.folder.another())
     }
 
     /// What writes batches that have a place. Each thread needs its own.
@@ -228,6 +264,20 @@ impl<F: Files> Pen<F> {
     /// What the user should know since the last call.
     pub fn notices(&mut self) -> Vec<Notice> {
         std::mem::take(&mut self.0.notices)
+    }
+}
+
+/// What writes the note of a [`Store`]: a few bytes that are independent of logs and states.
+#[derive(Debug)]
+pub struct Notes<F>(Folder<F>);
+
+impl<F: Files> Notes<F> {
+    /// Replaces the note. After a crash, the folder has the old one or the new one.
+    ///
+    /// # Errors
+    /// If the system refuses something.
+    pub fn write(&mut self, content: &[u8]) -> Result<(), StoreError> {
+        self.0.place(NOTE, 0, content).map(drop)
     }
 }
 

@@ -34,6 +34,10 @@ impl Configuration {
         if !self.restart {
             writeln!(out, "restart = false")?;
         }
+        if !self.drop.is_empty() {
+            let names: Vec<_> = self.drop.iter().map(|name| string(name)).collect();
+            writeln!(out, "drop = [{}]", names.join(", "))?;
+        }
         if let Some(keys) = &self.keys {
             writeln!(out, "keys = {}", string(keys))?;
         }

@@ -1,9 +1,16 @@
 //! `evc check`
 
+pub mod upgrade;
+
+use std::path::PathBuf;
+
 use evc_base::Diagnostic;
+use evc_driver::Analysis;
 
 use crate::failure::{Failure, Outcome, environment};
 use crate::output::{Output, print};
+use crate::predecessor::Old;
+use crate::session;
 
 /// Parse and type-check specifications, and report all errors
 #[derive(Debug, clap::Args)]
@@ -14,6 +21,12 @@ pub struct Arguments {
     /// Print the type of every declaration
     #[arg(long)]
     types: bool,
+    /// Also say how the specification takes over from this older version
+    #[arg(long, value_name = "OLD")]
+    from: Option<String>,
+    /// The configuration of that upgrade, for its `drop` and for headers that are parameters
+    #[arg(long, short, value_name = "CONFIG", requires = "from")]
+    config: Option<PathBuf>,
 }
 
 /// Checks all files, even if some have errors.
@@ -25,11 +38,32 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         failed |= output.report(&analysis.sources, &found).is_err();
         if arguments.types {
             print(&evc_driver::dump::types(&analysis))?;
-        } else if !found.iter().any(Diagnostic::is_error) {
+        } else if arguments.from.is_none() && !found.iter().any(Diagnostic::is_error) {
             let (messages, defs) =
                 (analysis.hir.messages.len(), analysis.hir.defs.len() - analysis.hir.library);
             print(&format!("{path}: ok, {messages} messages, {defs} definitions\n"))?;
         }
+        if let Some(old) = &arguments.from
+            && !found.iter().any(Diagnostic::is_error)
+        {
+            match check_upgrade(arguments, &Old::open(old, output)?, analysis, output) {
+                Err(Failure::Reported) => failed = true,
+                checked => checked?,
+            }
+        }
     }
     if failed { Err(Failure::Reported) } else { Ok(()) }
+}
+
+/// Prints how a specification takes over from an old version, and what is refused.
+fn check_upgrade(arguments: &Arguments, old: &Old, analysis: Analysis, output: &Output) -> Outcome {
+    let comparison = match &arguments.config {
+        None => upgrade::of_texts(old, &analysis, output)?,
+        Some(config) => {
+            let new = session::deploy(analysis.clone(), config, output)?;
+            upgrade::of_deployments(old, &old.deploy(config, output)?, &new, output)?
+        }
+    };
+    print(&comparison.text)?;
+    output.report(&analysis.sources, &comparison.findings)
 }

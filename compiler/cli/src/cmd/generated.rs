@@ -24,7 +24,8 @@ pub fn with<T>(
     let sources = &session.analysis.sources;
     let (file, config) = (&sources.source(session.analysis.file).name, &session.config.file);
     let rust = build::rust(system, sources, output)?;
-    let package = build::package(system, &rust, file, None, session.config.tls.is_some())?;
+    let modules = build::Modules { system, rust: &rust, old: None };
+    let package = build::package(&modules, file, None, session.config.tls.is_some())?;
     let binary = package.compile()?;
     let mut program = Command::new(&binary);
     program.arg("--stepped").arg("--config");

@@ -5,11 +5,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use evc_net::journal::history::{self, Contents, Happened};
+use evc_net::{DataError, Predecessor};
 use evc_runtime::trace::live::{self, Origin};
 use evc_runtime::{Loc, Record};
 
 use crate::failure::{Outcome, environment, input, status};
 use crate::output::{Output, print};
+use crate::predecessor::Old;
 use crate::session::Session;
 
 /// Check the data folder of nodes, and show what they have done
@@ -24,6 +26,9 @@ pub struct Arguments {
     /// The configuration
     #[arg(long, short, value_name = "CONFIG", requires = "file")]
     config: Option<PathBuf>,
+    /// The older version that has written the folder
+    #[arg(long, value_name = "OLD", requires = "file")]
+    from: Option<String>,
     /// Write the events to a file, for `evc sim --replay`
     #[arg(long, value_name = "FILE", requires = "file")]
     trace: Option<PathBuf>,
@@ -37,11 +42,22 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         _ => None,
     };
     let (mut text, mut trace) = (String::new(), String::new());
+    let predecessor = match (&arguments.from, &session) {
+        (Some(old), Some(session)) => Some(Old::open(old, output)?.for_nodes(&session.config)?),
+        _ => None,
+    };
+    let mut refusals = Vec::new();
     for contents in &nodes {
         text += &summary(contents);
         if let Some(session) = &session {
-            events(arguments, session, contents, &mut text, &mut trace)?;
+            let reader = Reader { folder: &arguments.folder, session, old: predecessor.as_ref() };
+            let refusal = reader.events(contents, &mut text, &mut trace)?.err();
+            refusals.extend(refusal.map(|error| format!("{}: {error}", contents.at)));
         }
+    }
+    if !refusals.is_empty() {
+        print(&text)?;
+        return Err(input(refusals.join("\n")));
     }
     if let Some(path) = &arguments.trace {
         if let Some(cut) = nodes.iter().find(|contents| contents.state.is_some()) {
@@ -88,30 +104,45 @@ fn summary(contents: &Contents) -> String {
     text
 }
 
-/// Adds the events of a node as text and as a trace.
-fn events(
-    arguments: &Arguments,
-    session: &Session,
-    contents: &Contents,
-    text: &mut String,
-    trace: &mut String,
-) -> Outcome {
-    let at = session.named(&contents.at)?;
-    let program = session.program()?.stored(&session.system, &session.analysis.sources);
-    let installed = program.at(at).map_err(|fault| input(format!("{at}: {fault}")))?;
-    let process =
-        installed.ok_or_else(|| input(format!("the specification has no process at `{at}`")))?;
-    let (config, schema) = (&session.config, program.schema());
-    live::write_start(contents.run, 0, trace);
-    let mut see = |age: u64, happened: Happened| match happened {
-        Happened::Event(record, origin) => {
-            write_event(age, &record, origin, text);
-            live::write_event(&record, origin, trace);
-        }
-        Happened::Departed(sent) => live::write_departed(at, age, sent, trace),
-    };
-    history::replay(&arguments.folder, at, (config, &schema), process, &mut see)
-        .map_err(|error| status(&error, 1))
+/// A specification that reads a data folder.
+struct Reader<'r> {
+    folder: &'r Path,
+    session: &'r Session,
+    old: Option<&'r Predecessor>,
+}
+
+impl Reader<'_> {
+    /// Adds the events of a node as text and as a trace, and its takeover if there would be one.
+    /// Returns the error with which the node would not start.
+    fn events(
+        &self,
+        contents: &Contents,
+        text: &mut String,
+        trace: &mut String,
+    ) -> Outcome<Result<(), DataError>> {
+        let Self { folder, session, old: predecessor } = *self;
+        let at = session.named(&contents.at)?;
+        let program = session.program()?.stored(&session.system, &session.analysis.sources);
+        let installed = program.at(at).map_err(|fault| input(format!("{at}: {fault}")))?;
+        let process = installed
+            .ok_or_else(|| input(format!("the specification has no process at `{at}`")))?;
+        let (config, schema) = (&session.config, &program.schema());
+        live::write_start(contents.run, 0, trace);
+        let mut see = |age: u64, happened: Happened| match happened {
+            Happened::Event(record, origin) => {
+                write_event(age, &record, origin, text);
+                live::write_event(&record, origin, trace);
+            }
+            Happened::Departed(sent) => live::write_departed(at, age, sent, trace),
+        };
+        let node = history::Node { at, config, schema, process, predecessor };
+        Ok(history::replay(folder, node, &mut see).map(|takeover| {
+            if let Some(takeover) = takeover {
+                *text += &format!("  fits: {takeover}\n");
+                text.extend(takeover.warnings().map(|warning| format!("  warning: {warning}\n")));
+            }
+        }))
+    }
 }
 
 /// An event, and below it the messages that it has sent.

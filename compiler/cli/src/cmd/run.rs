@@ -11,10 +11,11 @@ use evc_node::Nodes;
 use evc_runtime::dynamic::Message;
 use evc_runtime::{Header, Loc, Schema, Value};
 
-use crate::cmd::build;
+use crate::cmd::build::{self, Modules};
 use crate::failure::{Outcome, environment, input, status};
 use crate::liars;
 use crate::output::Output;
+use crate::predecessor::Old;
 use crate::session::Session;
 use crate::terminal;
 
@@ -53,6 +54,9 @@ pub struct Arguments {
     /// Keep the state of the nodes in this folder, and go on with it after a restart
     #[arg(long, value_name = "DIR", conflicts_with = "trace")]
     data: Option<PathBuf>,
+    /// Take over from this older version of the specification
+    #[arg(long, value_name = "OLD", conflicts_with = "byzantine")]
+    from: Option<String>,
     /// Let these nodes lie, as in `n3,n4`: a test, for clusters whose nodes all run on this machine
     #[arg(long, value_name = "NODES", conflicts_with = "data")]
     byzantine: Option<String>,
@@ -93,12 +97,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     for name in &arguments.node {
         session.named(name)?;
     }
+    let old = arguments.from.as_ref().map(|old| Old::open(old, output)).transpose()?;
     match arguments.engine {
-        Engine::Interp => interpret(arguments, &session, until),
+        Engine::Interp => interpret(arguments, &session, old, until),
         Engine::Native if arguments.byzantine.is_some() => {
             Err(environment("the interpreter runs liars: leave out `--engine`"))
         }
-        Engine::Native => native(arguments, &session, output),
+        Engine::Native => native(arguments, &session, old.as_ref(), output),
     }
 }
 
@@ -124,20 +129,27 @@ pub fn output_header(session: &Session, text: &str) -> Outcome<Header> {
     Err(input(format!("no output has the header `{text}`: {help}")))
 }
 
-fn interpret(arguments: &Arguments, session: &Session, until: Option<Header>) -> Outcome {
+fn interpret(
+    arguments: &Arguments,
+    session: &Session,
+    old: Option<Old>,
+    until: Option<Header>,
+) -> Outcome {
     let level = arguments.level().parse().map_err(environment)?;
     let colours = terminal::colours_errors();
     Log { level, time: arguments.log_time, colours }.start();
-    let program = session.program()?;
-    let program = match arguments.data {
-        Some(_) => program.stored(&session.system, &session.analysis.sources),
-        None => program,
-    };
+    let program = session.program()?.stored(&session.system, &session.analysis.sources);
     let nodes = machines(&program, chosen(arguments, session)?)?;
     let listen = arguments.listen.clone();
     let (metrics, trace) = (arguments.metrics.clone(), arguments.trace.clone());
     let data = arguments.data.clone();
     let options = Options { until, observer: Arc::new(Console), listen, metrics, trace, data };
+    let failed = |error: evc_net::RunError| status(&error, error.exit_code());
+    if let Some(old) = old {
+        let old = old.for_nodes(&session.config)?;
+        return evc_net::run_from(&session.config, program.schema(), nodes, options, old)
+            .map_err(failed);
+    }
     let nodes = match &arguments.byzantine {
         None => Nodes::honest(nodes),
         Some(names) => {
@@ -145,8 +157,7 @@ fn interpret(arguments: &Arguments, session: &Session, until: Option<Header>) ->
             Nodes::with_liars(session, &session.system, nodes, &liars, arguments.seed)?
         }
     };
-    let ended = nodes.run(&session.config, program.schema(), options);
-    ended.map_err(|error| status(&error, error.exit_code()))
+    nodes.run(&session.config, program.schema(), options).map_err(failed)
 }
 
 /// The nodes to run: all if none is chosen.
@@ -165,15 +176,16 @@ fn chosen(arguments: &Arguments, session: &Session) -> Outcome<Vec<Loc>> {
 }
 
 /// Builds the node program, and replaces this process by it.
-fn native(arguments: &Arguments, session: &Session, output: &Output) -> Outcome {
+fn native(arguments: &Arguments, session: &Session, old: Option<&Old>, output: &Output) -> Outcome {
     let rust = build::rust(&session.system, &session.analysis.sources, output)?;
-    let package = build::package(
-        &session.system,
-        &rust,
-        &arguments.file,
-        None,
-        session.config.tls.is_some(),
-    )?;
+    let before =
+        old.map(|old| build::rust(&old.system, &old.analysis.sources, output)).transpose()?;
+    let modules = Modules {
+        system: &session.system,
+        rust: &rust,
+        old: old.map(|old| &old.system).zip(before.as_ref()),
+    };
+    let package = build::package(&modules, &arguments.file, None, session.config.tls.is_some())?;
     let binary = package.compile()?;
     let mut command = std::process::Command::new(&binary);
     command.arg("--config").arg(package.configuration(session, &arguments.config)?);

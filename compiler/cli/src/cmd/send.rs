@@ -6,7 +6,7 @@ use std::time::Duration;
 use evc_driver::config;
 use evc_hir::{Direction, Message};
 use evc_interp::Messages;
-use evc_net::{Client, LevelFilter, Log};
+use evc_net::{Client, ClientError, LevelFilter, Log};
 use evc_runtime::{Header, Loc, Schema, Value};
 
 use crate::cmd::run::output_header;
@@ -30,11 +30,16 @@ pub struct Arguments {
     #[arg(long, short, value_name = "CONFIG")]
     config: PathBuf,
     /// The node to send to
-    #[arg(long, value_name = "NODE")]
-    to: String,
+    #[arg(long, value_name = "NODE", required_unless_present = "when_upgraded")]
+    to: Option<String>,
+    /// Send to all nodes if all run this version, and otherwise to none; from then on they refuse
+    /// older versions
+    #[arg(long, conflicts_with = "to")]
+    when_upgraded: bool,
     /// The header: its tokens, separated by spaces
     header: String,
     /// The body, an evml expression
+    #[arg(default_value = "()")]
     value: String,
     /// The external location to act as [default: the only one of the configuration]
     #[arg(long, value_name = "NAME")]
@@ -55,8 +60,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let session = Session::open(&arguments.file, &arguments.config, output)?;
     Log { colours: terminal::colours_errors(), ..Log::new(LevelFilter::ERROR) }.start();
     let from = client(&session, arguments.from.as_deref())?;
-    let to = session.named(&arguments.to)?;
-    if session.config.external().any(|external| external == to) {
+    let to = arguments.to.as_ref().map(|to| session.named(to)).transpose()?;
+    if let Some(to) = to.filter(|to| session.config.external().any(|external| external == *to)) {
         return Err(input(format!("`{to}` is external: no node handles its messages")));
     }
     if let Some(wait) = &arguments.wait {
@@ -74,19 +79,25 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
 async fn exchange(
     session: &Session,
     from: Loc,
-    to: Loc,
+    to: Option<Loc>,
     msg: &evc_interp::Message,
     schema: Messages,
     arguments: &Arguments,
     patience: Duration,
 ) -> Outcome {
     let opened = Client::open(&session.config, from, schema).await;
-    let mut client = opened.map_err(|error| status(&error, error.exit_code()))?;
-    let sent = match arguments.sign {
-        true => client.send_signed(to, msg, patience).await,
-        false => client.send(to, msg, patience).await,
-    };
-    sent.map_err(|error| status(&error, error.exit_code()))?;
+    let failed = |error: ClientError| status(&error, error.exit_code());
+    let mut client = opened.map_err(failed)?;
+    match to {
+        Some(to) if arguments.sign => {
+            client.send_signed(to, msg, patience).await.map_err(failed)?
+        }
+        Some(to) => client.send(to, msg, patience).await.map_err(failed)?,
+        None => {
+            let switched = client.switch(session.system.version, msg, arguments.sign, patience);
+            switched.await.map_err(environment)?;
+        }
+    }
     let Some(wait) = &arguments.wait else { return Ok(()) };
     let wanted = Header::new(wait.split_whitespace());
     let (mut found, mut patience, mut further) = (false, patience, 0);

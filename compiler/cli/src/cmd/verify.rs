@@ -32,6 +32,7 @@ mod memory;
 mod output;
 mod progress;
 mod reach;
+mod upgrade;
 
 use limits::{Forced, Limits};
 use progress::Watch;
@@ -53,6 +54,17 @@ pub struct Arguments {
     /// The configuration [default: every one in the folder with a section `[verify]`]
     #[arg(long, short, value_name = "CONFIG")]
     config: Option<PathBuf>,
+    /// Let each node begin with this older version, and turn to the specification at any time
+    #[arg(
+        long,
+        value_name = "OLD",
+        conflicts_with_all = ["engine", "agree", "byzantine", "explore", "trace", "emit_test"]
+    )]
+    from: Option<String>,
+    /// Send the first messages with this header only when all nodes are new; without any, send `()`
+    /// to all nodes then
+    #[arg(long, value_name = "HEADER", requires = "from")]
+    when_upgraded: Option<String>,
     /// The order in which messages from one node to another arrive. Connections between real nodes
     /// are `fifo`
     #[arg(long, value_name = "ORDER")]
@@ -267,7 +279,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         let analysis = analyse(file, output)?;
         let mut session = deploy(analysis, config, output)?;
         let goal = self::reach::goal(&mut session.analysis.hir, arguments.reach.as_deref())?;
-        let watch = arguments.watch(&session)?;
+        let mut watch = arguments.watch(&session)?;
+        watch.upgrade = upgrade::prepare(arguments, &mut session, config, &watch.bounds, output)?;
         let is_wrong = !matches!(worst, Ok(()) | Err(Failure::Incomplete));
         let others = tasks.iter().skip(at + 1).map(|(_, config)| config.clone()).collect();
         let rest = Rest { network: watch.bounds.network, others, is_wrong };
@@ -501,7 +514,7 @@ impl Arguments {
         };
         let seconds_max = self.time.or_else(|| said.get("time"));
         let limits = Arc::new(Limits::new(seconds_max, memory_max_bytes));
-        Ok(Watch { bounds, limits, tells_progress: self.progress })
+        Ok(Watch { bounds, limits, tells_progress: self.progress, upgrade: None })
     }
 }
 

@@ -22,8 +22,10 @@ pub fn fit<'a>(rust: Rust<'a>, system: &System, out: &Path) -> Outcome<Rust<'a>>
     // Stored states and actions came with the same release.
     let is_oldest = !has("saved");
     let rust = if is_oldest { rust.without_storage() } else { rust };
+    let rust = if has("upgrade") { rust } else { rust.without_upgrades() };
     let has_actions = system.messages.iter().any(|message| message.direction == Direction::Action);
     let missing = match imports(&rust.module()).find(|item| !has(item)) {
+        _ if !has("upgrade") && !system.carries.is_empty() => "`carry`".to_owned(),
         Some(item) => format!("`{item}`"),
         None if is_oldest && has_actions => "actions".to_owned(),
         None => return Ok(rust),

@@ -219,7 +219,10 @@ impl Node {
         let log = folder.join(format!("{name}.log"));
         let open = |path: &Path| File::create(path).expect("temporary files can be written");
         let out = open(&log.with_extension("out"));
-        command.stdin(Stdio::null()).stdout(out).stderr(open(&log)).current_dir(root());
+        command.stdin(Stdio::null()).stdout(out).stderr(open(&log));
+        if command.get_current_dir().is_none() {
+            command.current_dir(root());
+        }
         let child = command.spawn().expect("the program can be started");
         Self { name: name.to_owned(), child, log }
     }

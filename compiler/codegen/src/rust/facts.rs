@@ -54,7 +54,8 @@ pub struct Facts {
 }
 
 impl Facts {
-    pub fn new(system: &System, sources: &SourceMap) -> Self {
+    /// Analyses a system whose module also applies the functions `carries`.
+    pub fn new(system: &System, sources: &SourceMap, carries: &[FunctionId]) -> Self {
         let mut facts = Self {
             functions: vec![Known::default(); system.functions.len()],
             borrowed: Borrowed::default(),
@@ -75,7 +76,7 @@ impl Facts {
             }
         }
         facts.borrowed = Borrowed::new(&system.functions, |id| facts.function(id).loops);
-        let mut roots = BTreeSet::new();
+        let mut roots: BTreeSet<usize> = carries.iter().map(|id| id.index()).collect();
         each_expr(system, &mut |part| {
             if let ExprKind::Invoke(id, _) = part.kind {
                 roots.insert(id.index());
@@ -112,6 +113,9 @@ impl Facts {
                 visit::each(&function.body, &mut see);
             }
         }
+        let carries = system.carries.iter().filter_map(|carry| carry.function);
+        let carries = carries.filter(|id| self.function(*id).is_used);
+        types.extend(carries.filter_map(|id| Some(system[id].locals.get(1)?.ty.clone())));
         types.extend(system.params.iter().map(|param| param.ty.clone()));
         types.extend(system.messages.iter().map(|message| message.ty.clone()));
         let vars = system.machines.iter().flat_map(|machine| &machine.vars);

@@ -39,7 +39,7 @@ pub const TYPES: &[&str] = &[
 
 /// The runtime's modules whose functions generated code may call.
 const MODULES: &[&str] =
-    &["depth", "fault", "list", "map", "num", "saved", "schema", "shown", "wire"];
+    &["depth", "fault", "list", "map", "num", "saved", "schema", "shown", "upgrade", "wire"];
 
 /// The imports of a module with these items.
 pub fn of(items: &TokenStream) -> TokenStream {

@@ -1,7 +1,8 @@
 //! Stored states: how a node writes its state to disk, and reads it again. The form is that of
 //! [`evc_ir::storage`], so interpreted and generated nodes can open each other's folders.
 
-use evc_ir::GroupId;
+use evc_ir::storage::Storage;
+use evc_ir::{GroupId, LocalId};
 use proc_macro2::{Literal, TokenStream};
 use quote::quote;
 
@@ -14,18 +15,19 @@ impl MachineContext<'_> {
         let behaviour: Literal = format!("0x{:032x}", storage.behaviour)
             .parse()
             .expect("a hexadecimal number is a literal");
+        let described = self.described(storage);
         let parts = match &storage.shape {
             Ok(parts) => parts,
             Err(why) => {
                 return quote! {
                     fn storage(&self) -> saved::Storage {
-                        saved::Storage::none(#behaviour, #why)
+                        saved::Storage::none(#behaviour, #why) #described
                     }
                 };
             }
         };
         let types: Vec<_> = self.context.type_params().map(|(_, name)| name).collect();
-        let described = match &types[..] {
+        let constructor = match &types[..] {
             [] => quote!(new),
             types => quote!(typed::<(#(#types,)*)>),
         };
@@ -48,9 +50,10 @@ impl MachineContext<'_> {
             _ => quote!(#no_first #no_stop),
         };
         let first = if no_first.is_none() && no_stop.is_some() { quote!(begun,) } else { first };
+        let carry = self.carry(storage);
         quote! {
             fn storage(&self) -> saved::Storage {
-                saved::Storage::#described(#behaviour, &[#(#parts),*])
+                saved::Storage::#constructor(#behaviour, &[#(#parts),*]) #described
             }
 
             fn save(&self, out: &mut Vec<u8>) {
@@ -63,7 +66,48 @@ impl MachineContext<'_> {
                 *self = Self { #first #stop #(#read,)* ..self.clone() };
                 Ok(())
             }
+
+            #carry
         }
+    }
+
+    /// The call that adds the description for other versions.
+    fn described(self, storage: &Storage) -> Option<TokenStream> {
+        let lines = self.context.has_upgrades.then_some(&storage.description)?;
+        let codecs = self.context.type_params().map(|(parameter, rust)| {
+            let parameter = parameter.as_str();
+            quote!(upgrade::Codec::of::<#rust>(#parameter))
+        });
+        Some(quote!(.described(&[#(#lines),*], &[#(#codecs),*])))
+    }
+
+    /// The method that applies the functions of `carry`, if there are any.
+    fn carry(self, storage: &Storage) -> Option<TokenStream> {
+        let context = self.context;
+        let arms = storage.carries.iter().enumerate().map(|(number, id)| {
+            let number = Literal::usize_unsuffixed(number);
+            let known = context.facts.function(*id);
+            let name = context.names.functions.get(id.index());
+            let params = known.reads_params.then(|| quote!(&self.params,));
+            let borrows = context.facts.borrowed(*id).contains(&LocalId(1)).then(|| quote!(&));
+            let faults = known.faults.then(|| quote!(?));
+            // Nothing else determines the type parameters of the function.
+            let function = &context.system[*id];
+            let old = context.ty(&function.locals.get(1).expect("it takes the old value").ty);
+            let new = context.ty(&function.body.ty);
+            let call = quote!(#name(#params self.loc, #borrows upgrade::argument::<#old>(old)));
+            quote!(#number => Ok(<#new>::to_value(&#call #faults)),)
+        });
+        (!storage.carries.is_empty()).then(|| {
+            quote! {
+                fn carry(&self, number: usize, old: &Value) -> Result<Value, Fault> {
+                    match number {
+                        #(#arms)*
+                        _ => unreachable!("the description has no other `carry`"),
+                    }
+                }
+            }
+        })
     }
 
     /// The method of a spawned machine that writes its state.

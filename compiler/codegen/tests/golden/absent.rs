@@ -151,6 +151,14 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(0x4482ab2ae52d45aacccf2fe220b2d316, &["Same : Unit"])
+            .described(
+                &[
+                    "version dffbd40076c8b76125d8806b98f7a4d4",
+                    "machine absent",
+                    "  state Same : Unit = ()",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -100,7 +100,19 @@ impl Process for Node {
     }
 
     fn storage(&self) -> saved::Storage {
-        saved::Storage::new(0x8fc2e2c8c6bc5471f9cb62728b51bae1, &["Sum : Int", "Count : Int"])
+        saved::Storage::new(
+                0x8fc2e2c8c6bc5471f9cb62728b51bae1,
+                &["Sum : Int", "Count : Int"],
+            )
+            .described(
+                &[
+                    "version bd5fe0166e4049d6655dc542814c283c",
+                    "machine boot",
+                    "  state Sum : Int",
+                    "  state Count : Int = 0",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

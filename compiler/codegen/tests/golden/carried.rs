@@ -162,9 +162,20 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0xd735b27ce71a06238fdf591f3110f48d,
-            &["opened : Bool", "Simulated : machines Total", "Total.Total : Int"],
-        )
+                0xd735b27ce71a06238fdf591f3110f48d,
+                &["opened : Bool", "Simulated : machines Total", "Total.Total : Int"],
+            )
+            .described(
+                &[
+                    "version aec04a10a2b8970c2ebbcce9d514e62e",
+                    "machine carried",
+                    "  state Simulated, opened : Bool = false",
+                    "  group Simulated : 1",
+                    "machine Total",
+                    "  state Total : Int = 0",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

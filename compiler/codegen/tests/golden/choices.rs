@@ -603,14 +603,25 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0xf9ea14564a9fd3ad3eb7246e5b99398c,
-            &[
-                "Held : Int List",
-                "Last : Int + Tok",
-                "Both : (Int + Bool) * (Int List + Unit)",
-                "Pushed : Int List",
-            ],
-        )
+                0xf9ea14564a9fd3ad3eb7246e5b99398c,
+                &[
+                    "Held : Int List",
+                    "Last : Int + Tok",
+                    "Both : (Int + Bool) * (Int List + Unit)",
+                    "Pushed : Int List",
+                ],
+            )
+            .described(
+                &[
+                    "version 1806b243021432e3ee7a9a2c028892f1",
+                    "machine choices",
+                    "  state Held : Int List = []",
+                    "  state Last : Int + Tok",
+                    "  state Both : (Int + Bool) * (Int List + Unit) = ((inl 1), (inr ()))",
+                    "  state Pushed : Int List = []",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -115,6 +115,7 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(0x6b47e3bb46cefb843f8f8339239fd071, &[])
+            .described(&["version 56c44f14268da2d4398c7751e2eda328", "machine conditions"], &[])
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -133,8 +133,18 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0xa320dd3bf66c772d3ec97167b9325ffe, &["Count : Int * Int", "Seen : Loc Bag"],
-        )
+                0xa320dd3bf66c772d3ec97167b9325ffe,
+                &["Count : Int * Int", "Seen : Loc Bag"],
+            )
+            .described(
+                &[
+                    "version 393e1522fe5b2eb7ab3aab2399cecba8",
+                    "machine counter",
+                    "  state Count : Int * Int = (0, 0)",
+                    "  state Seen : Loc Bag",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

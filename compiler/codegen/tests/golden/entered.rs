@@ -106,6 +106,7 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(0x4dad8ced9329bc8c01d54272c5068547, &[])
+            .described(&["version d228fb54bfc3aef857681cf19911cbb9", "machine entered"], &[])
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -197,6 +197,7 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(0x553b5293849269b9b3f00a53b463ee1b, &[])
+            .described(&["version f20ae3c871fd615024955a1283c55392", "machine functions"], &[])
     }
 
     fn save(&self, out: &mut Vec<u8>) {

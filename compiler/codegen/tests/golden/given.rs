@@ -5,7 +5,7 @@
 use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{
     Datum, Effects, Fault, Fixed, Function, Loc, Process, Real, Site, Tok, Value, depth,
-    num, saved, shown,
+    num, saved, shown, upgrade,
 };
 
 /// A place in the specification, for faults.
@@ -105,6 +105,14 @@ impl<Item: Datum> Process for Node<Item> {
         saved::Storage::typed::<
             (Item,),
         >(0x47a1a820a7f8c10174bf6d8abf154d40, &["Items : (Item * Int) List"])
+            .described(
+                &[
+                    "version fc3d383a1fee12957aa9521eae2f0a61",
+                    "machine given",
+                    "  state Items : (Item * Int) List = []",
+                ],
+                &[upgrade::Codec::of::<Item>("Item")],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -54,6 +54,7 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(0x021fcddb2ff52f07acafef2210b61586, &[])
+            .described(&["version c7dc76651dddf475adff552341bc7101", "machine idle"], &[])
     }
 
     fn save(&self, out: &mut Vec<u8>) {

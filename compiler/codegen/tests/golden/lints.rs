@@ -239,18 +239,33 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0x05d990da1ffefbe9474a32fe06c12139,
-            &[
-                "Odd : Int",
-                "Default : Int * Int",
-                "Clone : String * Int",
-                "Debug : Loc * Int List",
-                "Copy : Bool * Int",
-                "Unit : Unit",
-                "Kept : Int",
-                "Held : ((Int * Bool List) List * (String * Tok) List) * ((Int * Int) List * (Bool * Unit) List) * (Int * Tok) List List",
-            ],
-        )
+                0x05d990da1ffefbe9474a32fe06c12139,
+                &[
+                    "Odd : Int",
+                    "Default : Int * Int",
+                    "Clone : String * Int",
+                    "Debug : Loc * Int List",
+                    "Copy : Bool * Int",
+                    "Unit : Unit",
+                    "Kept : Int",
+                    "Held : ((Int * Bool List) List * (String * Tok) List) * ((Int * Int) List * (Bool * Unit) List) * (Int * Tok) List List",
+                ],
+            )
+            .described(
+                &[
+                    "version 311be30668d25e520db07cd08e1b70e0",
+                    "machine lints",
+                    "  state Odd : Int",
+                    "  state Default : Int * Int = (1, 2)",
+                    "  state Clone : String * Int = (\"\", 2)",
+                    "  state Debug : Loc * Int List",
+                    "  state Copy : Bool * Int = (true, 2)",
+                    "  state Unit : Unit = ()",
+                    "  state Kept : Int = 0",
+                    "  state Held : ((Int * Bool List) List * (String * Tok) List) * ((Int * Int) List * (Bool * Unit) List) * (Int * Tok) List List",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -137,6 +137,14 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(0xc353f4ccca21285c41049708f44cf833, &["Start : Int"])
+            .described(
+                &[
+                    "version c6c2e0f0e02912d492c22ef62a4402c1",
+                    "machine literals",
+                    "  state Start : Int",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -134,8 +134,18 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0xfd89fe4b8b596c73f977d0e1a463a41b, &["Known : Loc Bag", "Names : Tok Bag"],
-        )
+                0xfd89fe4b8b596c73f977d0e1a463a41b,
+                &["Known : Loc Bag", "Names : Tok Bag"],
+            )
+            .described(
+                &[
+                    "version 50a4cf052fa1778a88f1749ad42139cb",
+                    "machine loops",
+                    "  state Known : Loc Bag = {}",
+                    "  state Names : Tok Bag",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -166,20 +166,42 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0xfb7708a798f2661d42ab263ea80d8372,
-            &[
-                "Result : machines Result",
-                "Late : machines Expired",
-                "Outer : machines Outer",
-                "Result.round : Int",
-                "Result.Answered : (Loc, Unit) Map",
-                "Expired.round : Int",
-                "Outer.round : Int",
-                "Outer.Outer : machines Inner",
-                "Inner.round : Int",
-                "Inner.step : Int",
-            ],
-        )
+                0xfb7708a798f2661d42ab263ea80d8372,
+                &[
+                    "Result : machines Result",
+                    "Late : machines Expired",
+                    "Outer : machines Outer",
+                    "Result.round : Int",
+                    "Result.Answered : (Loc, Unit) Map",
+                    "Expired.round : Int",
+                    "Outer.round : Int",
+                    "Outer.Outer : machines Inner",
+                    "Inner.round : Int",
+                    "Inner.step : Int",
+                ],
+            )
+            .described(
+                &[
+                    "version a2515717dbef7d6dc71429ec662f150e",
+                    "machine machines",
+                    "  group Result : 1",
+                    "  group Late : 2",
+                    "  group start'base >>= Outer : 3",
+                    "machine Result",
+                    "  argument round : Int",
+                    "  state Answered : (Loc, Unit) Map = map-empty",
+                    "machine Expired",
+                    "  argument round : Int",
+                    "machine Outer",
+                    "  argument round : Int",
+                    "  group Outer : 4",
+                    "machine Inner",
+                    "  argument round : Int",
+                    "  argument step : Int",
+                    "first Output(_)",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

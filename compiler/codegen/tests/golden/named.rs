@@ -143,8 +143,19 @@ impl Process for Node {
     fn halted(&self) -> bool { self.halted }
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0xd2ca2dd6e88c0f03725d06e51e44514e, &["done : Bool", "done2 : Bool", "done3 : Bool"],
-        )
+                0xd2ca2dd6e88c0f03725d06e51e44514e,
+                &["done : Bool", "done2 : Bool", "done3 : Bool"],
+            )
+            .described(
+                &[
+                    "version e70086b7921f5f081cb9025e826da108",
+                    "machine named",
+                    "  state Promised : Bool = false",
+                    "  state Installed : Bool = false",
+                    "  state Left : Bool = false",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

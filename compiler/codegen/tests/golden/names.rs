@@ -176,7 +176,18 @@ impl Process for Node {
     }
 
     fn storage(&self) -> saved::Storage {
-        saved::Storage::new(0x54c0827010af24c217edeec1d277c185, &["state : Int List * Tok"])
+        saved::Storage::new(
+                0x54c0827010af24c217edeec1d277c185,
+                &["state : Int List * Tok"],
+            )
+            .described(
+                &[
+                    "version 4b37519fe8aebcd43145eb2ba0794afe",
+                    "machine names",
+                    "  state state : Int List * Tok",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -166,8 +166,18 @@ impl Process for Node {
     fn halted(&self) -> bool { self.halted }
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0x69ed02dcbfa0ebebaebcdabcf16063e8, &["count : Int", "ballot : Int * Int Bag"],
-        )
+                0x69ed02dcbfa0ebebaebcdabcf16063e8,
+                &["count : Int", "ballot : Int * Int Bag"],
+            )
+            .described(
+                &[
+                    "version 00000000000000000000000000000000",
+                    "machine ",
+                    "  constant _ : Int = 3",
+                    "  constant _ : Int * Int Bag = (1, {})",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

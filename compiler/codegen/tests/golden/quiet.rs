@@ -148,8 +148,19 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0x806f4a8335c1644edae4bd2cb004491a, &["Heard : Int Bag", "Alarms : machines Silent"],
-        )
+                0x806f4a8335c1644edae4bd2cb004491a,
+                &["Heard : Int Bag", "Alarms : machines Silent"],
+            )
+            .described(
+                &[
+                    "version 3f0d7215d3eab5c162c1a7f62f854fd5",
+                    "machine quiet",
+                    "  state Heard : Int Bag = {0}",
+                    "  group Alarms : 1",
+                    "machine Silent",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -295,13 +295,23 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0x6ba8a55ad7d5479e9b0808dee535616c,
-            &[
-                "Areas : (Int, Shape * Int) Map",
-                "Last : Shape",
-                "type Shape = Square of Int | Nothing of Unit | Rectangle of Int * Int | Both of Shape * Shape",
-            ],
-        )
+                0x6ba8a55ad7d5479e9b0808dee535616c,
+                &[
+                    "Areas : (Int, Shape * Int) Map",
+                    "Last : Shape",
+                    "type Shape = Square of Int | Nothing of Unit | Rectangle of Int * Int | Both of Shape * Shape",
+                ],
+            )
+            .described(
+                &[
+                    "version b991d0d4e2f7dd6324ce7b3d395a743f",
+                    "machine types",
+                    "  state Areas : (Int, Shape * Int) Map = map-empty",
+                    "  state Last : Shape",
+                    "data Shape = Square of Int | Nothing of Unit | Rectangle of Int * Int | Both of Shape * Shape",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

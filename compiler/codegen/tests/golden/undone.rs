@@ -141,17 +141,33 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0x0e7eed623b52dc8c0662739148431e38,
-            &[
-                "Latest : Int",
-                "done : Bool",
-                "Answer : machines Answer",
-                "Tally : machines Tally",
-                "Answer.n : Int",
-                "Tally.n : Int",
-                "Tally.Tally : (Loc, Int) Map * Int List",
-            ],
-        )
+                0x0e7eed623b52dc8c0662739148431e38,
+                &[
+                    "Latest : Int",
+                    "done : Bool",
+                    "Answer : machines Answer",
+                    "Tally : machines Tally",
+                    "Answer.n : Int",
+                    "Tally.n : Int",
+                    "Tally.Tally : (Loc, Int) Map * Int List",
+                ],
+            )
+            .described(
+                &[
+                    "version 9e29422e9b7aba1a435a8dc88d72a6c0",
+                    "machine undone",
+                    "  state Latest : Int = 1",
+                    "  state Once(Latest) : Bool = false",
+                    "  group Once(Latest) >>= Answer : 1",
+                    "  group start'base >>= Tally : 2",
+                    "machine Answer",
+                    "  argument n : Int",
+                    "machine Tally",
+                    "  argument n : Int",
+                    "  state Tally : (Loc, Int) Map * Int List = (map-empty, [])",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

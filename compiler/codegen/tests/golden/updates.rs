@@ -166,18 +166,33 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0x602be1b8790d2ccc01bac13672a4605b,
-            &[
-                "Count : Int",
-                "Mean : Int",
-                "Flag : Bool",
-                "Names : Int List",
-                "Pair : Int * Int * Int List",
-                "Second : Int * Int",
-                "Swap : Int * Int",
-                "Told : Int",
-            ],
-        )
+                0x602be1b8790d2ccc01bac13672a4605b,
+                &[
+                    "Count : Int",
+                    "Mean : Int",
+                    "Flag : Bool",
+                    "Names : Int List",
+                    "Pair : Int * Int * Int List",
+                    "Second : Int * Int",
+                    "Swap : Int * Int",
+                    "Told : Int",
+                ],
+            )
+            .described(
+                &[
+                    "version e28b2d0a6a0950c99683da0c1a0bde47",
+                    "machine updates",
+                    "  state Count : Int = 0",
+                    "  state Mean : Int",
+                    "  state Flag : Bool = false",
+                    "  state Names : Int List = [0]",
+                    "  state Pair : Int * Int * Int List = (0, 1, [2])",
+                    "  state Second : Int * Int = (0, 1)",
+                    "  state Swap : Int * Int = (1, 2)",
+                    "  state Told : Int = 0",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -143,14 +143,25 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-            0x8a3988de7369f3e559269b1ede7d0c43,
-            &[
-                "Last : String",
-                "Words : Tok List * Loc Bag",
-                "Pair : Loc * Tok * Loc Bag",
-                "Told : String Bag",
-            ],
-        )
+                0x8a3988de7369f3e559269b1ede7d0c43,
+                &[
+                    "Last : String",
+                    "Words : Tok List * Loc Bag",
+                    "Pair : Loc * Tok * Loc Bag",
+                    "Told : String Bag",
+                ],
+            )
+            .described(
+                &[
+                    "version f40e94b3a7140a4ff6751d100f52df11",
+                    "machine values",
+                    "  state Last : String = \"\"",
+                    "  state Words : Tok List * Loc Bag",
+                    "  state Pair : Loc * Tok * Loc Bag",
+                    "  state Told : String Bag = {}",
+                ],
+                &[],
+            )
     }
 
     fn save(&self, out: &mut Vec<u8>) {

@@ -35,6 +35,7 @@ impl Checker {
             hir: hir.clone(),
             boot: true,
             restart: true,
+            drop: Vec::new(),
             places: Places::default(),
             types: Vec::new(),
             parameters: Vec::new(),
@@ -62,6 +63,7 @@ impl Checker {
     pub(super) fn document(&mut self, document: &Document) {
         self.configuration.boot = document.boot;
         self.configuration.restart = document.restart;
+        self.configuration.drop.clone_from(&document.drop);
         self.configuration.tls.clone_from(&document.tls);
         self.configuration.keys.clone_from(&document.keys);
         self.configuration.verify.clone_from(&document.verify);

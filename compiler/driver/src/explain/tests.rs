@@ -8,6 +8,8 @@ use crate::{Analysis, Memory, analyse, config, lower};
 /// Codes that no example can show, each with the reason, which its page also states.
 const NOT_SHOWN: &[(Code, &str)] = &[
     (codes::FILE_TOO_LARGE, "the text would have 4 GiB"),
+    (codes::FIRST_EVENT_PAST, "it takes two versions"),
+    (codes::UPGRADE_REFUSED, "it takes two versions"),
     (codes::PARAMETER_FAULT, "values are computed when a run starts"),
     (codes::NEEDS_COMPILER, "it depends on what computes the value"),
 ];

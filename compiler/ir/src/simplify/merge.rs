@@ -80,15 +80,20 @@ fn under(machine: &Machine, same: &[usize]) -> Machine {
 fn plain(machine: &Machine) -> Machine {
     let mut machine = machine.clone();
     machine.name = SmolStr::default();
+    machine.class = SmolStr::default();
     machine.locals.iter_mut().for_each(|local| local.name = SmolStr::default());
     visit::each_mut(&mut machine.placement, &mut unplace);
     for var in &mut machine.vars {
         var.name = SmolStr::default();
+        var.parts.clear();
         var.fields.clear();
         (var.doc, var.span) = (None, nowhere());
         var.init.iter_mut().for_each(|init| visit::each_mut(init, &mut unplace));
     }
-    machine.groups.iter_mut().for_each(|group| group.name = SmolStr::default());
+    for group in &mut machine.groups {
+        group.name = SmolStr::default();
+        group.parts.clear();
+    }
     machine.actions = machine.actions.iter().map(unnamed).collect();
     machine
 }

@@ -98,7 +98,7 @@ fn names_are_unique() {
         ),
         (
             |s| {
-                let group = crate::Group { name: "g".into(), machines: vec![] };
+                let group = crate::Group { name: "g".into(), parts: vec![], machines: vec![] };
                 s.machines[0].groups = vec![group.clone(), group];
             },
             "small parts: two groups of one name",

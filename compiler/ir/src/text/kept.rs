@@ -8,11 +8,14 @@ use crate::visit;
 
 const NOWHERE: Span = Span { file: FileId(0), start: 0, end: 0 };
 
-/// A system as its text form keeps it: without source locations and documentation, and with locals
-/// numbered in the order in which they are bound. It equals the result of parsing its text and
-/// applying this function.
+/// A system as its text form keeps it: without source locations, documentation and what other
+/// versions know of it, and with locals numbered in the order in which they are bound. It equals
+/// the result of parsing its text and applying this function.
 pub fn kept(mut system: System) -> System {
     locals::number(&mut system);
+    system.carries.clear();
+    system.firsts.clear();
+    system.version = 0;
     for param in &mut system.params {
         (param.span, param.doc) = (NOWHERE, None);
     }
@@ -28,7 +31,10 @@ pub fn kept(mut system: System) -> System {
     }
     for machine in &mut system.machines {
         visit::each_mut(&mut machine.placement, &mut |part| part.span = NOWHERE);
+        machine.class = Default::default();
+        machine.groups.iter_mut().for_each(|group| group.parts.clear());
         for var in &mut machine.vars {
+            var.parts.clear();
             (var.span, var.doc) = (NOWHERE, None);
             let init = var.init.iter_mut();
             init.for_each(|init| visit::each_mut(init, &mut |part| part.span = NOWHERE));

@@ -80,6 +80,9 @@ pub(super) fn resolve(file: &File, place: Span) -> Result<System, Vec<Problem>> 
     let whole = Some(()).filter(|()| problems.is_empty()).and_then(all);
     let Some((messages, functions, machines)) = whole else { return Err(problems) };
     let mut system = System {
+        carries: Vec::new(),
+        firsts: Vec::new(),
+        version: 0,
         name: file.name.clone(),
         file: file.file.clone(),
         types: tables.types.clone(),
@@ -166,7 +169,7 @@ fn machine(
                 }
             }
         }
-        groups.push(Group { name: name.text.clone(), machines: ids });
+        groups.push(Group { name: name.text.clone(), parts: Vec::new(), machines: ids });
     }
     let mut closed = Scope::new(tables, around.clone(), problems);
     let placement = closed.expr(&own.placement, Some(&Ty::Bool));
@@ -176,6 +179,7 @@ fn machine(
     let actions: Vec<_> =
         actions.map(|action| self::action(tables, &around, action, problems)).collect();
     Some(Machine {
+        class: SmolStr::default(),
         name: own.name.text.clone(),
         yields: own.yields.clone(),
         locals,
@@ -192,7 +196,7 @@ fn variable(closed: &mut Scope<'_, '_>, var: &tree::Var) -> Option<StateVar> {
         None => None,
     };
     let (name, ty, fields) = (var.name.text.clone(), var.ty.clone(), var.fields.clone());
-    Some(StateVar { name, ty, fields, init, doc: None, span: var.name.span })
+    Some(StateVar { name, ty, parts: Vec::new(), fields, init, doc: None, span: var.name.span })
 }
 
 fn action(

@@ -71,6 +71,7 @@ impl<'a> Lowering<'a> {
             }
         };
         let id = self.shared(text, |this| this.inside(class.place(), make))?;
+        self.label_parts(class, id);
         self.leave();
         Ok(id)
     }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use evc_base::Span;
-use evc_ir::{self as ir, Expr, ExprKind, GroupId, Ty, VarId};
+use evc_ir::{self as ir, Expr, ExprKind, GroupId, PartName, Ty, VarId};
 use smol_str::SmolStr;
 
 use crate::classes::halting::Time;
@@ -16,6 +16,8 @@ use crate::names::Names;
 #[derive(Clone, Debug)]
 pub(crate) struct Slot {
     pub name: SmolStr,
+    /// Its names as a part of the state.
+    pub parts: Vec<PartName>,
     /// The type of the value, or of the elements if it holds a bag.
     pub ty: Ty,
     /// Its initial value; an argument has none.
@@ -45,12 +47,14 @@ impl Slot {
     /// A state.
     pub fn state(name: SmolStr, ty: Ty, init: Expr, doc: Option<String>, span: Span) -> Self {
         let (init, given) = (Some(init), Vec::new());
-        Self { name, ty, init, is_bag: false, is_state: true, given, doc, span }
+        Self { name, parts: Vec::new(), ty, init, is_bag: false, is_state: true, given, doc, span }
     }
 
-    pub fn argument(name: SmolStr, ty: Ty, span: Span) -> Self {
+    /// An argument, which other versions know as `part`.
+    pub fn argument(name: SmolStr, part: SmolStr, ty: Ty, span: Span) -> Self {
+        let parts = vec![PartName { short: part.clone(), long: part }];
         let (is_bag, is_state, given) = (false, false, Vec::new());
-        Self { name, ty, init: None, is_bag, is_state, given, doc: None, span }
+        Self { name, parts, ty, init: None, is_bag, is_state, given, doc: None, span }
     }
 }
 
@@ -130,10 +134,18 @@ impl<'a> Scope<'a> {
         self.slots.get(id.index()).expect("a variable comes from its own machine")
     }
 
+    pub fn slot_mut(&mut self, id: VarId) -> &mut Slot {
+        self.slots.get_mut(id.index()).expect("a variable comes from its own machine")
+    }
+
+    pub fn group_mut(&mut self, id: GroupId) -> &mut ir::Group {
+        self.groups.get_mut(id.index()).expect("a group comes from its own machine")
+    }
+
     /// A new group.
     pub fn group(&mut self, name: &str) -> GroupId {
         let name = self.group_names.take(name.into());
-        self.groups.push(ir::Group { name, machines: Vec::new() });
+        self.groups.push(ir::Group { name, parts: Vec::new(), machines: Vec::new() });
         GroupId(self.groups.len() as u32 - 1)
     }
 

@@ -76,6 +76,13 @@ impl Capture {
         Expr::new(kind, ty, span)
     }
 
+    /// The name of each argument for other versions: that of its variable, with its position.
+    pub fn part_names(&self) -> impl Iterator<Item = SmolStr> {
+        self.args.iter().zip(&self.places).map(|((name, _), (_, position))| {
+            position.iter().fold(name.to_string(), |name, index| format!("{name}.{index}")).into()
+        })
+    }
+
     /// Whether an expression has the same value inside the new part.
     fn is_fixed(&self, expr: &Expr) -> bool {
         let (mut size, mut fixed) = (0, !expr.may_fault());

@@ -448,6 +448,9 @@ impl<'a> Lowering<'a> {
         let mut inside = self.instantiated(&Env::default(), &def.scheme.generics, args, env);
         let is_library = (id.0 as usize) < self.hir.library;
         inside.owner = if is_library { env.owner } else { Some(id) };
+        if is_library {
+            inside.caller = env.caller.clone().or_else(|| Some(env.clone().into()));
+        }
         let named = (&def.name, def.doc.as_ref());
         if def.kind == DefKind::LetRec {
             return self.recursive(&def.body, inside, named, def.span);

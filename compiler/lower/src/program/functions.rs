@@ -246,6 +246,15 @@ impl<'a> Lowering<'a> {
         Ok(id)
     }
 
+    /// Adds a finished function, under a name like its own.
+    pub(crate) fn add_function(&mut self, function: ir::Function) -> FunctionId {
+        let params = function.locals.iter().take(function.params).map(|own| own.ty.clone());
+        let (params, result, span) = (params.collect(), function.body.ty.clone(), function.span);
+        let function = Some(ir::Function { name: self.function_name(function.name), ..function });
+        self.functions.all.push(Known { params, result, span, function });
+        FunctionId(self.functions.all.len() as u32 - 1)
+    }
+
     /// Evaluates the body of a lambda whose parameters are the locals from `next` on.
     fn body(
         &mut self,

@@ -71,6 +71,16 @@ pub(crate) enum ClassValue<'a> {
     Recursive(Rc<Closure<'a>>, Value<'a>),
 }
 
+impl<'a> ClassValue<'a> {
+    /// The expression that defines it, with its environment.
+    pub fn code(&self) -> (&'a hir::Expr, &Env<'a>) {
+        match self {
+            Self::Form(code, env) | Self::Choice(code, env) => (code, env),
+            Self::Recursive(closure, _) => (closure.code, &closure.env),
+        }
+    }
+}
+
 /// An expression with its environment, to be evaluated at events.
 #[derive(Clone, Debug)]
 pub(crate) struct Deferred<'a> {
@@ -91,6 +101,8 @@ pub(crate) struct Env<'a> {
     /// The definition of the program that the expression belongs to. Library definitions belong to
     /// the one that uses them.
     pub owner: Option<hir::DefId>,
+    /// Inside the library, the environment in that definition.
+    pub caller: Option<Rc<Env<'a>>>,
 }
 
 /// The value of a local variable.
@@ -126,7 +138,7 @@ impl<'a> Env<'a> {
 
     /// The same environment without variables.
     pub fn without_locals(&self) -> Self {
-        Self { locals: Rc::default(), ..self.clone() }
+        Self { locals: Rc::default(), caller: None, ..self.clone() }
     }
 }
 

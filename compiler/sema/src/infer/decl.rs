@@ -34,6 +34,7 @@ impl Infer {
             ItemKind::Enable { action, after, class } => {
                 self.enable(item, action, after.as_ref(), class);
             }
+            ItemKind::Carry { part, from, by } => self.carry(part, from, by.as_ref()),
             ItemKind::Variable { names, ty } => {
                 let ty = self.ty(ty);
                 for name in names {

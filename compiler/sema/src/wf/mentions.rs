@@ -55,6 +55,7 @@ impl Mentions {
         });
         let roots = hir.guarantees.iter().chain(&hir.predicates).chain(&hir.main);
         let roots = roots.chain(enables).chain(refinements);
+        let roots = roots.chain(hir.carries.iter().flat_map(crate::hir::Carry::exprs));
         roots.for_each(|root| found.expr(hir, root, None));
         hir.properties.iter().for_each(|property| found.property(hir, property));
         program.items.iter().chain(&program.properties).for_each(|item| found.item(&item.kind));

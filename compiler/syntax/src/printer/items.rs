@@ -31,6 +31,7 @@ impl Printer {
             | ItemKind::ClassRec(_)
             | ItemKind::AbsType { .. }
             | ItemKind::Enable { .. }
+            | ItemKind::Carry { .. }
             | ItemKind::Refines { .. }
             | ItemKind::Property(_) => true,
             ItemKind::Parameter { .. }
@@ -89,6 +90,7 @@ impl Printer {
                 if *fair { after("fair", [message]) } else { message }
             }
             ItemKind::Enable { action, after, class } => self.enable(action, after.as_ref(), class),
+            ItemKind::Carry { part, from, by } => self.carry(part, from, by.as_ref()),
             ItemKind::Import(list) => after("import", [names(list)]),
             ItemKind::ImportType(list) => after("import", [after("type", [names(list)])]),
             ItemKind::Export(list) => after("export", [names(list)]),
@@ -154,6 +156,15 @@ impl Printer {
         }
         let class = self.whole(class);
         group([concat(head), opening("from"), nest(2, [Doc::Line, class])])
+    }
+
+    fn carry(&mut self, part: &Expr, from: &Expr, by: Option<&Expr>) -> Doc {
+        let mut docs = vec![token("carry"), Doc::Space, self.whole(part), Doc::Space];
+        docs.extend([token("from"), Doc::Space, self.whole(from)]);
+        if let Some(function) = by {
+            docs.extend([Doc::Space, opening("by"), nest(2, [Doc::Line, self.whole(function)])]);
+        }
+        group(docs)
     }
 
     fn type_declaration(

@@ -11,6 +11,7 @@ const WORDS: &[&str] = &[
     "abstype",
     "action",
     "assume",
+    "carry",
     "class",
     "class*",
     "classrec",

@@ -188,6 +188,10 @@ macro_rules! schema {
                 vec![$(&self.$field),*]
             }
 
+            fn bodies(&self) -> Vec<String> {
+                $crate::schema::bodies::<($($($Param,)+)?)>(&[$($ty),*])
+            }
+
             fn header<'a>(&'a self, msg: &'a Self::Msg) -> &'a $crate::Header {
                 match msg {
                     $Msg::Boot => &self.boot,

@@ -11,6 +11,7 @@ use tracing::{info, warn};
 use super::{Cluster, Options, RunError};
 use crate::addresses::{Addresses, Moves, is_of_this_machine};
 use crate::config::{Config, Place};
+use crate::journal::Predecessor;
 use crate::signals::{Signal, Signals};
 use crate::streams;
 
@@ -44,6 +45,20 @@ pub fn run<P: Process, S: Schema<Msg = P::Msg>>(
     run_bound(config, Cluster::bind(config, schema, nodes, options), |_| Ok(()))
 }
 
+/// Does the same as [`run`] for nodes that take over from another version.
+///
+/// # Errors
+/// As for [`run`].
+pub fn run_from<P: Process, S: Schema<Msg = P::Msg>>(
+    config: &Config,
+    schema: S,
+    nodes: Vec<(Loc, Option<P>)>,
+    options: Options,
+    predecessor: Predecessor,
+) -> Result<(), RunError> {
+    run_bound(config, Cluster::bind_from(config, schema, nodes, options, predecessor), |_| Ok(()))
+}
+
 /// Does the same as [`run`] in tests where some nodes lie: the processes of `liars` follow no
 /// specification, and traces contain what they send.
 ///
@@ -62,7 +77,7 @@ pub fn run_with_liars<P: Process, S: Schema<Msg = P::Msg>>(
     {
         return Err(RunError::Elsewhere { loc: *loc, address: address.clone() });
     }
-    run_bound(config, Cluster::bind_with(config, schema, nodes, options, liars), stays_here)
+    run_bound(config, Cluster::bind_with(config, schema, nodes, options, None, liars), stays_here)
 }
 
 /// Binds nodes, and runs them until they end.

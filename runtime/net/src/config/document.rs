@@ -72,6 +72,7 @@ fn config(
         file: file.to_owned(),
         boot: document.boot,
         restart: document.restart,
+        drop: document.drop.clone(),
         places: places.locations.iter().map(Place::from).collect(),
         parameters: document.parameters.iter().map(parameter).collect(),
         messages: document.messages.iter().map(message).collect(),

@@ -19,6 +19,7 @@ use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Loc, Schema};
 
 use crate::handshake::Serial;
+use crate::renumbering::Renumbering;
 
 /// An event of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,29 +88,38 @@ fn put_msg<S: Schema>(schema: &S, msg: &S::Msg, out: &mut Vec<u8>) {
 /// Reads an entry, with the milliseconds since the one before it.
 pub(crate) fn take<S: Schema>(
     schema: &S,
+    numbers: Option<&Renumbering>,
     input: &mut Reader<'_>,
 ) -> Result<(u64, Entry<S::Msg>), WireError> {
     let pause = input.take_u64()?;
     let entry = match input.take_variant()? {
-        INITIAL => Entry::Initial(take_msg(schema, input)?),
+        INITIAL => Entry::Initial(take_msg(schema, numbers, input)?),
         RECEIVED => {
             let from = input.take_loc()?;
             let serial = Serial { run: input.take_u64()?, number: input.take_u64()? };
-            Entry::Received(from, serial, take_msg(schema, input)?)
+            Entry::Received(from, serial, take_msg(schema, numbers, input)?)
         }
         OWN => Entry::Own,
-        ACTION => Entry::Action(take_msg(schema, input)?),
+        ACTION => Entry::Action(take_msg(schema, numbers, input)?),
         DUE => Entry::Due(input.take_u64()?),
         other => return Err(WireError::UnknownVariant(other)),
     };
     Ok((pause, entry))
 }
 
-fn take_msg<S: Schema>(schema: &S, input: &mut Reader<'_>) -> Result<S::Msg, WireError> {
+fn take_msg<S: Schema>(
+    schema: &S,
+    numbers: Option<&Renumbering>,
+    input: &mut Reader<'_>,
+) -> Result<S::Msg, WireError> {
+    let decode = |input: &mut Reader<'_>| match numbers {
+        Some(numbers) => numbers.decode(schema, input),
+        None => schema.decode(input),
+    };
     match input.take_variant()? {
         BOOT => Ok(schema.boot()),
-        UNSIGNED => schema.decode(input),
-        SIGNED => Ok(schema.mark(schema.decode(input)?, true)),
+        UNSIGNED => decode(input),
+        SIGNED => Ok(schema.mark(decode(input)?, true)),
         other => Err(WireError::UnknownVariant(other)),
     }
 }

@@ -1,11 +1,12 @@
-//! Who writes a log: the node, its specification and its parameters.
+//! The head of a log: the node that writes it, its specification and its parameters.
 
+use evc_runtime::upgrade::{Description, Table};
 use evc_runtime::wire::{self, Reader, WireError};
-use evc_runtime::{Datum, Loc, Storage};
+use evc_runtime::{Datum, Loc, Process, Schema};
 use sha2::{Digest, Sha256};
 
-use crate::config::Config;
-use crate::journal::DataError;
+use crate::config::Parameter;
+use crate::lineage::{self, UNKNOWN};
 
 /// The description at the start of each log.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -13,87 +14,191 @@ pub(crate) struct Head {
     /// The name of the location.
     pub at: String,
     /// The fingerprint of its messages.
-    messages: String,
-    /// A digest of the specification.
-    behaviour: String,
-    /// A digest of everything else that determines what the process does at an event.
-    parameters: String,
+    pub messages: u128,
+    /// A digest of the texts of the specification.
+    pub behaviour: String,
+    /// A digest of the parameters, and of whether the node signs.
+    pub parameters: String,
     /// The parts of its state; none if states cannot be stored.
     pub shape: Vec<String>,
+    /// What other versions need; folders of formats 1 and 2 lack it.
+    pub details: Option<Details>,
+}
+
+/// What a head says for other versions.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Details {
+    pub table: Table,
+    /// The parameters in order, each with the text of its value.
+    pub parameters: Vec<(String, String)>,
+    /// Whether the node signs its messages.
+    pub signs: bool,
+    /// The lines of the [`Description`]; none for the modules of an older evc.
+    pub description: Vec<String>,
+    /// The state with which the process was installed.
+    pub initial: Vec<u8>,
+    /// The version before this one at this node, or [`UNKNOWN`].
+    pub predecessor: u128,
+    /// The fingerprints for which values in the state may have been signed.
+    pub signed_for: Vec<u128>,
+}
+
+/// The digest of parameters in folders without [`Details`].
+pub(crate) fn digest(parameters: &[Parameter], signs: bool) -> String {
+    let mut digest = Sha256::new();
+    for parameter in parameters {
+        digest.update(format!("{} = {}\n", parameter.name, parameter.text));
+    }
+    digest.update([u8::from(signs)]);
+    evc_config::hexadecimal(&digest.finalize())
 }
 
 impl Head {
-    /// The description of a node that is starting.
-    pub fn of(at: Loc, config: &Config, messages: u128, signs: bool, storage: &Storage) -> Self {
-        let mut digest = Sha256::new();
-        for parameter in &config.parameters {
-            digest.update(format!("{} = {}\n", parameter.name, parameter.text));
+    /// The description of a node whose process was just installed, without its history.
+    pub fn of(
+        at: Loc,
+        parameters: &[Parameter],
+        signs: bool,
+        schema: &impl Schema,
+        process: &impl Process,
+    ) -> Self {
+        let storage = process.storage();
+        let mut initial = Vec::new();
+        if storage.shape.is_ok() {
+            process.save(&mut initial);
         }
-        digest.update([u8::from(signs)]);
+        let details = Details {
+            table: Table::of(schema),
+            parameters: parameters.iter().map(|it| (it.name.clone(), it.text.clone())).collect(),
+            signs,
+            description: storage.description.map(|own| own.lines).unwrap_or_default(),
+            initial,
+            predecessor: UNKNOWN,
+            signed_for: Vec::new(),
+        };
         Self {
             at: at.name().to_owned(),
-            messages: format!("{messages:032x}"),
+            messages: schema.fingerprint(),
             behaviour: format!("{:032x}", storage.behaviour),
-            parameters: evc_config::hexadecimal(&digest.finalize()),
-            shape: storage.shape.clone().unwrap_or_default(),
+            parameters: digest(parameters, signs),
+            shape: storage.shape.unwrap_or_default(),
+            details: Some(details),
         }
     }
 
     /// Its bytes in the file.
     pub fn bytes(&self) -> Vec<u8> {
         let mut out = Vec::new();
-        for part in [&self.at, &self.messages, &self.behaviour, &self.parameters] {
+        let messages = format!("{:032x}", self.messages);
+        for part in [&self.at, &messages, &self.behaviour, &self.parameters] {
             wire::put_str(part, &mut out);
         }
         self.shape.encode(&mut out);
+        if let Some(details) = &self.details {
+            details.table.encode(&mut out);
+            details.parameters.encode(&mut out);
+            details.signs.encode(&mut out);
+            details.description.encode(&mut out);
+            wire::put_len(details.initial.len(), &mut out);
+            out.extend(&details.initial);
+            out.extend(details.predecessor.to_be_bytes());
+            lineage::put_digests(&details.signed_for, &mut out);
+        }
         out
     }
 
     /// Reads it from a file.
     pub fn read(bytes: &[u8]) -> Result<Self, WireError> {
         let mut input = Reader::trusting(bytes);
-        let input = &mut input;
-        let (at, messages) = (String::decode(input)?, String::decode(input)?);
-        let (behaviour, parameters) = (String::decode(input)?, String::decode(input)?);
-        let head = Self { at, messages, behaviour, parameters, shape: Datum::decode(input)? };
-        match input.remaining() {
-            0 => Ok(head),
-            left => Err(WireError::TrailingBytes(left)),
+        let at = String::decode(&mut input)?;
+        let messages =
+            u128::from_str_radix(input.take_str()?, 16).map_err(|_| WireError::Overlong)?;
+        let behaviour = String::decode(&mut input)?;
+        let parameters = String::decode(&mut input)?;
+        let shape = Datum::decode(&mut input)?;
+        let details = (input.remaining() > 0).then(|| Details::read(&mut input)).transpose()?;
+        input.finish()?;
+        Ok(Self { at, messages, behaviour, parameters, shape, details })
+    }
+
+    /// The details of a head that describes the parts of its state.
+    pub fn described(&self) -> Option<&Details> {
+        self.details.as_ref().filter(|details| !details.description.is_empty())
+    }
+
+    /// The digest of the specification's version, or [`UNKNOWN`].
+    pub fn version(&self) -> u128 {
+        let lines =
+            self.described().map(|details| details.description.get(..1).unwrap_or_default());
+        let version = lines.and_then(|lines| Description::new(lines, &[]).version().ok());
+        version.unwrap_or(UNKNOWN)
+    }
+
+    /// Whether both are of one version of the specification.
+    pub fn is_version_of(&self, other: &Self) -> bool {
+        match (self.described(), other.described()) {
+            (Some(_), Some(_)) => self.version() == other.version(),
+            _ => self.behaviour == other.behaviour,
         }
     }
 
-    /// Checks that the folder belongs to the node that is starting now.
-    pub fn check_owner(&self, now: &Self, folder: &str) -> Result<(), DataError> {
-        match self.at == now.at {
-            true => Ok(()),
-            false => Err(DataError::Foreign { folder: folder.to_owned(), owner: self.at.clone() }),
-        }
-    }
-
-    /// Checks that a state that it has stored has the same parts now.
-    pub fn check_shape(&self, now: &Self, folder: &str) -> Result<(), DataError> {
-        if self.shape == now.shape {
-            return Ok(());
-        }
-        let only = |these: &Self, those: &Self, sign| {
-            let lines = these.shape.iter().filter(|line| !those.shape.contains(line));
-            lines.map(|line| format!("{sign} {line}")).collect::<Vec<_>>()
+    /// Whether the parameter of a name certainly has the same value in both. A value can name
+    /// other parameters.
+    pub fn agrees_on(&self, other: &Self, name: &str) -> bool {
+        let (Some(these), Some(those)) = (&self.details, &other.details) else {
+            return self.parameters == other.parameters;
         };
-        let mut difference = [only(self, now, '-'), only(now, self, '+')].concat();
-        if difference.is_empty() {
-            difference.push("the parts are in another order".to_owned());
-        }
-        Err(DataError::Shape { folder: folder.to_owned(), difference: difference.join("\n") })
+        let text = these.parameter(name);
+        let named = these.parameters.iter().map(|(own, _)| own).take_while(|own| *own != name);
+        let mut named = named.filter(|own| text.is_some_and(|text| text.contains(own.as_str())));
+        text == those.parameter(name) && named.all(|own| self.agrees_on(other, own))
     }
 
-    /// Checks that its events have the same effects now.
-    pub fn check_behaviour(&self, now: &Self, folder: &str) -> Result<(), DataError> {
-        let what = match () {
-            () if self.messages != now.messages => "other messages",
-            () if self.behaviour != now.behaviour => "another version of the specification",
-            () if self.parameters != now.parameters => "other parameters or keys",
-            () => return Ok(()),
+    /// Whether both have the same parameters and keys.
+    pub fn has_parameters_of(&self, other: &Self) -> bool {
+        let (Some(these), Some(those)) = (&self.details, &other.details) else {
+            return self.parameters == other.parameters;
         };
-        Err(DataError::Changed { folder: folder.to_owned(), what })
+        // One that only one of them has is not used by both: programs get the whole configuration.
+        let is_same =
+            |(name, text): &(String, String)| those.parameter(name).is_none_or(|it| it == text);
+        these.signs == those.signs && these.parameters.iter().all(is_same)
+    }
+
+    /// What keeps the events of this log from having the same effects at another node, if anything.
+    pub fn difference(&self, now: &Self) -> Option<&'static str> {
+        let has_messages = match (&self.details, &now.details) {
+            _ if self.messages == now.messages => true,
+            (Some(these), Some(those)) => these.table.compare(&those.table).is_same(),
+            _ => false,
+        };
+        match () {
+            () if !has_messages => Some("other messages"),
+            () if !self.is_version_of(now) => Some("another version of the specification"),
+            () if !self.has_parameters_of(now) => Some("other parameters or keys"),
+            () => None,
+        }
+    }
+}
+
+impl Details {
+    fn read(input: &mut Reader<'_>) -> Result<Self, WireError> {
+        Ok(Self {
+            table: Table::decode(input)?,
+            parameters: Datum::decode(input)?,
+            signs: Datum::decode(input)?,
+            description: Datum::decode(input)?,
+            initial: {
+                let length = input.take_len()?;
+                input.take_bytes(length)?.to_vec()
+            },
+            predecessor: lineage::take_digest(input)?,
+            signed_for: lineage::take_digests(input)?,
+        })
+    }
+
+    /// The text of a parameter's value.
+    fn parameter(&self, name: &str) -> Option<&str> {
+        self.parameters.iter().find(|(own, _)| own == name).map(|(_, text)| text.as_str())
     }
 }

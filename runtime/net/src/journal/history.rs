@@ -2,14 +2,17 @@
 
 use std::path::Path;
 
-use evc_runtime::trace::live::Origin;
-use evc_runtime::{Loc, Process, Record, Schema};
+use evc_runtime::{Loc, Process, Schema};
 use evc_store::{Disk, read};
 
 use crate::config::{Config, file_name};
+use crate::journal::error::DataError;
 use crate::journal::head::Head;
 use crate::journal::past;
-use crate::journal::{DataError, Opening};
+use crate::journal::restore::{Predecessor, Restorer};
+use crate::journal::takeover::Report;
+
+pub use crate::journal::replay::Happened;
 
 /// What the data folder of a node contains.
 #[derive(Clone, Debug)]
@@ -55,32 +58,34 @@ pub fn contents(folder: &Path) -> Result<Contents, DataError> {
     })
 }
 
-/// Something that a node has done.
-#[derive(Clone, Debug)]
-pub enum Happened {
-    /// It has handled a message or taken an action.
-    Event(Record, Origin),
-    /// A delayed message has left, or has come back to the node.
-    Departed(evc_runtime::trace::live::Sent),
+/// A node as it would start.
+pub struct Node<'n, P, S> {
+    /// Its location.
+    pub at: Loc,
+    /// Its configuration.
+    pub config: &'n Config,
+    /// Its messages.
+    pub schema: &'n S,
+    /// The process that was installed there.
+    pub process: P,
+    /// The version that it takes over from, if one is named.
+    pub predecessor: Option<&'n Predecessor>,
 }
 
-/// Repeats the events of the node `at` since its stored state, and shows each with the age of the
-/// node in milliseconds. `process` is the one that was installed there.
+/// Does what a node does when it starts, without changing its folder: repeats the events since its
+/// stored state, and shows each with the age of the node in milliseconds. Returns the takeover, if
+/// there would be one.
 ///
 /// # Errors
-/// If the folder cannot be read, or belongs to another version of the specification.
+/// Those with which the node would not start.
 pub fn replay<P: Process, S: Schema<Msg = P::Msg>>(
     folder: &Path,
-    at: Loc,
-    (config, schema): (&Config, &S),
-    process: P,
+    node: Node<'_, P, S>,
     see: &mut dyn FnMut(u64, Happened),
-) -> Result<(), DataError> {
+) -> Result<Option<Report>, DataError> {
+    let Node { at, config, schema, process, predecessor } = node;
     let own = folder.join(file_name(at));
     let kept = read(&Disk::reader(&own))?;
-    let signs = config.signers.iter().any(|signer| signer.loc == at);
-    let storage = process.storage();
-    let head = Head::of(at, config, schema.fingerprint(), signs, &storage);
-    let opening = Opening { folder, at, config, schema, signs, process };
-    opening.restore(&own.display().to_string(), &head, kept, Some(see)).map(drop)
+    let restorer = Restorer { at, config, schema, process, predecessor };
+    Ok(restorer.restore(&own.display().to_string(), &kept, Some(see))?.takeover)
 }

@@ -12,13 +12,16 @@
 //! - its delayed messages: the number, when it is due, the destination, the event and the send from
 //!   which it comes, and the message as a value;
 //! - the state of the process, with its length;
-//! - each client that keeps its state with that of the node, with its state.
+//! - each client that keeps its state with that of the node, with its state;
+//! - after a takeover: each external location, with the messages to it since those states.
 
 use std::collections::{BTreeMap, VecDeque};
+use std::sync::Arc;
 
 use evc_runtime::trace::live::Sent;
+use evc_runtime::value::Msg;
 use evc_runtime::wire::{self, Reader, WireError};
-use evc_runtime::{Datum, Header, Loc, Process, Schema, Value, schema};
+use evc_runtime::{Datum, Loc, Process, Schema, Value, schema};
 
 use crate::handshake::Serial;
 
@@ -53,12 +56,12 @@ impl Contacts {
 }
 
 /// Everything that a node needs to go on.
-pub(crate) struct Past<P: Process> {
+pub(crate) struct Past<P, M> {
     pub process: P,
     /// Messages to itself that it has not handled.
-    pub own: VecDeque<P::Msg>,
+    pub own: VecDeque<M>,
     /// Delayed messages by their numbers.
-    pub timers: BTreeMap<u64, Timer<P::Msg>>,
+    pub timers: BTreeMap<u64, Timer<M>>,
     /// How many messages have been delayed.
     pub delays: u64,
     /// How long it has run, in milliseconds.
@@ -69,9 +72,14 @@ pub(crate) struct Past<P: Process> {
     pub contacts: Contacts,
     /// The states of clients in its program.
     pub clients: BTreeMap<Loc, Vec<u8>>,
+    /// The messages to each external location since those states.
+    pub outputs: BTreeMap<Loc, VecDeque<M>>,
 }
 
-impl<P: Process> Past<P> {
+/// A past as any version can read it: the bytes of the process, and messages as values.
+pub(crate) type Stored<'b> = Past<&'b [u8], Arc<Msg>>;
+
+impl<P, M> Past<P, M> {
     /// A node that starts for the first time.
     pub fn none(process: P) -> Self {
         Self {
@@ -84,9 +92,33 @@ impl<P: Process> Past<P> {
             received: 0,
             contacts: Contacts::default(),
             clients: BTreeMap::new(),
+            outputs: BTreeMap::new(),
         }
     }
 
+    /// The same with another process, and with the messages that `convert` gives.
+    pub fn with<Q, N>(self, process: Q, convert: impl Fn(M) -> Option<N>) -> Past<Q, N> {
+        let all = |messages: VecDeque<M>| messages.into_iter().filter_map(&convert).collect();
+        let timers =
+            self.timers.into_iter().filter_map(|(number, Timer { due, to, msg, sent })| {
+                Some((number, Timer { due, to, msg: convert(msg)?, sent }))
+            });
+        Past {
+            process,
+            own: all(self.own),
+            timers: timers.collect(),
+            delays: self.delays,
+            age: self.age,
+            events: self.events,
+            received: self.received,
+            contacts: self.contacts,
+            clients: self.clients,
+            outputs: self.outputs.into_iter().map(|(loc, messages)| (loc, all(messages))).collect(),
+        }
+    }
+}
+
+impl<P: Process> Past<P, P::Msg> {
     /// The bytes of the state.
     pub fn save<S: Schema<Msg = P::Msg>>(&self, schema: &S) -> Vec<u8> {
         let Contacts { initial, sent, met } = &self.contacts;
@@ -125,15 +157,22 @@ impl<P: Process> Past<P> {
             wire::put_loc(*loc, &mut out);
             put_bytes(state, &mut out);
         }
+        if self.outputs.values().any(|messages| !messages.is_empty()) {
+            wire::put_len(self.outputs.len(), &mut out);
+            for (loc, messages) in &self.outputs {
+                wire::put_loc(*loc, &mut out);
+                wire::put_len(messages.len(), &mut out);
+                messages.iter().for_each(|msg| value(msg).encode(&mut out));
+            }
+        }
         out
     }
+}
 
-    /// Reads a state; `process` was just installed.
-    pub fn load<S>(schema: &S, process: P, bytes: &[u8]) -> Result<Self, WireError>
-    where
-        S: Schema<Msg = P::Msg>,
-    {
-        let (mut past, mut input) = (Self::none(process), Reader::trusting(bytes));
+impl<'b> Stored<'b> {
+    /// Reads a state.
+    pub fn read(bytes: &'b [u8]) -> Result<Self, WireError> {
+        let (mut past, mut input) = (Self::none(&[]), Reader::trusting(bytes));
         let input = &mut input;
         (past.age, past.events) = (input.take_u64()?, input.take_u64()?);
         (past.received, past.delays) = (input.take_u64()?, input.take_u64()?);
@@ -147,20 +186,23 @@ impl<P: Process> Past<P> {
             past.contacts.met.insert(loc, serial);
         }
         for _ in 0..input.take_len()? {
-            past.own.push_back(message(schema, input)?);
+            past.own.push_back(message(input)?);
         }
         for _ in 0..input.take_len()? {
             let (number, due, to) = (input.take_u64()?, input.take_u64()?, input.take_loc()?);
             let sent = Sent { event: input.take_u64()?, send: take_usize(input)? };
-            let msg = message(schema, input)?;
+            let msg = message(input)?;
             past.timers.insert(number, Timer { due, to, msg, sent });
         }
-        let mut process = Reader::trusting(take_bytes(input)?);
-        past.process.restore(&mut process)?;
-        process.finish()?;
+        past.process = take_bytes(input)?;
         for _ in 0..input.take_len()? {
             let loc = input.take_loc()?;
             past.clients.insert(loc, take_bytes(input)?.to_vec());
+        }
+        for _ in 0..if input.remaining() > 0 { input.take_len()? } else { 0 } {
+            let loc = input.take_loc()?;
+            let messages = (0..input.take_len()?).map(|_| message(input));
+            past.outputs.insert(loc, messages.collect::<Result<_, _>>()?);
         }
         match input.remaining() {
             0 => Ok(past),
@@ -176,17 +218,12 @@ pub(crate) fn events(state: &[u8]) -> Result<u64, WireError> {
     input.take_u64()
 }
 
-/// Reads a message that was stored as a value, so that another version of the specification, which
-/// may have more messages, reads it too.
-fn message<S: Schema>(schema: &S, input: &mut Reader<'_>) -> Result<S::Msg, WireError> {
-    let Value::Msg(msg) = Value::decode(input)? else { return Err(WireError::CarriedMessage) };
-    let is_known = schema.headers().contains(&&msg.header);
-    if msg.header == Header::boot() || !is_known {
-        // For a process, an undeclared message is like this one.
-        return Ok(schema.boot());
+/// Reads a message. It was stored as a value, so that other versions can read it, too.
+fn message(input: &mut Reader<'_>) -> Result<Arc<Msg>, WireError> {
+    match Value::decode(input)? {
+        Value::Msg(msg) => Ok(msg),
+        _ => Err(WireError::CarriedMessage),
     }
-    let read = schema.message(&msg.header, &msg.body).map_err(|_| WireError::CarriedMessage)?;
-    Ok(schema.mark(read, msg.authentic))
 }
 
 fn put_bytes(bytes: &[u8], out: &mut Vec<u8>) {

@@ -4,8 +4,6 @@
 //! Messages to other locations do not leave again, because they may have arrived. Those to external
 //! locations are kept for clients in the same program that have forgotten them.
 
-use std::collections::{BTreeMap, VecDeque};
-
 use evc_runtime::trace::SendRecord;
 use evc_runtime::trace::live::{Origin, Sent};
 use evc_runtime::wire::Reader;
@@ -13,8 +11,20 @@ use evc_runtime::{Effects, Fault, Loc, Process, Record, Schema, Send};
 
 use crate::handshake::Serial;
 use crate::journal::entry::{self, Entry};
-use crate::journal::history::Happened;
 use crate::journal::past::{Past, Timer};
+use crate::renumbering::Renumbering;
+
+/// Something that a node has done.
+#[derive(Clone, Debug)]
+pub enum Happened {
+    /// It has handled a message or taken an action.
+    Event(Record, Origin),
+    /// A delayed message has left, or has come back to the node.
+    Departed(Sent),
+}
+
+/// What is shown each event, with the age of the node in milliseconds.
+pub(crate) type Viewer<'s> = &'s mut (dyn FnMut(u64, Happened) + 's);
 
 /// A node whose events are repeated.
 pub(crate) struct Replay<'a, 's, P: Process, S> {
@@ -23,20 +33,19 @@ pub(crate) struct Replay<'a, 's, P: Process, S> {
     pub run: u64,
     pub schema: &'a S,
     pub signs: bool,
-    pub past: Past<P>,
+    /// Its `outputs` have an entry for each external location.
+    pub past: Past<P, P::Msg>,
     pub fx: Effects<P::Msg>,
-    /// For each external location, the messages to it.
-    pub outputs: BTreeMap<Loc, VecDeque<P::Msg>>,
-    /// Who is shown each event, with the age of the node.
-    pub see: Option<&'s mut (dyn FnMut(u64, Happened) + 's)>,
+    pub see: Option<Viewer<'s>>,
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
-    /// Repeats the events of a batch.
-    pub fn batch(&mut self, batch: &[u8]) -> Result<(), String> {
+    /// Repeats the events of a batch. `numbers` are the numbers here of its messages, if they
+    /// differ.
+    pub fn batch(&mut self, batch: &[u8], numbers: Option<&Renumbering>) -> Result<(), String> {
         let mut input = Reader::trusting(batch);
         while input.remaining() > 0 {
-            let (pause, entry) = entry::take(self.schema, &mut input)
+            let (pause, entry) = entry::take(self.schema, numbers, &mut input)
                 .map_err(|error| format!("event {} is not one: {error}", self.past.events))?;
             self.past.age = self.past.age.saturating_add(pause);
             self.event(entry)?;
@@ -102,7 +111,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
     fn origin(&self, entry: &Entry<P::Msg>) -> Result<Origin, String> {
         Ok(match entry {
             Entry::Initial(_) | Entry::Due(_) => Origin::Start,
-            Entry::Received(from, _, _) if self.outputs.contains_key(from) => Origin::Client(*from),
+            Entry::Received(from, _, _) if self.past.outputs.contains_key(from) => {
+                Origin::Client(*from)
+            }
             Entry::Received(from, Serial { run, number }, _) => {
                 Origin::Node { from: *from, run: *run, number: *number }
             }
@@ -134,7 +145,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
             header: schema.header(msg).clone(),
             value: schema.body(msg),
             signed: schema.authentic(msg),
-            external: self.outputs.contains_key(to),
+            external: self.past.outputs.contains_key(to),
             unknown: false,
         });
         let record = Record {
@@ -167,7 +178,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
             return;
         }
         *self.past.contacts.sent.entry(to).or_default() += 1;
-        if let Some(outputs) = self.outputs.get_mut(&to) {
+        if let Some(outputs) = self.past.outputs.get_mut(&to) {
             outputs.push_back(msg);
         }
     }

@@ -85,7 +85,7 @@ fn run(name: &str, parameters: &str, nodes: &[&str]) -> Result<(), (u8, String)>
         trace: None,
         data: None,
     };
-    let result = serve::<Players>(&request);
+    let result = serve::<Players>(&request, None);
     std::fs::remove_file(path).unwrap();
     result.map_err(|error| (error.exit_code(), error.to_string()))
 }

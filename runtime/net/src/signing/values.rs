@@ -6,7 +6,7 @@
 //! ```text
 //! offset  bytes  what
 //!      0     20  the characters `evml signed value v1`
-//!     20     16  fingerprint of the specification's messages, big-endian
+//!     20     16  [scope](super::scopes), big-endian: zeros
 //!     36      1  length n of the next name
 //!     37      n  name of the location that signs, UTF-8
 //!   37+n     32  digest of the value (`evc_runtime::canonical`)
@@ -17,7 +17,8 @@
 //! tree](tree). Each value carries its place in the tree. So receivers also check one signature for
 //! all that they get of them.
 //!
-//! A signature is valid for one specification, signer and value, wherever it is received from.
+//! A signature is valid for one signer and value, wherever it is received from and in every version
+//! of the specification; the digest covers the form of each part of the value.
 //! Several that arrive together are verified together, which takes less time. Nodes that disagreed
 //! about a signature would close the connections of those who pass it on, so the rule is the same
 //! for one signature and for several.
@@ -144,37 +145,37 @@ impl Values {
 }
 
 /// The bytes that are signed.
-fn signed(fingerprint: u128, signer: Loc, subject: Subject) -> Vec<u8> {
+fn signed(scope: u128, signer: Loc, subject: Subject) -> Vec<u8> {
     // The prefixes are different, so that a signature for another purpose is not valid here.
     let (purpose, hash) = match subject {
         Subject::Value(hash) => (b"evml signed value v1", hash),
         Subject::Tree(hash) => (b"evml signed values 1", hash),
     };
     let mut bytes = purpose.to_vec();
-    bytes.extend(fingerprint.to_be_bytes());
+    bytes.extend(scope.to_be_bytes());
     push_name(&mut bytes, signer);
     bytes.extend(hash);
     bytes
 }
 
 impl Signer {
-    fn claim(&self, subject: Subject) -> Claim {
-        let signature = self.secret.sign(&signed(self.fingerprint, self.at, subject));
+    fn claim(&self, scope: u128, subject: Subject) -> Claim {
+        let signature = self.secret.sign(&signed(scope, self.at, subject));
         Claim { signature, signer: self.at, subject }
     }
 
     /// Signs a value of this location.
-    fn prove(&self, value: &Signed<()>, content: &Digest) -> Claim {
-        let claim = self.claim(Subject::Value(*content.bytes()));
+    fn prove(&self, scope: u128, value: &Signed<()>, content: &Digest) -> Claim {
+        let claim = self.claim(scope, Subject::Value(*content.bytes()));
         value.prove(claim.signature);
         claim
     }
 
     /// Signs the values of this location that are in a value.
-    pub fn prove_own(&self, body: &Value) {
+    pub fn prove_own(&self, scope: u128, body: &Value) {
         each_signed(body, &mut |value, content| {
             if *value.signer() == self.at {
-                self.prove(value, content);
+                self.prove(scope, value, content);
             }
         });
     }
@@ -207,7 +208,9 @@ impl Signers {
                 return;
             }
             let claim = match claim {
-                _ if own == self.at => signer().map(|signer| signer.prove(value, content)),
+                _ if own == self.at => {
+                    signer().map(|signer| signer.prove(self.keys.scopes.current(), value, content))
+                }
                 Some(claim) => self.check(&claim).map(|()| claim).map_err(E::from),
                 None => Err(SignatureError::Unproven(own).into()),
             };
@@ -242,7 +245,7 @@ impl Signers {
         let values: Vec<_> =
             new.keys().map(|content| (signer.secret.salt(content.bytes()), content)).collect();
         let (root, places) = tree::grow(&values);
-        let claim = signer.claim(Subject::Tree(root));
+        let claim = signer.claim(self.keys.scopes.current(), Subject::Tree(root));
         for (same, place) in new.values().zip(places) {
             let proof = Proof { signature: claim.signature, place: Some(Arc::new(place)) };
             same.iter().for_each(|value| value.prove(proof.clone()));
@@ -276,20 +279,25 @@ impl Signers {
         missing.map_or(Ok(claims), Err)
     }
 
-    /// The signature that a location claims to have made.
-    fn statement<'s>(&'s self, claim: &'s Claim) -> Result<Statement<'s>, SignatureError> {
+    /// The signature that a location claims to have made, if it was for that scope.
+    fn statement<'s>(
+        &'s self,
+        scope: u128,
+        claim: &'s Claim,
+    ) -> Result<Statement<'s>, SignatureError> {
         let Claim { signature, signer, subject } = claim;
         let key = self.keys.known.get(signer).ok_or(SignatureError::UnknownSigner(*signer))?;
-        let message = signed(self.keys.fingerprint, *signer, *subject);
-        Ok(Statement { key, message, signature })
+        Ok(Statement { key, message: signed(scope, *signer, *subject), signature })
     }
 
     fn check(&self, claim: &Claim) -> Result<(), SignatureError> {
-        let Statement { key, message, signature } = self.statement(claim)?;
-        match key.accepts(&message, signature) {
-            true => Ok(()),
-            false => Err(SignatureError::Forged(claim.signer)),
+        for scope in self.keys.scopes.accepted() {
+            let Statement { key, message, signature } = self.statement(scope, claim)?;
+            if key.accepts(&message, signature) {
+                return Ok(());
+            }
         }
+        Err(SignatureError::Forged(claim.signer))
     }
 
     /// Verifies signatures, each with a number that the caller chose, ascending: a few at once, and
@@ -357,13 +365,14 @@ impl Signers {
         self.verify_all(claims).map_err(|(_, error)| error)
     }
 
-    /// Whether several signatures are valid, which are then remembered.
+    /// Whether several signatures are valid for the current scope; they are then remembered.
     fn hold_together<'c>(&self, claims: impl Iterator<Item = &'c Claim>) -> bool {
         // Several values of a message can have the same signature.
         let new = claims.filter(|claim| !self.keys.values.is_valid(claim));
         let new: Vec<&Claim> = new.collect::<BTreeSet<_>>().into_iter().collect();
+        let scope = self.keys.scopes.current();
         new.chunks(TOGETHER).all(|claims| {
-            let statements = claims.iter().map(|claim| self.statement(claim));
+            let statements = claims.iter().map(|claim| self.statement(scope, claim));
             let hold = statements.collect::<Result<Vec<_>, _>>().is_ok_and(|all| all_hold(&all));
             if hold {
                 claims.iter().for_each(|claim| self.keys.values.remember(**claim));

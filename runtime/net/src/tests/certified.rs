@@ -16,6 +16,7 @@ use super::kit::{
 };
 use crate::config::{dns_name, file_name};
 use crate::security::Security;
+use crate::versions::Purpose;
 use crate::{Cluster, Config, Options, Silent};
 
 /// A folder with certificates, which is deleted after the test.
@@ -200,6 +201,7 @@ async fn nobody_speaks_for_another_location() {
     };
     let route = |hello, address| crate::link::Route {
         hello,
+        speaker: super::kit::speaker(evc_runtime::Schema::fingerprint(&Messages::new())),
         address: crate::addresses::Address::fixed(address),
         security: from.clone(),
         door: None,
@@ -207,12 +209,13 @@ async fn nobody_speaks_for_another_location() {
         stays_connected: false,
     };
     let address = super::kit::address(&config, "a");
-    let dialled = crate::link::dial(&route(hello("b", "a"), &address)).await;
+    let dialled = crate::link::dial(&route(hello("b", "a"), &address), Purpose::Messages).await;
     let text = dialled.err().unwrap().to_string();
     assert!(text.ends_with("the certificate is not for `b`"), "{text}");
     nodes.until(Seen::Rejected("rejected: certificate")).await;
     // A connection to `b` must not end at `a`.
-    let dialled = crate::link::dial(&route(hello("client", "b"), &address)).await;
+    let dialled =
+        crate::link::dial(&route(hello("client", "b"), &address), Purpose::Messages).await;
     let text = dialled.err().unwrap().to_string();
     assert!(text.contains("certificate not valid for name \"b\""), "{text}");
     nodes.until(Seen::Rejected("rejected: TLS")).await;

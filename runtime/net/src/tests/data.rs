@@ -18,7 +18,8 @@ use super::kit::{
     try_start, within,
 };
 use crate::journal::entry::Entry;
-use crate::journal::{BYTES_MAX, Journal, Opening};
+use crate::journal::restore::Restorer;
+use crate::journal::{self, BYTES_MAX, Journal};
 use crate::{Cluster, Config, DataError, Observer, Options, RunError, Silent};
 
 /// A folder of a test, which is removed at its end.
@@ -128,9 +129,9 @@ async fn a_folder_belongs_to_one_program_and_specification() {
 async fn a_node_waits_for_its_state_when_the_next_log_is_long() {
     let (config, folder) = (config(), Folder::new("full"));
     let (schema, (at, process)) = (Messages::new(), player("a"));
-    let (folder, signs, process) = (&*folder.0, false, process.unwrap());
-    let opening = Opening { folder, at, config: &config, schema: &schema, signs, process };
-    let mut journal = opening.open().unwrap().journal;
+    let process = process.unwrap();
+    let restorer = Restorer { at, config: &config, schema: &schema, process, predecessor: None };
+    let mut journal = journal::open(&folder.0, restorer).unwrap().journal;
     let long = msg("long", 100_000);
     let note = |journal: &mut Journal<_>| {
         journal.note(&schema, &Entry::Initial(&long));
@@ -154,7 +155,7 @@ async fn a_node_waits_for_its_state_when_the_next_log_is_long() {
     // Now another state can replace that log.
     assert!(journal.is_long());
     drop(within(journal.close()).await.unwrap());
-    let contents = evc_store::read(&evc_store::Disk::reader(&folder.join("a"))).unwrap();
+    let contents = evc_store::read(&evc_store::Disk::reader(&folder.0.join("a"))).unwrap();
     let batches = contents.logs.iter().flat_map(|log| &log.batches);
     let bytes: usize = batches.map(Vec::len).sum();
     assert_eq!((contents.state, bytes / 100_000), (Some(vec![1, 2, 3]), notes));

@@ -149,7 +149,7 @@ async fn a_client_of_another_specification_is_refused_with_the_reason() {
         let sent = stranger.send(Loc::new("a"), &msg("start", 1), super::kit::LIMIT).await;
         let text = sent.err().unwrap().to_string();
         assert!(text.contains("the two nodes run different specifications"), "{text}");
-        assert!(text.contains("protocol version 2"), "{text}");
+        assert!(text.contains("protocol version 4"), "{text}");
     }
     nodes.until(Seen::Rejected("rejected: fingerprint")).await;
     exchange(&mut client(&config).await, 1).await;

@@ -7,6 +7,7 @@ use std::sync::atomic::{AtomicU16, Ordering};
 use std::time::Duration;
 
 use evc_runtime::schema::fingerprint;
+use evc_runtime::upgrade::Table;
 use evc_runtime::wire::{Reader, WireError, put_i64, put_variant};
 use evc_runtime::{
     Effects, Fault, FaultKind, Header, Loc, Process, Schema, SchemaError, Site, Storage, Value,
@@ -15,7 +16,10 @@ use evc_runtime::{
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
 
+use crate::link::Speaker;
 use crate::observe::Watch;
+use crate::signing::PublicKeys;
+use crate::versions::Versions;
 use crate::{
     Addresses, Client, Cluster, Config, DialError, Loss, Observer, Options, Program, Rejection,
 };
@@ -454,4 +458,11 @@ pub async fn receive(client: &mut Client<Messages>) -> String {
 pub async fn exchange(client: &mut Client<Messages>, n: i64) {
     send(client, "a", msg("start", n)).await;
     assert_eq!(receive(client).await, format!("a done {}", n + 1));
+}
+
+/// What a link says about messages of this fingerprint, without keys.
+pub fn speaker(fingerprint: u128) -> Speaker {
+    let versions = Versions::of_client(Table { fingerprint, messages: Vec::new() }, None);
+    let keys = PublicKeys::of(&config(), fingerprint).unwrap();
+    Speaker { versions: Arc::new(versions), keys, signer: None }
 }

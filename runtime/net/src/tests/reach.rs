@@ -7,8 +7,8 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 
 use super::kit::{
-    Messages, Seen, address, client, config, config_with, exchange, msg, receive, send, start,
-    watch, within,
+    Messages, Seen, address, client, config, config_with, exchange, msg, receive, send, speaker,
+    start, watch, within,
 };
 use crate::Stopper;
 use crate::addresses::{Address, Moves};
@@ -128,6 +128,7 @@ async fn cuts_within_messages_repeat_nothing_and_keep_the_order() {
     let hello = Hello { version: version(false), fingerprint: 1, from, to, first: Serial::begin() };
     let route = Route {
         hello,
+        speaker: speaker(1),
         address,
         security: Security::Open,
         door: None,
@@ -173,6 +174,7 @@ async fn a_node_of_the_same_program_is_reached_without_a_socket() {
     let (address, security) = (Address::fixed("nobody.invalid:7001"), Security::Open);
     let route = Route {
         hello,
+        speaker: speaker(1),
         address,
         security,
         door: Some(door),
@@ -204,6 +206,7 @@ async fn a_peer_that_takes_nothing_any_more_is_left() {
     let hello = Hello { version: version(false), fingerprint: 1, from, to, first: Serial::begin() };
     let route = Route {
         hello,
+        speaker: speaker(1),
         address,
         security: Security::Open,
         door: None,

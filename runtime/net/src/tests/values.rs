@@ -17,6 +17,7 @@ use super::kit::{LIMIT, address, unused, within};
 use super::signed::Keys;
 use crate::doubt::{Copier, Origin};
 use crate::handshake::{self, Hello, Serial, TAKEN, version};
+use crate::signing::scopes::EVERY_VERSION;
 use crate::signing::{PublicKeys, Signer, Signers};
 use crate::{
     Client, ClientError, Cluster, Config, DataError, Options, RunError, Silent, Stopper, Tally,
@@ -254,16 +255,15 @@ async fn no_process_sees_a_value_with_a_false_signature() {
     let keys = Keys::new("forged", &["a", "client"]);
     let config = keys.known(&config(""), &["a", "client"]);
     let (a, print) = (Loc::new("a"), Messages::new().fingerprint());
-    let signer = |print| Signer::of(&config, a, print).unwrap().unwrap();
-    let signed = |signer: &Signer, value: Value| {
-        signer.prove_own(&value);
+    let own = Signer::of(&config, a, print).unwrap().unwrap();
+    let signed = |scope, value: Value| {
+        own.prove_own(scope, &value);
         let Value::Signed(signed) = value else { panic!("it is signed") };
         signed.proof().expect("it was signed now")
     };
     let by = |at: &str, n| Signed::new(Loc::new(at), n);
     let value = |n| Value::Signed(Signed::new(a, Value::Int(n)));
     let named = Value::Signed(Signed::new(a, Value::Tok(Tok::new("7"))));
-    let own = signer(print);
     let signers = Signers::new(a, PublicKeys::of(&config, print).unwrap());
     let together = [7, 8].map(|n| by("a", n));
     let messages = together.clone().map(Msg::Pass);
@@ -272,13 +272,13 @@ async fn no_process_sees_a_value_with_a_false_signature() {
     let forged = [
         ("random", by("a", 7), Some([7; 64].into())),
         ("missing", by("a", 7), None),
-        ("of another specification", by("a", 7), Some(signed(&signer(!print), value(7)))),
-        ("of another value", by("a", 7), Some(signed(&own, value(8)))),
+        ("for unknown messages", by("a", 7), Some(signed(!print, value(7)))),
+        ("of another value", by("a", 7), Some(signed(EVERY_VERSION, value(8)))),
         ("of another value that was signed together with it", by("a", 7), eight),
         ("of the same value without its place", by("a", 7), seven.map(|it| it.signature.into())),
-        ("of another type", by("a", 7), Some(signed(&own, named))),
-        ("by another location", by("client", 7), Some(signed(&own, value(7)))),
-        ("by an unknown location", by("c", 7), Some(signed(&own, value(7)))),
+        ("of another type", by("a", 7), Some(signed(EVERY_VERSION, named))),
+        ("by another location", by("client", 7), Some(signed(EVERY_VERSION, value(7)))),
+        ("by an unknown location", by("c", 7), Some(signed(EVERY_VERSION, value(7)))),
     ];
     let nodes = start(&config, &["a", "b", "c"], None).await;
     let mut client = client(&config).await;
@@ -286,7 +286,9 @@ async fn no_process_sees_a_value_with_a_false_signature() {
         |value| frame::frame(|out| Messages::new().encode(&Msg::Pass(value), out)).unwrap();
     let sound = |n| {
         let value = by("a", n);
-        value.prove(signed(&own, Value::Signed(Signed::new(a, Value::Int(n)))));
+        // An older evc signs for its messages.
+        let scope = if n % 2 == 0 { EVERY_VERSION } else { print };
+        value.prove(signed(scope, Value::Signed(Signed::new(a, Value::Int(n)))));
         value
     };
     for (count, (what, value, proof)) in (1..).zip(forged) {
@@ -350,7 +352,7 @@ fn a_message_has_the_same_effect_whether_the_process_is_copied_or_not() {
         let value = Signed::new(a, 7);
         value.prove([7; 64]);
         if is_valid {
-            signer.prove_own(&value.to_value());
+            signer.prove_own(EVERY_VERSION, &value.to_value());
         }
         let (mut copier, mut fx) = (Copier { pause }, Effects::new());
         let mut relay = Relay { at: b, kept: Vec::new() };
@@ -376,7 +378,7 @@ fn signatures_of_many_waiting_messages_are_verified_together() {
         let signers = Signers::new(b, PublicKeys::of(&config, print).unwrap());
         let messages: Vec<_> = (0..=waiting).map(|n| Signed::new(a, n)).collect();
         for value in &messages {
-            signer.prove_own(&value.to_value());
+            signer.prove_own(EVERY_VERSION, &value.to_value());
         }
         if let Some(value) = messages.get(forged) {
             value.prove([7; 64]);

@@ -97,7 +97,7 @@ const LOG: [&str; 5] = [
 ];
 
 #[test]
-fn the_second_version_is_written() {
+fn the_third_version_is_written_with_the_frames_of_the_second() {
     let world = World::new(1);
     let (mut store, _) = Store::open(world.clone(), 7).unwrap();
     store.begin(b"head").unwrap();
@@ -107,7 +107,22 @@ fn the_second_version_is_written() {
     }
     placed.iter().for_each(|placed| store.written(placed));
     let log = world.read("log-00000000000000000000").unwrap();
-    assert_eq!(without_space(&log), bytes(&LOG.concat()));
+    let expected = LOG.concat().replace("6576636461746102", "6576636461746103");
+    assert_eq!(without_space(&log), bytes(&expected));
+}
+
+#[test]
+fn a_note_replaces_the_one_before() {
+    let world = World::new(1);
+    let (mut store, kept) = Store::open(world.clone(), 7).unwrap();
+    assert_eq!(kept.note, None);
+    store.begin(b"head").unwrap();
+    for note in [&b"agreed"[..], b"final"] {
+        store.notes().write(note).unwrap();
+        assert_eq!(read(&world).unwrap().note.as_deref(), Some(note));
+    }
+    world.edit("note", |bytes| *bytes.last_mut().unwrap() ^= 1);
+    assert!(matches!(read(&world), Err(StoreError::Damaged { .. })));
 }
 
 #[test]

@@ -27,8 +27,15 @@ pub fn agree(
     let bounds = &watch.bounds;
     let plain = lower(&session.analysis, output)?;
     let program = session.program(&plain)?;
-    let (network, unhandled) = (bounds.network, Unhandled::Dropped);
-    let setup = Setup { session, program: &program, network, unhandled, lies: None, memory: None };
+    let setup = Setup {
+        session,
+        program: &program,
+        network: bounds.network,
+        unhandled: Unhandled::Dropped,
+        lies: None,
+        memory: None,
+        upgrade: None,
+    };
     // Building the program does not count towards the time limit.
     watch.limits.pause();
     let compare = |remote: &Remote| {
@@ -72,14 +79,19 @@ pub fn agree(
     let Replayed { trace, journal, .. } = setup.replay(&found.choices)?;
     let run = (&trace, &journal, None);
     let run = shown(session, arguments, run, (End::Any, Length::Shortest))?;
-    let difference = match found.violation {
-        Violation::Fault(fault) => fault.kind.to_string(),
-        violation => violation.to_string(),
-    };
+    let difference = difference(found.violation);
     print(&format!(
         "{name}: generated Rust and the interpreter differ after agreeing on {transitions} \
          transitions\n\n{run}\nIn the last step of this run, {difference}.\nNo shorter run has a \
          difference.\n\ndifferent\n"
     ))?;
     Err(Failure::Reported)
+}
+
+/// How the engines differ in a step.
+fn difference(violation: Violation) -> String {
+    match violation {
+        Violation::Fault(fault) => fault.kind.to_string(),
+        violation => violation.to_string(),
+    }
 }

@@ -35,8 +35,14 @@ pub fn verify(
         find(session, (&reference, &claims), watch, arguments.engine, output)?;
     // The search is over, so the limits no longer apply.
     watch.limits.end();
-    let printer =
-        Printer { session, reference: &reference, bounds: &watch.bounds, arguments, output };
+    let printer = Printer {
+        session,
+        reference: &reference,
+        bounds: &watch.bounds,
+        upgrade: watch.upgrade.as_deref(),
+        arguments,
+        output,
+    };
     let outcome = printer.print(&findings);
     match arguments.explore {
         Some(port) => explore(&printer, &program, &findings, port),
@@ -59,7 +65,13 @@ pub fn find(
 ) -> Outcome<(Findings, Program)> {
     let find = |generated: Option<&Remote>| {
         let unhandled = Unhandled::with_claims(!claims.is_empty());
-        let engines = Engines { bounds: &watch.bounds, supervisor: watch, generated, unhandled };
+        let engines = Engines {
+            bounds: &watch.bounds,
+            supervisor: watch,
+            generated,
+            unhandled,
+            upgrade: watch.upgrade.as_ref(),
+        };
         let found = evc_verify::verify(&engines, session, reference, claims);
         found.map_err(|trouble| match trouble {
             Trouble::NotLowered(found) => match output.report(&session.analysis.sources, &found) {

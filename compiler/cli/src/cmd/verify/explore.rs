@@ -76,8 +76,15 @@ impl<'a> Explorer<'a> {
         };
         let unhandled = Unhandled::with_claims(!findings.claims.is_empty());
         let lies = findings.lies.as_deref();
-        let setup =
-            Setup { session: printer.session, program, network, unhandled, lies, memory: None };
+        let setup = Setup {
+            session: printer.session,
+            program,
+            network,
+            unhandled,
+            lies,
+            memory: None,
+            upgrade: None,
+        };
         let (system, _) = setup.system(None)?;
         let claims = findings.claims.iter();
         let claims = claims.map(|own| (own.claim, output::verdict_words(&own.status)));

@@ -34,6 +34,8 @@ pub struct Printer<'a> {
     pub reference: &'a Reference,
     /// The bounds of the search.
     pub bounds: &'a Bounds,
+    /// The upgrade that the nodes went through, if any.
+    pub upgrade: Option<&'a evc_verify::Upgrade>,
     /// The command line.
     pub arguments: &'a Arguments,
     /// Prints diagnostics.
@@ -59,6 +61,8 @@ impl Printer<'_> {
         findings.remarks.symmetry.iter().for_each(|said| text.push_str(&format!("{said}\n")));
         let nodes: Vec<Loc> = self.session.config.internal().collect();
         text.push_str(&failures(self.bounds.network, &nodes, is_for_any_network(findings)));
+        let versions = |own| super::upgrade::words(self.arguments, own, self.reference, findings);
+        text.extend(self.upgrade.map(versions));
         findings
             .lying
             .iter()
@@ -329,7 +333,9 @@ impl Printer<'_> {
         };
         let lies =
             findings.lying.as_ref().map_or("", |_| ", and lies made of the values that occur");
-        format!("{verdict} {covered}{lies}{promises}\n")
+        let upgrade =
+            self.upgrade.map_or("", |_| ", while nodes turn from the old version to this one");
+        format!("{verdict} {covered}{lies}{upgrade}{promises}\n")
     }
 
     /// The limits for failures under which liveness properties have to hold, as far as safety

@@ -23,6 +23,8 @@ pub struct Watch {
     pub limits: Arc<Limits>,
     /// Whether to print progress even if standard error is not a terminal.
     pub tells_progress: bool,
+    /// The upgrade that the nodes go through, if any.
+    pub upgrade: Option<Arc<evc_verify::Upgrade>>,
 }
 
 impl Supervisor for Watch {
@@ -66,7 +68,7 @@ enum Form {
 
 impl Meter {
     /// Starts measuring a search.
-    pub fn new(Watch { bounds, limits, tells_progress }: &Watch) -> Self {
+    pub fn new(Watch { bounds, limits, tells_progress, .. }: &Watch) -> Self {
         let form = match terminal::rewrites_lines() {
             true => Form::OneLine,
             false if *tells_progress => Form::Lines,

@@ -188,6 +188,11 @@ impl<'c> Generator<'c> {
                 ty: self.ty(2),
                 bindings: self.some(1, |g| g.binding(0, 3)),
             },
+            26 if self.maybe() => ItemKind::Carry {
+                part: self.part(),
+                from: self.part(),
+                by: self.maybe().then(|| self.expr(4)),
+            },
             26 => ItemKind::Enable {
                 action: self.new_name(),
                 after: self.maybe().then(|| self.expr(2)),
@@ -385,6 +390,13 @@ impl<'c> Generator<'c> {
             _ => ExprKind::Name(self.of(VALUES)),
         };
         made(kind)
+    }
+
+    /// The name of a part of a state: a class, perhaps applied to another one.
+    fn part(&mut self) -> Expr {
+        let class = made(ExprKind::Name(self.named("Count")));
+        let argument = self.maybe().then(|| made(ExprKind::Name(self.named("Votes"))));
+        argument.into_iter().fold(class, |f, x| made(ExprKind::Apply(Box::new(f), Box::new(x))))
     }
 
     fn boxed(&mut self, depth: usize) -> Box<Expr> {

@@ -1,0 +1,150 @@
+//! The version of a specification: a digest of the words that determine what its processes do.
+//!
+//! It depends on the texts only, so that another evc, which may optimise more, computes the same.
+//! Comments, layout, claims, `carry` and unused definitions do not count, and neither does the
+//! order of declarations where it cannot change their meaning.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use evc_base::{FileId, Span, digest};
+use evc_hir::ty::{Con, View};
+use evc_hir::{Def, DefId, Header, Hir};
+use evc_syntax::ast::{Item, ItemKind, Program};
+
+use crate::Analysis;
+
+/// The version of a sound specification.
+pub fn version(analysis: &Analysis) -> u128 {
+    let used: Vec<Span> = running(&analysis.hir).iter().map(|id| analysis.hir[*id].span).collect();
+    let included = analysis.included.iter().filter(|file| {
+        // A specification that is only refined does not run.
+        analysis.hir.defs.iter().any(|def| def.span.file == **file)
+            || analysis.hir.messages.iter().any(|message| message.span.file == **file)
+    });
+    let included = included.map(|file| {
+        let (program, _) = evc_syntax::parse(*file, &analysis.sources.source(*file).text);
+        of_text(analysis, *file, &program, &used)
+    });
+    let included: BTreeSet<String> = included.collect();
+    let own = of_text(analysis, analysis.file, &analysis.program, &used);
+    digest([&own].into_iter().chain(&included).map(String::as_str))
+}
+
+/// How a class of the processes differs from the version before.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Novelty {
+    /// The old processes have no class of its name.
+    Added,
+    /// Its words, or those of something that it uses, are others.
+    Altered,
+}
+
+/// The classes of the processes of `new` that those of `old` do not have in the same form.
+pub fn novelties(old: &Analysis, new: &Analysis) -> BTreeMap<DefId, Novelty> {
+    let name =
+        |hir: &Hir, def: &Def| (def.include.map(|id| hir[id].name.clone()), def.name.clone());
+    let defined = |analysis: &Analysis| -> BTreeMap<DefId, _> {
+        let (hir, mut texts) = (&analysis.hir, BTreeMap::new());
+        let own = running(hir).into_iter().filter(|id| id.0 as usize >= hir.library);
+        let definitions = own.map(|id| {
+            let Def { span: head, body, .. } = &hir[id];
+            let span = if head.file == body.span.file { head.to(body.span) } else { body.span };
+            let words = texts.entry(span.file).or_insert_with(|| Words::of(analysis, span.file));
+            (id, (name(hir, &hir[id]), words.digest(span)))
+        });
+        definitions.collect()
+    };
+    let before: BTreeSet<_> = defined(old).into_values().collect();
+    let (hir, after) = (&new.hir, defined(new));
+    let is_other = |id: &DefId| after.get(id).is_some_and(|own| !before.contains(own));
+    let is_class = |view: View<'_>| matches!(view, View::Con(Con::Class, _));
+    let classes = after.iter().filter(|(id, _)| hir.types.any(hir[**id].body.ty, &is_class));
+    let changed = classes.filter(|(id, _)| {
+        is_other(id) || hir.definitions_in([&hir[**id].body]).iter().any(is_other)
+    });
+    let novelty = |(id, (name, _)): (&DefId, &(_, _))| match before.iter().any(|own| own.0 == *name)
+    {
+        true => (*id, Novelty::Altered),
+        false => (*id, Novelty::Added),
+    };
+    changed.map(novelty).collect()
+}
+
+/// The tokens of a text.
+struct Words<'a> {
+    analysis: &'a Analysis,
+    tokens: Vec<(Span, &'static str)>,
+}
+
+impl<'a> Words<'a> {
+    fn of(analysis: &'a Analysis, file: FileId) -> Self {
+        let (tokens, _) = evc_syntax::tokens(file, &analysis.sources.source(file).text);
+        Self { analysis, tokens }
+    }
+
+    /// The digest of the words in a part of the text, without documentation.
+    fn digest(&self, span: Span) -> String {
+        let first = self.tokens.partition_point(|(token, _)| token.start < span.start);
+        let inside = self.tokens.iter().skip(first).take_while(|(token, _)| token.end <= span.end);
+        let words = inside.map(|(token, _)| self.analysis.sources.text(*token));
+        format!("{:x}", digest(words.filter(|word| !word.starts_with("(*"))))
+    }
+}
+
+/// The definitions on which the processes of a specification depend.
+fn running(hir: &Hir) -> BTreeSet<DefId> {
+    let enables = hir.enables.iter().flat_map(|own| own.after.iter().chain([&own.class]));
+    let headers = hir.messages.iter().filter_map(|message| match &message.header {
+        Header::Computed(header) => Some(&**header),
+        Header::Literal(_) => None,
+    });
+    hir.definitions_in(hir.main.iter().chain(enables).chain(headers))
+}
+
+/// The digest of one text. `used` are the places of the definitions that count.
+fn of_text(analysis: &Analysis, file: FileId, program: &Program, used: &[Span]) -> String {
+    let words = Words::of(analysis, file);
+    let counted = program.items.iter().filter(|item| counts(item, used));
+    let mut parts: Vec<String> = counted.map(|item| words.digest(item.span)).collect();
+    if !is_ordered(&analysis.hir, file, program) {
+        parts.sort();
+    }
+    parts.extend(program.name.as_ref().map(|name| name.text.to_string()));
+    parts.extend(program.main.as_ref().map(|main| words.digest(main.span)));
+    format!("{:x}", digest(parts.iter().map(String::as_str)))
+}
+
+/// Whether a declaration can affect what processes do.
+fn counts(item: &Item, used: &[Span]) -> bool {
+    match item.kind {
+        ItemKind::Let(_) | ItemKind::LetRec(_) | ItemKind::Class { .. } | ItemKind::ClassRec(_) => {
+            used.iter().any(|name| item.span.contains(*name))
+        }
+        ItemKind::Carry { .. }
+        | ItemKind::Property(_)
+        | ItemKind::Assume(_)
+        | ItemKind::Guarantee(_)
+        | ItemKind::Refines { .. }
+        | ItemKind::Import(_)
+        | ItemKind::ImportType(_)
+        | ItemKind::Export(_)
+        | ItemKind::TypeOf(_) => false,
+        _ => true,
+    }
+}
+
+/// Whether the order of declarations can matter: a name has two meanings, or operators get their
+/// precedence somewhere.
+fn is_ordered(hir: &Hir, file: FileId, program: &Program) -> bool {
+    let imported = program.items.iter().flat_map(|item| match &item.kind {
+        ItemKind::Import(names) => &names[..],
+        _ => &[],
+    });
+    let mut declared: BTreeSet<_> = imported.map(|name| &name.text).collect();
+    declared.extend(hir.params.iter().filter(|own| own.span.file == file).map(|own| &own.name));
+    let mut places = BTreeSet::new();
+    // A text that is included twice has each definition twice.
+    let mut own = hir.defs.iter().filter(|def| def.span.file == file);
+    own.any(|def| places.insert(def.span) && !declared.insert(&def.name))
+        || program.items.iter().any(|item| matches!(item.kind, ItemKind::Fixity(_)))
+}

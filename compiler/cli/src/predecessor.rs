@@ -1,0 +1,92 @@
+//! The old version that `--from` names.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use evc_base::codes;
+use evc_deployment::Deployment;
+use evc_driver::{Analysis, Disk, Loader, config};
+use evc_interp::Program;
+use evc_ir::System;
+use evc_net::{Config, Predecessor};
+
+use crate::failure::{Outcome, environment};
+use crate::output::Output;
+use crate::session;
+
+/// The old version of a specification.
+pub struct Old {
+    /// Its text.
+    pub analysis: Analysis,
+    /// Its message automata.
+    pub system: System,
+}
+
+impl Old {
+    /// Loads a text, and prints its errors. Warnings would be of no use any more.
+    pub fn open(path: &str, output: &Output) -> Outcome<Self> {
+        let analysis = evc_driver::analyse(&Disk, path).map_err(environment)?;
+        let system = evc_driver::lower(&analysis);
+        let errors = system.as_ref().err().into_iter().flatten().filter(|own| own.is_error());
+        output.report(&analysis.sources, &errors.cloned().collect::<Vec<_>>())?;
+        let system = system.or_else(|_| session::lower(&analysis, output))?;
+        Ok(Self { analysis, system })
+    }
+
+    /// The name of its file, by which reports call it.
+    pub fn file(&self) -> &str {
+        &self.system.file
+    }
+
+    /// Reads the parameters that it has in the configuration of the new version. Returns the errors
+    /// in them, too.
+    fn read(&self, path: &Path) -> Outcome<evc_deployment::Reading> {
+        let name = path.to_string_lossy();
+        let text = Disk.load(&name).map_err(environment)?;
+        let mut sources = self.analysis.sources.clone();
+        let (mut configuration, mut found) =
+            config::read(&mut sources, &self.analysis.hir, &name, &text);
+        let values = configuration.parameters.iter().map(|(_, value)| value.text.span());
+        let values: Vec<_> = values.collect();
+        found.retain(|finding| {
+            let is_value = values.iter().any(|value| value.contains(finding.primary.span));
+            finding.is_error() && (is_value || finding.code == codes::MISSING_PARAMETER)
+        });
+        configuration.messages.clear();
+        configuration.only.clear();
+        Ok(Deployment::prepare(self.analysis.clone(), configuration, sources, found))
+    }
+
+    /// The old version with the parameters of a configuration, and prints what is wrong with them.
+    pub fn deploy(&self, config: &Path, output: &Output) -> Outcome<Deployment> {
+        let mut reading = self.read(config)?;
+        for finding in &mut reading.findings {
+            finding.notes.push(format!("the old version `{}` needs it", self.file()));
+        }
+        output.report(&reading.sources, &reading.findings)?;
+        Ok(reading.deployment?)
+    }
+
+    /// The old version for nodes with the configuration `now`. Their folders may have parameters
+    /// that it lacks.
+    pub fn for_nodes(self, now: &Config) -> Outcome<Predecessor> {
+        let mut config = now.clone();
+        config.constructors = evc_driver::constructors(&self.analysis.hir);
+        if now.file != "-"
+            && let Ok(deployment) = self.read(Path::new(&now.file))?.deployment
+        {
+            config.parameters = deployment.config.parameters;
+        }
+        let old = Arc::new(self);
+        let name = old.file().to_owned();
+        Ok(Predecessor::new(&name, config, move |config, at| {
+            let Self { analysis: Analysis { sources, .. }, system } = &*old;
+            let names: Vec<&str> = system.params.iter().map(|param| param.name.as_str()).collect();
+            let values = config.values(&names).map_err(|error| error.to_string())?;
+            let program =
+                Program::new(system, values, sources).map_err(|error| error.to_string())?;
+            let program = program.stored(system, sources);
+            Ok((program.schema(), program.at(at).map_err(|fault| fault.to_string())?))
+        }))
+    }
+}

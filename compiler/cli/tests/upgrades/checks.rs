@@ -1,0 +1,145 @@
+//! What `evc check --from` says.
+
+use std::fs;
+
+use expect_test::expect;
+
+use crate::command::{end_of, evc, folder};
+use crate::versions::Version::{self, Back, Bodies, New, Old, Reduced, Retyped, Tidied};
+use crate::versions::edited;
+
+/// The exit status of the check of two texts, what it says, and its findings about the upgrade.
+fn check(name: &str, old: &str, new: &str) -> String {
+    let folder = folder(&format!("upgrades/check {name}"));
+    for (file, text) in [("old.evml", old), ("new.evml", new)] {
+        fs::write(folder.join(file), text).expect("the folder can be written");
+    }
+    let mut command =
+        evc(&["check", "new.evml", "--from", "old.evml", "--message-format", "short"]);
+    let ended = end_of(command.current_dir(&folder), b"");
+    let findings =
+        ended.err.lines().filter(|line| line.contains("error") || line.contains("EV031"));
+    let lines: String = ended.out.lines().chain(findings).map(|line| format!("{line}\n")).collect();
+    format!("{name}: status {:?}\n{lines}", ended.status.expect("it ends by itself"))
+}
+
+#[test]
+fn each_rule_has_its_words() {
+    let from_old = |version: Version| check(&format!("{version:?}"), &Old.text(), &version.text());
+    let said = [Tidied, New, Retyped, Reduced, Bodies].map(from_old).concat();
+    expect![[r#"
+        Tidied: status 0
+        version    the same: only comments, layout, order or claims differ
+        New: status 0
+        state      3 parts kept; `Latest` is carried from `Last`; `Sum` is carried from `Sum`; `Writes : Int` begins with its initial value; `Frozen` is gone: once it has changed, that needs drop = ["Frozen"]
+        messages   14 the same; `switch : Unit` is new: old nodes do not get it; `bank audit : Int` is new: old nodes do not get it; `written : Int * Int * Int` is new: old nodes do not get it; `freeze : Unit` is gone: new nodes do not get it; `bank gossip : Int` is gone: new nodes do not get it, and a node at which one waits is refused
+        way back   closed, until `old.evml` says more: `Sum : Int * Int` has become `Sum : Int`. Say how: `carry Sum from Sum by \slf. \old. … ;;`
+        way back   closed, until `old.evml` says more: `Latest` is gone and `Last` is new, with the same type. If this is a new name: `carry Last from Latest ;;`. If not: drop = ["Latest"] in the configuration
+        Retyped: status 1
+        messages   16 the same
+        new.evml:33:13: error[EV0318]: `Sum : Int` has become `Sum : Int List`
+        new.evml:31:16: error[EV0318]: `Last` is gone and `Latest` is new, with the same type
+        Reduced: status 0
+        state      5 parts kept; `Last` is kept unless it contains `Large`; `Frozen` is gone: once it has changed, that needs drop = ["Frozen"]; `Account.limit : Int` begins with its initial value
+                   a running sub-process `Account` cannot go on: it has no value for `limit`. Wait until it has ended, or end it with drop = ["Accounts"] in the configuration
+        messages   15 the same; `bank rise : Unit` is new: old nodes do not get it; `bank wake : Unit` is gone: new nodes do not get it, and a node at which one waits is refused
+        way back   open
+        Bodies: status 1
+        state      6 parts kept
+        new.evml:20:10: error[EV0318]: the message `bank wake` has the body `Bool` in one version and `Unit` in the other
+        Back: status 0
+        state      3 parts kept; `Last` is kept unless it contains `Tiny`; `Last` is carried from `Latest`; `Sum` is carried from `Sum`; `Frozen : Bool` begins with false; `Writes` is gone: once it has changed, that needs drop = ["Writes"]
+        messages   14 the same; `freeze : Unit` is new: old nodes do not get it; `bank gossip : Int` is new: old nodes do not get it; `switch : Unit` is gone: new nodes do not get it; `bank audit : Int` is gone: new nodes do not get it, and a node at which one waits is refused; `written : Int * Int * Int` is gone: new nodes do not get it
+        way back   open; `Frozen` is gone: once it has changed, that needs drop = ["Frozen"]
+    "#]].assert_eq(&(said + &check("Back", &New.text(), &Back.text())));
+}
+
+#[test]
+fn other_changes_are_refused_or_warned_of() {
+    let old = Old.text();
+    let changed = |name, edits: &[(&str, &str)]| check(name, &old, &edited(&old, edits));
+    let said = [
+        changed("name", &[("specification bank", "specification purse")]),
+        changed(
+            "first",
+            &[
+                ("class Clock =\n", "class Clock =\n  Output(\\slf. {wake'send slf ()}) ||\n"),
+                ("  let wind", "  (let wind"),
+                ("o wake'base) ;;", "o wake'base)) ;;"),
+            ],
+        ),
+        changed(
+            "function",
+            &[
+                (
+                    "\\slf. false, \\slf. \\(). \\frozen. true",
+                    "\\slf. \\n. false, \\slf. \\(). \\frozen. \\(n : Int). true",
+                ),
+                ("if frozen", "if frozen n"),
+            ],
+        ),
+    ];
+    expect![[r#"
+        name: status 1
+        state      6 parts kept
+        new.evml:20:10: error[EV0318]: the specifications have different names, so the message `purse wake` is `bank wake` in the other
+        first: status 0
+        state      6 parts kept
+        messages   16 the same
+        way back   open
+        new.evml:53:3: warning[EV0317]: a node that takes over is past its first event
+        function: status 1
+        messages   16 the same
+        new.evml:64:6: error[EV0318]: in `new.evml`, the state `Frozen` contains functions, so it cannot be stored and taken over
+    "#]].assert_eq(&said.concat());
+}
+
+#[test]
+fn a_carry_has_to_fit_both_versions() {
+    let old = Old.text();
+    let changed = |name, edits: &[(&str, &str)]| check(name, &old, &edited(&old, edits));
+    let said = [
+        changed(
+            "same type",
+            &[("\nmain", "carry Sum from Sum by \\slf. \\(sum : Int). sum ;;\nmain")],
+        ),
+        changed("no part", &[("\nmain", "carry Tell from Told ;;\nmain")]),
+        changed("twice", &[("\nmain", "carry Sum from A ;;\ncarry Sum from B ;;\nmain")]),
+        changed("result", &[("\nmain", "carry Sum from Total by \\slf. \\old. true ;;\nmain")]),
+        changed(
+            "argument",
+            &[
+                ("Sum", "Total"),
+                ("\nmain", "carry Total from Sum by \\slf. \\old. if old then 1 else 0 ;;\nmain"),
+            ],
+        ),
+        changed("use", &[("Count (withdraw'base)", "Count (close'base)")]),
+        changed(
+            "carried use",
+            &[
+                ("Count (withdraw'base)", "Count (close'base)"),
+                ("\nmain", "carry Count (close'base) from Count withdraw'base ;;\nmain"),
+            ],
+        ),
+    ];
+    expect![[r#"
+        same type: status 1
+        new.evml:63:7: error[EV0316]: `Sum` keeps its name and its type, so it keeps its value
+        no part: status 1
+        new.evml:63:7: error[EV0316]: `Tell` is no part of the state
+        twice: status 1
+        new.evml:64:7: error[EV0316]: `Sum` is carried twice
+        result: status 1
+        new.evml:63:37: error[EV0201]: type mismatch
+        argument: status 1
+        messages   16 the same
+        new.evml:33:15: error[EV0318]: the `carry` of `Total` takes a value of type `Bool`, but the old version has `Sum : Int`
+        use: status 1
+        messages   16 the same
+        new.evml:29:17: error[EV0318]: `Count (withdraw'base)` is gone and `Count (close'base)` is new, with the same type
+        carried use: status 0
+        state      5 parts kept; `Count (close'base)` is carried from `Count (withdraw'base)`
+        messages   16 the same
+        way back   closed, until `old.evml` says more: `Count (close'base)` is gone and `Count (withdraw'base)` is new, with the same type. If this is a new name: `carry Count (withdraw'base) from Count (close'base) ;;`. If not: drop = ["Count (close'base)"] in the configuration
+    "#]].assert_eq(&said.concat());
+}

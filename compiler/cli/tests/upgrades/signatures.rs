@@ -1,0 +1,61 @@
+//! Signed values outlive the version that has signed them.
+
+use std::fs;
+
+use crate::cluster::{Node, free_port, wait_for};
+use crate::command::{end_of, evc, folder};
+use crate::site::{logs, stop};
+
+const OLD: &str = r"specification witness
+import type Signed
+import sign content bag-map
+parameter nodes : Loc Bag
+parameter user : Loc
+input begin : Int
+input pass : Loc
+internal vow : Int Signed
+output seen : Int
+class Vows = State (\slf. {}, \slf. \vow. \old. {vow}, vow'base) ;;
+let start slf n = vow'broadcast nodes (sign slf n) ;;
+let tell slf vow = {seen'send user (content vow)} ;;
+let hand slf to vows = bag-map (\vow. vow'send to vow) vows ;;
+main ((start o begin'base) || (tell o vow'base) || (hand o (pass'base, Vows))) @ nodes
+";
+
+#[test]
+fn a_signed_value_of_the_old_version_is_passed_on_by_the_new_one() {
+    let folder = folder("upgrades/signed");
+    let run = |arguments: &[&str]| {
+        let ended = end_of(evc(arguments).args(["--config", "c.toml"]).current_dir(&folder), b"");
+        assert_eq!(ended.status, Some(0), "{}", ended.err);
+        ended.out
+    };
+    let write = |name, text: &str| fs::write(folder.join(name), text).expect("it can be written");
+    let [a, b, user] = std::array::from_fn(|_| free_port());
+    let config = format!(
+        "[locations]\na = \"127.0.0.1:{a}\"\nb = \"127.0.0.1:{b}\"\nuser = \"127.0.0.1:{user}\"\n\
+         [groups]\nexternal = [\"user\"]\n[parameters]\nnodes = \"{{a; b}}\"\nuser = \"user\"\n"
+    );
+    write("old.evml", OLD);
+    write("new.evml", &OLD.replace("input begin", "input more : Int\ninput begin"));
+    write("c.toml", &config);
+    write("c.toml", &(config + &run(&["keys", "a", "b"])));
+    let start = |node, version| {
+        let mut command = evc(&["run", version, "--config", "c.toml", "--data", "data"]);
+        let node = Node::start(command.args(["--node", node]).current_dir(&folder), &folder, node);
+        logs(&node, "listening");
+        node
+    };
+    let sees = |node: &Node| wait_for("the value", || node.out().contains("seen 5").then_some(()));
+
+    let (a, b) = (start("a", "old.evml"), start("b", "old.evml"));
+    run(&["send", "old.evml", "--to", "a", "begin", "5"]);
+    sees(&a);
+    sees(&b);
+    stop(a);
+    stop(b);
+    let (a, _b) = (start("a", "new.evml"), start("b", "new.evml"));
+    assert_eq!(a.out(), "");
+    run(&["send", "new.evml", "--to", "b", "pass", "a"]);
+    sees(&a);
+}

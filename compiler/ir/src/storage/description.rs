@@ -1,0 +1,211 @@
+//! The description of stored states for other versions of a specification.
+//! `evc_runtime::upgrade` documents its lines.
+
+use std::collections::BTreeSet;
+
+use smol_str::SmolStr;
+
+use crate::expr::{Expr, ExprKind, Primitive};
+use crate::system::{
+    FunctionId, GroupId, Machine, MachineId, PartName, StateVar, StmtKind, System, TypeKind, VarId,
+};
+use crate::ty::Ty;
+use crate::{text, visit};
+
+/// A description under construction.
+pub(super) struct Description<'s> {
+    system: &'s System,
+    /// The machines that can exist, in the order of their numbers.
+    kinds: &'s [MachineId],
+    pub lines: Vec<String>,
+    /// The functions that the lines refer to.
+    pub carries: Vec<FunctionId>,
+    /// The types that the lines contain.
+    types: Vec<&'s Ty>,
+}
+
+/// A part with names, as a machine stores it.
+struct Part<'s> {
+    word: &'static str,
+    names: &'s [PartName],
+    /// What follows the colon.
+    content: String,
+}
+
+impl<'s> Description<'s> {
+    /// The description of a system whose states cannot be stored.
+    pub fn new(system: &'s System, kinds: &'s [MachineId]) -> Self {
+        let lines = vec![format!("version {:032x}", system.version)];
+        Self { system, kinds, lines, carries: Vec::new(), types: Vec::new() }
+    }
+
+    /// Adds the machines and their data types.
+    pub fn add_states(&mut self) {
+        self.kinds.iter().for_each(|id| self.machine(*id));
+        let mut described = BTreeSet::new();
+        while let Some(ty) = self.types.pop() {
+            self.types.extend(ty.parts());
+            let def = self.system.types.iter().find(|def| *ty == Ty::Named(def.name.clone()));
+            if let Some(TypeKind::Data(constructors)) = def.map(|def| &def.kind)
+                && described.insert(ty)
+            {
+                self.types.extend(constructors.iter().map(|(_, ty)| ty));
+                let all = constructors.iter().map(|(name, ty)| format!("{name} of {ty}"));
+                self.lines.push(format!("data {ty} = {}", all.collect::<Vec<_>>().join(" | ")));
+            }
+        }
+    }
+
+    fn machine(&mut self, id: MachineId) {
+        let machine = &self.system[id];
+        self.lines.push(format!("machine {}", machine.class));
+        self.types.extend(machine.vars.iter().map(|var| &var.ty));
+        let changed = changed(machine);
+        let vars = machine.vars.iter().zip(0..).map(|(var, number)| {
+            let is_recorded = changed.contains(&VarId(number)) && !var.parts.is_empty();
+            self.variable(id, var, is_recorded)
+        });
+        let groups =
+            (0..machine.groups.len() as u32).filter_map(|id| self.group(machine, GroupId(id)));
+        let parts: Vec<Result<Part<'s>, String>> = vars.chain(groups.map(Ok)).collect();
+        let all: Vec<&PartName> = parts.iter().flatten().flat_map(|part| part.names).collect();
+        for part in &parts {
+            let Part { word, names, content } = match part {
+                Ok(part) => part,
+                Err(constant) => {
+                    self.lines.push(constant.clone());
+                    continue;
+                }
+            };
+            let mut unique = names.iter().map(|name| unique(name, &all));
+            // A system without texts has no names.
+            let first = unique.next().unwrap_or_else(|| format!("part #{}", self.lines.len()));
+            self.lines.push(format!("  {word} {first} : {content}"));
+            self.lines.extend(unique.map(|name| format!("  also {name}")));
+            if id == self.system.root {
+                self.carry(names);
+            }
+        }
+    }
+
+    /// A variable as a part, or else its line as a constant.
+    fn variable(
+        &self,
+        id: MachineId,
+        var: &'s StateVar,
+        is_recorded: bool,
+    ) -> Result<Part<'s>, String> {
+        let initial = var.init.as_ref().and_then(literal);
+        let content =
+            initial.iter().fold(var.ty.to_string(), |ty, value| format!("{ty} = {value}"));
+        match &var.init {
+            None => Ok(Part { word: "argument", names: &var.parts, content }),
+            Some(_) if is_recorded => Ok(Part { word: "state", names: &var.parts, content }),
+            Some(_) if id == self.system.root || initial.is_some() => {
+                Err(format!("  constant _ : {content}"))
+            }
+            Some(init) => Err(format!("  constant {} : {content}", self.definition(id, init))),
+        }
+    }
+
+    /// A group as a part, if it can have machines.
+    fn group(&self, machine: &'s Machine, id: GroupId) -> Option<Part<'s>> {
+        let spawned = machine.spawns(Some(id));
+        let kinds = self.kinds.iter().enumerate().filter(|(_, kind)| spawned.contains(kind));
+        let kinds: Vec<String> = kinds.map(|(number, _)| number.to_string()).collect();
+        let names = &machine[id].parts;
+        (!kinds.is_empty()).then(|| Part { word: "group", names, content: kinds.join(" ") })
+    }
+
+    /// Adds the `carry` of the part with these names, if it has one.
+    fn carry(&mut self, names: &[PartName]) {
+        let Some(carry) = self.system.carries.iter().find(|own| names.contains(&own.part)) else {
+            return;
+        };
+        let mut line = format!("  from {}", carry.from);
+        if let Some(id) = carry.function {
+            let old = self.system[id].locals.get(1).expect("the function takes the old value");
+            line += &format!(" : {}", old.ty);
+            self.types.push(&old.ty);
+            self.carries.push(id);
+        }
+        self.lines.push(line);
+    }
+
+    /// The digest of the definition of a constant, and the parameters on which it depends.
+    fn definition(&self, id: MachineId, init: &Expr) -> String {
+        let (system, machine) = (self.system, &self.system[id]);
+        let mut parameters: BTreeSet<&SmolStr> = BTreeSet::new();
+        let (mut functions, mut constants) = (Vec::new(), vec![init]);
+        let mut left = vec![init];
+        while let Some(expr) = left.pop() {
+            visit::each(expr, &mut |part| match part.kind {
+                ExprKind::Param(id) => drop(parameters.insert(&system[id].name)),
+                ExprKind::Invoke(id, _) if !functions.contains(&&system[id]) => {
+                    functions.push(&system[id]);
+                    left.push(&system[id].body);
+                }
+                ExprKind::When(id) => {
+                    constants.extend(&machine[id].init);
+                    left.extend(&machine[id].init);
+                }
+                _ => {}
+            });
+        }
+        let texts =
+            constants.iter().map(|init| text::definition(system, machine, init, &functions));
+        let digest = evc_base::digest(texts.collect::<Vec<_>>().iter().map(String::as_str));
+        parameters.iter().fold(format!("{digest:032x}"), |line, name| format!("{line} {name}"))
+    }
+}
+
+/// The variables that some action sets.
+fn changed(machine: &Machine) -> BTreeSet<VarId> {
+    let mut changed = BTreeSet::new();
+    for action in &machine.actions {
+        visit::each_stmt(&action.body, &mut |stmt| {
+            if let StmtKind::Set(id, _) = stmt.kind {
+                changed.insert(id);
+            }
+        });
+    }
+    changed
+}
+
+/// The shortest form of a name that no other one of a machine has.
+fn unique(name: &PartName, all: &[&PartName]) -> String {
+    if all.iter().filter(|other| other.short == name.short).count() == 1 {
+        return name.short.to_string();
+    }
+    let twins: Vec<_> = all.iter().filter(|other| other.long == name.long).collect();
+    let place = twins.iter().position(|other| std::ptr::eq(**other, name));
+    match twins.len() {
+        1 => name.long.to_string(),
+        _ => format!("{} #{}", name.long, 1 + place.expect("it is one of the names")),
+    }
+}
+
+/// An expression as the text of a value, if it is a simple literal.
+fn literal(expr: &Expr) -> Option<String> {
+    let all = |parts: &[Expr], separator| {
+        parts.iter().map(literal).collect::<Option<Vec<_>>>().map(|parts| parts.join(separator))
+    };
+    let is_tuple = |part: &Expr| matches!(part.ty, Ty::Tuple(_));
+    Some(match &expr.kind {
+        ExprKind::Unit => "()".to_owned(),
+        ExprKind::Bool(truth) => truth.to_string(),
+        ExprKind::Int(number @ 0..) => number.to_string(),
+        ExprKind::Int(number) => format!("(~{})", number.checked_neg()?),
+        ExprKind::Str(text) if text.is_empty() => "\"\"".to_owned(),
+        // The text of a value has no tuple as the last component of another.
+        ExprKind::Tuple(parts) if !parts.last().is_some_and(is_tuple) => {
+            format!("({})", all(parts, ", ")?)
+        }
+        ExprKind::List(parts) => format!("[{}]", all(parts, "; ")?),
+        ExprKind::Bag(parts) => format!("{{{}}}", all(parts, "; ")?),
+        ExprKind::Inl(inner) => format!("(inl {})", literal(inner)?),
+        ExprKind::Inr(inner) => format!("(inr {})", literal(inner)?),
+        ExprKind::Primitive(Primitive::MapEmpty, _) => "map-empty".to_owned(),
+        _ => return None,
+    })
+}

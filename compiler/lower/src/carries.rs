@@ -1,0 +1,129 @@
+//! Lowers `carry`: finds the part that it names, and makes its function one of the system.
+
+use evc_base::{Diagnostic, Span, codes};
+use evc_hir::ty::{Con, View};
+use evc_hir::{self as hir, Hir};
+use evc_ir::{self as ir, Expr, ExprKind, FunctionId, LocalId, PartName, System, Ty};
+use smol_str::SmolStr;
+
+use crate::classes::scope::Scope;
+use crate::program::builder::ActionBuilder;
+use crate::program::value::{Env, Value};
+use crate::{Block, Lowered, Lowering};
+
+impl<'a> Lowering<'a> {
+    /// The `carry` declarations, in order.
+    pub(crate) fn carries(&mut self) -> Lowered<Vec<ir::Carry>> {
+        // The classes are only named, so what evaluating them adds to a machine is not needed.
+        self.scopes.push(Scope::new(Vec::new(), None));
+        let carries = self.hir.carries.iter().map(|carry| self.carry(carry)).collect();
+        self.scopes.pop();
+        carries
+    }
+
+    fn carry(&mut self, carry: &'a hir::Carry) -> Lowered<ir::Carry> {
+        let env = &Env::default();
+        let part = match self.aside(|this| this.eval(&carry.part, env, &mut Block::new()))? {
+            Value::Class(class) => self.part_name(&class),
+            _ => return self.not_yet(carry.part.span, "a class as a value at run time"),
+        };
+        let from = match carry.include {
+            Some(include) => self.qualified(include, &carry.from),
+            None => carry.from.clone(),
+        };
+        let function = carry.by.as_ref().map(|by| self.conversion(by, &part)).transpose()?;
+        Ok(ir::Carry { part, from: from.into(), function })
+    }
+
+    /// The function of a `carry` as a function of the system.
+    fn conversion(&mut self, by: &'a hir::Expr, part: &PartName) -> Lowered<FunctionId> {
+        let (env, span) = (&Env::default(), by.span);
+        let arrow = |ty| match self.hir.types.view(ty) {
+            View::Con(Con::Arrow, [from, to]) => (*from, *to),
+            _ => unreachable!("the function of a `carry` takes a location and a value"),
+        };
+        let (old, _) = arrow(arrow(by.ty).1);
+        let params = [("slf".into(), Ty::Loc), ("old".into(), self.ty(old, env))];
+        let local = |((_, ty), id): (&(SmolStr, Ty), u32)| {
+            Expr::new(ExprKind::Local(LocalId(id)), ty.clone(), span)
+        };
+        let args: Vec<Expr> = params.iter().zip(0..).map(local).collect();
+        let outer = std::mem::replace(&mut self.action, ActionBuilder::function(&params));
+        let body = self.with_own(args.first().cloned(), |this| {
+            this.closed(span, |this, out| {
+                let function = this.eval(by, env, out)?;
+                this.apply_all(function, args.into_iter().map(Value::Dynamic), span, out)
+            })
+        });
+        let locals = std::mem::replace(&mut self.action, outer).locals;
+        let doc = Some(format!("The value of `{}` after an upgrade.", part.short));
+        let name = "carry".into();
+        Ok(self.add_function(ir::Function { name, params: 2, locals, body: body?, doc, span }))
+    }
+}
+
+/// Checks that each `carry` names a part of the finished system, and gives it a value of its type.
+pub(crate) fn check(hir: &Hir, system: &mut System) -> Vec<Diagnostic> {
+    let mut found = Vec::new();
+    let carries = system.carries.clone();
+    for (number, (carry, written)) in carries.iter().zip(&hir.carries).enumerate() {
+        let (name, span) = (&carry.part.short, written.part.span);
+        let root = &system[system.root];
+        let var = root.vars.iter().find(|var| var.parts.contains(&carry.part));
+        let is_group = root.groups.iter().any(|group| group.parts.contains(&carry.part));
+        let mut earlier = carries.iter().zip(&hir.carries).take(number);
+        if let Some((_, first)) = earlier.find(|(own, _)| own.part == carry.part) {
+            let title = format!("`{name}` is carried twice");
+            let twice = error(span, title).here("again").label(first.part.span, "first here");
+            found.push(twice.help("remove one: only two neighbouring versions ever meet"));
+        } else if var.is_none() && !is_group {
+            let title = format!("`{name}` is no part of the state");
+            let help = "name a class that is defined by `State` or `Memory`, and that `main` uses";
+            found.push(error(span, title).here("has no memory of its own").help(help));
+        } else {
+            let ty = var.map(|var| var.ty.clone());
+            found.extend(fit(system, carry, ty, span).err().map(|error| *error));
+        }
+    }
+    found
+}
+
+fn error(span: Span, title: String) -> Diagnostic {
+    Diagnostic::error(codes::BAD_CARRY, span, title)
+}
+
+/// Makes the function of a `carry` give values of the type of its variable, or says why it cannot
+/// apply. A group has no type.
+fn fit(
+    system: &mut System,
+    carry: &ir::Carry,
+    ty: Option<Ty>,
+    span: Span,
+) -> Result<(), Box<Diagnostic>> {
+    let name = &carry.part.short;
+    let words = |name: &str| name.replace(['(', ')', ' '], "");
+    let keeps_name = words(name) == words(&carry.from);
+    let again = || {
+        error(span, format!("`{name}` keeps its name and its type, so it keeps its value"))
+            .here("a node could not tell whether it has been carried already")
+            .help("give the class a new name, or write the old type, as in `\\(old : Int). …`")
+    };
+    let Some(id) = carry.function else {
+        return if keeps_name { Err(again().into()) } else { Ok(()) };
+    };
+    let function = system.functions.get_mut(id.index()).expect("an id comes from its own table");
+    let body = &mut function.body;
+    // Some classes store their value in a bag.
+    if ty == Some(Ty::Bag(body.ty.clone().into())) {
+        *body = Expr::new(ExprKind::Bag(vec![body.clone()]), Ty::Bag(body.ty.clone().into()), span);
+    }
+    let old = function.locals.get(1).map(|old| &old.ty);
+    if ty.as_ref() != Some(&body.ty) || !old.is_some_and(Ty::is_data) {
+        let title = format!("no function can compute the memory of `{name}`");
+        return Err(error(span, title)
+            .here("stores more than a value")
+            .help("leave out `by`")
+            .into());
+    }
+    if keeps_name && old == ty.as_ref() { Err(again().into()) } else { Ok(()) }
+}

@@ -1,0 +1,35 @@
+//! Runs in which nodes turn from an older version to this one.
+//!
+//! The classes of this text range over all events of a location, also those that the old version
+//! has handled. That is exact for the classes that both versions have. For the others, two things
+//! differ: they produce nothing at the events of the old version, and at the takeover their states
+//! get the values that the new process has.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use evc_base::Span;
+use evc_hir::DefId;
+use evc_runtime::Value;
+
+/// The values of states, by the places of their `State` or `Memory`.
+pub type States = Arc<BTreeMap<Span, Value>>;
+
+/// What a trace does not say about an upgrade. Events have their numbers in the trace.
+#[derive(Clone, Debug, Default)]
+pub struct Upgrade {
+    /// The classes that the old version lacks, or has in another form.
+    pub changed: BTreeSet<DefId>,
+    /// The records that no process has handled, and that are no events.
+    pub unhandled: BTreeSet<u64>,
+    /// The records before which a node takes over, with its states then.
+    pub takeovers: BTreeMap<u64, States>,
+}
+
+/// The takeover in the history of a location.
+#[derive(Clone, Debug)]
+pub(crate) struct Takeover {
+    /// The number of the events before it.
+    pub place: usize,
+    pub states: States,
+}

@@ -1,0 +1,234 @@
+//! The process of a node that turns from the old version to the new one, by an action.
+
+use std::sync::Arc;
+
+use evc_interp::{Machine, Message};
+use evc_reference::upgrade::States;
+use evc_runtime::takeover::Takeover;
+use evc_runtime::upgrade::Plan;
+use evc_runtime::{Effects, Fault, FaultKind, Fixed, Loc, Process, Send, Site, Tok, Value};
+
+use super::shadow::Shadow;
+use super::versions::Upgrade;
+
+/// A node in an upgrade.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(crate) struct Mixed {
+    shared: Fixed<Shared>,
+    stage: Stage,
+    /// `None` where its version has no process.
+    machine: Option<Machine>,
+    shadow: Option<Machine>,
+    token: Token,
+}
+
+struct Shared {
+    upgrade: Arc<Upgrade>,
+    shadow: Option<Arc<Shadow>>,
+    loc: Loc,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Stage {
+    /// It runs the old version, which has handled nothing, so there is nothing to take over.
+    Unused,
+    Old,
+    New,
+}
+
+/// Where the token of a switch is, as far as a node knows.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Token {
+    Awaited,
+    Here,
+    Passed,
+}
+
+/// What a node has done with a message.
+#[derive(Default)]
+pub(super) struct Handled {
+    /// Whether it was an event of its version.
+    pub is_event: bool,
+    /// The states of the new version before it, if the node has turned to that.
+    pub states: Option<States>,
+}
+
+impl Mixed {
+    /// The node at a location. With a shadow, it also sends observations.
+    pub(crate) fn at(
+        upgrade: &Arc<Upgrade>,
+        loc: Loc,
+        shadow: Option<&Arc<Shadow>>,
+    ) -> Result<Self, Fault> {
+        let is_first = upgrade.switch.as_ref().is_some_and(|own| own.nodes.first() == Some(&loc));
+        Ok(Self {
+            stage: Stage::Unused,
+            machine: upgrade.old.program.at(loc)?,
+            shadow: shadow.map(|shadow| shadow.program.at(loc)).transpose()?.flatten(),
+            token: if is_first { Token::Here } else { Token::Awaited },
+            shared: Fixed::new(Shared {
+                upgrade: Arc::clone(upgrade),
+                shadow: shadow.cloned(),
+                loc,
+            }),
+        })
+    }
+
+    /// Handles a message. After a fault, the node must not be used.
+    pub(super) fn handle(
+        &mut self,
+        msg: Message,
+        fx: &mut Effects<Message>,
+    ) -> Result<Handled, Fault> {
+        let upgrade = Arc::clone(&self.shared.upgrade);
+        let mut handled = Handled::default();
+        let mut is_for_process = true;
+        if msg == upgrade.upgraded && self.stage != Stage::New {
+            is_for_process = self.stage == Stage::Old && self.machine.is_some();
+            handled.states = Some(self.take_over(is_for_process)?);
+        } else if upgrade.switch.as_ref().is_some_and(|switch| switch.token == msg) {
+            self.token = self.token.max(Token::Here);
+            is_for_process = false;
+        }
+        if let Some(own) = self.received(&msg).filter(|_| is_for_process) {
+            self.event(own, msg, fx)?;
+            handled.is_event = true;
+        }
+        self.pass_token(fx);
+        Ok(handled)
+    }
+
+    /// A message with its number in the node's version, if that has it.
+    fn received(&self, msg: &Message) -> Option<Message> {
+        let Upgrade { numbers, declared, .. } = &*self.shared.upgrade;
+        let index = match msg.index {
+            None => None,
+            Some(index) if self.stage == Stage::New => {
+                Some(Some(index).filter(|it| it < declared)?)
+            }
+            Some(index) => Some(numbers.iter().position(|number| *number == index)? as u32),
+        };
+        Some(Message { index, ..msg.clone() })
+    }
+
+    /// Adds what the node's version sends or offers, with the numbers of the common table.
+    fn sent(&self, mut own: Effects<Message>, fx: &mut Effects<Message>) {
+        let numbers = &self.shared.upgrade.numbers;
+        for Send { delay_ms, to, mut msg } in own.drain() {
+            if self.stage != Stage::New {
+                msg.index = msg.index.map(|index| numbers[index as usize]);
+            }
+            fx.send_after(delay_ms, to, msg);
+        }
+    }
+
+    /// Lets the process handle its own form of a message, and the shadow the common one.
+    fn event(
+        &mut self,
+        own: Message,
+        msg: Message,
+        fx: &mut Effects<Message>,
+    ) -> Result<(), Fault> {
+        self.stage = self.stage.max(Stage::Old);
+        if let Some(machine) = self.machine.as_mut().filter(|machine| !machine.halted()) {
+            let mut sent = Effects::new();
+            machine.step(own, &mut sent)?;
+            self.sent(sent, fx);
+        }
+        let (Some(machine), Some(shadow)) = (&mut self.shadow, &self.shared.shadow) else {
+            return Ok(());
+        };
+        let (is_new, mut observations) = (self.stage == Stage::New, Effects::new());
+        match machine.step(msg, &mut observations) {
+            Err(fault) if !is_new => {
+                let reason = format!("a class that it observes faults at an old node: {fault}");
+                self.shared.upgrade.doubt(reason);
+            }
+            stepped => stepped?,
+        }
+        let counted = observations.drain().filter(|own| is_new || shadow.holds_for_old(&own.msg));
+        counted.for_each(|Send { delay_ms, to, msg }| fx.send_after(delay_ms, to, msg));
+        Ok(())
+    }
+
+    /// Turns to the new version, with the state of the old one if there is one.
+    fn take_over(&mut self, has_state: bool) -> Result<States, Fault> {
+        let Shared { upgrade, shadow, loc } = &*self.shared;
+        let installed = upgrade.new.program.at(*loc)?;
+        let mut new = installed.clone();
+        if let (Some(old), Some(new), true) = (&self.machine, &mut new, has_state) {
+            let (mut state, mut initial) = (Vec::new(), Vec::new());
+            old.save(&mut state);
+            upgrade.old.program.at(*loc)?.iter().for_each(|old| old.save(&mut initial));
+            let plan = Plan::new(&upgrade.old.layout, &upgrade.new.layout, &upgrade.drop);
+            let takeover =
+                Takeover { plan: &plan, initial: Some(&initial), is_unchanged: &|_| true };
+            takeover.apply(&state, new).map_err(|refusals| {
+                let reason = format!("the upgrade is refused: {}", refusals[0]);
+                Fault::new(FaultKind::Raised(reason), Site::UNKNOWN)
+            })?;
+        }
+        // A class also has values where no process updates it.
+        let values = new.iter().zip(&installed).flat_map(|(new, installed)| {
+            upgrade.variables.iter().filter_map(move |variable| {
+                let [value, initial] =
+                    [new, installed].map(|own| &own.variables()[variable.id.index()]);
+                (!variable.is_unchanged || value != initial).then_some((variable, value))
+            })
+        });
+        let values: Vec<_> = values.collect();
+        if let (Some(machine), Some(shadow)) = (&mut self.shadow, shadow) {
+            shadow.take_over(machine, &values).unwrap_or_else(|reason| upgrade.doubt(reason));
+        }
+        let placed = values.into_iter().filter(|(variable, _)| variable.is_placed);
+        let states = placed.map(|(variable, value)| (variable.span, value.clone())).collect();
+        (self.stage, self.machine) = (Stage::New, new);
+        Ok(Arc::new(states))
+    }
+
+    /// Passes the token of a switch on if the node is new. The delay keeps it out of the order of
+    /// links, as the messages of a client are.
+    fn pass_token(&mut self, fx: &mut Effects<Message>) {
+        let Shared { upgrade, loc, .. } = &*self.shared;
+        let Some(switch) = &upgrade.switch else { return };
+        if (self.stage, self.token) != (Stage::New, Token::Here) {
+            return;
+        }
+        self.token = Token::Passed;
+        match switch.nodes.iter().skip_while(|node| *node != loc).nth(1) {
+            Some(next) => fx.send_after(1, *next, switch.token.clone()),
+            None => switch.messages.iter().for_each(|(to, msg)| fx.send_after(1, *to, msg.clone())),
+        }
+    }
+}
+
+impl Process for Mixed {
+    type Msg = Message;
+
+    fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
+        let mut next = self.clone();
+        next.handle(msg, fx)?;
+        *self = next;
+        Ok(())
+    }
+
+    fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
+        // No version takes over from a process that has halted.
+        if self.machine.as_ref().is_some_and(Process::halted) {
+            return Ok(());
+        }
+        let mut offered = Effects::new();
+        self.machine.iter().try_for_each(|machine| machine.offer(&mut offered))?;
+        self.sent(offered, fx);
+        if self.stage != Stage::New {
+            fx.send(self.shared.loc, self.shared.upgrade.upgraded.clone());
+        }
+        Ok(())
+    }
+
+    fn state(&self) -> Vec<(String, Value)> {
+        let version = Tok::new(if self.stage == Stage::New { "new" } else { "old" });
+        let variables = self.machine.iter().flat_map(Process::state);
+        [("version".to_owned(), Value::Tok(version))].into_iter().chain(variables).collect()
+    }
+}

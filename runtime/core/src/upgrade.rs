@@ -1,0 +1,34 @@
+//! The rules by which one version of a specification takes over from another.
+//!
+//! They are the same for all engines, and for nodes, `evc check` and `evc verify`, because they
+//! need only descriptions: the [`Layout`] of stored states, and the [`Table`] of messages.
+//!
+//! Reading order: `ty` and `layout` read a description, `state` reads the bytes that it describes;
+//! `plan` matches the parts of two layouts, `crate::takeover` follows the plan with a state, and
+//! `report` has the words for both. `messages` compares two tables.
+
+pub(crate) mod layout;
+mod messages;
+pub(crate) mod plan;
+mod report;
+pub(crate) mod state;
+#[cfg(test)]
+mod tests;
+mod ty;
+
+pub use layout::{Description, Layout, Malformed};
+pub use messages::{Comparison, Conflict, Declaration, Table};
+pub use plan::Plan;
+pub use report::{Change, Refusal};
+pub use ty::Codec;
+
+use crate::datum::Datum;
+use crate::value::Value;
+
+/// The value of an old part, as the argument of the function of a `carry`.
+///
+/// # Panics
+/// If it has another type. A takeover checks that first.
+pub fn argument<T: Datum>(old: &Value) -> T {
+    T::from_value(old).expect("a carried value has the type of its function's argument")
+}

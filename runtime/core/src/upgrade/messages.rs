@@ -1,0 +1,204 @@
+//! The messages of two versions, compared by their headers.
+
+use std::fmt;
+
+use crate::datum::Datum;
+use crate::header::{Header, Tok};
+use crate::schema::{Schema, mentions_signed};
+use crate::wire::{self, Reader, WireError};
+
+/// A declared message.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Declaration {
+    /// Its header.
+    pub header: Header,
+    /// The type of its body as evml text, followed by the data types in it, each after a `;`.
+    pub body: String,
+}
+
+impl Declaration {
+    /// The type of its body, without the declarations of data types.
+    pub fn ty(&self) -> &str {
+        self.body.split(';').next().unwrap_or_default()
+    }
+
+    /// The body with bars between the constructors of its data types.
+    fn declared_types(&self) -> String {
+        let mut words: Vec<&str> = Vec::new();
+        for word in self.body.split(' ') {
+            if word == "of" && matches!(words[..], [.., before, _] if before != "=") {
+                words.insert(words.len() - 1, "|");
+            }
+            words.push(word);
+        }
+        words.join(" ")
+    }
+}
+
+impl fmt::Display for Declaration {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} : {}", self.header, self.ty())
+    }
+}
+
+/// The messages of a version, in the order of their numbers on the wire.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Table {
+    /// Their [fingerprint](Schema::fingerprint).
+    pub fingerprint: u128,
+    /// The messages; none if the schema does not list them.
+    pub messages: Vec<Declaration>,
+}
+
+impl Table {
+    /// The messages of a schema.
+    pub fn of(schema: &impl Schema) -> Self {
+        let declared = schema.headers().into_iter().zip(schema.bodies());
+        let messages = declared.map(|(header, body)| Declaration { header: header.clone(), body });
+        Self { fingerprint: schema.fingerprint(), messages: messages.collect() }
+    }
+
+    /// The message with a header.
+    pub fn find(&self, header: &Header) -> Option<&Declaration> {
+        self.messages.iter().find(|message| message.header == *header)
+    }
+
+    /// Whether messages may contain signed values.
+    pub fn has_signed_values(&self) -> bool {
+        self.messages.iter().any(|message| mentions_signed(&message.body))
+    }
+
+    /// For each message, its number in another table, if that has it with the same body.
+    pub fn numbers_in(&self, other: &Self) -> Vec<Option<u32>> {
+        let number = |message| other.messages.iter().position(|own| own == message);
+        self.messages.iter().map(|message| number(message).map(|number| number as u32)).collect()
+    }
+
+    /// Compares these messages with those of another version.
+    pub fn compare(&self, other: &Self) -> Comparison {
+        let only = |these: &Self, those: &Self| -> Vec<Declaration> {
+            these.messages.iter().filter(|own| those.find(&own.header).is_none()).cloned().collect()
+        };
+        let (only_here, only_there) = (only(self, other), only(other, self));
+        let changed = self.messages.iter().filter_map(|here| {
+            let there = other.find(&here.header).filter(|there| there.body != here.body)?;
+            Some(Conflict::Body { here: here.clone(), there: there.clone() })
+        });
+        let mut conflicts: Vec<Conflict> = changed.collect();
+        let same = self.messages.len() - only_here.len() - conflicts.len();
+        let renamed = only_here.iter().find_map(|here| {
+            let rest = other.unknown_name(&here.header)?;
+            let there = only_there.iter().find(|it| self.unknown_name(&it.header) == Some(rest));
+            Some((here, there?))
+        });
+        if let Some((here, there)) = renamed {
+            conflicts
+                .push(Conflict::Name { here: here.header.clone(), there: there.header.clone() });
+        } else if same == 0 && conflicts.is_empty() && self.fingerprint != other.fingerprint {
+            conflicts.push(Conflict::Unrelated);
+        }
+        Comparison { same, only_here, only_there, conflicts }
+    }
+
+    /// The rest of a header that begins with the name of a specification that this table lacks.
+    fn unknown_name<'h>(&self, header: &'h Header) -> Option<&'h [Tok]> {
+        let (name, rest) = header.tokens().split_first().filter(|(_, rest)| !rest.is_empty())?;
+        let is_known =
+            |own: &Declaration| matches!(own.header.tokens(), [own, _, ..] if own == name);
+        (!self.messages.iter().any(is_known)).then_some(rest)
+    }
+
+    /// Appends its bytes.
+    pub fn encode(&self, out: &mut Vec<u8>) {
+        out.extend(self.fingerprint.to_be_bytes());
+        wire::put_len(self.messages.len(), out);
+        for Declaration { header, body } in &self.messages {
+            header.tokens().to_vec().encode(out);
+            wire::put_str(body, out);
+        }
+    }
+
+    /// Reads a table.
+    ///
+    /// # Errors
+    /// If the bytes are not those of a table.
+    pub fn decode(input: &mut Reader<'_>) -> Result<Self, WireError> {
+        let bytes = input.take_bytes(size_of::<u128>())?;
+        let fingerprint = u128::from_be_bytes(bytes.try_into().map_err(|_| WireError::Truncated)?);
+        let messages = (0..input.take_len()?).map(|_| {
+            let tokens = Vec::<Tok>::decode(input)?;
+            let header = Header::new(tokens.iter().map(Tok::as_str));
+            Ok(Declaration { header, body: input.take_str()?.to_owned() })
+        });
+        Ok(Self { fingerprint, messages: messages.collect::<Result<_, _>>()? })
+    }
+}
+
+/// The differences between the messages of this version and those of another.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Comparison {
+    /// The number of messages with the same header and body.
+    pub same: usize,
+    /// The messages that only this version has.
+    pub only_here: Vec<Declaration>,
+    /// The messages that only the other one has.
+    pub only_there: Vec<Declaration>,
+    /// Why nodes of the two versions refuse each other.
+    pub conflicts: Vec<Conflict>,
+}
+
+impl Comparison {
+    /// Whether the messages differ at most in their order.
+    pub fn is_same(&self) -> bool {
+        self.only_here.is_empty() && self.only_there.is_empty() && self.conflicts.is_empty()
+    }
+}
+
+/// Why nodes of two versions refuse each other.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Conflict {
+    /// A header has two bodies.
+    Body {
+        /// The message in this version.
+        here: Declaration,
+        /// The message in the other one.
+        there: Declaration,
+    },
+    /// The specifications have different names, with which the headers of internal messages begin.
+    Name {
+        /// A header in this version.
+        here: Header,
+        /// The same in the other one.
+        there: Header,
+    },
+    /// No message is the same.
+    Unrelated,
+}
+
+impl fmt::Display for Conflict {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Body { here, there } => {
+                let (one, other) = match here.ty() == there.ty() {
+                    true => (here.declared_types(), there.declared_types()),
+                    false => (here.ty().to_owned(), there.ty().to_owned()),
+                };
+                write!(
+                    f,
+                    "the message `{}` has the body `{one}` in one version and `{other}` in the \
+                     other. Declare a second message beside it, and remove the first one version \
+                     later",
+                    here.header
+                )
+            }
+            Self::Name { here, there } => write!(
+                f,
+                "the specifications have different names, so the message `{here}` is `{there}` in \
+                 the other. Keep the name"
+            ),
+            Self::Unrelated => f.write_str("the two specifications have no message in common"),
+        }
+    }
+}
+
+impl std::error::Error for Conflict {}

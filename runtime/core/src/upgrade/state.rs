@@ -1,0 +1,63 @@
+//! Stored states as values.
+//!
+//! The bytes of a state are: whether the machine of the location has handled an event, whether it
+//! has halted, and its parts. A group is the number of its machines, and of each the number of its
+//! kind, its location and its parts.
+
+use super::layout::{Kind, Layout};
+use crate::loc::Loc;
+use crate::value::Value;
+use crate::wire::{Reader, WireError};
+
+/// The state of a process.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct State {
+    pub has_begun: bool,
+    pub has_halted: bool,
+    pub parts: Vec<Content>,
+}
+
+/// What a part contains.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Content {
+    Value(Value),
+    Machines(Vec<Machine>),
+}
+
+/// A spawned machine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Machine {
+    pub kind: usize,
+    pub loc: Loc,
+    pub parts: Vec<Content>,
+}
+
+impl Layout {
+    /// Reads a state.
+    pub(crate) fn state(&self, bytes: &[u8]) -> Result<State, WireError> {
+        let mut input = Reader::trusting(bytes);
+        let has_begun = input.take_bool()?;
+        let has_halted = input.take_bool()?;
+        let parts = self.contents(self.root(), &mut input)?;
+        input.finish()?;
+        Ok(State { has_begun, has_halted, parts })
+    }
+
+    fn contents(&self, kind: &Kind, input: &mut Reader<'_>) -> Result<Vec<Content>, WireError> {
+        let contents = kind.parts.iter().map(|part| match &part.typed {
+            Some(typed) => self.types.decode(&typed.ty, input).map(Content::Value),
+            None => {
+                let machines = (0..input.take_len()?).map(|_| self.machine(input));
+                machines.collect::<Result<_, _>>().map(Content::Machines)
+            }
+        });
+        contents.collect()
+    }
+
+    fn machine(&self, input: &mut Reader<'_>) -> Result<Machine, WireError> {
+        let number = input.take_variant()?;
+        let kind = self.kinds.get(number as usize).ok_or(WireError::UnknownVariant(number))?;
+        let loc = input.take_loc()?;
+        Ok(Machine { kind: number as usize, loc, parts: self.contents(kind, input)? })
+    }
+}

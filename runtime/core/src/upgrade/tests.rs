@@ -1,0 +1,106 @@
+//! The rules on descriptions alone. `compiler/cli/tests/upgrades` applies them to running nodes.
+
+use expect_test::expect;
+
+use super::{Change, Declaration, Description, Layout, Plan, Table};
+use crate::header::Header;
+use crate::wire::Reader;
+
+fn layout(parts: &[&str]) -> Layout {
+    let lines = [&["version 0", "machine main"], parts].concat();
+    Description::new(&lines, &[]).layout().expect("the description is well-formed")
+}
+
+/// The changes from some parts to others, or why no state can be taken over.
+fn planned(old: &[&str], new: &[&str], drop: &[&str]) -> String {
+    let (old, new) = (layout(old), layout(new));
+    let drop: Vec<String> = drop.iter().map(ToString::to_string).collect();
+    let plan = Plan::new(&old, &new, &drop);
+    match plan.refusals() {
+        [] => Change::summary(&plan.changes()) + "\n",
+        refusals => refusals.iter().map(|refusal| format!("refused: {refusal}\n")).collect(),
+    }
+}
+
+#[test]
+fn parts_are_matched_by_their_names() {
+    let [a, b] = ["state A : Int = 0", "state B : Int = 1"];
+    let pair = "state A : Int * Int";
+    let said = [
+        planned(&[a, b], &[b, a], &[]),
+        planned(&[a], &[a, b], &[]),
+        planned(&[a, b], &[a], &[]),
+        planned(&[a, b], &[a], &["B"]),
+        planned(&[a], &[b], &[]),
+        planned(&[a], &[b], &["A"]),
+        planned(&[a], &[b, "from A"], &[]),
+        planned(&[a], &[pair], &[]),
+        planned(&[pair, b], &[a], &[]),
+        planned(&[a], &["state Count (X || Y) : Int"], &[]),
+        planned(&[a], &[pair, "from A : Int"], &[]),
+        planned(&[a], &[pair, "from A : Bool"], &[]),
+    ];
+    expect![[r#"
+        2 parts kept
+        1 part kept; `B : Int` begins with 1
+        1 part kept; `B` is gone: once it has changed, that needs drop = ["B"]
+        1 part kept; `B` is dropped
+        refused: `A` is gone and `B` is new, with the same type. If this is a new name: `carry B from A ;;`. If not: drop = ["A"] in the configuration
+        0 parts kept; `B : Int` begins with 1; `A` is dropped
+        0 parts kept; `B` is carried from `A`
+        refused: `A : Int` has become `A : Int * Int`. Say how: `carry A from A by \slf. \old. … ;;`
+        refused: `A : Int * Int` has become `A : Int`. Say how: `carry A from A by \slf. \old. … ;;`
+        refused: `A` is gone and `Count (X || Y)` is new, with the same type. If they are the same, define the new one as a class `X`, with `carry X from A ;;`. If not: drop = ["A"] in the configuration
+        0 parts kept; `A` is carried from `A`
+        refused: the `carry` of `A` takes a value of type `Bool`, but the old version has `A : Int`. Convert it with `by \slf. \old. …`
+    "#]].assert_eq(&said.concat());
+}
+
+#[test]
+fn a_line_that_is_not_understood_is_an_error() {
+    for line in ["state A", "state A : Int *", "group G : 7", "from A", "weather fine"] {
+        let lines = ["version 0", "machine main", line];
+        assert!(Description::new(&lines, &[]).layout().is_err(), "{line}");
+    }
+    assert!(Description::new(&["machine main"], &[]).version().is_err());
+}
+
+fn table(fingerprint: u128, messages: &[(&str, &str)]) -> Table {
+    let declaration = |(header, body): &(&str, &str)| Declaration {
+        header: Header::new(header.split(' ')),
+        body: (*body).to_owned(),
+    };
+    Table { fingerprint, messages: messages.iter().map(declaration).collect() }
+}
+
+#[test]
+fn messages_are_matched_by_their_headers() {
+    let old = table(1, &[("put", "Int"), ("s ask", "Loc"), ("s size", "T; T = A of Int")]);
+    let added = table(2, &[("s tell", "Unit"), ("s ask", "Loc"), ("put", "Int")]);
+    assert_eq!(old.numbers_in(&added), [Some(2), Some(1), None]);
+    let conflicts = |new: &Table| -> String {
+        old.compare(new).conflicts.iter().map(|conflict| format!("{conflict}\n")).collect()
+    };
+    assert_eq!(conflicts(&added), "");
+    let others = [
+        table(3, &[("put", "Bool")]),
+        table(4, &[("s size", "T; T = A of Int B of Int * Int")]),
+        table(5, &[("put", "Int"), ("t ask", "Loc")]),
+        table(6, &[("get", "Int")]),
+    ];
+    expect![[r#"
+        the message `put` has the body `Int` in one version and `Bool` in the other. Declare a second message beside it, and remove the first one version later
+        the message `s size` has the body `T; T = A of Int` in one version and `T; T = A of Int | B of Int * Int` in the other. Declare a second message beside it, and remove the first one version later
+        the specifications have different names, so the message `s ask` is `t ask` in the other. Keep the name
+        the two specifications have no message in common
+    "#]].assert_eq(&others.iter().map(conflicts).collect::<String>());
+}
+
+#[test]
+fn a_table_is_read_as_it_was_written_and_never_in_part() {
+    let table = table(7, &[("put", "Int"), ("s ask", "Loc")]);
+    let mut bytes = Vec::new();
+    table.encode(&mut bytes);
+    assert_eq!(Table::decode(&mut Reader::new(&bytes)), Ok(table));
+    assert!((0..bytes.len()).all(|end| Table::decode(&mut Reader::new(&bytes[..end])).is_err()));
+}

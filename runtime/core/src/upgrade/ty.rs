@@ -1,0 +1,272 @@
+//! The types in a description, and the bytes of their values (see [`wire`]).
+
+use std::any::type_name;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use crate::datum::Datum;
+use crate::digest::Digest;
+use crate::header::Tok;
+use crate::signed::Signed;
+use crate::value::Value;
+use crate::wire::{self, Reader, WireError};
+
+/// A type whose values can be stored.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Ty {
+    /// A built-in type without arguments, or a declared one.
+    Named(String),
+    Tuple(Vec<Ty>),
+    List(Box<Ty>),
+    Bag(Box<Ty>),
+    Signed(Box<Ty>),
+    Map(Box<Ty>, Box<Ty>),
+    Sum(Box<Ty>, Box<Ty>),
+}
+
+impl Ty {
+    /// Reads a type in evml syntax.
+    pub fn parse(text: &str) -> Option<Self> {
+        let spaced = text.replace('(', " ( ").replace(')', " ) ").replace(',', " , ");
+        let mut words = spaced.split_whitespace().peekable();
+        sum(&mut words).filter(|_| words.next().is_none())
+    }
+}
+
+type Words<'t> = std::iter::Peekable<std::str::SplitWhitespace<'t>>;
+
+fn sum(words: &mut Words<'_>) -> Option<Ty> {
+    let left = product(words)?;
+    match words.next_if_eq(&"+") {
+        Some(_) => Some(Ty::Sum(left.into(), sum(words)?.into())),
+        None => Some(left),
+    }
+}
+
+fn product(words: &mut Words<'_>) -> Option<Ty> {
+    let mut components = vec![application(words)?];
+    while words.next_if_eq(&"*").is_some() {
+        components.push(application(words)?);
+    }
+    if components.len() == 1 { components.pop() } else { Some(Ty::Tuple(components)) }
+}
+
+fn application(words: &mut Words<'_>) -> Option<Ty> {
+    let mut ty = match words.next()? {
+        "(" => parenthesised(words)?,
+        name => Ty::Named(name.to_owned()),
+    };
+    loop {
+        ty = match words.next_if(|word| ["List", "Bag", "Signed"].contains(word)) {
+            Some("List") => Ty::List(ty.into()),
+            Some("Bag") => Ty::Bag(ty.into()),
+            Some(_) => Ty::Signed(ty.into()),
+            None => return Some(ty),
+        };
+    }
+}
+
+fn parenthesised(words: &mut Words<'_>) -> Option<Ty> {
+    let first = sum(words)?;
+    if words.next_if_eq(&")").is_some() {
+        return Some(first);
+    }
+    words.next_if_eq(&",")?;
+    let second = sum(words)?;
+    words.next_if_eq(&")")?;
+    words.next_if_eq(&"Map")?;
+    Some(Ty::Map(first.into(), second.into()))
+}
+
+/// The bytes of a Rust type that stands for a type parameter of a specification.
+#[derive(Clone, Debug)]
+pub struct Codec {
+    /// The name of the type parameter.
+    pub(crate) parameter: String,
+    /// The name of the Rust type.
+    pub(crate) rust: &'static str,
+    decode: fn(&mut Reader<'_>) -> Result<Value, WireError>,
+    encode: fn(&Value, &mut Vec<u8>) -> Option<()>,
+}
+
+impl Codec {
+    /// The codec of `T`, as the type parameter of that name.
+    pub fn of<T: Datum>(parameter: &str) -> Self {
+        Self {
+            parameter: parameter.to_owned(),
+            rust: type_name::<T>(),
+            decode: |input| T::decode(input).map(|datum| datum.to_value()),
+            encode: |value, out| T::from_value(value).map(|datum| datum.encode(out)),
+        }
+    }
+
+    /// The codec of a built-in type without arguments, or else that of values of any type.
+    fn built_in(name: &str) -> Self {
+        match name {
+            "Unit" => Self::of::<()>(""),
+            "Bool" => Self::of::<bool>(""),
+            "Int" => Self::of::<i64>(""),
+            "Real" => Self::of::<crate::datum::Real>(""),
+            "String" => Self::of::<String>(""),
+            "Tok" => Self::of::<Tok>(""),
+            "Loc" => Self::of::<crate::loc::Loc>(""),
+            "Digest" => Self::of::<Digest>(""),
+            _ => Self::of::<Value>(""),
+        }
+    }
+}
+
+impl PartialEq for Codec {
+    fn eq(&self, other: &Self) -> bool {
+        (&self.parameter, self.rust) == (&other.parameter, other.rust)
+    }
+}
+
+impl Eq for Codec {}
+
+/// The declared types of a description.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Types {
+    /// The constructors of each data type, with the types of their arguments.
+    pub data: BTreeMap<String, Vec<(String, Ty)>>,
+    /// The type parameters for which a program has types of its own.
+    pub codecs: BTreeMap<String, Codec>,
+}
+
+impl Types {
+    fn codec(&self, name: &str) -> Codec {
+        self.codecs.get(name).cloned().unwrap_or_else(|| Codec::built_in(name))
+    }
+
+    /// Reads a value.
+    pub fn decode(&self, ty: &Ty, input: &mut Reader<'_>) -> Result<Value, WireError> {
+        let elements = |ty: &Ty, input: &mut Reader<'_>| {
+            (0..input.take_len()?).map(|_| self.decode(ty, input)).collect::<Result<_, _>>()
+        };
+        Ok(match ty {
+            Ty::Tuple(types) => {
+                let components = types.iter().map(|ty| self.decode(ty, input));
+                Value::Tuple(components.collect::<Result<_, _>>()?)
+            }
+            Ty::List(ty) => Value::List(elements(ty, input)?),
+            Ty::Bag(ty) => Value::Bag(elements(ty, input)?),
+            Ty::Signed(ty) => Value::Signed(Signed::read(input, |input| self.decode(ty, input))?),
+            Ty::Map(key, value) => {
+                let entries = (0..input.take_len()?)
+                    .map(|_| Ok((self.decode(key, input)?, self.decode(value, input)?)));
+                Value::Map(entries.collect::<Result<_, WireError>>()?)
+            }
+            Ty::Sum(left, right) => match input.take_variant()? {
+                0 => Value::Inl(Arc::new(self.decode(left, input)?)),
+                1 => Value::Inr(Arc::new(self.decode(right, input)?)),
+                other => return Err(WireError::UnknownVariant(other)),
+            },
+            Ty::Named(name) => {
+                let Some(constructors) = self.data.get(name) else {
+                    return (self.codec(name).decode)(input);
+                };
+                let variant = input.take_variant()?;
+                let constructor = constructors.get(variant as usize);
+                let (name, ty) = constructor.ok_or(WireError::UnknownVariant(variant))?;
+                Value::Data(Tok::new(name), input.nested(|input| self.decode(ty, input))?.into())
+            }
+        })
+    }
+
+    /// Appends a value; `None` if it is not of the type.
+    pub fn encode(&self, value: &Value, ty: &Ty, out: &mut Vec<u8>) -> Option<()> {
+        match (value, ty) {
+            (Value::Tuple(components), Ty::Tuple(types)) if components.len() == types.len() => {
+                components.iter().zip(types).try_for_each(|(own, ty)| self.encode(own, ty, out))
+            }
+            (Value::List(elements), Ty::List(ty)) | (Value::Bag(elements), Ty::Bag(ty)) => {
+                wire::put_len(elements.len(), out);
+                elements.iter().try_for_each(|element| self.encode(element, ty, out))
+            }
+            (Value::Signed(signed), Ty::Signed(ty)) => {
+                let mut encoded = None;
+                signed.write(out, |content, out| encoded = self.encode(content, ty, out));
+                encoded
+            }
+            (Value::Map(entries), Ty::Map(key_ty, value_ty)) => {
+                wire::put_len(entries.len(), out);
+                entries.iter().try_for_each(|(key, value)| {
+                    self.encode(key, key_ty, out)?;
+                    self.encode(value, value_ty, out)
+                })
+            }
+            (Value::Inl(inner), Ty::Sum(ty, _)) | (Value::Inr(inner), Ty::Sum(_, ty)) => {
+                wire::put_variant(u32::from(matches!(value, Value::Inr(_))), out);
+                self.encode(inner, ty, out)
+            }
+            (_, Ty::Named(name)) => match (self.data.get(name), value) {
+                (None, _) => (self.codec(name).encode)(value, out),
+                (Some(constructors), Value::Data(constructor, argument)) => {
+                    let mut numbered = constructors.iter().zip(0..);
+                    let ((_, ty), number) =
+                        numbered.find(|((name, _), _)| name == constructor.as_str())?;
+                    wire::put_variant(number, out);
+                    self.encode(argument, ty, out)
+                }
+                (Some(_), _) => None,
+            },
+            _ => None,
+        }
+    }
+}
+
+/// The comparison of the types of two versions. Data types are compared by their constructors.
+pub(crate) struct Widening<'t> {
+    old: &'t Types,
+    new: &'t Types,
+    /// The pairs of data types that are being compared.
+    assumed: BTreeSet<(&'t str, &'t str)>,
+    /// The old constructors that the new types lack.
+    lacking: BTreeSet<String>,
+}
+
+impl<'t> Widening<'t> {
+    /// The constructors that keep values of an old type from being values of a new one; `None` if
+    /// the types differ in more than their constructors.
+    pub fn lacks(old: (&'t Types, &'t Ty), new: (&'t Types, &'t Ty)) -> Option<Vec<String>> {
+        let (assumed, lacking) = Default::default();
+        let mut widening = Self { old: old.0, new: new.0, assumed, lacking };
+        widening.fits(old.1, new.1).then(|| widening.lacking.into_iter().collect())
+    }
+
+    fn fits(&mut self, old: &'t Ty, new: &'t Ty) -> bool {
+        match (old, new) {
+            (Ty::Tuple(old), Ty::Tuple(new)) => {
+                old.len() == new.len() && old.iter().zip(new).all(|(old, new)| self.fits(old, new))
+            }
+            (Ty::List(old), Ty::List(new))
+            | (Ty::Bag(old), Ty::Bag(new))
+            | (Ty::Signed(old), Ty::Signed(new)) => self.fits(old, new),
+            (Ty::Map(a, b), Ty::Map(c, d)) | (Ty::Sum(a, b), Ty::Sum(c, d)) => {
+                self.fits(a, c) && self.fits(b, d)
+            }
+            (Ty::Named(old), Ty::Named(new)) => self.declared_fits(old, new),
+            _ => false,
+        }
+    }
+
+    fn declared_fits(&mut self, old_name: &'t str, new_name: &'t str) -> bool {
+        let (old, new) = match (self.old.data.get(old_name), self.new.data.get(new_name)) {
+            (Some(old), Some(new)) => (old, new),
+            (None, None) => return old_name == new_name,
+            _ => return false,
+        };
+        if !self.assumed.insert((old_name, new_name)) {
+            return true;
+        }
+        let mut shares = false;
+        for (constructor, old) in old {
+            match new.iter().find(|(name, _)| name == constructor) {
+                Some((_, new)) if self.fits(old, new) => shares = true,
+                Some(_) => return false,
+                None => drop(self.lacking.insert(constructor.clone())),
+            }
+        }
+        shares
+    }
+}

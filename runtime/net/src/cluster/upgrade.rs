@@ -1,0 +1,58 @@
+//! What a node that starts knows about versions: from its process, its folder and `--from`.
+
+use evc_runtime::upgrade::Table;
+use evc_runtime::{Loc, Process};
+
+use crate::config::Config;
+use crate::journal::{DataError, Predecessor};
+use crate::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
+use crate::signing::PublicKeys;
+use crate::start::Start;
+use crate::versions::{Knowledge, Versions};
+
+/// A node that starts.
+pub(super) struct Node<'n> {
+    pub at: Loc,
+    pub config: &'n Config,
+    /// Its messages.
+    pub table: Table,
+    pub predecessor: Option<&'n Predecessor>,
+}
+
+impl Node<'_> {
+    /// The versions with which it works. `keys` learns for which of them values may be signed.
+    ///
+    /// # Errors
+    /// If neither the configuration nor the folder says which version `--from` names.
+    pub fn versions<P: Process>(
+        self,
+        start: &mut Start<P>,
+        keys: &PublicKeys,
+    ) -> Result<Versions, DataError> {
+        let Self { at, config, table, predecessor } = self;
+        let version = start.process.as_ref().map_or(ANY, |own| lineage::version(&own.storage()));
+        let (lineage, notes) = start.lineage.take().unzip();
+        let Lineage { predecessor: remembered, agreement, signed_for, older_evc } =
+            lineage.unwrap_or_default();
+        // The configuration may have lost a parameter that only the old version has.
+        let named = match predecessor.map(|named| named.identity(at)).transpose() {
+            Err(_) if remembered != UNKNOWN => None,
+            named => named?,
+        };
+        let (named, old) = named.unzip();
+        let named = named.filter(|named| ![version, ANY].contains(named));
+        let agreement = Agreement::inherited(agreement, version, named.unwrap_or(remembered));
+
+        let fingerprints = signed_for.into_iter().chain(old.as_ref().map(|old| old.fingerprint));
+        fingerprints.for_each(|fingerprint| keys.scopes.accept(fingerprint));
+        // Until the other nodes have been met, they are taken to be as this one was.
+        if older_evc.is_some() {
+            config
+                .internal()
+                .filter(|loc| *loc != at)
+                .for_each(|loc| keys.scopes.meet(loc, older_evc));
+        }
+        let (is_told, nodes) = (named.is_some(), config.internal().collect());
+        Ok(Versions::new(Knowledge { table, old, is_told, nodes, agreement, notes }))
+    }
+}

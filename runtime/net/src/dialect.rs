@@ -1,0 +1,58 @@
+//! Frames for a peer whose version has other messages, or the same in another order.
+
+use std::sync::Arc;
+
+use evc_runtime::Loc;
+use evc_runtime::upgrade::Table;
+
+use crate::frame::{self, FrameError, PAYLOAD_BYTES_MAX};
+use crate::queue::Loss;
+use crate::renumbering::{Renumbered, Renumbering};
+use crate::signing::{self, Signer};
+
+/// A translation of the frames of one link.
+pub(crate) struct Dialect<'d> {
+    numbers: Renumbering,
+    /// The fingerprint for which messages are signed.
+    fingerprint: u128,
+    to: Loc,
+    signer: Option<&'d Signer>,
+}
+
+impl<'d> Dialect<'d> {
+    /// The translation between two tables of the frames to a location; `None` if they are the same.
+    pub fn new(
+        from: &Arc<Table>,
+        table: &Table,
+        to: Loc,
+        signer: Option<&'d Signer>,
+    ) -> Option<Self> {
+        let numbers = Renumbering::between(from, table)?;
+        Some(Self { numbers, fingerprint: table.fingerprint, to, signer })
+    }
+
+    /// Translates whole frames. `lost` is called for each message that the peer cannot get.
+    pub fn translate(&self, mut frames: &[u8], lost: &mut dyn FnMut(Loss)) -> Vec<u8> {
+        let (mut out, mut message) = (Vec::with_capacity(frames.len()), Vec::new());
+        while let Some((payload, rest)) = frame::split(frames) {
+            frames = rest;
+            let sealed = signing::unsealed(payload);
+            message.clear();
+            let own = sealed.map_or(payload, |(message, _)| message);
+            let length = |message: &[u8]| payload.len() - own.len() + message.len();
+            match self.numbers.write(own, &mut message).expect("this side has encoded it") {
+                Renumbered::Unknown(header) => lost(Loss::Version(header.clone())),
+                Renumbered::Written if length(&message) > PAYLOAD_BYTES_MAX => {
+                    lost(Loss::TooLong(FrameError::TooLong(length(&message))));
+                }
+                Renumbered::Written => frame::append(&mut out, |out| match self.signer {
+                    Some(signer) if sealed.is_some() => {
+                        signer.seal_for(self.fingerprint, self.to, out, |out| out.extend(&message));
+                    }
+                    _ => out.extend(&message),
+                }),
+            }
+        }
+        out
+    }
+}

@@ -1,0 +1,349 @@
+//! Restores a node from what its folder contains, without changing the folder.
+//!
+//! Only the version that has handled events may repeat them. If that is not the node's own, its
+//! [`Predecessor`] restores the folder, and the node takes over the state that results.
+
+use std::sync::Arc;
+
+use evc_runtime::upgrade::{Codec, Table};
+use evc_runtime::{Effects, Loc, Process, Schema};
+use evc_store::Kept;
+
+use crate::config::{Config, Parameter};
+use crate::journal::error::DataError;
+use crate::journal::head::{self, Head};
+use crate::journal::past::Past;
+use crate::journal::replay::{Replay, Viewer};
+use crate::journal::takeover::{Author, Heir, Report};
+use crate::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
+use crate::renumbering::Renumbering;
+use crate::specification::Program;
+
+/// The version that nodes take over from: what `--from` names.
+#[derive(Clone)]
+pub struct Predecessor {
+    name: String,
+    /// The configuration with its parameters, as far as the current one has them.
+    config: Config,
+    install: Arc<Install>,
+}
+
+type Install = dyn Fn(&Config, Loc) -> Result<Box<dyn Installed>, String> + Send + Sync;
+
+impl Predecessor {
+    /// The version of a name. `install` gives its schema and its process at a location, for the
+    /// parameters of a configuration: those of `config`, or those that a data folder has kept.
+    pub fn new<P: Process, S: Schema<Msg = P::Msg>>(
+        name: &str,
+        config: Config,
+        install: impl Fn(&Config, Loc) -> Result<(S, Option<P>), String> + Send + Sync + 'static,
+    ) -> Self {
+        let install = move |config: &Config, at| {
+            let (schema, process) = install(config, at)?;
+            Ok(Box::new(Old { schema, process, at, config: config.clone() }) as Box<dyn Installed>)
+        };
+        Self { name: name.to_owned(), config, install: Arc::new(install) }
+    }
+
+    /// The version of a generated module.
+    pub fn of<G: Program>(config: &Config) -> Self {
+        let mut config = config.clone();
+        config.constructors = G::CONSTRUCTORS.iter().map(ToString::to_string).collect();
+        config.parameters.retain(|parameter| G::PARAMETERS.contains(&parameter.name.as_str()));
+        Self::new(G::NAME, config, |config, at| {
+            let program = G::new(config.values(G::PARAMETERS).map_err(|error| error.to_string())?)?;
+            Ok((program.schema(), program.at(at).map_err(|fault| fault.to_string())?))
+        })
+    }
+
+    /// The digest of its version and its messages, with the parameters of the configuration.
+    pub(crate) fn identity(&self, at: Loc) -> Result<(u128, Table), DataError> {
+        self.installed(&self.config, at).map(|old| (old.version(), old.table()))
+    }
+
+    fn installed(&self, config: &Config, at: Loc) -> Result<Box<dyn Installed>, DataError> {
+        let failed = |problem| DataError::Predecessor { name: self.name.clone(), problem };
+        (self.install)(config, at).map_err(failed)
+    }
+
+    /// The old node with the parameters of a log. An older format has only their digest, which may
+    /// be that of all in the configuration `now`.
+    fn as_in(&self, head: &Head, now: &Config, at: Loc) -> Result<Box<dyn Installed>, DataError> {
+        let parameters = match &head.details {
+            Some(details) => {
+                let parameter = |(name, text): &(String, String)| Parameter {
+                    name: name.clone(),
+                    text: text.clone(),
+                    line: 0,
+                };
+                details.parameters.iter().map(parameter).collect()
+            }
+            None if head::digest(&now.parameters, signs(now, at)) == head.parameters => {
+                now.parameters.clone()
+            }
+            None => self.config.parameters.clone(),
+        };
+        self.installed(&Config { parameters, ..self.config.clone() }, at)
+    }
+}
+
+/// Whether the node at a location signs its messages.
+fn signs(config: &Config, at: Loc) -> bool {
+    config.signers.iter().any(|signer| signer.loc == at)
+}
+
+/// An old version at a location.
+struct Old<P, S> {
+    schema: S,
+    process: Option<P>,
+    at: Loc,
+    config: Config,
+}
+
+/// The same without its types.
+trait Installed {
+    fn version(&self) -> u128;
+    fn table(&self) -> Table;
+    fn codecs(&self) -> Vec<Codec>;
+    /// The description of its node, if there is one.
+    fn head(&self) -> Option<Head>;
+    /// Restores a folder whose events it has handled.
+    fn repeat(&self, folder: &str, kept: &Kept, see: Option<Viewer<'_>>) -> Repetition;
+}
+
+/// The head of an old node, its state after its events, and how many it has repeated.
+type Repetition = Result<(Head, Vec<u8>, u64), DataError>;
+
+impl<P: Process, S: Schema<Msg = P::Msg>> Installed for Old<P, S> {
+    fn version(&self) -> u128 {
+        self.process.as_ref().map_or(ANY, |process| lineage::version(&process.storage()))
+    }
+
+    fn table(&self) -> Table {
+        Table::of(&self.schema)
+    }
+
+    fn codecs(&self) -> Vec<Codec> {
+        let description = self.process.as_ref().and_then(|process| process.storage().description);
+        description.map(|description| description.codecs).unwrap_or_default()
+    }
+
+    fn head(&self) -> Option<Head> {
+        let (parameters, signs) = (&self.config.parameters, signs(&self.config, self.at));
+        Some(Head::of(self.at, parameters, signs, &self.schema, self.process.as_ref()?))
+    }
+
+    fn repeat(&self, folder: &str, kept: &Kept, see: Option<Viewer<'_>>) -> Repetition {
+        let Self { schema, process, at, config } = self;
+        let refused =
+            |reason| DataError::Refused { folder: folder.to_owned(), reasons: vec![reason] };
+        let absent = || refused("the version after `--from` has no process here".to_owned());
+        let process = process.clone().ok_or_else(absent)?;
+        let unstorable = |why| refused(format!("in the old version, {why}"));
+        process.storage().shape.map_err(unstorable)?;
+        let restorer = Restorer { at: *at, config, schema, process, predecessor: None };
+        let Restored { past, head, comprised, .. } = restorer.restore(folder, kept, see)?;
+        Ok((head, past.save(schema), past.events - comprised))
+    }
+}
+
+/// A node whose process was just installed.
+pub(crate) struct Restorer<'a, P, S> {
+    pub at: Loc,
+    pub config: &'a Config,
+    pub schema: &'a S,
+    pub process: P,
+    pub predecessor: Option<&'a Predecessor>,
+}
+
+/// A node as its folder has left it.
+pub(crate) struct Restored<P: Process> {
+    pub past: Past<P, P::Msg>,
+    /// The head of its next log.
+    pub head: Head,
+    pub lineage: Lineage,
+    /// How many events the stored state comprises.
+    pub comprised: u64,
+    /// The takeover, if there was one. Then the folder needs a new state.
+    pub takeover: Option<Report>,
+}
+
+/// The contents of a folder, with the heads of its logs.
+struct Folder<'f> {
+    name: &'f str,
+    kept: &'f Kept,
+    heads: Vec<Head>,
+}
+
+impl Folder<'_> {
+    /// The logs that contain events, with their heads.
+    fn events(&self) -> impl Iterator<Item = (&Head, &[Vec<u8>])> {
+        let logs =
+            self.heads.iter().zip(&self.kept.logs).map(|(head, log)| (head, &log.batches[..]));
+        logs.filter(|(_, batches)| !batches.is_empty())
+    }
+
+    /// The node that has written the state. In an older format, the head does not describe it: it
+    /// is found among `known` by the digest of its texts.
+    fn author(
+        &self,
+        now: &Head,
+        known: Option<&Head>,
+        has_twins: bool,
+    ) -> Result<Author, DataError> {
+        let first = self.heads.first().expect("a state is followed by a log");
+        if first.described().is_some() && now.described().is_some() {
+            let is_same_version = first.is_version_of(now);
+            return Ok(Author { head: first.clone(), is_same_version, knows_parameters: true });
+        }
+        // Such versions went on with a state of the same shape, and did not write it anew.
+        let last = self.heads.iter().rfind(|head| head.described().is_none()).unwrap_or(first);
+        let mut described = [now].into_iter().chain(known).chain(&self.heads);
+        let found = described.find(|head| {
+            head.described().is_some()
+                && head.behaviour == last.behaviour
+                && head.shape == first.shape
+        });
+        if let Some(head) = found.filter(|_| now.described().is_some()) {
+            let knows_parameters = first.has_parameters_of(head) && last.has_parameters_of(head);
+            let is_same_version = head.is_version_of(now);
+            return Ok(Author { head: head.clone(), is_same_version, knows_parameters });
+        }
+        let only = |these: &Head, those: &Head, sign| {
+            let lines = these.shape.iter().filter(|line| !those.shape.contains(line));
+            lines.map(|line| format!("{sign} {line}")).collect::<Vec<_>>()
+        };
+        let difference = match [only(first, now, '-'), only(now, first, '+')].concat() {
+            lines if !lines.is_empty() => lines.join("\n"),
+            _ if first.shape != now.shape => "the parts are in another order".to_owned(),
+            _ if has_twins => "it has several uses of one class, and does not name them".to_owned(),
+            _ => {
+                let knows_parameters = first.has_parameters_of(now);
+                return Ok(Author { head: now.clone(), is_same_version: false, knows_parameters });
+            }
+        };
+        Err(DataError::Shape { folder: self.name.to_owned(), difference })
+    }
+
+    /// The history of the node that starts now, which `head` describes and then contains.
+    fn lineage(&self, head: &mut Head, named: Option<u128>) -> Result<Lineage, DataError> {
+        let version = head.version();
+        let details = self.heads.iter().filter_map(|head| head.details.as_ref());
+        let older = self.heads.iter().filter(|head| head.details.is_none());
+        let mut signed_for: Vec<u128> = details.flat_map(|own| own.signed_for.clone()).collect();
+        signed_for.extend(older.map(|head| head.messages));
+        signed_for.sort_unstable();
+        signed_for.dedup();
+        let last = self.heads.last();
+        let remembered = last.and_then(|last| match last.version() {
+            own if own == version => last.details.as_ref().map(|details| details.predecessor),
+            other => Some(other),
+        });
+        let mut predecessors = named.into_iter().chain(remembered);
+        let predecessor = predecessors.find(|own| ![version, ANY].contains(own)).unwrap_or(UNKNOWN);
+        let agreement = self.kept.note.as_deref().map(Agreement::read).transpose();
+        let agreement = agreement.map_err(|error| DataError::unreadable(self.name, error))?;
+        let agreement = agreement.unwrap_or_default();
+        if agreement.version != version && agreement.refused().contains(&version) {
+            return Err(DataError::Retired(self.name.to_owned()));
+        }
+        let details = head.details.as_mut().expect("a node that starts has details");
+        details.predecessor = predecessor;
+        details.signed_for.clone_from(&signed_for);
+        let older_evc = last.filter(|last| last.details.is_none()).map(|last| last.messages);
+        let agreement = agreement.inherited(version, predecessor);
+        Ok(Lineage { predecessor, agreement, signed_for, older_evc })
+    }
+}
+
+impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
+    /// Restores the last state, and repeats what has happened since. `see` is shown each event.
+    pub fn restore(
+        self,
+        name: &str,
+        kept: &Kept,
+        see: Option<Viewer<'_>>,
+    ) -> Result<Restored<P>, DataError> {
+        let Self { at, config, schema, process, predecessor } = self;
+        let heads = kept.logs.iter().map(|log| Head::read(&log.head)).collect::<Result<_, _>>();
+        let heads: Vec<Head> = heads.map_err(|error| DataError::unreadable(name, error))?;
+        if let Some(first) = heads.first().filter(|first| first.at != at.name()) {
+            return Err(DataError::Foreign { folder: name.to_owned(), owner: first.at.clone() });
+        }
+        let folder = Folder { name, kept, heads };
+        let mut head = Head::of(at, &config.parameters, signs(config, at), schema, &process);
+        let other = folder.events().find(|(own, _)| own.difference(&head).is_some());
+        let written = other.map(|(own, _)| own).or(folder.heads.first());
+        let old = match predecessor.zip(written) {
+            Some((named, own)) if own.difference(&head).is_some() => {
+                Some(named.as_in(own, config, at))
+            }
+            _ => None,
+        };
+        // The folder says enough about a state; only events need the old code.
+        let old = old.filter(|old| old.is_ok() || other.is_some()).transpose()?;
+        let lineage = folder.lineage(&mut head, old.as_ref().map(|old| old.version()))?;
+        let codecs = old.as_ref().map(|old| old.codecs()).unwrap_or_default();
+        let heir = Heir { folder: name, head: &head, schema, drop: &config.drop, codecs: &codecs };
+        let report = |author: &Author, repeated, report| {
+            let is_named = old.as_ref().is_some_and(|old| old.version() == author.head.version());
+            let from = match predecessor {
+                _ if author.is_same_version => "this version with other settings".to_owned(),
+                Some(named) if is_named => format!("`{}`", named.name),
+                _ => "another version".to_owned(),
+            };
+            Report { from, repeated, ..report }
+        };
+
+        if let Some(old) = old.as_ref().filter(|_| other.is_some()) {
+            let (own, state, repeated) = old.repeat(name, kept, see)?;
+            let is_same_version = own.is_version_of(&head);
+            let author = Author { head: own, is_same_version, knows_parameters: true };
+            let (past, done) = heir.inherit(&author, &state, process)?;
+            let takeover = Some(report(&author, repeated, done.unwrap_or_default()));
+            return Ok(Restored { comprised: past.events, past, head, lineage, takeover });
+        }
+        if let Some(what) = other.and_then(|(own, _)| own.difference(&head)) {
+            return Err(DataError::Changed { folder: name.to_owned(), what });
+        }
+        let mut takeover = None;
+        let past = match &kept.state {
+            None => Past::none(process),
+            Some(state) => {
+                let layout = process.storage().description.and_then(|own| own.layout().ok());
+                let has_twins = layout.is_some_and(|layout| layout.has_twins());
+                let known = old.as_ref().and_then(|old| old.head());
+                let author = folder.author(&head, known.as_ref(), has_twins)?;
+                let (past, done) = heir.inherit(&author, state, process)?;
+                takeover = done.map(|done| report(&author, 0, done));
+                past
+            }
+        };
+        let comprised = past.events;
+        let (run, signs) = (kept.run.unwrap_or_default(), signs(config, at));
+        let replay = Replay { at, run, schema, signs, past, fx: Effects::new(), see };
+        let past = repeat(&folder, config, replay)?;
+        Ok(Restored { past, head, lineage, comprised, takeover })
+    }
+}
+
+/// Repeats the events of a folder, which this version has handled.
+fn repeat<P: Process, S: Schema<Msg = P::Msg>>(
+    folder: &Folder<'_>,
+    config: &Config,
+    mut replay: Replay<'_, '_, P, S>,
+) -> Result<Past<P, P::Msg>, DataError> {
+    for loc in config.external() {
+        replay.past.outputs.entry(loc).or_default();
+    }
+    let table = Table::of(replay.schema);
+    for (head, batches) in folder.events() {
+        let own = head.details.as_ref().map(|details| Arc::new(details.table.clone()));
+        let numbers = own.and_then(|own| Renumbering::between(&own, &table));
+        for batch in batches {
+            let repeated = replay.batch(batch, numbers.as_ref());
+            repeated.map_err(|problem| DataError::unreadable(folder.name, problem))?;
+        }
+    }
+    Ok(replay.past)
+}

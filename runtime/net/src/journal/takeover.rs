@@ -1,0 +1,214 @@
+//! Gives a stored state to a process: as it is, or by the [rules for
+//! upgrades](evc_runtime::upgrade) if another version has written it, or the same with other
+//! parameters.
+
+use std::collections::BTreeSet;
+use std::fmt;
+
+use evc_runtime::takeover::Takeover;
+use evc_runtime::upgrade::{Change, Codec, Description, Plan};
+use evc_runtime::value::Msg;
+use evc_runtime::wire::Reader;
+use evc_runtime::{Header, Process, Schema};
+
+use crate::journal::error::DataError;
+use crate::journal::head::Head;
+use crate::journal::past::{Past, Stored};
+
+/// What a takeover has done.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Report {
+    /// What has written the state: the name of a version, or words for it.
+    pub from: String,
+    /// How many events the old version has repeated.
+    pub repeated: u64,
+    /// What has happened to the parts of the state.
+    pub changes: Vec<Change>,
+    /// The classes of the first event that do not act here, unless the specification reacts to the
+    /// takeover instead.
+    pub missed: Vec<String>,
+}
+
+impl Report {
+    /// The warnings about the takeover.
+    pub fn warnings(&self) -> impl Iterator<Item = String> {
+        self.missed.iter().map(|class| {
+            format!(
+                "`{class}` acts at the first event, which is long past here; to act after a \
+                 takeover, declare `input upgraded, ``evc upgraded`` : Unit`"
+            )
+        })
+    }
+}
+
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "takes over from {}: ", self.from)?;
+        match self.repeated {
+            0 => {}
+            1 => f.write_str("1 event repeated; ")?,
+            events => write!(f, "{events} events repeated; ")?,
+        }
+        // The conditions have held.
+        let done = self.changes.iter().filter_map(|change| match change {
+            Change::Gone(part) => Some(Change::Dropped(part.clone())),
+            Change::Narrowed { .. } => None,
+            change => Some(change.clone()),
+        });
+        f.write_str(&Change::summary(&done.collect::<Vec<_>>()))
+    }
+}
+
+/// A node that gets a stored state.
+pub(super) struct Heir<'h, S> {
+    pub folder: &'h str,
+    /// The description of the node.
+    pub head: &'h Head,
+    pub schema: &'h S,
+    /// The parts that may be lost.
+    pub drop: &'h [String],
+    /// The codecs of the version after `--from`.
+    pub codecs: &'h [Codec],
+}
+
+/// The node that has written a state.
+pub(super) struct Author {
+    pub head: Head,
+    /// Whether its version is that of the heir.
+    pub is_same_version: bool,
+    /// Whether it is known to have had the parameters that `head` lists.
+    pub knows_parameters: bool,
+}
+
+/// A past, with the report of a takeover if one was needed.
+pub(super) type Inherited<P> = (Past<P, <P as Process>::Msg>, Option<Report>);
+
+impl<S: Schema> Heir<'_, S> {
+    /// Gives a state to a process that was just installed.
+    pub fn inherit<P: Process<Msg = S::Msg>>(
+        &self,
+        author: &Author,
+        state: &[u8],
+        mut process: P,
+    ) -> Result<Inherited<P>, DataError> {
+        let unreadable = |error| DataError::unreadable(self.folder, error);
+        let mut stored = Stored::read(state).map_err(unreadable)?;
+        if !author.is_same_version {
+            // One is enough, and only for a version that declares it.
+            stored.own.retain(|msg| msg.header != Header::upgraded());
+        }
+        let mut reasons = self.unfit_messages(author, &stored);
+        let mut report = None;
+        if self.needs_rules(author) {
+            match self.take_over(author, stored.process, &mut process) {
+                Ok(done) => report = Some(done),
+                Err(refusals) => drop(reasons.splice(..0, refusals)),
+            }
+        } else {
+            let mut input = Reader::trusting(stored.process);
+            process.restore(&mut input).and_then(|()| input.finish()).map_err(unreadable)?;
+        }
+        if !reasons.is_empty() {
+            return Err(DataError::Refused { folder: self.folder.to_owned(), reasons });
+        }
+        let mut past = stored.with(process, |msg| self.message(author, &msg).ok());
+        if let Some(report) = &mut report
+            && !author.is_same_version
+            && let Ok(msg) = self.schema.message(&Header::upgraded(), &evc_runtime::Value::Unit)
+        {
+            past.own.push_front(msg);
+            report.missed.clear();
+        }
+        Ok((past, report))
+    }
+
+    /// Whether the bytes of the state could mean something else here. Without descriptions there
+    /// are no rules, and the caller has compared the shapes.
+    fn needs_rules(&self, author: &Author) -> bool {
+        let (Some(old), Some(new)) = (author.head.described(), self.head.described()) else {
+            return false;
+        };
+        let parts = |lines: &[String]| {
+            let is_part = |line: &&String| {
+                !["  from ", "data ", "first "].iter().any(|word| line.starts_with(word))
+            };
+            lines.iter().filter(is_part).cloned().collect::<Vec<_>>()
+        };
+        !(author.is_same_version
+            && author.knows_parameters
+            && author.head.has_parameters_of(self.head)
+            && author.head.shape == self.head.shape
+            && parts(&old.description) == parts(&new.description))
+    }
+
+    fn take_over(
+        &self,
+        author: &Author,
+        state: &[u8],
+        process: &mut impl Process,
+    ) -> Result<Report, Vec<String>> {
+        let details = author.head.described().expect("there are rules");
+        let new = process.storage().description.expect("there are rules");
+        let codecs = self.codecs.iter().chain(&new.codecs).cloned().collect();
+        let old = Description { lines: details.description.clone(), codecs };
+        let old = old.layout().map_err(|problem| vec![format!("in the old version, {problem}")])?;
+        let new = new.layout().map_err(|problem| vec![format!("in this version, {problem}")])?;
+        let plan = Plan::new(&old, &new, self.drop);
+        let takeover = Takeover {
+            plan: &plan,
+            initial: author.knows_parameters.then_some(&details.initial[..]),
+            is_unchanged: &|name| author.knows_parameters && author.head.agrees_on(self.head, name),
+        };
+        match takeover.apply(state, process) {
+            Ok(()) => {
+                let missed = plan.missed().map(str::to_owned).collect();
+                Ok(Report { changes: plan.changes(), missed, ..Report::default() })
+            }
+            Err(refusals) => Err(refusals.iter().map(ToString::to_string).collect()),
+        }
+    }
+
+    /// A stored message as one of this version, or why it is none.
+    fn message(&self, author: &Author, msg: &Msg) -> Result<S::Msg, Unfit> {
+        if msg.header == Header::boot() {
+            return Ok(self.schema.boot());
+        }
+        let declared =
+            |head: &Head| Some(head.details.as_ref()?.table.find(&msg.header)?.body.clone());
+        let (old, new) = (declared(&author.head), declared(self.head));
+        match self.schema.message(&msg.header, &msg.body) {
+            Err(evc_runtime::SchemaError::UnknownHeader(_)) => Err(Unfit::Gone),
+            Ok(read) if old.is_none() || old == new => Ok(self.schema.mark(read, msg.authentic)),
+            _ => Err(Unfit::Body),
+        }
+    }
+
+    /// Why waiting messages cannot be taken over. An output that this version lacks is not given
+    /// to its clients.
+    fn unfit_messages(&self, author: &Author, stored: &Stored<'_>) -> Vec<String> {
+        let timers = stored.timers.values().map(|timer| ("a timer waits with", &timer.msg));
+        let own = stored.own.iter().map(|msg| ("the node has sent itself", msg));
+        let outputs = stored.outputs.values().flatten().map(|msg| (OUTPUT, msg));
+        let reasons = timers.chain(own).chain(outputs).filter_map(|(what, msg)| {
+            let table = author.head.details.as_ref().map(|details| &details.table);
+            let declaration = table.and_then(|table| table.find(&msg.header));
+            let name = declaration.map_or_else(|| msg.header.to_string(), ToString::to_string);
+            let why = match self.message(author, msg).err()? {
+                Unfit::Gone if what == OUTPUT => return None,
+                Unfit::Gone => "does not have. Keep the message for one more version",
+                Unfit::Body => "has with another body. Declare a second message beside it",
+            };
+            Some(format!("{what} `{name}`, which this version {why}"))
+        });
+        reasons.collect::<BTreeSet<_>>().into_iter().collect()
+    }
+}
+
+/// The beginning of the reason for an output that does not fit.
+const OUTPUT: &str = "a client in the program may still need";
+
+/// Why a stored message is none of a version.
+enum Unfit {
+    Gone,
+    Body,
+}

@@ -1,0 +1,116 @@
+//! What a node remembers of the versions that it has run, and which of them it refuses.
+
+use evc_runtime::Storage;
+use evc_runtime::wire::{self, Reader, WireError};
+
+/// The version of a peer or a module that does not say it: an older evc has made it.
+pub(crate) const UNKNOWN: u128 = 0;
+
+/// The version of a node without a process, which fits every other one.
+pub(crate) const ANY: u128 = u128::MAX;
+
+/// The digest of the version of a process.
+pub(crate) fn version(storage: &Storage) -> u128 {
+    storage.description.as_ref().and_then(|own| own.version().ok()).unwrap_or(UNKNOWN)
+}
+
+/// The history of a node.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Lineage {
+    /// The version before this one, or [`UNKNOWN`].
+    pub predecessor: u128,
+    pub agreement: Agreement,
+    /// The fingerprints for which an older evc may have signed values.
+    pub signed_for: Vec<u128>,
+    /// The fingerprint of the older evc that has run this node until now, if one did.
+    pub older_evc: Option<u128>,
+}
+
+/// How far a node has come in leaving older versions behind.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Stage {
+    /// It works with its predecessor.
+    #[default]
+    Open,
+    /// It refuses older versions, unless a client withdraws this.
+    Agreed,
+    /// It refuses them for good, and may have received the message for which it has agreed.
+    Switched,
+}
+
+impl Stage {
+    /// The stage with this number.
+    pub fn numbered(number: u8) -> Option<Self> {
+        [Self::Open, Self::Agreed, Self::Switched].get(usize::from(number)).copied()
+    }
+}
+
+/// What a node has agreed to. Its data folder keeps it as the note.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Agreement {
+    /// The version that has agreed, and the one before it.
+    pub version: u128,
+    pub predecessor: u128,
+    pub stage: Stage,
+    /// The versions that earlier agreements have left behind.
+    pub retired: Vec<u128>,
+}
+
+impl Agreement {
+    /// The versions that the node refuses.
+    pub fn refused(&self) -> Vec<u128> {
+        let now = [self.predecessor, UNKNOWN].into_iter().filter(|_| self.stage > Stage::Open);
+        let mut refused: Vec<u128> = self.retired.iter().copied().chain(now).collect();
+        refused.sort_unstable();
+        refused.dedup();
+        refused
+    }
+
+    /// The agreement of a node that starts with a version. What an earlier version has agreed to
+    /// can no longer be withdrawn.
+    pub fn inherited(self, version: u128, predecessor: u128) -> Self {
+        match self.version == version && self.stage > Stage::Open {
+            true => self,
+            false => Self { version, predecessor, stage: Stage::Open, retired: self.refused() },
+        }
+    }
+
+    /// Its bytes.
+    pub fn bytes(&self) -> Vec<u8> {
+        let mut out = vec![self.stage as u8];
+        out.extend(self.version.to_be_bytes());
+        out.extend(self.predecessor.to_be_bytes());
+        put_digests(&self.retired, &mut out);
+        out
+    }
+
+    /// Reads it.
+    pub fn read(bytes: &[u8]) -> Result<Self, WireError> {
+        let mut input = Reader::trusting(bytes);
+        let number = input.take_byte()?;
+        let agreement = Self {
+            stage: Stage::numbered(number).ok_or(WireError::UnknownVariant(number.into()))?,
+            version: take_digest(&mut input)?,
+            predecessor: take_digest(&mut input)?,
+            retired: take_digests(&mut input)?,
+        };
+        input.finish().map(|()| agreement)
+    }
+}
+
+/// Appends some digests.
+pub(crate) fn put_digests(digests: &[u128], out: &mut Vec<u8>) {
+    wire::put_len(digests.len(), out);
+    out.extend(digests.iter().flat_map(|digest| digest.to_be_bytes()));
+}
+
+/// Reads some digests.
+pub(crate) fn take_digests(input: &mut Reader<'_>) -> Result<Vec<u128>, WireError> {
+    (0..input.take_len()?).map(|_| take_digest(input)).collect()
+}
+
+/// Reads a digest.
+pub(crate) fn take_digest(input: &mut Reader<'_>) -> Result<u128, WireError> {
+    let bytes = input.take_bytes(size_of::<u128>())?;
+    Ok(u128::from_be_bytes(bytes.try_into().expect("so many were taken")))
+}

@@ -1,0 +1,65 @@
+//! The scopes of signed values: the 16 bytes in a signature that say where it is valid.
+//!
+//! A signed value outlives the version that has signed it, so nodes sign for [`EVERY_VERSION`]. An
+//! older evc signs for the fingerprint of its messages, and accepts nothing else. So nodes also
+//! accept the fingerprints that they know, and sign for that of such a peer while there is one.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use evc_runtime::Loc;
+
+/// The scope of values that are valid for all versions of a specification.
+pub(crate) const EVERY_VERSION: u128 = 0;
+
+/// The scopes that the nodes of a program use.
+pub(crate) struct Scopes(Mutex<Known>);
+
+struct Known {
+    accepted: Vec<u128>,
+    /// The peers of an older evc, with their fingerprints.
+    older: BTreeMap<Loc, u128>,
+}
+
+impl Scopes {
+    /// The scopes of a specification whose messages have this fingerprint.
+    pub fn new(fingerprint: u128) -> Self {
+        Self(Mutex::new(Known {
+            accepted: vec![EVERY_VERSION, fingerprint],
+            older: BTreeMap::new(),
+        }))
+    }
+
+    fn known(&self) -> MutexGuard<'_, Known> {
+        // No code under the lock can panic.
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Accepts the values that were signed for an earlier version.
+    pub fn accept(&self, fingerprint: u128) {
+        let accepted = &mut self.known().accepted;
+        if !accepted.contains(&fingerprint) {
+            accepted.push(fingerprint);
+        }
+    }
+
+    /// Notes whether a peer is one of an older evc, with that fingerprint.
+    pub fn meet(&self, peer: Loc, older: Option<u128>) {
+        match older {
+            Some(fingerprint) => self.known().older.insert(peer, fingerprint),
+            None => self.known().older.remove(&peer),
+        };
+    }
+
+    /// The scope for which values are signed now.
+    pub fn current(&self) -> u128 {
+        self.known().older.values().next().copied().unwrap_or(EVERY_VERSION)
+    }
+
+    /// The accepted scopes, the current one first.
+    pub fn accepted(&self) -> Vec<u128> {
+        let current = self.current();
+        let others = self.known().accepted.iter().copied().filter(|own| *own != current).collect();
+        [vec![current], others].concat()
+    }
+}

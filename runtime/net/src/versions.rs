@@ -1,0 +1,164 @@
+//! The versions of a specification with which a node works.
+//!
+//! A node works with every version whose messages fit its own, with two exceptions. If it was told
+//! its predecessor, it refuses what is neither that nor its own version nor its successor. And once
+//! it has agreed to a [switch](crate::switch), it refuses what is older than itself. Clients are
+//! never refused for their version.
+
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use evc_runtime::Loc;
+use evc_runtime::upgrade::Table;
+use evc_store::{Disk, Notes};
+
+use crate::lineage::{ANY, Agreement, Stage, UNKNOWN};
+
+/// What one side of a connection says about its specification.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Introduction {
+    pub stage: Stage,
+    /// The digests of its version and of the one before it, or [`UNKNOWN`].
+    pub version: u128,
+    pub predecessor: u128,
+}
+
+/// What a connection is for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Purpose {
+    Messages,
+    /// The node shall refuse older versions.
+    Agree,
+    /// It shall accept them again, unless it has switched.
+    Withdraw,
+    /// It shall refuse them for good, before it receives the messages of this connection.
+    Switch,
+}
+
+impl Purpose {
+    /// The purpose with this number.
+    pub fn numbered(number: u8) -> Option<Self> {
+        [Self::Messages, Self::Agree, Self::Withdraw, Self::Switch]
+            .get(usize::from(number))
+            .copied()
+    }
+}
+
+/// What a node or a client knows about versions.
+#[derive(Debug)]
+pub(crate) struct Versions {
+    /// Its messages.
+    pub table: Arc<Table>,
+    /// Those of its predecessor, if that is named.
+    pub old: Option<Arc<Table>>,
+    /// The locations whose versions count: the other nodes, for a node.
+    nodes: BTreeSet<Loc>,
+    /// Whether it was told its predecessor.
+    is_told: bool,
+    agreement: Mutex<Agreement>,
+    /// What keeps the agreement in a data folder. Changes of the agreement hold its lock.
+    notes: Arc<tokio::sync::Mutex<Option<Notes<Disk>>>>,
+}
+
+/// What a node knows when it starts.
+pub(crate) struct Knowledge {
+    pub table: Table,
+    /// The messages of the version after `--from`.
+    pub old: Option<Table>,
+    pub is_told: bool,
+    pub nodes: BTreeSet<Loc>,
+    pub agreement: Agreement,
+    pub notes: Option<Notes<Disk>>,
+}
+
+impl Versions {
+    /// Those of a node.
+    pub fn new(knowledge: Knowledge) -> Self {
+        let Knowledge { table, old, is_told, nodes, agreement, notes } = knowledge;
+        let old = old.filter(|old| old.fingerprint != table.fingerprint).map(Arc::new);
+        let (agreement, notes) = (Mutex::new(agreement), Arc::new(notes.into()));
+        Self { table: Arc::new(table), old, nodes, is_told, agreement, notes }
+    }
+
+    /// Those of a client, which may know the messages of the version before.
+    pub fn of_client(table: Table, old: Option<Table>) -> Self {
+        let (nodes, agreement) = Default::default();
+        Self::new(Knowledge { table, old, is_told: false, nodes, agreement, notes: None })
+    }
+
+    /// Those of a client that asks nodes to agree on a version.
+    pub fn of_coordinator(table: Table, version: u128) -> Self {
+        let versions = Self::of_client(table, None);
+        versions.agreement().version = version;
+        versions
+    }
+
+    fn agreement(&self) -> MutexGuard<'_, Agreement> {
+        // No code under the lock can panic.
+        self.agreement.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// What it says about itself.
+    pub fn introduction(&self) -> Introduction {
+        let Agreement { stage, version, predecessor, .. } = *self.agreement();
+        Introduction { stage, version, predecessor }
+    }
+
+    /// Checks that it may exchange messages with a peer now.
+    pub fn admit(&self, loc: Loc, peer: Introduction) -> Result<(), String> {
+        let own = self.agreement();
+        if peer.version == own.version || [own.version, peer.version].contains(&ANY) {
+            return Ok(());
+        }
+        let is_successor = peer.predecessor == own.version;
+        let is_neighbour = is_successor || [own.predecessor, UNKNOWN].contains(&peer.version);
+        let why = match () {
+            () if !self.nodes.contains(&loc) => return Ok(()),
+            () if own.refused().contains(&peer.version) => {
+                "runs an old version of the specification, which the nodes have agreed to refuse"
+            }
+            () if own.stage > Stage::Open && !is_successor => {
+                "runs another version of the specification than the one that the nodes have agreed \
+                 on; a newer one has to name that with `--from`"
+            }
+            () if self.is_told && !is_neighbour => {
+                "runs a third version of the specification: all nodes need the version after \
+                 `--from` before one gets the next"
+            }
+            () => return Ok(()),
+        };
+        Err(format!("`{loc}` {why}"))
+    }
+
+    /// Does what a peer has connected for. When this returns, a crash does not undo it.
+    pub async fn serve(
+        &self,
+        purpose: Purpose,
+        from: Loc,
+        peer: Introduction,
+    ) -> Result<(), String> {
+        let wanted = match purpose {
+            Purpose::Messages => return Ok(()),
+            Purpose::Agree => Stage::Agreed,
+            Purpose::Withdraw => Stage::Open,
+            Purpose::Switch => Stage::Switched,
+        };
+        if self.nodes.contains(&from) {
+            return Err("only a client can ask for a switch".to_owned());
+        }
+        let mut notes = Arc::clone(&self.notes).lock_owned().await;
+        let before = self.agreement().clone();
+        if ![peer.version, ANY].contains(&before.version) || before.version == UNKNOWN {
+            return Err("it runs another version of the specification".to_owned());
+        }
+        let stage = if before.stage == Stage::Switched { Stage::Switched } else { wanted };
+        let after = Agreement { stage, ..before };
+        let bytes = after.bytes();
+        let write = move || (notes.as_mut().map(|notes| notes.write(&bytes)).transpose(), notes);
+        let (written, _notes) =
+            tokio::task::spawn_blocking(write).await.expect("it does not panic");
+        written.map_err(|error| error.to_string())?;
+        *self.agreement() = after;
+        Ok(())
+    }
+}
