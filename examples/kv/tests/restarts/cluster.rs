@@ -2,7 +2,7 @@
 
 use std::net::TcpStream;
 use std::ops::Range;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::atomic::{AtomicBool, AtomicUsize};
 use std::thread::sleep;
@@ -41,17 +41,23 @@ pub struct Cluster {
 impl Cluster {
     /// Starts servers, with data folders or without.
     pub fn start(name: &str, has_data: bool) -> Self {
+        Self::start_with(name, Path::new(env!("CARGO_BIN_EXE_kv")), has_data, "")
+    }
+
+    /// Starts servers of a program, with further tables in their configuration.
+    pub fn start_with(name: &str, program: &Path, has_data: bool, tables: &str) -> Self {
         let folder = std::env::temp_dir().join(format!("evc-kv-{}-{name}", std::process::id()));
         std::fs::create_dir_all(&folder).unwrap();
         let listen = "\nx1 = \"127.0.0.1:1\"\nx2 = \"127.0.0.1:1\"\nx3 = \"127.0.0.1:1\"\n";
         let text = format!("{}#####{listen}", include_str!("../../servers.toml"));
         let all = Addresses::fresh(&text).unwrap();
         let config = folder.join("servers.toml");
-        std::fs::write(&config, all.text().split("#####").next().unwrap()).unwrap();
+        std::fs::write(&config, all.text().split("#####").next().unwrap().to_owned() + tables)
+            .unwrap();
         let addresses = ["x1", "x2", "x3"].map(|name| all.of(name).unwrap());
         let nodes: [&[&str]; 3] = [&["s1", "s4"], &["s2"], &["s3"]];
         let command = |(nodes, address): (&[&str], &&str)| {
-            let mut command = Command::new(env!("CARGO_BIN_EXE_kv"));
+            let mut command = Command::new(program);
             command.arg("--config").arg(&config).args(["--listen", address]);
             if has_data {
                 command.arg("--data").arg(folder.join("data"));
@@ -104,6 +110,30 @@ impl Cluster {
             self.servers[number] = server;
         }
         which.len()
+    }
+}
+
+#[allow(dead_code, reason = "only upgrades need these")]
+impl Cluster {
+    /// Kills a process, starts another program with its arguments, and waits until that answers.
+    pub fn replace(&mut self, number: usize, program: &Path) {
+        let mut command = Command::new(program);
+        command.args(self.commands[number].get_args());
+        self.commands[number] = command;
+        self.restart(number..number + 1);
+        self.wait();
+    }
+
+    /// Puts a line before the configuration, for the processes that start from now on.
+    pub fn prepend(&self, line: &str) {
+        let path = self.folder.join("servers.toml");
+        std::fs::write(&path, format!("{line}\n{}", std::fs::read_to_string(&path).unwrap()))
+            .unwrap();
+    }
+
+    /// What a process has logged since its start.
+    pub fn log(&self, number: usize) -> String {
+        self.servers[number].log().unwrap()
     }
 }
 

@@ -1,0 +1,114 @@
+//! Servers with TLS and data folders are upgraded under load, one after the other: from a released
+//! version to one with other parts and messages, back, and forward again. Each is killed between
+//! two versions.
+//!
+//! The test builds three programs, one of them from the history of the repository:
+//!
+//! ```text
+//! cargo test -p kv --test upgrade -- --ignored --nocapture
+//! ```
+
+#![allow(
+    clippy::indexing_slicing,
+    clippy::unwrap_used,
+    reason = "a test ends at what it does not expect"
+)]
+
+#[allow(dead_code, reason = "these servers do not restart as they were")]
+#[path = "restarts/cluster.rs"]
+mod cluster;
+#[path = "upgrade/programs.rs"]
+mod programs;
+#[path = "faults/store.rs"]
+mod store;
+
+use std::path::Path;
+use std::sync::Arc;
+use std::sync::atomic::Ordering;
+use std::thread::{sleep, spawn};
+use std::time::Duration;
+
+use evc_cluster::{Figures, History};
+use evc_net::config::dns_name;
+use evc_runtime::Loc;
+use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
+
+use cluster::{Cluster, KEYS, Work};
+use programs::Programs;
+use store::{Reader, Worker, judge};
+
+/// The number of clients. So many calls can be under way when a server is killed.
+const CLIENTS: usize = 3;
+
+/// How many calls are answered between two kills.
+const CALLS: usize = 300;
+
+/// Makes certificates for all locations, and returns the table of the configuration for them.
+fn certify(folder: &Path) -> String {
+    let mut params = CertificateParams::default();
+    params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
+    let authority = CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap();
+    std::fs::write(folder.join("authority.pem"), authority.pem()).unwrap();
+    for name in ["s1", "s2", "s3", "s4", "c1", "c2", "c3"] {
+        let params = CertificateParams::new([dns_name(Loc::new(name))]).unwrap();
+        let key = KeyPair::generate().unwrap();
+        let certificate = params.signed_by(&key, &authority).unwrap();
+        std::fs::write(folder.join(format!("{name}.pem")), certificate.pem()).unwrap();
+        std::fs::write(folder.join(format!("{name}.key")), key.serialize_pem()).unwrap();
+    }
+    let at = folder.display();
+    format!(
+        "[tls]\nauthority = '{at}/authority.pem'\ncertificate = '{at}/{{name}}.pem'\n\
+         key = '{at}/{{name}}.key'\n"
+    )
+}
+
+/// Waits until more calls are answered.
+fn work_goes_on(work: &Work) {
+    let enough = work.answered.load(Ordering::Relaxed) + CALLS;
+    let mut patience = 0..60_000;
+    while work.answered.load(Ordering::Relaxed) < enough {
+        sleep(Duration::from_millis(2));
+        patience.next().expect("calls are answered");
+    }
+}
+
+/// Gives each server another program while clients work, and judges their history.
+fn replace_all(cluster: &mut Cluster, program: &Path, round: u64, expected: &str) {
+    let work = Arc::new(Work::new(cluster.ports(), round));
+    let workers: Vec<_> = (0..CLIENTS).map(|number| Worker::new(number, &work)).collect();
+    let clients = spawn(move || {
+        let mut history = History::begin();
+        history.run(workers);
+        history
+    });
+    for number in 0..3 {
+        work_goes_on(&work);
+        cluster.replace(number, program);
+        work_goes_on(&work);
+        // This server takes part again: it knows what the others have done without it.
+        History::begin().run([Reader::new(cluster.ports()[number], round, KEYS)]);
+        let log = cluster.log(number);
+        let takeover = log.lines().find(|line| line.contains("takes over")).unwrap_or(&log);
+        assert!(takeover.contains("events repeated") && takeover.contains(expected), "{log}");
+        println!("{takeover}");
+    }
+    work.ended.store(true, Ordering::Relaxed);
+    let mut history = clients.join().unwrap();
+    history.run(cluster.ports().into_iter().map(|port| Reader::new(port, round, KEYS)));
+    judge(history.entries());
+    let unanswered = history.entries().iter().filter(|entry| entry.end.is_none()).count();
+    assert!(unanswered <= 3 * CLIENTS, "only calls that are under way at a kill may fail");
+    println!("round {round}: {}", Figures::of(history.entries()));
+}
+
+#[test]
+#[ignore = "builds three programs, and needs the history of the repository"]
+fn servers_are_upgraded_and_rolled_back_under_load() {
+    let Programs { folder, released, forward, back } = Programs::build();
+    let mut cluster = Cluster::start_with("upgrade", &released, true, &certify(&folder));
+    replace_all(&mut cluster, &forward, 0, "`Beats : Int` begins with 0");
+    cluster.prepend("drop = [\"Beats\"]");
+    replace_all(&mut cluster, &back, 1, "`Beats` is dropped");
+    replace_all(&mut cluster, &forward, 2, "`Proposals` is carried from `Proposals`");
+}

@@ -1,0 +1,89 @@
+//! The programs of three versions.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+/// The released version.
+const RELEASED: &str = "780aadfc";
+
+/// The changes of the new version: a message, a part, and another type for `Proposals`.
+const FORWARD: &[(&str, &str)] = &[
+    ("input broadcast", "internal beat : Unit\ninput broadcast"),
+    (
+        "in State (\\slf. map-empty, add, Asked, remove, New) ;;",
+        "in let counted change slf value (proposals, count) = (change slf value proposals, count + 1)\n\
+         in State (\\slf. (map-empty, 0), counted add, Asked, counted remove, New) ;;\n\
+         carry Proposals from Proposals by \\slf. \\old. (old, 0) ;;\n\
+         class Waiting = (\\slf. \\both. {fst both}) o Proposals ;;\n\
+         class Beats = State (\\slf. 0, \\slf. \\(). \\count. count + 1, beat'base) ;;\n\
+         class Beat = (\\slf. \\(). \\count. if count < 0 then {} else beat'broadcast replicas ())\n\
+         o (tick'base, Beats) ;;",
+    ),
+    (", Proposals))", ", Waiting))"),
+    ("|| Clock)", "|| Clock || Beat)"),
+];
+
+/// What the old version needs to take over from the new one.
+const BACK: &[(&str, &str)] = &[(
+    "class Propose =",
+    "carry Proposals from Proposals by \\slf. \\(old, (count : Int)). old ;;\nclass Propose =",
+)];
+
+/// The programs, in a folder for temporary files.
+pub struct Programs {
+    pub folder: PathBuf,
+    pub released: PathBuf,
+    /// The new version, which takes over from the released one.
+    pub forward: PathBuf,
+    /// The released specification, which takes over from the new one.
+    pub back: PathBuf,
+}
+
+fn run(command: &mut Command) {
+    assert!(command.status().unwrap().success(), "{command:?}");
+}
+
+impl Programs {
+    /// Builds them, with TLS.
+    pub fn build() -> Self {
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+        let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("kv upgrade");
+        let sources = folder.join("released");
+        fs::create_dir_all(&sources).unwrap();
+        let archive = folder.join("released.tar");
+        run(Command::new("git").args(["archive", RELEASED, "-o"]).arg(&archive).current_dir(&root));
+        run(Command::new("tar").arg("-xf").arg(&archive).current_dir(&sources));
+
+        let old = sources.join("examples/aneris/aneris.evml");
+        let version = |name: &str, edits: &[(&str, &str)]| {
+            let text = edits.iter().fold(fs::read_to_string(&old).unwrap(), |text, (old, new)| {
+                assert!(text.contains(old), "{old}");
+                text.replace(old, new)
+            });
+            // Beside the folders of the specifications that it includes.
+            let path = sources.join("examples").join(name).join("aneris.evml");
+            fs::create_dir_all(path.parent().unwrap()).unwrap();
+            fs::write(&path, text).unwrap();
+            path
+        };
+        let (new, back) = (version("forward", FORWARD), version("back", BACK));
+        let build = |name: &str, workspace: &Path, variables: &[(&str, &PathBuf)]| {
+            let target =
+                folder.join(if variables.is_empty() { "released target" } else { "target" });
+            let mut cargo = Command::new(env!("CARGO"));
+            cargo
+                .args(["build", "-p", "kv", "--features", "evc-net/tls", "--target-dir"])
+                .arg(&target);
+            run(cargo.envs(variables.iter().copied()).current_dir(workspace));
+            fs::copy(target.join("debug/kv"), folder.join(name)).unwrap();
+            folder.join(name)
+        };
+        Self {
+            released: build("kv released", &sources, &[]),
+            forward: build("kv forward", &root, &[("KV_ANERIS", &new), ("KV_FROM", &old)]),
+            back: build("kv back", &root, &[("KV_ANERIS", &back), ("KV_FROM", &new)]),
+            folder,
+        }
+    }
+}
