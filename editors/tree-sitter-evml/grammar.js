@@ -33,6 +33,7 @@ module.exports = grammar({
         $.message,
         $.enabling,
         $.refinement,
+        $.carry,
         $.type_definition,
         $.data_definition,
         $.abstract_type,
@@ -93,6 +94,9 @@ module.exports = grammar({
         $._expression,
         ";;",
       ),
+
+    // `by` and its function belong to the expression.
+    carry: ($) => seq("carry", repeat1($._operand), "from", $._expression, ";;"),
 
     type_definition: ($) =>
       seq(
@@ -187,7 +191,8 @@ module.exports = grammar({
     _operand: ($) =>
       choice(
         $.name, $.component, $.type_variable, $.integer, $.real, $.string, $.token, $.token_list,
-        "input", "output", "internal", "action", "fair", "enable", "refines", $.bag, $.sequence, $.group, "_",
+        "input", "output", "internal", "action", "fair", "enable", "refines", "carry",
+        $.bag, $.sequence, $.group, "_",
       ),
 
     _pattern: ($) => choice($.name, $.integer, $.string, $.token, $.token_list, $.sequence, $.group, "_"),

@@ -21,6 +21,7 @@ pub const KEYWORDS: &[&str] = &[
     "action",
     "and",
     "assume",
+    "carry",
     "case",
     "class",
     "classrec",

@@ -6,7 +6,7 @@
   "specification" "parameter" "constant" "[set]" "[map]" "input" "internal" "output" "type" "data"
   "abstype" "variable" "import" "export" "assume" "guarantee" "options" "include" "infix" "infixr"
   "let" "letrec" "class" "class*" "classrec" "main" "where" "and" "with" "in" "of" "on" "interface"
-  "action" "fair" "enable" "after" "from" "refines"
+  "action" "fair" "enable" "after" "from" "refines" "carry"
   "invariant" "ordering" "consistency" "convergence" "progress" "memory"
 ] @keyword
 
