@@ -1,7 +1,7 @@
 //! What a node with a data folder remembers, so that it goes on after it was killed.
 //!
 //! The node notes each event before its process handles it (`entry`), and threads write the
-//! notes to a [`Store`] (`writer`). Messages that follow from an event are held back until the
+//! notes to a store (`writer`). Messages that follow from an event are held back until the
 //! event would survive a crash; the node goes on in the meantime. Only messages to itself need not
 //! wait. When the log has become long, the state of the node (`past`) replaces it. When the node
 //! starts again, `restore` reads that state, and `replay` lets the process handle the events since
