@@ -20,7 +20,7 @@ pub use layout::{Description, Layout, Malformed};
 pub use messages::{Comparison, Conflict, Declaration, Table};
 pub use plan::Plan;
 pub use report::{Change, Refusal};
-pub use ty::Codec;
+pub use ty::{Codec, Ty};
 
 use crate::datum::Datum;
 use crate::value::Value;

@@ -22,6 +22,7 @@ use crate::config::{Config, ConfigError, Place};
 use crate::connection::Door;
 use crate::doubt::Copier;
 use crate::embedded::{EmbeddedClient, Reach, Sender};
+use crate::gateway::{self, Gateways};
 use crate::handshake::{self, Hello, Lasting, Serial, Welcome};
 use crate::inbox::{Near, inbox};
 use crate::journal::restore::Restorer;
@@ -43,7 +44,7 @@ use crate::tally::Tally;
 use crate::versions::Versions;
 
 pub use error::RunError;
-pub use foreground::{block_on, run, run_from, run_with_liars};
+pub use foreground::{block_on, run, run_from, run_with_gateways, run_with_liars};
 
 /// Optional features of a run.
 #[derive(Clone)]
@@ -85,6 +86,7 @@ pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     observer: Arc<dyn Observer>,
     /// Connections to the clients in this program.
     clients: BTreeMap<Loc, Near<P::Msg>>,
+    gateways: Vec<(Loc, gateway::Server<S>)>,
     /// The number of this run, for the numbers of messages.
     first: Serial,
     metrics: Option<metrics::Server>,
@@ -173,6 +175,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             old: None,
             observer: Arc::clone(&options.observer),
             clients: BTreeMap::new(),
+            gateways: Vec::new(),
             first,
             metrics,
             recorder,
@@ -321,6 +324,28 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         Ok(client)
     }
 
+    /// Binds the addresses of gateways, which serve their clients while the nodes run.
+    pub(crate) async fn bind_gateways(
+        &mut self,
+        config: &Config,
+        gateways: &Gateways,
+    ) -> Result<(), RunError> {
+        for (&at, &address) in &gateways.addresses {
+            let client = self.client(config, at).await.map_err(|error| match error {
+                ClientError::Config(error) => RunError::Config(error),
+                ClientError::Bind { loc, address, source } => {
+                    RunError::Bind { loc, address, source }
+                }
+                other => RunError::System(std::io::Error::other(other)),
+            })?;
+            let bound =
+                gateway::Server::bind(config, at, address, client, &gateways.type_parameters);
+            let failed = |source| RunError::Bind { loc: at, address: address.to_string(), source };
+            self.gateways.push((at, bound.await.map_err(failed)?));
+        }
+        Ok(())
+    }
+
     /// Acts as the external location `at` in this program, as a part of the node `of`: it keeps its
     /// state with that node, and receives messages only from there.
     ///
@@ -411,6 +436,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             places.insert(tasks.spawn(listening).id(), loc);
             places.insert(tasks.spawn(node.run(first)).id(), loc);
         }
+        for (loc, gateway) in self.gateways {
+            let serving = async {
+                gateway.run().await;
+                Ok(())
+            };
+            places.insert(tasks.spawn(serving).id(), loc);
+        }
         if let Some(server) = &self.metrics {
             server.show(gauges);
         }
@@ -420,7 +452,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
                 Ok((id, _)) => *id,
                 Err(source) => source.id(),
             };
-            let loc = *places.get(&id).expect("every task belongs to a node");
+            let loc = *places.get(&id).expect("every task belongs to a location");
             let error = match ended {
                 Ok((_, Ok(()))) => continue,
                 Ok((_, Err(source))) => RunError::Data { loc, source: DataError::Store(source) },

@@ -33,14 +33,19 @@ use crate::versions::Versions;
 /// [`Cluster::client`](crate::Cluster::client).
 pub struct EmbeddedClient<S: Schema> {
     sender: Sender<S>,
-    inbox: Inbox<S::Msg>,
+    receiver: Receiver<S::Msg>,
+}
+
+/// The messages for a client.
+pub(crate) struct Receiver<M> {
+    inbox: Inbox<M>,
     /// The task of the listener; it ends with the client.
     _listening: JoinSet<()>,
 }
 
 /// The links of a client to the nodes.
 pub(crate) struct Sender<S: Schema> {
-    schema: Arc<S>,
+    pub schema: Arc<S>,
     links: BTreeMap<Loc, Link>,
     /// What it signs values with, if messages contain signed ones.
     keys: Option<(Signers, Option<Signer>)>,
@@ -121,6 +126,14 @@ impl<S: Schema> Sender<S> {
     }
 }
 
+impl<M> Receiver<M> {
+    /// As [`EmbeddedClient::receive`].
+    pub async fn receive(&mut self) -> Option<(Loc, M)> {
+        let Delivery { from, msg, .. } = self.inbox.next().await?;
+        from.map(|(from, _)| (from, msg))
+    }
+}
+
 impl<S: Schema> EmbeddedClient<S> {
     /// Creates a client, and the connection to it for nodes of this program.
     pub(crate) async fn open<F>(reach: Reach<'_, S, F>) -> Result<(Self, Near<S::Msg>), ClientError>
@@ -133,7 +146,13 @@ impl<S: Schema> EmbeddedClient<S> {
         listener.versions = Arc::new(reach.versions());
         let (near, mut listening) = (listener.inbox.near(), JoinSet::new());
         listening.spawn(listener.run());
-        Ok((Self { sender: Sender::open(&reach)?, inbox, _listening: listening }, near))
+        let receiver = Receiver { inbox, _listening: listening };
+        Ok((Self { sender: Sender::open(&reach)?, receiver }, near))
+    }
+
+    /// Its two halves, for separate tasks.
+    pub(crate) fn split(self) -> (Sender<S>, Receiver<S::Msg>) {
+        (self.sender, self.receiver)
     }
 
     /// Queues `msg` for the node `to`. Like all messages on a link, it may be lost.
@@ -148,7 +167,6 @@ impl<S: Schema> EmbeddedClient<S> {
     /// The next message with its sender; `None` when the nodes have stopped. Cancelling the future
     /// loses nothing.
     pub async fn receive(&mut self) -> Option<(Loc, S::Msg)> {
-        let Delivery { from, msg, .. } = self.inbox.next().await?;
-        from.map(|(from, _)| (from, msg))
+        self.receiver.receive().await
     }
 }

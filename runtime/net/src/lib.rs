@@ -7,10 +7,11 @@
 //! Reading order: [`config`] describes a deployment; [`frame`] and [`handshake`] are the protocol
 //! of a connection; [`link`] and [`listener`] are its two ends; `inbox` and `node` connect them to
 //! a process; [`cluster`] runs nodes, [`client`] communicates with them, [`embedded`] and
-//! [`companion`] do so from within their program, and [`mod@program`] is the `main` of a generated
-//! program, whose processes a simulator may step through [`remote`]. [`observe`], [`tally`] and
-//! [`metrics`] report what happens. In an upgrade, `versions` says which peers a node works with,
-//! `dialect` translates frames for them, and [`switch`] leaves the old ones behind.
+//! [`companion`] do so from within their program, a [`gateway`] for programs in other languages,
+//! and [`mod@program`] is the `main` of a generated program, whose processes a simulator may step
+//! through [`remote`]. [`observe`], [`tally`] and [`metrics`] report what happens. In an upgrade,
+//! `versions` says which peers a node works with, `dialect` translates frames for them, and
+//! [`switch`] leaves the old ones behind.
 //!
 //! Bytes from the network are validated before they reach a process, and never stop a node. Without
 //! TLS, anyone who can connect to a node can impersonate any location. With a table `[tls]` in the
@@ -32,6 +33,7 @@ mod doubt;
 pub mod embedded;
 mod files;
 pub mod frame;
+pub mod gateway;
 pub mod handshake;
 mod inbox;
 pub mod journal;
@@ -73,10 +75,13 @@ pub use evc_runtime as runtime;
 
 pub use addresses::Addresses;
 pub use client::{Client, ClientError};
-pub use cluster::{Cluster, Options, RunError, block_on, run, run_from, run_with_liars};
+pub use cluster::{
+    Cluster, Options, RunError, block_on, run, run_from, run_with_gateways, run_with_liars,
+};
 pub use companion::Companion;
 pub use config::{Config, ConfigError};
 pub use embedded::EmbeddedClient;
+pub use gateway::{GatewayError, Gateways};
 pub use inbox::INBOX_MAX;
 pub use journal::{DataError, Predecessor};
 pub use observe::{Console, DialError, Loss, Observer, Rejection, Silent};

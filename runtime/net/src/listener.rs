@@ -46,7 +46,7 @@ pub const CONNECTIONS_MAX: usize = 256;
 
 /// How long the listener pauses when the system cannot accept connections, for example for lack of
 /// descriptors.
-const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
+pub(crate) const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 
 /// The size from which further messages of a connection go into the next batch.
 const BATCH_SIZE_MAX: usize = SIZE_MAX / 16;
@@ -196,7 +196,7 @@ async fn bind_elsewhere(address: &str, here: &Peer) -> io::Result<Option<Accepto
     Acceptor::bind(address).await.map(Some)
 }
 
-fn report_panic(ended: Result<(), JoinError>) {
+pub(crate) fn report_panic(ended: Result<(), JoinError>) {
     if let Err(error) = ended
         && error.is_panic()
     {

@@ -309,7 +309,7 @@ impl Watch {
 }
 
 /// The number of omitted lines about the same cause.
-struct Hushed(u64);
+pub(crate) struct Hushed(pub u64);
 
 impl std::fmt::Display for Hushed {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {

@@ -18,6 +18,7 @@ use tracing::level_filters::LevelFilter;
 
 use crate::cluster::{self, Options, RunError};
 use crate::config::{Config, ConfigError};
+use crate::gateway::{GatewayError, Gateways};
 use crate::handshake::VERSION;
 use crate::journal::Predecessor;
 use crate::observe::Console;
@@ -220,6 +221,8 @@ struct Request {
     metrics: Option<String>,
     trace: Option<PathBuf>,
     data: Option<PathBuf>,
+    /// The values of `--gateway`.
+    gateways: Vec<String>,
 }
 
 /// Why a program fails.
@@ -227,6 +230,8 @@ struct Request {
 enum ProgramError {
     #[error("{0}")]
     Run(#[from] RunError),
+    #[error("{0}")]
+    Gateway(#[from] GatewayError),
     #[error("{file}: {problem}")]
     Parameters { file: String, problem: String },
     #[error("cannot install a process at `{loc}`: {fault}")]
@@ -246,7 +251,7 @@ impl ProgramError {
         match self {
             Self::Run(error) => error.exit_code(),
             Self::Parameters { .. } | Self::Placement { .. } => 1,
-            Self::Stepped(_) => 2,
+            Self::Gateway(_) | Self::Stepped(_) => 2,
         }
     }
 }
@@ -261,6 +266,7 @@ fn parse(
     let mut log = Log::new(LevelFilter::INFO);
     let (mut number, mut listen) = (None, None);
     let (mut metrics, mut trace, mut data) = (None, None, None);
+    let mut gateways = Vec::new();
     let mut stepped = false;
     while let Some(argument) = parser.next()? {
         match argument {
@@ -280,6 +286,7 @@ fn parse(
             Long("trace") => trace = Some(PathBuf::from(parser.value()?)),
             Long("data") => data = Some(PathBuf::from(parser.value()?)),
             Long("metrics") => metrics = Some(parser.value()?.string()?),
+            Long("gateway") => gateways.push(parser.value()?.string()?),
             Long("stepped") => stepped = true,
             Long("help") | Short('h') => return Ok(Command::Help),
             Long("version") | Short('V') => return Ok(Command::Version),
@@ -302,7 +309,18 @@ fn parse(
             false => Err("`--stepped` runs no nodes: leave out `--node` and `--until`".into()),
         };
     }
-    Ok(Command::Run(Request { config, nodes, number, until, log, listen, metrics, trace, data }))
+    Ok(Command::Run(Request {
+        config,
+        nodes,
+        number,
+        until,
+        log,
+        listen,
+        metrics,
+        trace,
+        data,
+        gateways,
+    }))
 }
 
 fn header(text: &str) -> Result<Header, lexopt::Error> {
@@ -337,6 +355,9 @@ fn be_stepped<P: Program>(config: &Path) -> Result<(), ProgramError> {
 fn serve<P: Program>(request: &Request, from: Before) -> Result<(), ProgramError> {
     let config = Config::read(&request.config)?;
     let predecessor = from.map(|from| from(&config));
+    let types = config.parameters.iter().filter(|given| !P::PARAMETERS.contains(&&*given.name));
+    let types = types.map(|given| (given.name.clone(), given.text.clone())).collect();
+    let gateways = Gateways::parse(&request.gateways, &config, types)?;
     let (config, program) = configured::<P>(config)?;
     let places = request.nodes.iter().map(|name| config.named(name));
     let mut locs: Vec<Loc> =
@@ -355,10 +376,8 @@ fn serve<P: Program>(request: &Request, from: Before) -> Result<(), ProgramError
     let nodes = locs.into_iter().map(place).collect::<Result<_, _>>()?;
     let Request { until, listen, metrics, trace, data, .. } = request.clone();
     let options = Options { until, observer: Arc::new(Console), listen, metrics, trace, data };
-    Ok(match predecessor {
-        Some(old) => cluster::run_from(&config, program.schema(), nodes, options, old),
-        None => cluster::run(&config, program.schema(), nodes, options),
-    }?)
+    let schema = program.schema();
+    Ok(cluster::run_with_gateways(&config, schema, nodes, options, predecessor, &gateways)?)
 }
 
 fn help(name: &str, usual: Option<&str>) -> String {
@@ -378,6 +397,9 @@ fn help(name: &str, usual: Option<&str>) -> String {
          --listen ADDR    listen here, not at the address of the configuration; for one node
       \
          --data DIR       keep the state of the nodes in this folder, and go on with it\n      \
+         --gateway [NAME=]ADDR\n                       \
+         act as this external location for programs that speak JSON lines\n                       \
+         at a loopback address; repeatable\n      \
          --metrics ADDR   serve Prometheus metrics at http://ADDR/metrics\n      \
          --trace FILE     append a trace to a file, for `evc sim --replay`\n      \
          --log LEVEL      log this level and above: {} [default: info]\n      \

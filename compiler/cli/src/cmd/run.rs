@@ -6,7 +6,7 @@ use std::sync::Arc;
 use clap::ValueEnum;
 use evc_deployment::machines;
 use evc_ir::Direction;
-use evc_net::{Console, LOG_LEVELS, Log, Options};
+use evc_net::{Console, Gateways, LOG_LEVELS, Log, Options};
 use evc_node::Nodes;
 use evc_runtime::dynamic::Message;
 use evc_runtime::{Header, Loc, Schema, Value};
@@ -63,6 +63,10 @@ pub struct Arguments {
     /// The seed of what liars do
     #[arg(long, default_value_t = 0, requires = "byzantine")]
     seed: u64,
+    /// Act as this external location for programs that speak JSON lines at a loopback address;
+    /// repeatable
+    #[arg(long, value_name = "[NAME=]ADDR", conflicts_with = "byzantine")]
+    gateway: Vec<String>,
     /// Serve Prometheus metrics at http://ADDR/metrics
     #[arg(long, value_name = "ADDR")]
     metrics: Option<String>,
@@ -97,14 +101,23 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     for name in &arguments.node {
         session.named(name)?;
     }
+    let gateways = gateways(arguments, &session)?;
     let old = arguments.from.as_ref().map(|old| Old::open(old, output)).transpose()?;
     match arguments.engine {
-        Engine::Interp => interpret(arguments, &session, old, until),
+        Engine::Interp => interpret(arguments, &session, old, until, &gateways),
         Engine::Native if arguments.byzantine.is_some() => {
             Err(environment("the interpreter runs liars: leave out `--engine`"))
         }
         Engine::Native => native(arguments, &session, old.as_ref(), output),
     }
+}
+
+/// The gateways to serve.
+fn gateways(arguments: &Arguments, session: &Session) -> Outcome<Gateways> {
+    let hir = &session.configuration.hir;
+    let types = session.configuration.types.iter();
+    let types = types.map(|(id, ty)| (hir[*id].name.to_string(), hir.types.show(*ty))).collect();
+    Gateways::parse(&arguments.gateway, &session.config, types).map_err(environment)
 }
 
 /// The header of a message that nodes can send to an external location: an output, or an internal
@@ -134,6 +147,7 @@ fn interpret(
     session: &Session,
     old: Option<Old>,
     until: Option<Header>,
+    gateways: &Gateways,
 ) -> Outcome {
     let level = arguments.level().parse().map_err(environment)?;
     let colours = terminal::colours_errors();
@@ -145,19 +159,15 @@ fn interpret(
     let data = arguments.data.clone();
     let options = Options { until, observer: Arc::new(Console), listen, metrics, trace, data };
     let failed = |error: evc_net::RunError| status(&error, error.exit_code());
-    if let Some(old) = old {
-        let old = old.for_nodes(&session.config)?;
-        return evc_net::run_from(&session.config, program.schema(), nodes, options, old)
-            .map_err(failed);
+    let schema = program.schema();
+    if let Some(names) = &arguments.byzantine {
+        let liars = liars::named(names, session)?;
+        let nodes = Nodes::with_liars(session, &session.system, nodes, &liars, arguments.seed)?;
+        return nodes.run(&session.config, schema, options).map_err(failed);
     }
-    let nodes = match &arguments.byzantine {
-        None => Nodes::honest(nodes),
-        Some(names) => {
-            let liars = liars::named(names, session)?;
-            Nodes::with_liars(session, &session.system, nodes, &liars, arguments.seed)?
-        }
-    };
-    nodes.run(&session.config, program.schema(), options).map_err(failed)
+    let old = old.map(|old| old.for_nodes(&session.config)).transpose()?;
+    evc_net::run_with_gateways(&session.config, schema, nodes, options, old, gateways)
+        .map_err(failed)
 }
 
 /// The nodes to run: all if none is chosen.
@@ -200,6 +210,9 @@ fn native(arguments: &Arguments, session: &Session, old: Option<&Old>, output: &
     }
     if let Some(until) = &arguments.until {
         command.args(["--until", until]);
+    }
+    for gateway in &arguments.gateway {
+        command.arg(format!("--gateway={gateway}"));
     }
     if let Some(metrics) = &arguments.metrics {
         command.args(["--metrics", metrics]);

@@ -13,14 +13,20 @@ use crate::wire::{self, Reader, WireError};
 
 /// A type whose values can be stored.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Ty {
+pub enum Ty {
     /// A built-in type without arguments, or a declared one.
     Named(String),
+    /// `A * B * C`
     Tuple(Vec<Ty>),
+    /// `T List`
     List(Box<Ty>),
+    /// `T Bag`
     Bag(Box<Ty>),
+    /// `T Signed`
     Signed(Box<Ty>),
+    /// `(K, V) Map`
     Map(Box<Ty>, Box<Ty>),
+    /// `A + B`
     Sum(Box<Ty>, Box<Ty>),
 }
 

@@ -11,6 +11,7 @@ use tracing::{info, warn};
 use super::{Cluster, Options, RunError};
 use crate::addresses::{Addresses, Moves, is_of_this_machine};
 use crate::config::{Config, Place};
+use crate::gateway::Gateways;
 use crate::journal::Predecessor;
 use crate::signals::{Signal, Signals};
 use crate::streams;
@@ -57,6 +58,28 @@ pub fn run_from<P: Process, S: Schema<Msg = P::Msg>>(
     predecessor: Predecessor,
 ) -> Result<(), RunError> {
     run_bound(config, Cluster::bind_from(config, schema, nodes, options, predecessor), |_| Ok(()))
+}
+
+/// Does the same as [`run`], or with a predecessor as [`run_from`], and serves
+/// [gateways](crate::gateway) while the nodes run.
+///
+/// # Errors
+/// As for [`run`], and if the address of a gateway or of its location cannot be bound.
+pub fn run_with_gateways<P: Process, S: Schema<Msg = P::Msg>>(
+    config: &Config,
+    schema: S,
+    nodes: Vec<(Loc, Option<P>)>,
+    options: Options,
+    predecessor: Option<Predecessor>,
+    gateways: &Gateways,
+) -> Result<(), RunError> {
+    let bind = async {
+        let mut cluster =
+            Cluster::bind_with(config, schema, nodes, options, predecessor, &[]).await?;
+        cluster.bind_gateways(config, gateways).await?;
+        Ok(cluster)
+    };
+    run_bound(config, bind, |_| Ok(()))
 }
 
 /// Does the same as [`run`] in tests where some nodes lie: the processes of `liars` follow no

@@ -27,9 +27,11 @@ fn command_lines() {
         metrics: Some("[::]:9000".into()),
         trace: Some("a.jsonl".into()),
         data: Some("kept".into()),
+        gateways: vec!["c=[::1]:7200".into(), "d=[::1]:7201".into()],
     };
     let line = "--config c.toml --node a --node=b -n a --until done -q --metrics [::]:9000 \
-                --trace a.jsonl --data kept --log-time --node-number 2 --listen [::]:7000";
+                --trace a.jsonl --data kept --log-time --node-number 2 --listen [::]:7000 \
+                --gateway c=[::1]:7200 --gateway=d=[::1]:7201";
     assert_eq!(command(line), Ok(Command::Run(request)));
     let stepped = Ok(Command::Step(PathBuf::from("c.toml")));
     assert_eq!(command("--stepped --config c.toml"), stepped);
@@ -84,6 +86,7 @@ fn run(name: &str, parameters: &str, nodes: &[&str]) -> Result<(), (u8, String)>
         metrics: None,
         trace: None,
         data: None,
+        gateways: Vec::new(),
     };
     let result = serve::<Players>(&request, None);
     std::fs::remove_file(path).unwrap();

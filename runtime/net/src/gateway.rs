@@ -1,0 +1,24 @@
+//! Gateways: an external location for programs in any language, as JSON lines on a loopback port.
+//!
+//! A gateway is an [embedded client](crate::embedded) that translates. The manual's page "Your code
+//! does the work" defines its protocol. It has no authentication, so it listens only on loopback
+//! addresses, and it closes a connection that does not begin like JSON, as those of browsers do.
+//!
+//! Reading order: `options` says which gateways run; `lines`, `request`, `types` and `value` turn
+//! bytes into messages, and `reply` writes lines; `backlog` holds the messages of nodes; `session`
+//! serves one connection, and `server` all of them.
+
+mod backlog;
+mod lines;
+mod options;
+mod reply;
+mod request;
+mod server;
+mod session;
+#[cfg(test)]
+mod tests;
+mod types;
+mod value;
+
+pub use options::{GatewayError, Gateways};
+pub(crate) use server::Server;

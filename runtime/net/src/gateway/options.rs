@@ -1,0 +1,93 @@
+//! The gateways that a command line asks for.
+
+use std::collections::BTreeMap;
+use std::net::{Ipv4Addr, SocketAddr};
+
+use evc_base::{alternatives, listed};
+use evc_runtime::Loc;
+
+use crate::config::Config;
+
+/// The gateways of a run, for [`run_with_gateways`](crate::run_with_gateways).
+#[derive(Clone, Debug)]
+pub struct Gateways {
+    /// The loopback address for each external location that has a gateway.
+    pub(crate) addresses: BTreeMap<Loc, SocketAddr>,
+    /// The types that the configuration gives to type parameters, as evml text.
+    pub(crate) type_parameters: BTreeMap<String, String>,
+}
+
+/// Why a value of the option `--gateway` cannot be used.
+#[derive(Debug, thiserror::Error)]
+#[error("`--gateway {option}`: {problem}")]
+pub struct GatewayError {
+    option: String,
+    problem: String,
+}
+
+impl Gateways {
+    /// Reads the values of the option `--gateway`: each is `NAME=ADDR`, or `ADDR` if the
+    /// configuration has one external location. `type_parameters` has the type of each type
+    /// parameter as evml text, without which no value of it can be read from JSON.
+    ///
+    /// # Errors
+    /// If an address is not a loopback address, or a location is not external or named twice.
+    pub fn parse(
+        options: &[String],
+        config: &Config,
+        type_parameters: BTreeMap<String, String>,
+    ) -> Result<Self, GatewayError> {
+        let mut addresses = BTreeMap::new();
+        for option in options {
+            let wrong = |problem| GatewayError { option: option.clone(), problem };
+            let (name, address) = match option.rsplit_once('=') {
+                Some((name, address)) => (Some(name), address),
+                None => (None, option.as_str()),
+            };
+            let address = loopback(address).map_err(wrong)?;
+            let at = external(name, config).map_err(wrong)?;
+            if addresses.insert(at, address).is_some() {
+                return Err(wrong(format!("`{at}` has a gateway already")));
+            }
+        }
+        Ok(Self { addresses, type_parameters })
+    }
+}
+
+/// The socket address in a text, if it is a loopback address. No name is looked up, because the
+/// answer could be any address.
+fn loopback(text: &str) -> Result<SocketAddr, String> {
+    let port = text.strip_prefix("localhost:").and_then(|port| port.parse().ok());
+    let local = port.map(|port| SocketAddr::new(Ipv4Addr::LOCALHOST.into(), port));
+    match local.or_else(|| text.parse().ok()) {
+        Some(address) if address.ip().is_loopback() => Ok(address),
+        Some(address) => Err(format!(
+            "{} is not a loopback address, and a gateway has no authentication; use \
+             127.0.0.1:{port} or [::1]:{port}",
+            address.ip(),
+            port = address.port()
+        )),
+        None => Err(format!(
+            "expected a loopback address with a port, such as 127.0.0.1:7200, found `{text}`"
+        )),
+    }
+}
+
+/// The external location with a name, or the only one.
+fn external(name: Option<&str>, config: &Config) -> Result<Loc, String> {
+    let locations: Vec<Loc> = config.external().collect();
+    let names: Vec<&str> = locations.iter().map(|loc| loc.name()).collect();
+    match (name, locations.as_slice()) {
+        (_, []) => Err(format!("`{}` has no external location to act as", config.file)),
+        (None, [only]) => Ok(*only),
+        (None, _) => {
+            Err(format!("choose the location to act as with `NAME=ADDR`: {}", listed(&names)))
+        }
+        (Some(name), _) => {
+            locations.iter().copied().find(|loc| loc.name() == name).ok_or_else(|| {
+                let help = alternatives(name, ("external location", "external locations"), &names);
+                format!("`{name}` is not an external location: {help}")
+            })
+        }
+    }
+}

@@ -1,0 +1,66 @@
+//! The types of message bodies, from the texts by which a schema describes them.
+
+use std::collections::BTreeMap;
+
+use evc_runtime::Header;
+use evc_runtime::upgrade::{Table, Ty};
+
+/// A declared message.
+pub(super) struct Message {
+    pub header: Header,
+    /// The type of its body.
+    pub ty: Ty,
+    /// The same as evml text.
+    pub text: String,
+}
+
+/// A constructor of a data type.
+pub(super) struct Constructor {
+    pub name: String,
+    pub argument: Ty,
+}
+
+/// The messages of a specification, and the meaning of the names in their types.
+pub(super) struct Types {
+    pub messages: Vec<Message>,
+    /// The data types that occur in messages.
+    pub data: BTreeMap<String, Vec<Constructor>>,
+    /// The type parameters that the configuration sets.
+    pub parameters: BTreeMap<String, Ty>,
+}
+
+impl Types {
+    pub fn new(table: &Table, parameters: &BTreeMap<String, String>) -> Self {
+        let messages = table.messages.iter().map(|message| Message {
+            header: message.header.clone(),
+            ty: parse(message.ty()),
+            text: message.ty().to_owned(),
+        });
+        let declarations = table.messages.iter().flat_map(|message| message.body.split(';'));
+        Self {
+            messages: messages.collect(),
+            data: declarations.filter_map(data_type).collect(),
+            parameters: parameters.iter().map(|(name, ty)| (name.clone(), parse(ty))).collect(),
+        }
+    }
+}
+
+/// The type that a text denotes. Any other text is taken for the name of an unknown type, so only
+/// requests with a value of that type are refused.
+fn parse(text: &str) -> Ty {
+    let spaced = text.replace('*', " * ").replace('+', " + ");
+    Ty::parse(&spaced).unwrap_or_else(|| Ty::Named(text.to_owned()))
+}
+
+/// The name and the constructors in a text of the form `Name = A of Int B of Loc * Int`.
+fn data_type(declaration: &str) -> Option<(String, Vec<Constructor>)> {
+    let (name, mut rest) = declaration.trim().split_once(" = ")?;
+    let mut constructors = Vec::new();
+    while let Some((before, argument)) = rest.rsplit_once(" of ") {
+        let (earlier, own) = before.rsplit_once(' ').unwrap_or(("", before));
+        constructors.push(Constructor { name: own.to_owned(), argument: parse(argument) });
+        rest = earlier;
+    }
+    constructors.reverse();
+    Some((name.to_owned(), constructors))
+}
