@@ -28,3 +28,21 @@ install_package() { # NAME
   [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null && apt-get update -qq &&
     apt-get install -qq -y --no-install-recommends "$1" >/dev/null
 }
+
+# Installs what the lock file of the current folder names. It is fetched once; after that nothing needs
+# a network. Fails if the checks that need it cannot run.
+install_node_packages() { # COUNT WHAT
+  local major log
+  major=$(node --version 2>/dev/null | sed 's/^v\([0-9]*\).*/\1/')
+  if [ "${major:-0}" -lt 20 ] || ! command -v npm >/dev/null; then
+    skip "$1" "$2 needs node 20 or newer with npm"
+    return 1
+  fi
+  log=$(npm ci --prefer-offline --no-audit --no-fund 2>&1) && return
+  if grep -qE 'ENOTFOUND|EAI_AGAIN|ECONNREFUSED|ECONNRESET|ETIMEDOUT' <<<"$log"; then
+    skip "$1" "the packages of $2 cannot be fetched: npm reaches no registry"
+  else
+    check "packages of $2" sh -c 'echo "$1"; false' - "$log"
+  fi
+  return 1
+}

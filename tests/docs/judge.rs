@@ -84,6 +84,7 @@ impl Judge<'_> {
                 | Kind::Rendering
                 | Kind::Manifest
                 | Kind::Rust
+                | Kind::File(_)
                 | Kind::Notation
                 | Kind::Settings
         );
@@ -113,6 +114,7 @@ impl Judge<'_> {
             Kind::Shell => self.shell(block, next),
             Kind::Output | Kind::Rendering | Kind::Seen => {}
             Kind::Manifest => self.manifest(block),
+            Kind::File(path) => self.copy(block, &path),
             Kind::Rust if self.page.stem() != "rust" => {
                 self.wrong(block.line, "programs of Rust are tested on the page `rust.md` only");
             }
@@ -123,6 +125,17 @@ impl Judge<'_> {
     fn save(&mut self, name: String, text: &str) {
         std::fs::write(self.folder.join(&name), text).expect("the folder for tests can be written");
         self.files.insert(name, text.to_owned());
+    }
+
+    /// A block has the text of a file of the repository.
+    fn copy(&mut self, block: &Block, path: &str) {
+        match std::fs::read_to_string(root().join(path)) {
+            Ok(text) => {
+                self.compare(block, &text);
+                self.save(path.rsplit('/').next().unwrap_or(path).to_owned(), &text);
+            }
+            Err(error) => self.wrong(block.line, format!("cannot read `{path}`: {}", error.kind())),
+        }
     }
 
     /// Packages of this repository are where a manifest says.

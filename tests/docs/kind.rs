@@ -35,6 +35,9 @@ pub enum Kind {
     /// `rust` or `rust,no_run`: a program, which `cargo test -p evc-build --doc` runs; on
     /// `rust.md` only.
     Rust,
+    /// `LANGUAGE file PATH`: a copy of a file of the repository, which has tests of its own. It is
+    /// saved under the file's name.
+    File(String),
     /// `text notation`: grammar or mathematics, for readers only.
     Notation,
     /// `LANGUAGE settings`: what an editor reads, in its own language.
@@ -46,6 +49,9 @@ impl Kind {
     pub fn of(info: &str) -> Option<Self> {
         let (language, rest) = info.split_once(' ').unwrap_or((info, ""));
         let named = |ending| Some(rest.to_owned()).filter(|name| is_file(name, ending));
+        if let Some(path) = rest.strip_prefix("file ") {
+            return Some(Self::File(path.to_owned()));
+        }
         match (language, rest) {
             ("lua" | "toml" | "elisp" | "json", "settings") => Some(Self::Settings),
             ("evml", "") => Some(Self::Whole(None)),

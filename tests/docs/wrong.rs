@@ -49,6 +49,22 @@ fn what_concerns_rust_is_there() {
 }
 
 #[test]
+fn a_copy_of_a_file_is_compared_with_it() {
+    check(
+        "copies",
+        "~~~text file examples/word-count/output.txt\ncounting\n~~~\n~~~rust file none.rs\n~~~\n",
+        expect![[r#"
+            page.md:1: this should read
+            counting: one two three
+            counting: to be or not to be
+            3 words: one two three
+            6 words: to be or not to be
+            page.md:4: cannot read `none.rs`: entity not found
+        "#]],
+    );
+}
+
+#[test]
 fn blocks_say_what_they_are() {
     check(
         "kinds",

@@ -120,6 +120,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("commit-node", &["evc-runtime", "evc-net", "evc-build"]),
     ("kv", &["evc-runtime", "evc-net", "evc-build"]),
     ("lock-service", &["evc-runtime", "evc-net", "evc-macros"]),
+    ("word-count", &["evc-runtime", "evc-net", "evc-build"]),
     ("evc-tests", ALL),
     ("evc-cluster", &[]),
     ("evc-random", &["evc-ir", "evc-runtime"]),

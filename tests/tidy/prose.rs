@@ -42,10 +42,10 @@ fn commands(text: &str) -> Vec<&str> {
     found
 }
 
-/// The files that a document itself shows: the last word behind a fence is their name.
+/// The files that a document itself shows: the last word behind a fence is their name or path.
 fn files_shown(text: &str) -> BTreeSet<&str> {
     let infos = text.split("```").skip(1).step_by(2).filter_map(|block| block.lines().next());
-    let names = infos.filter_map(|info| info.split_whitespace().next_back());
+    let names = infos.filter_map(|info| info.trim_end().rsplit([' ', '/']).next());
     names.filter(|name| name.ends_with(".evml") || name.ends_with(".toml")).collect()
 }
 

@@ -8,6 +8,8 @@
 mod cluster;
 #[path = "kit/command.rs"]
 mod command;
+#[path = "kit/gateway.rs"]
+mod gateway;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -112,6 +114,13 @@ fn native_nodes_elect_among_themselves_and_with_interpreted_ones() {
         // Each node has followed the specification.
         ring.retold();
     }
+}
+
+#[test]
+fn the_gateway_of_a_native_node_gives_values_their_types() {
+    built();
+    let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
+    gateway::values_get_their_types("native", &workplace());
 }
 
 /// The packages that cargo has compiled, according to its output.

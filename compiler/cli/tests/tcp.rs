@@ -10,6 +10,10 @@ mod command;
 #[cfg(unix)]
 #[path = "tcp/endurance.rs"]
 mod endurance;
+#[path = "kit/gateway.rs"]
+mod gateway;
+#[path = "tcp/gateways.rs"]
+mod gateways;
 #[path = "tcp/liars.rs"]
 mod liars;
 #[path = "tcp/restarts.rs"]
