@@ -40,6 +40,8 @@ mod pbft;
 mod projects;
 #[path = "cli/reach.rs"]
 mod reach;
+#[path = "cli/reasons.rs"]
+mod reasons;
 #[path = "cli/recoveries.rs"]
 mod recoveries;
 #[path = "cli/refinements.rs"]

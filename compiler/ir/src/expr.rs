@@ -17,6 +17,32 @@ pub struct Expr {
     pub ty: Ty,
     /// Its source location.
     pub span: Span,
+    /// For a condition, its relation to the text at its source location.
+    pub origin: Origin,
+}
+
+/// The relation of a condition to the text at its source location. It remains true if the form of
+/// the condition is replaced by an equivalent one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Origin {
+    /// The condition holds if and only if the text does.
+    Written,
+    /// The condition holds if and only if the text does not.
+    Negated,
+    /// The compiler has made the condition, and the text says nothing about its value.
+    Derived,
+}
+
+impl Origin {
+    /// The origin of the negation, at the same source location.
+    #[must_use]
+    pub fn negated(self) -> Self {
+        match self {
+            Self::Written => Self::Negated,
+            Self::Negated => Self::Written,
+            Self::Derived => Self::Derived,
+        }
+    }
 }
 
 /// Operators with one operand.
@@ -339,7 +365,7 @@ impl Shape {
 impl Expr {
     /// An expression of that form and type, from that source location.
     pub fn new(kind: ExprKind, ty: Ty, span: Span) -> Self {
-        Self { kind, ty, span }
+        Self { kind, ty, span, origin: Origin::Derived }
     }
 
     /// Whether it is a literal.

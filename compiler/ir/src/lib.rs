@@ -38,7 +38,9 @@ pub mod visit;
 #[cfg(test)]
 mod tests;
 
-pub use expr::{Binary, Expr, ExprKind, Fold, FoldKind, Pat, Primitive, Reason, Shape, Unary};
+pub use expr::{
+    Binary, Expr, ExprKind, Fold, FoldKind, Origin, Pat, Primitive, Reason, Shape, Unary,
+};
 pub use system::{
     Action, Carry, Direction, Function, FunctionId, Group, GroupId, Header, Local, LocalId,
     Machine, MachineId, Message, MessageId, Param, ParamId, PartName, StateVar, Stmt, StmtKind,

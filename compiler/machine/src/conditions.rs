@@ -3,12 +3,16 @@
 //! The actions of a system are extended: after each condition, they send a *mark* that says whether
 //! it holds. So any engine evaluates the conditions where the specification does, and marks are
 //! removed from the effects of a step before anybody sees them.
+//!
+//! The compiler negates, splits and joins conditions. So a mark is about the text of a condition,
+//! whose truth follows from the [`Origin`] of what is evaluated.
 
 use evc_base::{SourceMap, Span};
 use evc_interp::Message;
+use evc_ir::simplify::ANONYMOUS;
 use evc_ir::{
-    Action, Direction, Expr, ExprKind, Header, LocalId, MessageId, Pat, Stmt, StmtKind, System, Ty,
-    Unary,
+    Action, Direction, Expr, ExprKind, Header, LocalId, MessageId, Origin, Pat, Stmt, StmtKind,
+    System, Ty, Unary,
 };
 use evc_runtime::Value;
 use smol_str::{SmolStr, format_smolstr};
@@ -82,20 +86,25 @@ impl Marker<'_> {
     fn block(&mut self, block: &mut Vec<Stmt>, name: &dyn Fn(LocalId) -> Option<String>) {
         for mut stmt in std::mem::take(block) {
             let span = stmt.span;
-            let mut after = None;
+            let mut after = Vec::new();
             match &mut stmt.kind {
-                StmtKind::Let(Pat::Local(id), value) if self.is_shown(value) => {
-                    after = name(*id).map(|text| self.mark(text, ExprKind::Local(*id), span));
-                }
+                StmtKind::Let(Pat::Local(id), value) => match name(*id) {
+                    Some(name) if name == ANONYMOUS => {
+                        let local = Expr::new(ExprKind::Local(*id), Ty::Bool, span);
+                        let yes = self.reasons(value, true);
+                        let no = self.reasons(value, false);
+                        after = branches(&local, yes, no);
+                    }
+                    Some(name) if self.is_shown(value) => {
+                        after.push(self.mark(name, ExprKind::Local(*id), span));
+                    }
+                    _ => {}
+                },
                 StmtKind::If(condition, yes, no) => {
                     self.block(yes, name);
                     self.block(no, name);
-                    if let Some(text) = self.text(condition) {
-                        let mark = self.mark(text, ExprKind::Bool(true), span);
-                        yes.insert(0, mark);
-                        let number = self.texts.len() as u32 - 1;
-                        no.insert(0, self.send(number, ExprKind::Bool(false), span));
-                    }
+                    yes.splice(..0, self.reasons(condition, true));
+                    no.splice(..0, self.reasons(condition, false));
                 }
                 StmtKind::Case(_, arms) => {
                     arms.iter_mut().for_each(|(_, arm)| self.block(arm, name));
@@ -107,10 +116,36 @@ impl Marker<'_> {
         }
     }
 
-    /// A new mark with a condition.
+    /// The marks for a condition that is known to have a value: its own, or those of the parts that
+    /// decide it.
+    fn reasons(&mut self, condition: &Expr, value: bool) -> Vec<Stmt> {
+        if let Some(text) = self.text(condition) {
+            let holds = value == (condition.origin == Origin::Written);
+            return vec![self.mark(text, ExprKind::Bool(holds), condition.span)];
+        }
+        match (&condition.kind, value) {
+            (ExprKind::Unary(Unary::Not, inner), _) => self.reasons(inner, !value),
+            (ExprKind::And(first, second), true) | (ExprKind::Or(first, second), false) => {
+                let mut marks = self.reasons(first, value);
+                marks.extend(self.reasons(second, value));
+                marks
+            }
+            (ExprKind::And(first, second), false) => {
+                branches(first, self.reasons(second, false), self.reasons(first, false))
+            }
+            (ExprKind::Or(first, second), true) => {
+                branches(first, self.reasons(first, true), self.reasons(second, true))
+            }
+            _ => Vec::new(),
+        }
+    }
+
+    /// The mark of a condition.
     fn mark(&mut self, text: String, holds: ExprKind, span: Span) -> Stmt {
-        self.texts.push(text);
-        self.send(self.texts.len() as u32 - 1, holds, span)
+        let known = self.texts.iter().position(|own| *own == text);
+        let number = known.unwrap_or(self.texts.len());
+        self.texts.extend(known.is_none().then_some(text));
+        self.send(number as u32, holds, span)
     }
 
     fn send(&self, mark: u32, holds: ExprKind, span: Span) -> Stmt {
@@ -133,13 +168,21 @@ impl Marker<'_> {
         !inner.is_atomic() && !self.sources.is_library(condition.span)
     }
 
-    /// The text of a condition, if it is short and has no name of its own.
+    /// The text of a condition or of its negation, if it is short and has no name of its own.
     fn text(&self, condition: &Expr) -> Option<String> {
-        if !self.is_shown(condition) {
+        if condition.origin == Origin::Derived || !self.is_shown(condition) {
             return None;
         }
         let text = self.sources.text(condition.span);
         let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
         (!text.is_empty() && text.len() <= TEXT_MAX).then_some(text)
     }
+}
+
+/// A conditional, unless both of its branches are empty.
+fn branches(condition: &Expr, yes: Vec<Stmt>, no: Vec<Stmt>) -> Vec<Stmt> {
+    if yes.is_empty() && no.is_empty() {
+        return Vec::new();
+    }
+    vec![Stmt { kind: StmtKind::If(condition.clone(), yes, no), span: condition.span }]
 }

@@ -181,7 +181,13 @@ pub fn because(reasons: &[Reason]) -> String {
     let held: Vec<&str> = held.collect();
     match (held.as_slice(), reasons.first()) {
         ([], None) => String::new(),
-        ([], Some(first)) => format!(", because not {}", first.condition),
+        ([], Some(Reason { condition, .. })) => {
+            let is_compound = condition.contains('&') || condition.contains(" or ");
+            match is_compound {
+                true => format!(", because not ({condition})"),
+                false => format!(", because not {condition}"),
+            }
+        }
         (held, _) => format!(", because {}", held.join(", ")),
     }
 }

@@ -7,7 +7,7 @@
 //! to a comparison, or to a conjunction or disjunction that has fewer negations after pushing it
 //! inwards.
 
-use crate::expr::{Binary, Expr, ExprKind, Unary};
+use crate::expr::{Binary, Expr, ExprKind, Origin, Unary};
 use crate::system::{Stmt, StmtKind, System};
 use crate::ty::Ty;
 use crate::visit;
@@ -46,9 +46,16 @@ fn write(expr: &mut Expr) {
         ExprKind::Bool(value) => Some(value),
         _ => None,
     };
-    let take = |expr: &mut Expr| std::mem::replace(&mut expr.kind, ExprKind::Unit);
+    // A derived condition that is replaced by a part of the user's text stands for that text.
+    let mut take = |part: &mut Expr| {
+        if expr.origin == Origin::Derived && part.origin != Origin::Derived {
+            expr.span = part.span;
+            expr.origin = part.origin;
+        }
+        std::mem::replace(&mut part.kind, ExprKind::Unit)
+    };
     expr.kind = match &mut expr.kind {
-        ExprKind::Unary(Unary::Not, inner) => negated(inner).kind,
+        ExprKind::Unary(Unary::Not, inner) => take(&mut negated(inner)),
         ExprKind::And(a, b) if truth(a) == Some(true) => take(b),
         ExprKind::And(a, b) if truth(a) == Some(false) || truth(b) == Some(true) => take(a),
         ExprKind::And(a, b) if truth(b) == Some(false) && !a.may_fault() => take(b),
@@ -198,11 +205,12 @@ pub fn negated(expr: &Expr) -> Expr {
         }
         _ => ExprKind::Unary(Unary::Not, expr.clone().into()),
     };
-    let pushed = Expr::new(pushed, expr.ty.clone(), expr.span);
+    let origin = expr.origin.negated();
+    let pushed = Expr { kind: pushed, ty: expr.ty.clone(), span: expr.span, origin };
     if negations(&pushed) <= negations(expr) {
         return pushed;
     }
-    Expr::new(ExprKind::Unary(Unary::Not, expr.clone().into()), expr.ty.clone(), expr.span)
+    Expr { kind: ExprKind::Unary(Unary::Not, expr.clone().into()), ..pushed }
 }
 
 /// The comparison with the opposite result.

@@ -80,11 +80,12 @@ fn negate(condition: &mut Expr) {
     use crate::expr::Unary;
     let (ty, span) = (condition.ty.clone(), condition.span);
     let inner = std::mem::replace(condition, Expr::new(ExprKind::Unit, ty.clone(), span));
+    let origin = inner.origin.negated();
     *condition = match inner.kind {
         ExprKind::Unary(Unary::Not, operand) => *operand,
         kind => {
-            let operand = Expr::new(kind, ty.clone(), span);
-            Expr::new(ExprKind::Unary(Unary::Not, operand.into()), ty, span)
+            let operand = Expr { kind, ..inner };
+            Expr { kind: ExprKind::Unary(Unary::Not, operand.into()), ty, span, origin }
         }
     };
 }

@@ -114,7 +114,7 @@ impl Known {
             ExprKind::Let(Pat::Local(id), value, body) if body.kind == ExprKind::Local(id) => {
                 *value
             }
-            kind => simple(kind, ty.clone(), expr.span),
+            kind => simple(Expr { kind, ty: ty.clone(), span: expr.span, origin: expr.origin }),
         };
     }
 }
@@ -133,7 +133,8 @@ fn is_cheap(value: &Expr) -> bool {
 }
 
 /// Simplifies an expression whose parts are simple.
-fn simple(kind: ExprKind, ty: Ty, span: evc_base::Span) -> Expr {
+fn simple(expr: Expr) -> Expr {
+    let Expr { kind, ty, span, origin } = expr;
     match kind {
         ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => converted(*inner, &ty),
         ExprKind::Unary(Unary::IsEmpty, inner) if literal(&inner).is_some_and(<[_]>::is_empty) => {
@@ -146,7 +147,7 @@ fn simple(kind: ExprKind, ty: Ty, span: evc_base::Span) -> Expr {
         }
         ExprKind::Case(value, arms) => case(*value, arms, ty, span),
         ExprKind::Each(pat, source, body) => each(pat, *source, *body, ty, span),
-        kind => Expr::new(kind, ty, span),
+        kind => Expr { kind, ty, span, origin },
     }
 }
 

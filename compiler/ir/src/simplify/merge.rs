@@ -8,7 +8,7 @@
 use evc_base::{FileId, Span};
 use smol_str::SmolStr;
 
-use crate::expr::Expr;
+use crate::expr::{Expr, Origin};
 use crate::system::{Action, Machine, MachineId, StmtKind, System};
 use crate::visit;
 
@@ -109,6 +109,7 @@ pub(super) fn unnamed(action: &Action) -> Action {
 
 /// Removes the source location of an expression, unless a fault may report it.
 fn unplace(expr: &mut Expr) {
+    expr.origin = Origin::Derived;
     if !expr.may_fault() {
         expr.span = nowhere();
     }

@@ -74,7 +74,7 @@ impl Factoring {
             let body = vec![Stmt { kind: StmtKind::Set(var, value), span }];
             self.found.push(Slice { effect: Effect::Set(var), body, reads });
         }
-        Expr { kind: ExprKind::When(var), ty, span }
+        Expr::new(ExprKind::When(var), ty, span)
     }
 
     /// Whether an expression becomes a factor. If it is not certainly evaluated, it must not fault.

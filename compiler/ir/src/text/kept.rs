@@ -2,6 +2,7 @@
 
 use evc_base::{FileId, Span};
 
+use crate::expr::{Expr, Origin};
 use crate::locals;
 use crate::system::{Header, Stmt, System};
 use crate::visit;
@@ -22,29 +23,34 @@ pub fn kept(mut system: System) -> System {
     for message in &mut system.messages {
         (message.span, message.doc) = (NOWHERE, None);
         if let Header::Computed(header) = &mut message.header {
-            visit::each_mut(header, &mut |part| part.span = NOWHERE);
+            visit::each_mut(header, &mut unplace);
         }
     }
     for function in &mut system.functions {
         (function.span, function.doc) = (NOWHERE, None);
-        visit::each_mut(&mut function.body, &mut |part| part.span = NOWHERE);
+        visit::each_mut(&mut function.body, &mut unplace);
     }
     for machine in &mut system.machines {
-        visit::each_mut(&mut machine.placement, &mut |part| part.span = NOWHERE);
+        visit::each_mut(&mut machine.placement, &mut unplace);
         machine.class = Default::default();
         machine.groups.iter_mut().for_each(|group| group.parts.clear());
         for var in &mut machine.vars {
             var.parts.clear();
             (var.span, var.doc) = (NOWHERE, None);
             let init = var.init.iter_mut();
-            init.for_each(|init| visit::each_mut(init, &mut |part| part.span = NOWHERE));
+            init.for_each(|init| visit::each_mut(init, &mut unplace));
         }
         for action in &mut machine.actions {
-            visit::each_in_action_mut(action, &mut |part| part.span = NOWHERE);
+            visit::each_in_action_mut(action, &mut unplace);
             block(&mut action.body);
         }
     }
     system
+}
+
+fn unplace(expr: &mut Expr) {
+    expr.span = NOWHERE;
+    expr.origin = Origin::Derived;
 }
 
 fn block(stmts: &mut [Stmt]) {

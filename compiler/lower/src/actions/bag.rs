@@ -188,7 +188,7 @@ pub(crate) fn elements<'a>(expr: Expr, out: &mut Block) -> Bag<'a> {
         let bag = elements(expr, &mut first);
         Part::new(first, bag)
     };
-    let Expr { kind, ty, span } = expr;
+    let Expr { kind, ty, span, origin } = expr;
     match kind {
         ExprKind::Bag(parts) | ExprKind::List(parts) => {
             Bag::Elements(parts.into_iter().map(Value::Dynamic).collect())
@@ -209,7 +209,7 @@ pub(crate) fn elements<'a>(expr: Expr, out: &mut Block) -> Bag<'a> {
             let (a, b) = (elements(*a, out), elements(*b, out));
             Bag::joined(vec![a, b])
         }
-        kind => Bag::Dynamic(Expr { kind, ty, span }),
+        kind => Bag::Dynamic(Expr { kind, ty, span, origin }),
     }
 }
 

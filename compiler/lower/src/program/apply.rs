@@ -231,7 +231,8 @@ impl<'a> Lowering<'a> {
                         Expr::new(ExprKind::Binary(Binary::Unequal, a, b), Ty::Bool, span)
                     }
                     (Builtin::Unequal, kind) => {
-                        let same = Expr::new(kind, Ty::Bool, span);
+                        let same =
+                            Expr { kind, ty: Ty::Bool, span, origin: evc_ir::Origin::Negated };
                         Expr::new(ExprKind::Unary(Unary::Not, same.into()), Ty::Bool, span)
                     }
                     (_, kind) => Expr::new(kind, Ty::Bool, span),

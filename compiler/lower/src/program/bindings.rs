@@ -26,7 +26,7 @@ impl<'a> Lowering<'a> {
     }
 
     fn bind_expr_once(&mut self, name: &str, expr: Expr, out: &mut Block) -> Value<'a> {
-        let Expr { kind, ty, span } = expr;
+        let Expr { kind, ty, span, origin } = expr;
         let mut inside =
             |this: &mut Self, part: Box<Expr>| match this.bind_expr_once(name, *part, out) {
                 Value::Dynamic(part) => Box::new(part),
@@ -54,12 +54,12 @@ impl<'a> Lowering<'a> {
                 ExprKind::Bag(parts.collect())
             }
             kind => {
-                let expr = Expr { kind, ty, span };
+                let expr = Expr { kind, ty, span, origin };
                 let bound = if expr.is_atomic() { expr } else { self.bound(name, expr, out) };
                 return Value::Dynamic(bound);
             }
         };
-        Value::Dynamic(Expr { kind, ty, span })
+        Value::Dynamic(Expr { kind, ty, span, origin })
     }
 
     /// The expression of a value whose parts are all expressions.

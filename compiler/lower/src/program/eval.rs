@@ -33,8 +33,14 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
         self.enter(expr.span)?;
-        let value = self.inside(expr.span, |this| this.eval_form(expr, env, out));
+        let mut value = self.inside(expr.span, |this| this.eval_form(expr, env, out));
         self.leave();
+        if let Ok(Value::Dynamic(result)) = &mut value
+            && result.ty == Ty::Bool
+            && result.span == expr.span
+        {
+            result.origin = ir::Origin::Written;
+        }
         value
     }
 
@@ -403,7 +409,7 @@ impl<'a> Lowering<'a> {
         match env.local(id).cloned() {
             // If reading a variable faults, the fault belongs to the place of the read.
             Some(Bound::Value(Value::Dynamic(expr))) if expr.is_atomic() => {
-                Ok(Value::Dynamic(Expr { span, ..expr }))
+                Ok(Value::Dynamic(Expr { span, origin: ir::Origin::Derived, ..expr }))
             }
             Some(Bound::Value(value)) => {
                 self.charge_value(&value, span)?;
