@@ -1,15 +1,25 @@
-//! Specifications as graphs of boxes and labelled arrows: the machines, or the flow of messages.
+//! Specifications as graphs of boxes and labelled arrows: the roles, the machines, or the flow of
+//! messages.
 //!
-//! `read` derives the graph from the message automata, `text` writes it for other drawing programs,
-//! `layers` computes a layout, and `svg` draws it.
+//! `cast` and `read` derive graphs from the message automata, `text` writes them for other drawing
+//! programs, `layout` places their parts, and `svg` draws them.
 
+mod cast;
 mod layers;
+mod layout;
+mod order;
+mod parts;
+mod positions;
 mod read;
+mod relevance;
+mod sending;
+mod sizes;
 mod svg;
 #[cfg(test)]
 mod tests;
 mod text;
 
+pub use cast::roles;
 pub use read::{flow, machines};
 pub use svg::svg;
 pub use text::{dot, mermaid};

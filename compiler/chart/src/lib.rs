@@ -13,5 +13,6 @@ mod remembered;
 mod roles;
 pub mod sequence;
 
+pub use columns::columns;
 pub use palette::Palette;
 pub use remembered::{Remembered, Setting, State};

@@ -70,7 +70,7 @@ fn block(stmts: &[Stmt], known: &Known<'_>, reach: &mut Reach) {
 }
 
 /// The value of a condition, if the known conditions determine it.
-fn holds(condition: &Expr, known: &Known<'_>) -> Option<bool> {
+pub fn holds(condition: &Expr, known: &Known<'_>) -> Option<bool> {
     if let Some(truth) = known(condition) {
         return Some(truth);
     }
@@ -123,6 +123,11 @@ impl Constants {
         let frames = evc_ir::frames::frames(system, machine);
         let never = frames.affects.iter().filter(|(_, triggers)| triggers.is_empty());
         Self { values: never.filter_map(|(id, _)| init(id)).collect(), behind }
+    }
+
+    /// Whether a variable is constant.
+    pub fn contains(&self, id: VarId) -> bool {
+        self.values.contains_key(&id)
     }
 
     /// Replaces constant variables in an expression by their values.

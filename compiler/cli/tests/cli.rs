@@ -22,6 +22,8 @@ mod convergences;
 mod explorer;
 #[path = "cli/findings.rs"]
 mod findings;
+#[path = "kit/geometry.rs"]
+mod geometry;
 #[path = "cli/halted.rs"]
 mod halted;
 #[path = "cli/liars.rs"]
@@ -36,6 +38,8 @@ mod outputs;
 mod pages;
 #[path = "cli/pbft.rs"]
 mod pbft;
+#[path = "cli/pictures.rs"]
+mod pictures;
 #[path = "cli/projects.rs"]
 mod projects;
 #[path = "cli/reach.rs"]

@@ -6,7 +6,9 @@
 //! messages that it sends. Other machines are drawn as [graphs](evc_chart::graph).
 
 mod arrows;
+mod bundles;
 mod grid;
+mod lanes;
 mod palette;
 mod svg;
 

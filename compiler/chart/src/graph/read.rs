@@ -1,117 +1,15 @@
 //! Derives graphs from message automata.
 
-use evc_ir::{
-    Action, Direction, Expr, ExprKind, Machine, MachineId, MessageId, System, Trigger, visit,
-};
+use evc_ir::{Action, Direction, MessageId, System, Trigger};
 
+use super::parts::{Part, parts};
 use super::{Block, Graph};
-use crate::roles::{Constants, Reach, alternatives, reach};
 
 /// The label of actions at the first event of a machine.
 const AT_FIRST: &str = "at the first event";
 
 /// The label of actions for messages that have no action of their own.
 const ANYTHING: &str = "on anything else";
-
-/// A machine, restricted to some of its locations. All locations run the same machine, but
-/// conditions on the location select different parts of it.
-struct Part<'a> {
-    machine: &'a Machine,
-    id: MachineId,
-    title: String,
-    /// The conditions whose values are known at these locations.
-    known: Vec<(Expr, bool)>,
-    constants: Constants,
-}
-
-impl Part<'_> {
-    /// Its actions at events, without what offers actions between them.
-    fn actions(&self) -> impl Iterator<Item = &Action> {
-        self.machine.actions.iter().filter(|action| action.trigger != Trigger::Offer)
-    }
-
-    /// The possible effects of an action at these locations, including the first event.
-    fn reach(&self, action: &Action) -> Reach {
-        reach(action, &|condition| self.holds(condition))
-    }
-
-    /// The possible effects of an action at later events. Many machines start something at their
-    /// first event, whatever message it is, which is not a reaction to that message.
-    fn later(&self, action: &Action) -> Reach {
-        reach(action, &|condition| match condition.kind {
-            ExprKind::First => Some(false),
-            _ => self.holds(condition),
-        })
-    }
-
-    /// The effects that actions have only at the first event.
-    fn start(&self) -> Reach {
-        let mut start = Reach::default();
-        for action in self.actions() {
-            let (all, later) = (self.reach(action), self.later(action));
-            start.changes.extend(all.changes.difference(&later.changes));
-            start.sends.extend(all.sends.difference(&later.sends));
-            start.spawns.extend(all.spawns.difference(&later.spawns));
-        }
-        start
-    }
-
-    /// The value of a condition at these locations, if it is known.
-    fn holds(&self, condition: &Expr) -> Option<bool> {
-        let condition = self.constants.inlined(condition);
-        let found = self.known.iter().find(|(own, _)| own.is_same(&condition));
-        found.map(|(_, holds)| *holds)
-    }
-
-    /// Describes the changed variables and sent messages; `None` if there are none.
-    fn words(&self, system: &System, reach: &Reach) -> String {
-        let changed = reach.changes.iter();
-        let changed = changed.filter_map(|id| Some(&*self.machine.vars.get(id.index())?.name));
-        let sent = reach.sends.iter().map(|id| &*system[*id].name);
-        let parts = [("changes", changed.collect::<Vec<_>>()), ("sends", sent.collect())];
-        let parts = parts.iter().filter(|(_, names)| !names.is_empty());
-        let words: Vec<_> =
-            parts.map(|(word, names)| format!("{word} {}", names.join(", "))).collect();
-        words.join("; ")
-    }
-}
-
-/// The machines of a system. The one that is installed at all locations is split into one part for
-/// each `X @ ls` of the main class.
-fn parts<'a>(system: &'a System) -> Vec<Part<'a>> {
-    let mut parts = Vec::new();
-    for (at, machine) in system.machines.iter().enumerate() {
-        let id = MachineId(at as u32);
-        let roles = alternatives(&machine.placement);
-        if id != system.root || roles.len() < 2 {
-            let (title, known) = (machine.name.to_string(), Vec::new());
-            let constants = Constants::of(system, machine);
-            parts.push(Part { machine, id, title, known, constants });
-            continue;
-        }
-        for role in &roles {
-            let constants = Constants::of(system, machine);
-            let known = |other: &&Expr| (constants.inlined(other), std::ptr::eq(*other, *role));
-            let known = roles.iter().map(known).collect();
-            let title = format!("{} @ {}", machine.name, place(system, role));
-            parts.push(Part { machine, id, title, known, constants });
-        }
-    }
-    parts
-}
-
-/// The locations that a condition selects, described by the parameters in it.
-fn place(system: &System, role: &Expr) -> String {
-    let mut names: Vec<&str> = Vec::new();
-    visit::each(role, &mut |part| {
-        if let ExprKind::Param(id) = part.kind
-            && !names.contains(&&*system[id].name)
-        {
-            names.push(&system[id].name);
-        }
-    });
-    names.join(", ")
-}
 
 /// The machines of a system, with their state variables and their actions for each message. Arrows
 /// point to spawned machines.

@@ -4,8 +4,8 @@ use evc_driver::{Memory, analyse, lower};
 use evc_ir::System;
 use expect_test::expect;
 
-use super::layers::{Spot, place};
-use super::{Graph, dot, flow, machines, mermaid, svg};
+use super::layout::layout;
+use super::{Graph, dot, flow, machines, mermaid, roles, svg};
 
 const TWO: &str = "specification two
 parameter a : Loc
@@ -145,33 +145,137 @@ fn graph(count: usize, arrows: &[(usize, usize)]) -> Graph {
 }
 
 #[test]
-fn boxes_never_touch_and_stay_inside() {
-    let circle = [(0, 1), (1, 2), (2, 0), (2, 2), (0, 3), (3, 4), (4, 0), (1, 4), (5, 5), (6, 2)];
-    for count in [0, 1, 7] {
-        let arrows: Vec<_> =
-            circle.iter().copied().filter(|(from, to)| *from < count && *to < count).collect();
-        let mut placed = place(&graph(count, &arrows));
-        // Where an arrow passes a layer, it occupies the layer's whole height.
-        placed.spots.iter_mut().filter(|spot| spot.own.is_none()).for_each(|spot| {
-            (spot.y, spot.height) = (spot.edges.0, spot.edges.1 - spot.edges.0);
-        });
-        let edges = |spot: &Spot| (spot.x - spot.width / 2, spot.x + spot.width / 2);
-        for (at, spot) in placed.spots.iter().enumerate() {
-            let (left, right) = edges(spot);
-            assert!(left >= 0 && right <= placed.width, "{spot:?}");
-            assert!(spot.y >= 0 && spot.y + spot.height <= placed.height, "{spot:?}");
-            for other in placed.spots.iter().skip(at + 1) {
-                let (from, to) = edges(other);
-                let beside = right < from || to < left;
-                let above = spot.y + spot.height < other.y || other.y + other.height < spot.y;
-                assert!(beside || above, "{spot:?} {other:?}");
+fn many_boxes_stand_in_many_rows() {
+    let width = layout(&graph(40, &[(0, 1)])).size.width;
+    assert!(width < 1_200, "{width}");
+}
+
+#[test]
+fn a_tree_is_drawn_without_crossings() {
+    let arrows = [(0, 1), (0, 2), (2, 3), (1, 4), (2, 5), (1, 6), (4, 7), (3, 8), (6, 9)];
+    let frames = layout(&graph(10, &arrows)).frames;
+    for (from, to) in arrows {
+        for (other_from, other_to) in arrows {
+            let [from, to, other_from, other_to] =
+                [from, to, other_from, other_to].map(|at| frames[at]);
+            let is_beside = (from.corner.y - other_from.corner.y).abs() < 40;
+            if is_beside && from.corner.x < other_from.corner.x {
+                assert!(to.corner.x < other_to.corner.x, "{frames:?}");
             }
         }
     }
 }
 
+/// The arrows of the graph of roles, one per line.
+fn messages(text: &str) -> String {
+    let graph = read(text, roles);
+    let title = |at: usize| &graph.boxes[at].title;
+    let line = |arrow: &super::Arrow| {
+        format!("{} -> {}: {}\n", title(arrow.from), title(arrow.to), arrow.labels.join(", "))
+    };
+    graph.arrows.iter().map(line).collect()
+}
+
 #[test]
-fn many_boxes_stand_in_many_rows() {
-    let placed = place(&graph(40, &[(0, 1)]));
-    assert!(placed.width < 1_200, "{}", placed.width);
+fn roles_are_boxes_and_messages_are_arrows() {
+    expect![[r#"
+        flowchart TD
+          n0(["<b>outside</b>"])
+          n1["<b>client</b><br>state: Answers"]
+          n2["<b>servers</b><br>state: Asked"]
+          n0 -->|"ask"| n1
+          n1 -->|"question"| n2
+          n2 -->|"answer"| n1
+    "#]]
+    .assert_eq(&mermaid(&read(ROLES, roles)));
+    expect![[r#"
+        outside -> a: ask
+        a -> a: tick (to itself)
+        a -> outside: time
+    "#]]
+    .assert_eq(&messages(CLOCK));
+}
+
+/// Both roles handle `tick` and `note`, and a message reaches only the role that it is sent to.
+#[test]
+fn arrows_end_at_the_destinations_of_messages() {
+    let text = "parameter lefts : Loc Bag
+parameter rights : Loc Bag
+internal tick : Unit
+internal note : Loc
+internal reply : Unit
+class Tick = (\\slf.\\(). {tick'send slf ()}) o tick'base ;;
+class Tell to = (\\slf.\\(). note'broadcast to slf) o tick'base ;;
+class Reply = (\\slf.\\sender. {reply'send sender ()}) o note'base ;;
+class Again = (\\slf.\\(). {tick'send slf ()}) o reply'base ;;
+main (Tick || Tell rights || Reply || Again) @ lefts || (Tick || Tell lefts || Reply) @ rights
+";
+    expect![[r#"
+        lefts -> lefts: tick (to itself), reply
+        lefts -> rights: note
+        rights -> rights: tick (to itself)
+        rights -> lefts: note, reply
+    "#]]
+    .assert_eq(&messages(text));
+}
+
+#[test]
+fn messages_of_functions_and_of_spawned_machines_belong_to_their_role() {
+    let text = "parameter boss : Loc
+parameter workers : Loc List
+parameter client : Loc
+input job : Int
+internal work : Int
+internal done : Int
+output over : Int
+import bag-append
+letrec share n rest =
+  case rest of [] => {} of to . more => bag-append {work'send to n} (share (n + 1) more) ;;
+class Share = (\\slf.\\n. share n workers) o job'base ;;
+class Wait n = Once((\\slf.\\m. if m = n then {over'send client n} else {}) o done'base) ;;
+class Work = (\\slf.\\n. {done'send boss n}) o work'base ;;
+main (Share || (job'base >>= Wait)) @ {boss} || Work @ (workers/~)
+";
+    expect![[r#"
+        flowchart TD
+          n0(["<b>outside</b><br>outputs to: client"])
+          n1["<b>boss</b><br>spawns: Wait"]
+          n2["<b>workers</b>"]
+          n0 -->|"job"| n1
+          n1 -->|"work"| n2
+          n1 -->|"over"| n0
+          n2 -->|"done"| n1
+    "#]]
+    .assert_eq(&mermaid(&read(text, roles)));
+}
+
+/// `Total` is updated wherever `add` arrives, but only two roles read it.
+#[test]
+fn a_variable_that_a_role_never_reads_is_not_its_state() {
+    let text = "parameter a : Loc
+parameter b : Loc
+parameter nodes : Loc List
+input add : Int
+input ask : Unit
+output total : Int
+import hd
+class Total = State (\\slf. 0, \\slf.\\n.\\t. t + n, add'base) ;;
+class Tell = (\\slf.\\().\\t. {total'send slf t}) o (ask'base, Total) ;;
+class Zero = (\\slf.\\(). {total'send slf 0}) o ask'base ;;
+main Tell @ {a} || (Tell || Zero) @ {b} || Zero @ {hd nodes}
+";
+    expect![[r#"
+        flowchart TD
+          n0(["<b>outside</b>"])
+          n1["<b>a</b><br>state: Total"]
+          n2["<b>b</b><br>state: Total"]
+          n3["<b>nodes</b>"]
+          n0 -->|"add<br>ask"| n1
+          n0 -->|"add<br>ask"| n2
+          n0 -->|"ask"| n3
+          n1 -->|"total"| n0
+          n2 -->|"total"| n0
+          n3 -->|"total"| n0
+    "#]]
+    .assert_eq(&mermaid(&read(text, roles)));
 }

@@ -12,6 +12,8 @@ use crate::session;
 /// What a graph shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum What {
+    /// The roles, and the messages that they send each other.
+    Roles,
     /// The machines with their states and actions, and which spawns which.
     Machine,
     /// Which messages cause which, and the machines that handle them.
@@ -29,7 +31,7 @@ enum Format {
     Mermaid,
 }
 
-/// Draw the machines of a specification, or the flow of its messages
+/// Draw the roles of a specification, its machines, or the flow of its messages
 ///
 /// The picture goes to standard output: `evc graph ring.evml > ring.svg`
 #[derive(Debug, clap::Args)]
@@ -37,7 +39,7 @@ pub struct Arguments {
     /// The specification; `-` is standard input
     file: String,
     /// What to draw
-    #[arg(long, value_enum, default_value = "machine")]
+    #[arg(long, value_enum, default_value = "roles")]
     what: What,
     /// The format
     #[arg(long, value_enum, default_value = "svg")]
@@ -49,6 +51,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let analysis = session::analyse(&arguments.file, output)?;
     let system = session::lower(&analysis, output)?;
     let graph = match arguments.what {
+        What::Roles => graph::roles(&system),
         What::Machine => graph::machines(&system),
         What::Flow => graph::flow(&system),
     };

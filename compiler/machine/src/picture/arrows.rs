@@ -1,4 +1,5 @@
-//! The lines of arrows between boxes in a grid. They run between the columns, where no boxes are.
+//! The lines of arrows between boxes in a grid. They run between the columns and the rows, where
+//! no boxes are.
 
 /// The half height of a box.
 pub const HALF: i32 = 11;
@@ -27,19 +28,11 @@ pub struct Spot {
 pub struct Curve([(i32, i32); 4]);
 
 impl Curve {
-    /// The arrow between two boxes. `shift` separates arrows that would run side by side.
+    /// The arrow between two boxes of the same or of adjacent columns. `shift` separates arrows
+    /// that would run side by side.
     pub fn between(from: Spot, to: Spot, shift: i32) -> Self {
         let (start_y, end_y) = (from.y + shift, to.y + shift);
         let (right, left) = (from.x + from.half, from.x - from.half);
-        if from == to {
-            let y = from.y - HALF;
-            return Self([
-                (right - 14, y),
-                (right - 14, y - 14),
-                (right + 4, y - 14),
-                (right, y + 5),
-            ]);
-        }
         if from.column == to.column {
             let rows = (from.row - to.row).abs();
             let bend = (12 + 6 * rows + 2 * shift).clamp(10, CORRIDOR - 14);
@@ -48,25 +41,55 @@ impl Curve {
                 if from.band == to.band { (right, right + bend) } else { (left, left - bend) };
             return Self([(x, start_y), (out, start_y), (out, end_y), (x, end_y)]);
         }
-        let (start, end, side) = match to.column > from.column {
-            true => (right, to.x - to.half, 1),
-            false => (left, to.x + to.half, -1),
-        };
-        let bend = side * CORRIDOR * 5 / 8;
-        Self([(start, start_y), (start + bend, start_y), (end - bend, end_y), (end, end_y)])
+        let side = (to.column - from.column).signum();
+        Self::level((from.x + side * from.half, start_y), (to.x - side * to.half, end_y))
     }
 
-    /// The short arrow out of a box that represents a longer one. It has the given place among
-    /// them.
-    pub fn stub(from: Spot, place: i32) -> Self {
-        let (x, y) = (from.x - from.half + 12 + 26 * place, from.y + HALF);
+    /// The parts of an arrow that passes columns on a lane at some height.
+    pub fn along(from: Spot, to: Spot, shift: i32, lane: i32) -> Vec<Self> {
+        let side = (to.column - from.column).signum();
+        let start = (from.x + side * from.half, from.y + shift);
+        let end = (to.x - side * to.half, to.y + shift);
+        let entry = (start.0 + side * CORRIDOR, lane);
+        let exit = (end.0 - side * CORRIDOR, lane);
+        vec![Self::level(start, entry), Self::level(entry, exit), Self::level(exit, end)]
+    }
+
+    /// The curve between two points that is horizontal at both.
+    fn level((x, y): (i32, i32), (to_x, to_y): (i32, i32)) -> Self {
+        let bend = (to_x - x).signum() * CORRIDOR * 5 / 8;
+        Self([(x, y), (x + bend, y), (to_x - bend, to_y), (to_x, to_y)])
+    }
+
+    /// The arrow from a box to itself, at some distance from its left edge.
+    pub fn turn(own: Spot, offset: i32) -> Self {
+        let x = own.x - own.half + offset;
+        let y = own.y - HALF;
+        Self([(x - 5, y), (x - 9, y - 17), (x + 6, y - 17), (x + 6, y)])
+    }
+
+    /// The short arrow out of a box that represents a longer one, at some distance from its left
+    /// edge.
+    pub fn stub(from: Spot, offset: i32) -> Self {
+        let x = from.x - from.half + offset;
+        let y = from.y + HALF;
         Self([(x, y), (x, y + 2), (x, y + 6), (x, y + 9)])
     }
 
-    /// The curve as the data of an SVG path.
-    pub fn path(self) -> String {
-        let [(x, y), (a, b), (c, d), (to_x, to_y)] = self.0;
-        format!("M{x} {y}C{a} {b} {c} {d} {to_x} {to_y}")
+    /// Consecutive curves as the data of an SVG path.
+    pub fn path(curves: &[Self]) -> String {
+        let start = curves.first().map(|Self([(x, y), ..])| format!("M{x} {y}"));
+        let part = |Self([_, (a, b), (c, d), (x, y)]): &Self| format!("C{a} {b} {c} {d} {x} {y}");
+        start.into_iter().chain(curves.iter().map(part)).collect()
+    }
+
+    /// The head at its end as the data of an SVG path.
+    pub fn head(self) -> String {
+        let [.., (before, _), (x, y)] = self.0;
+        match (before - x).signum() {
+            0 => format!("M{x} {y}l-4 -6h8z"),
+            side => format!("M{x} {y}l{} -4v8z", 7 * side),
+        }
     }
 
     /// The point at some part of the curve, in hundredths.

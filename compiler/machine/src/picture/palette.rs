@@ -39,7 +39,7 @@ pub fn class(kinds: &[&str], name: &str) -> usize {
 /// The style sheets of all colours, for light and dark backgrounds.
 pub fn styles() -> (String, String) {
     let all = |of: fn(&(&str, &str)) -> String| -> String {
-        let class = |(at, colour)| format!(".k{at}{{--k:{}}}", of(colour));
+        let class = |(at, colour)| format!(".k{at}{{color:{}}}", of(colour));
         COLOURS.iter().enumerate().map(class).collect()
     };
     (all(|colour| colour.0.to_owned()), all(|colour| colour.1.to_owned()))

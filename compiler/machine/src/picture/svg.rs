@@ -1,17 +1,33 @@
 //! Draws a grid of states.
 
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
 
+use evc_chart::columns;
+
 use super::arrows::{CORRIDOR, Curve, HALF, Spot};
+use super::bundles::{Bundle, bundles};
 use super::grid::Grid;
+use super::lanes::{Lanes, Traffic};
 use super::palette;
-use crate::machine::{StateMachine, Transition};
+use crate::machine::StateMachine;
 use crate::text;
 
 /// The width of a character of a state's name.
 const CHARACTER: i32 = 7;
 /// The distance between two rows.
 const ROW: i32 = 42;
+/// The distance between two lanes.
+const LANE: i32 = 8;
+/// The additional height of a row with stubs, and of one with loops.
+const STUBS: i32 = 14;
+const LOOPS: i32 = 8;
+/// The width of a stub or a loop without its dots.
+const SLOT: i32 = 22;
+/// The least distance between two dots.
+const DOT: i32 = 8;
+/// The places for dots on a curve in hundredths, the preferred ones first.
+const DOT_PLACES: [i64; 17] = [30, 46, 62, 38, 54, 22, 70, 34, 42, 50, 58, 26, 66, 18, 74, 14, 10];
 /// The height of the heading of a band.
 const BAND: i32 = 30;
 /// The space around the picture.
@@ -29,9 +45,9 @@ text{font:12px ui-monospace,SFMono-Regular,Menlo,Consolas,'DejaVu Sans Mono',mon
 fill:#1f2328;white-space:pre}
 .paper{fill:#fff}.box{fill:#f6f8fa;stroke:#8c959f}.first{stroke:#1f2328;stroke-width:2}
 .name{font-size:11px;text-anchor:middle}.head{font-weight:700}.quiet{fill:#57606a}
-.rule{stroke:#d0d7de}.way{fill:none;stroke:var(--k);stroke-width:1.3}.sends{stroke-width:1.9}
-.tip{fill:var(--k)}.dot{fill:var(--k);stroke:#fff;stroke-width:.8}
-.goal{font-size:10px;text-anchor:middle;fill:var(--k)}
+.rule{stroke:#d0d7de}.way{fill:none;stroke:currentColor;stroke-width:1.3}.sends{stroke-width:1.9}
+.tip{fill:currentColor}.dot{fill:currentColor;stroke:#fff;stroke-width:.8}
+.goal{font-size:10px;text-anchor:middle;fill:currentColor}
 ";
 
 const DARK_STYLE: &str = "\
@@ -62,9 +78,11 @@ struct Drawing<'a> {
     machine: &'a StateMachine,
     grid: &'a Grid,
     kinds: Vec<&'a str>,
+    /// For each state, its arrows.
+    bundles: Vec<Vec<Bundle<'a>>>,
+    lanes: Lanes<'a>,
     spots: Vec<Spot>,
-    /// The vertical centre of each row.
-    rows: Vec<i32>,
+    rows: Vec<Level>,
     /// For each state to which arrows are drawn as stubs, its sign.
     signs: Vec<Option<String>>,
     /// Where the columns begin.
@@ -75,39 +93,160 @@ struct Drawing<'a> {
     height: i32,
 }
 
+/// The vertical position of a row.
+#[derive(Clone, Copy, Default)]
+struct Level {
+    /// Its upper edge, below the heading of its band.
+    top: i32,
+    /// Its lowest lane.
+    lane: i32,
+    /// The centre of its boxes.
+    y: i32,
+    /// The number of its band.
+    band: usize,
+}
+
+/// How an arrow is drawn.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Form<'a> {
+    /// As a line to another state.
+    Line(usize),
+    /// As a loop above its box.
+    Loop,
+    /// As a stub below its box, with a sign.
+    Stub(&'a str),
+}
+
+impl<'a> Form<'a> {
+    fn of(state: usize, bundle: &Bundle<'_>, signs: &'a [Option<String>]) -> Self {
+        match bundle.next {
+            None => Self::Stub("…"),
+            Some(next) if next == state => Self::Loop,
+            Some(next) => match signs.get(next) {
+                Some(Some(sign)) => Self::Stub(sign),
+                _ => Self::Line(next),
+            },
+        }
+    }
+}
+
+/// The width of a stub or a loop with its dots.
+fn slot(bundle: &Bundle<'_>) -> i32 {
+    SLOT + DOT * bundle.sent.len() as i32
+}
+
+/// The width of a text that is no state's name.
+fn width(text: &str) -> i32 {
+    columns(text) as i32 * (CHARACTER + 1)
+}
+
 impl<'a> Drawing<'a> {
     fn new(machine: &'a StateMachine, grid: &'a Grid) -> Self {
-        let columns = |text: &String| text.chars().count() as i32;
-        let signs = signs(machine);
-        let with_sign = |(name, sign): (&String, &Option<String>)| {
-            columns(name) + if sign.is_some() { 2 } else { 0 }
+        let mut drawing = Self {
+            machine,
+            grid,
+            kinds: palette::kinds(machine),
+            bundles: (0..machine.states.len()).map(|state| bundles(machine, state)).collect(),
+            lanes: Lanes::default(),
+            spots: Vec::new(),
+            rows: Vec::new(),
+            signs: signs(machine),
+            left: 0,
+            own: 0,
+            width: 0,
+            height: 0,
         };
-        let names = machine.names.iter().zip(&signs).map(with_sign);
-        let own = CHARACTER * names.max().unwrap_or(0) + 12;
-        let labels = grid.rows.iter().map(|row| columns(&row.label)).max().unwrap_or(0);
-        let left = MARGIN + (labels + 3) * (CHARACTER + 1) + CORRIDOR / 2;
-        let (mut y, mut rows, mut bands) = (HEAD, Vec::new(), Vec::new());
-        for row in &grid.rows {
-            y += if row.band.is_some() { BAND } else { 0 };
-            rows.push(y + ROW / 2);
-            y += ROW;
-            let last = bands.last().copied().unwrap_or(0);
-            bands.push(last + usize::from(row.band.is_some()));
+        drawing.lanes = Lanes::of(drawing.all().filter_map(|(state, bundle, form)| {
+            let Form::Line(next) = form else { return None };
+            Some((drawing.traffic(state, next, bundle)?, grid.places.get(state)?.1))
+        }));
+        drawing.set_columns();
+        drawing.set_rows();
+        let spot = |(row, column): &(usize, usize)| {
+            let level = drawing.rows.get(*row).copied().unwrap_or_default();
+            Spot {
+                x: drawing.left + drawing.own / 2 + *column as i32 * (drawing.own + CORRIDOR),
+                y: level.y,
+                half: drawing.own / 2,
+                row: *row as i32,
+                column: *column as i32,
+                band: level.band,
+            }
+        };
+        drawing.spots = grid.places.iter().map(spot).collect();
+        drawing
+    }
+
+    /// All arrows, with the states at their starts.
+    fn all(&self) -> impl Iterator<Item = (usize, &Bundle<'a>, Form<'_>)> {
+        self.bundles.iter().enumerate().flat_map(move |(state, bundles)| {
+            bundles.iter().map(move |bundle| (state, bundle, Form::of(state, bundle, &self.signs)))
+        })
+    }
+
+    fn traffic(&self, state: usize, next: usize, bundle: &Bundle<'a>) -> Option<Traffic<'a>> {
+        let (_, column) = self.grid.places.get(state)?;
+        Traffic::of(*column, *self.grid.places.get(next)?, bundle.message)
+    }
+
+    /// Computes the horizontal sizes, with room for all texts, stubs and loops.
+    fn set_columns(&mut self) {
+        let grid = self.grid;
+        let names = self.machine.names.iter().zip(&self.signs).map(|(name, sign)| {
+            CHARACTER * (columns(name) as i32 + if sign.is_some() { 2 } else { 0 }) + 12
+        });
+        let slots = self.bundles.iter().enumerate().map(|(state, bundles)| {
+            let sum = |is_counted: fn(Form<'_>) -> bool| -> i32 {
+                let own = bundles.iter().filter(|it| is_counted(Form::of(state, it, &self.signs)));
+                own.map(slot).sum()
+            };
+            sum(|form| form == Form::Loop).max(sum(|form| matches!(form, Form::Stub(_))))
+        });
+        let headings = grid.columns.iter().map(|heading| width(heading) - CORRIDOR / 2);
+        let own = names.chain(slots).chain(headings).max().unwrap_or(0);
+        self.own = own + own % 2;
+        let labels = grid.rows.iter().flat_map(|row| row.band.iter().chain([&row.label]));
+        let labels = labels.chain([&grid.counter]).map(|label| width(label)).max().unwrap_or(0);
+        self.left = MARGIN + labels + CORRIDOR - 8;
+        let legend: i32 = self.kinds.iter().map(|kind| width(kind) + 44).sum();
+        let right = self.left + grid.columns.len() as i32 * (self.own + CORRIDOR);
+        self.width = right.max(MARGIN + legend.max(width(&self.note()))) + MARGIN;
+    }
+
+    /// Computes the vertical positions, with room for lanes, loops and stubs.
+    fn set_rows(&mut self) {
+        let mut with_loops = BTreeSet::new();
+        let mut with_stubs = BTreeSet::new();
+        for (state, _, form) in self.all() {
+            let row = self.grid.places.get(state).map(|(row, _)| *row);
+            match form {
+                Form::Line(_) => {}
+                Form::Loop => with_loops.extend(row),
+                Form::Stub(_) => with_stubs.extend(row),
+            }
         }
-        let spot = |(row, column): &(usize, usize)| Spot {
-            x: left + own / 2 + *column as i32 * (own + CORRIDOR),
-            y: rows.get(*row).copied().unwrap_or(0),
-            half: own / 2,
-            row: *row as i32,
-            column: *column as i32,
-            band: bands.get(*row).copied().unwrap_or(0),
-        };
-        let spots = grid.places.iter().map(spot).collect();
-        let kinds = palette::kinds(machine);
-        let legend = kinds.iter().map(|kind| kind.len() as i32 * (CHARACTER + 1) + 44).sum::<i32>();
-        let width = left + grid.columns.len() as i32 * (own + CORRIDOR);
-        let width = width.max(MARGIN + legend) + MARGIN;
-        Self { machine, grid, kinds, spots, rows, signs, left, own, width, height: y + MARGIN }
+        let mut top = HEAD;
+        let mut band = 0;
+        for (at, row) in self.grid.rows.iter().enumerate() {
+            top += if row.band.is_some() { BAND } else { 0 };
+            band += usize::from(row.band.is_some());
+            let lane = top + LANE * self.lanes.count(at) as i32;
+            let y = lane + if with_loops.contains(&at) { LOOPS } else { 0 } + ROW / 2;
+            self.rows.push(Level { top, lane, y, band });
+            top = y + ROW / 2 + if with_stubs.contains(&at) { STUBS } else { 0 };
+        }
+        self.height = top + MARGIN;
+    }
+
+    /// The line that explains arrows, dots and signs.
+    fn note(&self) -> String {
+        let mut note = "arrow: the message that it gets; dots: what it sends".to_owned();
+        for (name, sign) in self.machine.names.iter().zip(&self.signs) {
+            if let Some(sign) = sign {
+                let _ = write!(note, "; {sign}: to {name}");
+            }
+        }
+        note
     }
 
     fn class(&self, name: &str) -> usize {
@@ -127,18 +266,12 @@ impl<'a> Drawing<'a> {
                 x + 28,
                 escaped(kind),
             );
-            x += kind.len() as i32 * (CHARACTER + 1) + 44;
-        }
-        let mut note = "arrow: the message that it gets; dots: what it sends".to_owned();
-        for (name, sign) in self.machine.names.iter().zip(&self.signs) {
-            if let Some(sign) = sign {
-                let _ = write!(note, "; {sign}: to {name}");
-            }
+            x += width(kind) + 44;
         }
         let _ = writeln!(
             out,
             "<text class=\"quiet\" x=\"{MARGIN}\" y=\"48\">{}</text>",
-            escaped(&note)
+            escaped(&self.note())
         );
     }
 
@@ -157,9 +290,10 @@ impl<'a> Drawing<'a> {
                 "<text class=\"head\" x=\"{x}\" y=\"{y}\" text-anchor=\"middle\">{column}</text>"
             );
         }
-        for (row, y) in self.grid.rows.iter().zip(&self.rows) {
+        for (row, Level { top, y, .. }) in self.grid.rows.iter().zip(&self.rows) {
             if let Some(band) = &row.band {
-                let (line, text) = (y - ROW / 2 - BAND + 4, y - ROW / 2 - BAND + 22);
+                let line = top - BAND + 4;
+                let text = top - BAND + 22;
                 let (end, band) = (self.width - MARGIN, escaped(band));
                 let _ = writeln!(
                     out,
@@ -191,79 +325,94 @@ impl<'a> Drawing<'a> {
     }
 
     fn arrows(&self, out: &mut String) {
-        for (state, spot) in self.spots.iter().enumerate() {
-            let mut stubs = 0;
-            for transition in self.machine.transitions(state) {
-                let kind = self.kinds.iter().position(|kind| *kind == transition.letter.name);
-                let shift = SHIFTS.get(kind.unwrap_or(0) % SHIFTS.len()).copied().unwrap_or(0);
-                let to = transition.next.and_then(|next| self.spots.get(next));
-                let sign = match transition.next {
-                    Some(next) => self.signs.get(next).cloned().flatten(),
-                    None => Some("…".to_owned()),
+        let mut dots = Dots::default();
+        for (state, (spot, bundles)) in self.spots.iter().zip(&self.bundles).enumerate() {
+            let mut loops = SLOT / 2;
+            let mut stubs = SLOT / 2;
+            let take = |offset: &mut i32, bundle| std::mem::replace(offset, *offset + slot(bundle));
+            for bundle in bundles {
+                let form = Form::of(state, bundle, &self.signs);
+                let curves = match form {
+                    Form::Line(next) => self.line(state, next, bundle),
+                    Form::Loop => vec![Curve::turn(*spot, take(&mut loops, bundle))],
+                    Form::Stub(_) => vec![Curve::stub(*spot, take(&mut stubs, bundle))],
                 };
-                let curve = match to.filter(|_| sign.is_none()) {
-                    Some(to) => Curve::between(*spot, *to, shift),
-                    None => {
-                        stubs += 1;
-                        Curve::stub(*spot, stubs - 1)
-                    }
-                };
-                self.arrow(out, state, &transition, curve, sign.as_deref());
+                let class = self.class(bundle.message);
+                let to = bundle.next.map(|next| next.to_string()).unwrap_or_default();
+                let tip = escaped(&bundle.texts.join("\n"));
+                let sends = if bundle.sent.is_empty() { "" } else { " sends" };
+                let _ = write!(
+                    out,
+                    "<g class=\"k{class}\" data-from=\"{state}\" data-to=\"{to}\">\
+                     <title>{tip}</title><path class=\"way{sends}\" d=\"{}\"/>",
+                    Curve::path(&curves)
+                );
+                self.marks(out, &mut dots, bundle, form, &curves);
+                out.push_str("</g>\n");
             }
         }
     }
 
-    fn arrow(
+    /// The curves of an arrow to another state.
+    fn line(&self, state: usize, next: usize, bundle: &Bundle<'a>) -> Vec<Curve> {
+        let spot = |state: usize| *self.spots.get(state).expect("each state has a place");
+        let kind = self.kinds.iter().position(|kind| *kind == bundle.message);
+        let shift = SHIFTS.get(kind.unwrap_or(0) % SHIFTS.len()).copied().unwrap_or(0);
+        let Some(traffic) = self.traffic(state, next, bundle) else {
+            return vec![Curve::between(spot(state), spot(next), shift)];
+        };
+        let lowest = self.rows.get(traffic.row).map_or(0, |level| level.lane);
+        let lane = lowest - LANE * self.lanes.number(traffic) as i32;
+        Curve::along(spot(state), spot(next), shift, lane)
+    }
+
+    /// Draws the head or the sign of an arrow, and its dots.
+    fn marks(
         &self,
         out: &mut String,
-        from: usize,
-        transition: &Transition<'_>,
-        curve: Curve,
-        sign: Option<&str>,
+        dots: &mut Dots,
+        bundle: &Bundle<'_>,
+        form: Form<'_>,
+        curves: &[Curve],
     ) {
-        let class = self.class(&transition.letter.name);
-        let effects = text::effects(transition).join("; ");
-        let effects = if effects.is_empty() { effects } else { format!(": {effects}") };
-        let tip = escaped(&format!("{}{effects}", transition.letter.label));
-        let sends = if transition.sent.is_empty() { "" } else { " sends" };
-        let to = transition.next.map(|next| next.to_string()).unwrap_or_default();
-        let _ = write!(
-            out,
-            "<g class=\"k{class}\" data-from=\"{from}\" data-to=\"{to}\"><title>{tip}</title>\
-             <path class=\"way{sends}\" d=\"{}\"/>",
-            curve.path()
-        );
-        let (x, y) = curve.end();
-        match sign {
-            Some(sign) => {
-                let _ = write!(
-                    out,
-                    "<text class=\"goal\" x=\"{x}\" y=\"{}\">{sign}</text>",
-                    y + if sign == "…" { 4 } else { 8 }
-                );
+        let Some((first, last)) = curves.first().zip(curves.last()) else { return };
+        let (x, y) = last.end();
+        let _ = match form {
+            Form::Stub(sign) => {
+                write!(out, "<text class=\"goal\" x=\"{x}\" y=\"{}\">{sign}</text>", y + 9)
             }
-            None => {
-                // The head points in the direction in which the curve arrives.
-                let (before, _) = curve.point(92);
-                let back = if before < x { -7 } else { 7 };
-                let _ = write!(out, "<path class=\"tip\" d=\"M{x} {y}l{back} -4v8z\"/>");
-            }
-        }
-        let mut kinds: Vec<&str> = Vec::new();
-        for sent in transition.sent {
-            if !kinds.contains(&sent.letter.name.as_str()) {
-                kinds.push(&sent.letter.name);
-            }
-        }
-        for (at, kind) in kinds.iter().enumerate() {
-            let (x, y) = match sign {
-                Some(_) => (x + 7 + 6 * at as i32, y - 3),
-                None => curve.point(30 + 16 * at as i64),
+            _ => write!(out, "<path class=\"tip\" d=\"{}\"/>", last.head()),
+        };
+        for (at, kind) in (0..).zip(&bundle.sent) {
+            let (x, y) = match form {
+                Form::Line(_) => dots.place(*first),
+                Form::Loop => (x + 2 + DOT * at, y - 11),
+                Form::Stub(_) => (x + 7 + DOT * at, y - 4),
             };
             let class = self.class(kind);
             let _ = write!(out, "<circle class=\"dot k{class}\" cx=\"{x}\" cy=\"{y}\" r=\"3.4\"/>");
         }
-        out.push_str("</g>\n");
+    }
+}
+
+/// The centres of the dots on lines.
+#[derive(Default)]
+struct Dots(BTreeSet<(i32, i32)>);
+
+impl Dots {
+    /// The centre of a new dot on a curve: the first place that is free, or else the preferred one.
+    fn place(&mut self, curve: Curve) -> (i32, i32) {
+        let is_free = |&(x, y): &(i32, i32)| {
+            (x - DOT..=x + DOT).all(|other_x| {
+                let mut near = self.0.range((other_x, y - DOT)..=(other_x, y + DOT));
+                near.all(|(_, other_y)| (other_x - x).pow(2) + (other_y - y).pow(2) >= DOT * DOT)
+            })
+        };
+        let [preferred, ..] = DOT_PLACES;
+        let free = DOT_PLACES.into_iter().map(|at| curve.point(at)).find(is_free);
+        let centre = free.unwrap_or_else(|| curve.point(preferred));
+        self.0.insert(centre);
+        centre
     }
 }
 

@@ -1,0 +1,204 @@
+//! A layered layout, after Sugiyama, Tagawa and Toda (1981).
+//!
+//! Boxes and labels lie within layers, each in a spot of its own. Arrows are vertical within layers
+//! and bend only between them. So nothing covers a label or a box.
+
+use std::collections::BTreeMap;
+
+use super::layers::{Layers, Way};
+use super::order::order;
+use super::positions::{Room, Wish, apart, position};
+use super::sizes::{self, BESIDE, LOOP, PORT};
+use super::{Arrow, Graph};
+
+/// The space around the picture.
+const MARGIN: i32 = 20;
+/// The least and the greatest height of the bends between two layers.
+const BEND_MIN: i32 = 14;
+const BEND_MAX: i32 = 90;
+/// The straight part of an arrow at a box, which has room for its head.
+const STEM: i32 = 10;
+/// The distance of a loop's ends from the middle of its box.
+const LOOP_END: i32 = 9;
+
+/// A point of the picture.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Point {
+    /// The distance from the left edge.
+    pub x: i32,
+    /// The distance from the upper edge.
+    pub y: i32,
+}
+
+/// The place of a label.
+#[derive(Clone, Copy, Debug)]
+pub struct Label {
+    /// Its upper corner at the side of its arrow.
+    pub corner: Point,
+    /// Whether it is to the left of its arrow.
+    pub is_left: bool,
+}
+
+/// The place of an arrow.
+#[derive(Clone, Debug)]
+pub struct Route {
+    /// The points from its start to its end, at which it is vertical. A loop has its two ends.
+    pub points: Vec<Point>,
+    /// The place of its label, if it has one.
+    pub label: Option<Label>,
+}
+
+/// The place of a box.
+#[derive(Clone, Copy, Debug)]
+pub struct Frame {
+    /// Its upper left corner.
+    pub corner: Point,
+    /// Its size.
+    pub size: sizes::Size,
+}
+
+/// The places of all parts of a graph.
+#[derive(Clone, Debug)]
+pub struct Layout {
+    /// The boxes, in their order.
+    pub frames: Vec<Frame>,
+    /// The arrows, in their order.
+    pub routes: Vec<Route>,
+    /// The size of the picture.
+    pub size: sizes::Size,
+}
+
+/// Computes the layout of a graph.
+pub fn layout(graph: &Graph) -> Layout {
+    let mut layers = Layers::of(graph);
+    order(&mut layers);
+    position(&mut layers);
+    let left = layers.spots.iter().map(|spot| spot.x - spot.left).min().unwrap_or(0);
+    layers.spots.iter_mut().for_each(|spot| spot.x += MARGIN - left);
+    let right = layers.spots.iter().map(|spot| spot.x + spot.right).max().unwrap_or(0);
+    let placed = Placed { ports: ports(&layers), bands: bands(&layers), layers: &layers };
+    let bottom = placed.bands.last().map_or(0, |band| band.bottom);
+    let arrows = graph.arrows.iter().zip(&layers.ways).enumerate();
+    Layout {
+        frames: (0..graph.boxes.len()).map(|spot| placed.frame(spot)).collect(),
+        routes: arrows.map(|(at, (arrow, way))| placed.route(at, arrow, way)).collect(),
+        size: sizes::Size { width: right + MARGIN, height: bottom + MARGIN },
+    }
+}
+
+/// The vertical extent of a layer.
+#[derive(Clone, Copy, Default)]
+struct Band {
+    top: i32,
+    bottom: i32,
+}
+
+/// The bands of all layers. The further arrows move sideways, the further apart they are.
+fn bands(layers: &Layers) -> Vec<Band> {
+    let mut bands: Vec<Band> = Vec::new();
+    for row in &layers.rows {
+        let spots = || row.iter().map(|spot| &layers[*spot]);
+        let shifts = spots().flat_map(|spot| spot.above.iter().map(|it| layers[*it].x - spot.x));
+        let bend = (BEND_MIN + shifts.map(i32::abs).max().unwrap_or(0) / 9).min(BEND_MAX);
+        let stem = if spots().any(|spot| spot.block.is_some()) { STEM } else { 0 };
+        let top = bands.last().map_or(MARGIN - stem, |last| last.bottom + bend);
+        let height = spots().map(|spot| spot.height).max().unwrap_or(0);
+        bands.push(Band { top, bottom: top + height + 2 * stem });
+    }
+    bands
+}
+
+/// The end of an arrow at a box.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Port {
+    arrow: usize,
+    block: usize,
+}
+
+/// The horizontal positions of the ends of arrows: in the order of the spots that they lead to, and
+/// as close to those as the box allows.
+fn ports(layers: &Layers) -> BTreeMap<Port, i32> {
+    // For each box and adjacent layer, the positions of the spots there with their arrows.
+    let mut edges: BTreeMap<(usize, usize), Vec<(i32, usize)>> = BTreeMap::new();
+    for (arrow, way) in layers.ways.iter().enumerate() {
+        let mut add = |block: usize, next: usize| {
+            edges.entry((block, layers[next].layer)).or_default().push((layers[next].x, arrow));
+        };
+        if let ([top, second, ..], [.., previous, bottom]) = (&way.spots[..], &way.spots[..]) {
+            add(*top, *second);
+            add(*bottom, *previous);
+        }
+    }
+    let mut ports = BTreeMap::new();
+    for ((block, _), mut ends) in edges {
+        ends.sort_unstable();
+        let Room { min, max } = Room::of_ports(layers, block);
+        let wish =
+            |(x, _): &(i32, usize)| Wish { x: *x.clamp(&min, &max), weight: 1, distance: PORT };
+        let places = apart(&ends.iter().map(wish).collect::<Vec<_>>());
+        let last = ends.len() as i32 - 1;
+        for ((at, (_, arrow)), x) in (0..).zip(ends).zip(places) {
+            ports.insert(Port { arrow, block }, x.clamp(min + at * PORT, max - (last - at) * PORT));
+        }
+    }
+    ports
+}
+
+/// Layers with all their coordinates.
+struct Placed<'a> {
+    layers: &'a Layers,
+    bands: Vec<Band>,
+    ports: BTreeMap<Port, i32>,
+}
+
+impl Placed<'_> {
+    fn band(&self, spot: usize) -> Band {
+        *self.bands.get(self.layers[spot].layer).expect("each layer has a band")
+    }
+
+    /// The upper edge of something of a height that is centred in the layer of a spot.
+    fn centred(&self, spot: usize, height: i32) -> i32 {
+        let Band { top, bottom } = self.band(spot);
+        (top + bottom - height) / 2
+    }
+
+    fn frame(&self, spot: usize) -> Frame {
+        let size = self.layers[spot].block.expect("the first spots are boxes");
+        let x = self.layers[spot].x - size.width / 2;
+        Frame { corner: Point { x, y: self.centred(spot, size.height) }, size }
+    }
+
+    fn route(&self, number: usize, arrow: &Arrow, way: &Way) -> Route {
+        let height = sizes::label(&arrow.labels).height;
+        let [top, inner @ .., bottom] = &way.spots[..] else {
+            let Frame { corner, size } = self.frame(arrow.from);
+            let x = corner.x + size.width;
+            let y = corner.y + size.height / 2;
+            let corner = Point { x: x + LOOP + BESIDE, y: self.centred(arrow.from, height) };
+            return Route {
+                points: vec![Point { x, y: y - LOOP_END }, Point { x, y: y + LOOP_END }],
+                label: Some(Label { corner, is_left: false }),
+            };
+        };
+        let port = |block: usize| {
+            *self.ports.get(&Port { arrow: number, block }).expect("each end has a port")
+        };
+        let mut points = Vec::new();
+        let mut descend = |x: i32, Band { top, bottom }| {
+            points.extend([Point { x, y: top }, Point { x, y: bottom }]);
+        };
+        let Frame { corner, size } = self.frame(*top);
+        descend(port(*top), Band { top: corner.y + size.height, ..self.band(*top) });
+        inner.iter().for_each(|spot| descend(self.layers[*spot].x, self.band(*spot)));
+        descend(port(*bottom), Band { bottom: self.frame(*bottom).corner.y, ..self.band(*bottom) });
+        if *top != arrow.from {
+            points.reverse();
+        }
+        let label = way.label.map(|spot| {
+            let is_left = self.layers[spot].left > 0;
+            let x = self.layers[spot].x + if is_left { -BESIDE } else { BESIDE };
+            Label { corner: Point { x, y: self.centred(spot, height) }, is_left }
+        });
+        Route { points, label }
+    }
+}

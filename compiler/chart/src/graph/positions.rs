@@ -1,0 +1,170 @@
+//! Computes the horizontal positions of ordered spots, so that arrows are short and straight.
+
+use super::layers::{Layers, Way};
+use super::sizes::{GAP, PORT};
+
+/// How much more the length of an arrow counts between two of its own spots than at a box.
+const INNER_WEIGHT: i64 = 4;
+
+/// Something that is to be placed on a line, behind its predecessor.
+pub struct Wish {
+    /// Its preferred position.
+    pub x: i32,
+    /// The weight of its distance from there.
+    pub weight: i64,
+    /// Its least distance from its predecessor.
+    pub distance: i32,
+}
+
+/// The positions that minimise the weighted sum of squared distances from the preferred ones: an
+/// isotonic regression, in which neighbours that would be too close move as one group.
+pub fn apart(wishes: &[Wish]) -> Vec<i32> {
+    struct Group {
+        /// The weighted sum of the positions that its members prefer for the start of the line.
+        sum: i64,
+        weight: i64,
+        count: usize,
+    }
+    let start = |group: &Group| (group.sum + group.weight / 2).div_euclid(group.weight);
+    let mut offsets = Vec::new();
+    let mut groups: Vec<Group> = Vec::new();
+    for Wish { x, weight, distance } in wishes {
+        let offset = offsets.last().map_or(0, |last| last + distance);
+        offsets.push(offset);
+        let mut group = Group { sum: i64::from(x - offset) * weight, weight: *weight, count: 1 };
+        while let Some(last) = groups.pop_if(|last| start(last) >= start(&group)) {
+            group.sum += last.sum;
+            group.weight += last.weight;
+            group.count += last.count;
+        }
+        groups.push(group);
+    }
+    let starts = groups.iter().flat_map(|group| std::iter::repeat_n(start(group), group.count));
+    starts.zip(offsets).map(|(start, offset)| start as i32 + offset).collect()
+}
+
+/// Sets the horizontal positions of all spots. Before, `x` is the index of a spot in its layer.
+pub fn position(layers: &mut Layers) {
+    choose_sides(layers);
+    let rows = layers.rows.clone();
+    let mut neighbours = vec![Neighbours::default(); layers.spots.len()];
+    for row in &rows {
+        for (left, right) in row.iter().zip(row.iter().skip(1)) {
+            neighbours.get_mut(*left).into_iter().for_each(|own| own.right = Some(*right));
+            neighbours.get_mut(*right).into_iter().for_each(|own| own.left = Some(*left));
+        }
+    }
+    layers.spots.iter_mut().for_each(|spot| spot.x = 0);
+    for _ in 0..layers.sweeps() {
+        rows.iter().chain(rows.iter().rev()).for_each(|row| balance(layers, row));
+    }
+    let ways = std::mem::take(&mut layers.ways);
+    // An arrow that has moved may have made room for an earlier one.
+    ways.iter().chain(ways.iter().rev()).for_each(|way| straighten(layers, way, &neighbours));
+    layers.ways = ways;
+}
+
+/// Moves labels to the left of their arrows where that brings arrows closer together: that of the
+/// first arrow of a layer, and that of the first of two arrows between the same boxes.
+fn choose_sides(layers: &mut Layers) {
+    let mut ends = vec![None; layers.spots.len()];
+    for way in &layers.ways {
+        for spot in way.spots.iter().filter(|spot| layers[**spot].block.is_none()) {
+            let own = way.spots.first().copied().zip(way.spots.last().copied());
+            ends.get_mut(*spot).into_iter().for_each(|ends| *ends = own);
+        }
+    }
+    for row in layers.rows.clone() {
+        for (spot, next) in row.iter().zip(row.iter().skip(1)) {
+            let is_pair = ends.get(*spot) == ends.get(*next);
+            let spot = &mut layers[*spot];
+            if spot.block.is_none() && (spot.x == 0 || is_pair) {
+                std::mem::swap(&mut spot.left, &mut spot.right);
+            }
+        }
+    }
+}
+
+/// Moves the spots of a layer as close to the spots that they are joined to as they can be.
+fn balance(layers: &mut Layers, row: &[usize]) {
+    let mut wishes = Vec::new();
+    let mut behind = 0;
+    for spot in row.iter().map(|spot| &layers[*spot]) {
+        let mut sum = 0;
+        let mut total = 0;
+        for other in spot.above.iter().chain(&spot.below).map(|other| &layers[*other]) {
+            let is_inner = spot.block.is_none() && other.block.is_none();
+            let weight = if is_inner { INNER_WEIGHT } else { 1 };
+            sum += weight * i64::from(other.x);
+            total += weight;
+        }
+        let weight = total.max(1);
+        let x = (sum + weight / 2).div_euclid(weight) as i32;
+        wishes.push(Wish { x, weight, distance: behind + GAP + spot.left });
+        behind = spot.right;
+    }
+    row.iter().zip(apart(&wishes)).for_each(|(spot, x)| layers[*spot].x = x);
+}
+
+/// The spots beside one in its layer.
+#[derive(Clone, Copy, Default)]
+struct Neighbours {
+    left: Option<usize>,
+    right: Option<usize>,
+}
+
+/// A range of horizontal positions, with both ends.
+#[derive(Clone, Copy)]
+pub struct Room {
+    /// The least position.
+    pub min: i32,
+    /// The greatest position.
+    pub max: i32,
+}
+
+impl Room {
+    const ANY: Self = Self { min: i32::MIN, max: i32::MAX };
+
+    /// The positions at which arrows can meet the box of a spot.
+    pub fn of_ports(layers: &Layers, spot: usize) -> Self {
+        let spot = &layers[spot];
+        let reach = spot.block.map_or(0, |size| size.width / 2 - PORT);
+        Self { min: spot.x - reach, max: spot.x + reach }
+    }
+
+    fn shared(self, other: Self) -> Option<Self> {
+        let shared = Self { min: self.min.max(other.min), max: self.max.min(other.max) };
+        (shared.min <= shared.max).then_some(shared)
+    }
+}
+
+/// Gives consecutive spots of an arrow one position where their neighbours leave room, if possible
+/// one at which the arrow meets its boxes without a bend.
+fn straighten(layers: &mut Layers, way: &Way, neighbours: &[Neighbours]) {
+    let [top, inner @ .., bottom] = &way.spots[..] else { return };
+    let mut rest = inner;
+    while let Some(first) = rest.first() {
+        let mut room = Room::ANY;
+        let mut count = 0;
+        for spot in rest {
+            let Neighbours { left, right } = neighbours.get(*spot).copied().unwrap_or_default();
+            let spot = &layers[*spot];
+            let min = left.map_or(i32::MIN, |it| layers[it].x + layers[it].right + GAP + spot.left);
+            let max =
+                right.map_or(i32::MAX, |it| layers[it].x - layers[it].left - GAP - spot.right);
+            let Some(shared) = room.shared(Room { min, max }) else { break };
+            room = shared;
+            count += 1;
+        }
+        let (run, behind) = rest.split_at(count.max(1));
+        let ends =
+            [(rest.len() == inner.len()).then_some(top), behind.is_empty().then_some(bottom)];
+        for end in ends.into_iter().flatten() {
+            room = room.shared(Room::of_ports(layers, *end)).unwrap_or(room);
+        }
+        let middle = run.get(run.len() / 2).unwrap_or(first);
+        let x = layers[*middle].x.clamp(room.min, room.max);
+        run.iter().for_each(|spot| layers[*spot].x = x);
+        rest = behind;
+    }
+}

@@ -1,0 +1,74 @@
+//! A dependence analysis that finds the variables that matter at some locations.
+//!
+//! A variable that several roles share may be updated at all locations, also at those where nothing
+//! reads it. It is *relevant* if a message, a spawned machine or the end of the machine depends on
+//! it, through data or through conditions.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use evc_ir::{Expr, ExprKind, LocalId, Machine, Stmt, StmtKind, VarId, visit};
+
+use crate::roles::Known;
+
+/// The relevant variables of a machine at the locations where some conditions are known.
+pub fn relevant(machine: &Machine, known: &Known<'_>) -> BTreeSet<VarId> {
+    let mut walk = Walk { known, locals: BTreeMap::new(), vars: BTreeMap::new(), left: Vec::new() };
+    for action in &machine.actions {
+        walk.locals.clear();
+        let mut context = BTreeSet::new();
+        action.guard.iter().for_each(|guard| walk.reads(guard, &mut context));
+        walk.block(&action.body, &context);
+    }
+    let mut relevant = BTreeSet::new();
+    while let Some(var) = walk.left.pop() {
+        if relevant.insert(var) {
+            walk.left.extend(walk.vars.get(&var).into_iter().flatten());
+        }
+    }
+    relevant
+}
+
+struct Walk<'a> {
+    known: &'a Known<'a>,
+    /// The variables on which each local of the action depends.
+    locals: BTreeMap<LocalId, BTreeSet<VarId>>,
+    /// The variables on which the updates of each variable depend.
+    vars: BTreeMap<VarId, BTreeSet<VarId>>,
+    /// The variables on which other effects depend.
+    left: Vec<VarId>,
+}
+
+impl Walk<'_> {
+    /// Visits a block that runs depending on the variables of `context`.
+    fn block(&mut self, block: &[Stmt], context: &BTreeSet<VarId>) {
+        for stmt in block {
+            let mut reads = context.clone();
+            visit::exprs(stmt).into_iter().for_each(|expr| self.reads(expr, &mut reads));
+            for pat in visit::stmt_patterns(stmt) {
+                visit::bound(pat, &mut |local| drop(self.locals.insert(local, reads.clone())));
+            }
+            match &stmt.kind {
+                StmtKind::If(condition, yes, no) if let Some(holds) = (self.known)(condition) => {
+                    self.block(if holds { yes } else { no }, context);
+                }
+                StmtKind::Let(..) | StmtKind::If(..) | StmtKind::Case(..) | StmtKind::For(..) => {
+                    visit::blocks(stmt).into_iter().for_each(|inner| self.block(inner, &reads));
+                }
+                StmtKind::Set(var, _) => self.vars.entry(*var).or_default().extend(reads),
+                _ => self.left.extend(reads),
+            }
+        }
+    }
+
+    /// Collects the variables on which an expression depends.
+    fn reads(&self, expr: &Expr, reads: &mut BTreeSet<VarId>) {
+        match &expr.kind {
+            ExprKind::When(var) | ExprKind::After(var) => drop(reads.insert(*var)),
+            ExprKind::Local(local) => reads.extend(self.locals.get(local).into_iter().flatten()),
+            ExprKind::If(condition, yes, no) if let Some(holds) = (self.known)(condition) => {
+                self.reads(if holds { yes } else { no }, reads);
+            }
+            _ => visit::parts(expr).into_iter().for_each(|part| self.reads(part, reads)),
+        }
+    }
+}

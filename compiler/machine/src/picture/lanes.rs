@@ -1,0 +1,68 @@
+//! Lanes: the horizontal lines above a row on which arrows pass columns.
+
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
+/// The arrows that may share a lane: those for one kind of message to one state, from one side.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Traffic<'a> {
+    /// The row of the state.
+    pub row: usize,
+    /// Its column.
+    pub column: usize,
+    /// Whether the arrows come from the left.
+    pub is_from_left: bool,
+    /// The kind of message.
+    pub message: &'a str,
+}
+
+impl<'a> Traffic<'a> {
+    /// The traffic of an arrow from a column to a place; `None` if it passes no column.
+    pub fn of(from: usize, (row, column): (usize, usize), message: &'a str) -> Option<Self> {
+        let traffic = Self { row, column, is_from_left: from < column, message };
+        (from.abs_diff(column) > 1).then_some(traffic)
+    }
+}
+
+/// The lanes of all rows.
+#[derive(Default)]
+pub struct Lanes<'a> {
+    numbers: BTreeMap<Traffic<'a>, usize>,
+    counts: BTreeMap<usize, usize>,
+}
+
+impl<'a> Lanes<'a> {
+    /// Assigns lanes to arrows, each given by its traffic and the column of its start.
+    pub fn of(arrows: impl Iterator<Item = (Traffic<'a>, usize)>) -> Self {
+        let mut spans: BTreeMap<Traffic<'a>, RangeInclusive<usize>> = BTreeMap::new();
+        for (traffic, from) in arrows {
+            let span = spans.entry(traffic).or_insert(traffic.column..=traffic.column);
+            *span = from.min(*span.start())..=from.max(*span.end());
+        }
+        let mut spans: Vec<_> = spans.into_iter().collect();
+        spans.sort_by_key(|(_, span)| *span.start());
+        // For each row and lane, the last column that is taken.
+        let mut taken: BTreeMap<usize, Vec<usize>> = BTreeMap::new();
+        let mut numbers = BTreeMap::new();
+        for (traffic, span) in spans {
+            let ends = taken.entry(traffic.row).or_default();
+            let number = ends.iter().position(|end| end <= span.start()).unwrap_or(ends.len());
+            match ends.get_mut(number) {
+                Some(end) => *end = *span.end(),
+                None => ends.push(*span.end()),
+            }
+            numbers.insert(traffic, number);
+        }
+        Self { numbers, counts: taken.into_iter().map(|(row, ends)| (row, ends.len())).collect() }
+    }
+
+    /// The number of the lane of some arrows, from the row upwards.
+    pub fn number(&self, traffic: Traffic<'a>) -> usize {
+        *self.numbers.get(&traffic).expect("all arrows have been given")
+    }
+
+    /// The number of lanes above a row.
+    pub fn count(&self, row: usize) -> usize {
+        self.counts.get(&row).copied().unwrap_or(0)
+    }
+}
