@@ -388,6 +388,10 @@ impl Infer {
         let before = self.diagnostics.len();
         let written = argument;
         let argument = self.check(argument, from, &reason);
+        if matches!(function.kind, ExprKind::Builtin(Builtin::Not)) && self.is_logical(&argument) {
+            let kind = ExprKind::Apply(function.into(), argument.into());
+            return self.boolean(before, Expr { kind, ty: to, span });
+        }
         self.explain_argument(before, &function, (written, &argument));
         if self.is_misfit(before, &argument, to) {
             // The resulting types of the other arguments are meaningless.
@@ -478,10 +482,11 @@ impl Infer {
                 return self.logic(span, connective, left, right);
             }
         };
+        let before = self.diagnostics.len();
         let left = self.check_bool(left, "an operand of a boolean operator is a `Bool`");
         let right = self.check_bool(right, "an operand of a boolean operator is a `Bool`");
         let ty = self.atom(Con::Bool);
-        Expr { kind: build(left.into(), right.into()), ty, span }
+        self.boolean(before, Expr { kind: build(left.into(), right.into()), ty, span })
     }
 
     /// A function whose argument has a type, for a given reason.

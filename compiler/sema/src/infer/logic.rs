@@ -3,12 +3,12 @@
 //! A proposition has no value at run time; a `Bool` is converted to the proposition that it is
 //! true. Both are accepted in propositional positions only.
 
-use evc_base::Span;
+use evc_base::{Span, codes};
 use evc_syntax::ast::{self, Connective, Quantifier};
 
 use super::{Infer, Reason};
 use crate::hir::{Builtin, Expr, ExprKind};
-use crate::problems;
+use crate::problems::{self, BooleanOperator};
 use crate::ty::{Con, View};
 
 impl Infer {
@@ -107,6 +107,39 @@ impl Infer {
         self.as_proposition(found)
     }
 
+    /// Whether an expression is a proposition that no `Bool` can replace, unlike `a = 1 /\ b = 2`.
+    pub(super) fn is_logical(&self, expr: &Expr) -> bool {
+        match &expr.kind {
+            ExprKind::Holds(_) | ExprKind::Error => false,
+            ExprKind::Logic(_, left, right) => self.is_logical(left) || self.is_logical(right),
+            ExprKind::Apply(_, operand) if names_negation(expr) => self.is_logical(operand),
+            _ => matches!(self.hir.types.view(expr.ty), View::Con(Con::Prop, _)),
+        }
+    }
+
+    /// An application of `!`, `&` or `or`. If an operand can only be a proposition, the mistake is
+    /// the operator: its error replaces those of the operands since the number of diagnostics was
+    /// `before`, and the result is a proposition.
+    pub(super) fn boolean(&mut self, before: usize, expr: Expr) -> Expr {
+        let (operator, operands) = match &expr.kind {
+            ExprKind::And(left, right) => (BooleanOperator::And, vec![left, right]),
+            ExprKind::Or(left, right) => (BooleanOperator::Or, vec![left, right]),
+            ExprKind::Apply(not, operand) => (BooleanOperator::Not(not.span), vec![operand]),
+            _ => return expr,
+        };
+        let Some(logical) = operands.iter().find(|operand| self.is_logical(operand)) else {
+            return expr;
+        };
+        let is_prop = |ty| matches!(self.hir.types.view(ty), View::Con(Con::Prop, _));
+        let propositions = operands.iter().filter(|operand| is_prop(operand.ty));
+        let places: Vec<Span> = propositions.map(|operand| operand.span).collect();
+        let mut since = self.diagnostics.split_off(before);
+        since.retain(|it| it.code != codes::TYPE_MISMATCH || !places.contains(&it.primary.span));
+        self.diagnostics.extend(since);
+        self.report(problems::boolean_of_proposition(operator, expr.span, logical.span));
+        Expr { ty: self.atom(Con::Prop), ..expr }
+    }
+
     /// Reports a proposition where a `Bool` is needed, if the expression is one.
     pub(super) fn is_misplaced(&mut self, expr: &ast::Expr, found: &Expr, reason: &Reason) -> bool {
         if !matches!(self.hir.types.view(found.ty), View::Con(Con::Prop, _)) {
@@ -125,6 +158,7 @@ impl Infer {
                 "only a property can mention events"
             }
             _ if names_negation(found) => "write `!` instead of `not`",
+            _ if is_boolean(found) => "only a property can use propositions",
             _ => "combine conditions with `&`, `or` and `!`",
         };
         self.report(problems::proposition_as_condition(expr.span, self.in_words(reason), help));
@@ -136,4 +170,12 @@ impl Infer {
 fn names_negation(expr: &Expr) -> bool {
     matches!(&expr.kind, ExprKind::Apply(function, _)
         if matches!(function.kind, ExprKind::Builtin(Builtin::Negation)))
+}
+
+/// Whether an expression is an application of `!`, `&` or `or`.
+fn is_boolean(expr: &Expr) -> bool {
+    match &expr.kind {
+        ExprKind::Apply(function, _) => matches!(function.kind, ExprKind::Builtin(Builtin::Not)),
+        kind => matches!(kind, ExprKind::And(..) | ExprKind::Or(..)),
+    }
 }

@@ -327,6 +327,37 @@ pub fn not_a_proposition(span: Span, found: &str, help: &str) -> Diagnostic {
         .help(help)
 }
 
+/// An operator of `Bool`.
+#[derive(Clone, Copy, Debug)]
+pub enum BooleanOperator {
+    /// `!`, with its place.
+    Not(Span),
+    /// `&`
+    And,
+    /// `or`
+    Or,
+}
+
+/// An operator of `Bool` that is applied to a proposition.
+pub fn boolean_of_proposition(operator: BooleanOperator, whole: Span, operand: Span) -> Diagnostic {
+    let error = |span: Span, wrong: &str, right: &str| {
+        let title = format!("`{wrong}` does not apply to propositions");
+        Diagnostic::error(codes::NOT_A_PROPOSITION, span, title)
+            .here(format!("`{wrong}` is an operator of `Bool`"))
+            .label(operand, "this is a proposition")
+            .expected("`Bool`", "`Prop`")
+            .help(format!("write `{right}` instead of `{wrong}`"))
+    };
+    match operator {
+        BooleanOperator::Not(sign) if sign.end == operand.start => {
+            error(sign, "!", "not").instead("not ")
+        }
+        BooleanOperator::Not(sign) => error(sign, "!", "not").instead("not"),
+        BooleanOperator::And => error(whole, "&", "/\\"),
+        BooleanOperator::Or => error(whole, "or", "\\/"),
+    }
+}
+
 /// `not` of a `Bool`.
 pub fn not_of_bool(span: Span, argument: Span) -> Diagnostic {
     Diagnostic::error(codes::NOT_A_PROPOSITION, argument, "`not` takes a proposition")

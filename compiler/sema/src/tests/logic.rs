@@ -404,3 +404,49 @@ fn observations_2() {
     "#]],
     );
 }
+
+/// If an operand can only be a proposition, the mistake is the operator.
+#[test]
+fn operators_of_bool_on_propositions() {
+    check_errors(
+        &above(
+            "let a = !(exists e : Event. m'base observes 1 @ e) ;;
+let c e = !(m'base observes 1 @ e /\\ m'base observes 2 @ e) ;;
+let d = forall e : Event. !(m'base observes 1 @ e & m'base observes 2 @ e) ;;
+let f x = x = 1 or a ;;
+let g = not a /\\ f 1 ;;",
+        ),
+        expect![[r#"
+            error[EV0214]: `!` does not apply to propositions
+              2:9 `!` `!` is an operator of `Bool`
+              2:10 `(exists e : Event. m'base observes 1 @ e)` this is a proposition
+              = expected `Bool`
+              =    found `Prop`
+              help: write `not` instead of `!`
+            error[EV0214]: `!` does not apply to propositions
+              3:11 `!` `!` is an operator of `Bool`
+              3:12 `(m'base observes 1 @ e /\ m'base observes 2 @ e)` this is a proposition
+              = expected `Bool`
+              =    found `Prop`
+              help: write `not` instead of `!`
+            error[EV0214]: `&` does not apply to propositions
+              4:28 `(m'base observes 1 @ e & m'base observes 2 @ e)` `&` is an operator of `Bool`
+              4:29 `m'base observes 1 @ e` this is a proposition
+              = expected `Bool`
+              =    found `Prop`
+              help: write `/\` instead of `&`
+            error[EV0214]: `!` does not apply to propositions
+              4:27 `!` `!` is an operator of `Bool`
+              4:28 `(m'base observes 1 @ e & m'base observes 2 @ e)` this is a proposition
+              = expected `Bool`
+              =    found `Prop`
+              help: write `not` instead of `!`
+            error[EV0214]: `or` does not apply to propositions
+              5:11 `x = 1 or a` `or` is an operator of `Bool`
+              5:20 `a` this is a proposition
+              = expected `Bool`
+              =    found `Prop`
+              help: write `\/` instead of `or`
+        "#]],
+    );
+}

@@ -140,8 +140,9 @@ fn messages_that_nobody_sends_or_receives() {
          output never : Int
          class Ask = (\\slf. \\n. {lost'send slf n}) o ask'base ;;
          class Pass = (\\slf. \\n. {answer'send client n}) o pass'base ;;
+         class Silent = silent'base ;;
+         export Silent
          main Ask || Pass
-         invariant i on n in silent'base == n > 0 ;;
          invariant j on n in never'base == n > 0 ;;",
         expect![[r#"
             warning[EV0304]: the input `silent` is never received
@@ -158,6 +159,24 @@ fn messages_that_nobody_sends_or_receives() {
               help: send it with `never'send`, or remove it
         "#]],
     );
+}
+
+#[test]
+fn a_message_that_a_claim_observes_needs_no_handler() {
+    for claim in [
+        "invariant positive on n in copy'base == n > 0 ;;",
+        "class Value = State (\\slf. 0, \\slf. \\n. \\v. n + v, copy'base) ;;
+         convergence agree on a and b in Value == a = b ;;",
+        "let arrives = exists e : Event. copy'base observes 1 @ e ;; guarantee arrives",
+    ] {
+        silent(&format!(
+            "parameter nodes : Loc Bag
+             input write : Int
+             internal copy : Int
+             {claim}
+             main ((\\slf. \\n. copy'broadcast nodes n) o write'base) @ nodes"
+        ));
+    }
 }
 
 #[test]

@@ -11,7 +11,8 @@ use crate::hir::{Component, DefId, Direction, Expr, ExprKind, Hir, MessageId};
 use crate::problems;
 
 /// Compares the messages that the main class sends and receives with the declarations. Unused
-/// definitions count too, because they are reported themselves.
+/// definitions count too, because they are reported themselves. A message that a claim observes has
+/// a purpose without a class that handles it.
 pub(super) fn check(hir: &Hir, mentions: &Mentions) -> Vec<Diagnostic> {
     let Some(main) = &hir.main else { return Vec::new() };
     let mut traffic = Traffic::default();
@@ -19,6 +20,7 @@ pub(super) fn check(hir: &Hir, mentions: &Mentions) -> Vec<Diagnostic> {
     hir.enables.iter().for_each(|enable| traffic.expr(hir, &enable.class));
     let unused = own_defs(hir).filter(|(id, _)| !mentions.defs.contains(id));
     unused.for_each(|(_, def)| traffic.expr(hir, &def.body));
+    let observed = observed(hir);
     let messages = hir.messages.iter().enumerate();
     let ignored = messages.clone().filter_map(|(at, message)| {
         let base = traffic.unsigned_reading(MessageId(at as u32))?;
@@ -29,7 +31,8 @@ pub(super) fn check(hir: &Hir, mentions: &Mentions) -> Vec<Diagnostic> {
         .filter(|(_, message)| message.include.is_none())
         .filter_map(|(at, message)| {
             let id = MessageId(at as u32);
-            let (sent, received) = (traffic.sent.contains(&id), traffic.received.contains(&id));
+            let sent = traffic.sent.contains(&id);
+            let received = traffic.received.contains(&id) || observed.contains(&id);
             if message.direction == Direction::Action {
                 return action(hir, mentions, id);
             }
@@ -46,6 +49,20 @@ pub(super) fn check(hir: &Hir, mentions: &Mentions) -> Vec<Diagnostic> {
         })
         .chain(ignored)
         .collect()
+}
+
+/// The messages whose receipt a claim observes.
+fn observed(hir: &Hir) -> BTreeSet<MessageId> {
+    let properties = hir.properties.iter().flat_map(|property| {
+        let with = property.with.iter().map(|with| &with.class);
+        [&property.class, &property.body].into_iter().chain(with)
+    });
+    let steps = hir.refinements.iter().flat_map(|refinement| &refinement.steps);
+    let mut traffic = Traffic::default();
+    for claim in properties.chain(&hir.guarantees).chain(steps.map(|step| &step.class)) {
+        traffic.expr(hir, claim);
+    }
+    traffic.received
 }
 
 /// Reports an action that happens without effect, or never.
