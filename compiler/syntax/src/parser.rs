@@ -256,8 +256,12 @@ impl<'s> Session<'s> {
         self.failed_at = at;
         // A reserved word in the place of a name begins no declaration, unless it starts a line.
         let named = failure.expected.iter().any(|terminal| terminal == "\"NAME\"");
-        let next =
-            self.synchronise(begin, if named && !self.begins_line(at) { at + 1 } else { at });
+        let is_name = named && !self.begins_line(at);
+        let mut next = self.synchronise(begin, if is_name { at + 1 } else { at });
+        // The uses of such a name in brackets are the same mistake.
+        while is_name && self.token(next) == self.token(at) && self.is_enclosed(next) {
+            next = self.synchronise(begin, next + 1);
+        }
         let skipped = self.tokens.get(begin..next).unwrap_or_default();
         if let (Some(first), Some(last)) = (skipped.first(), skipped.last()) {
             self.builder.part(first.0, PartKind::Item(ItemKind::Error), last.2);
@@ -344,6 +348,25 @@ impl<'s> Session<'s> {
         contextual::begins_line(self.text, &self.tokens, at)
     }
 
+    /// Whether a bracket that is open at a token is closed before the next `;;`, and before the
+    /// next line that is not indented.
+    fn is_enclosed(&self, at: usize) -> bool {
+        let mut depth = 0_usize;
+        for (at, (_, token, _)) in self.tokens.iter().enumerate().skip(at) {
+            match token {
+                Token::CloseParen | Token::CloseBracket | Token::CloseBrace if depth == 0 => {
+                    return true;
+                }
+                Token::CloseParen | Token::CloseBracket | Token::CloseBrace => depth -= 1,
+                _ if self.begins_line(at) => return false,
+                Token::Semicolon if self.token(at + 1) == Some(Token::Semicolon) => return false,
+                Token::OpenParen | Token::OpenBracket | Token::OpenBrace => depth += 1,
+                _ => {}
+            }
+        }
+        false
+    }
+
     /// Whether a declaration can begin after the documentation comments at `at`.
     fn declaration_follows(&self, at: usize) -> bool {
         let after = self.tokens.get(at..).unwrap_or_default().iter();
@@ -379,6 +402,7 @@ impl<'s> Session<'s> {
             complete: self.tokens.get(complete.clone()).unwrap_or_default(),
             before: self.tokens.get(complete.end..failure.at).unwrap_or_default(),
             found,
+            is_enclosed: self.is_enclosed(failure.at),
             next: self.token(failure.at + 1),
             begins_line: self.begins_line(failure.at),
             span: &|l, r| self.builder.span(l, r),

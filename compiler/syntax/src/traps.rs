@@ -86,6 +86,8 @@ pub(crate) struct Scene<'a, 's> {
     pub(crate) before: &'a [Spanned<'s>],
     /// The invalid token; `None` at the end of the text.
     pub(crate) found: Option<Spanned<'s>>,
+    /// Whether its declaration closes the innermost bracket around it.
+    pub(crate) is_enclosed: bool,
     /// The token after it.
     pub(crate) next: Option<Token<'s>>,
     /// Whether the invalid token is the first on its line and not indented.
@@ -193,7 +195,7 @@ pub(crate) fn explain(scene: &Scene<'_, '_>, failure: &Failure) -> Diagnostic {
             token.begins_declaration() || token == Token::Semicolon && scene.beside_semicolon()
         }
     };
-    if let Some(bracket) = open.last().filter(|_| ended) {
+    if let Some(bracket) = open.last().filter(|_| ended && !scene.is_enclosed) {
         let opening = scene.slice(bracket);
         let closing = match opening {
             "(" => ")",
@@ -209,8 +211,10 @@ pub(crate) fn explain(scene: &Scene<'_, '_>, failure: &Failure) -> Diagnostic {
     let unexpected = found.trim_start_matches("the name ").trim_start_matches("the ");
     let general = error(format!("unexpected {unexpected}"));
     let naming = phrase.contains("a name") || phrase.contains("a pattern");
+    // The first word of a declaration has no meaning in brackets, so it is meant as a name.
+    let is_operand = ended && scene.is_enclosed && allowed.has("NAME");
     match scene.found {
-        Some(_) if naming && !scene.begins_line && is_word(&found) => {
+        Some(_) if (naming && !scene.begins_line || is_operand) && is_word(&found) => {
             general.help(format!("{found} is a reserved word: choose another name"))
         }
         Some(_) if phrase.contains("the end") || phrase.contains("a declaration") => {

@@ -359,3 +359,60 @@ fn documentation_inside() {
         "#]],
     );
 }
+
+/// A word that begins declarations does not end a bracket that is closed behind it.
+#[test]
+fn reserved_words_in_brackets() {
+    super::check_all_errors(
+        &[
+            "let go slf (data, to) = to ;;",
+            "let go slf (to, data) = {moved'send to data} ;;",
+            "let f [first; options] = first ;;",
+            "let f x = {send x (main + 1)} ;;",
+            "let f x = (x,\n  import) ;;",
+            "let f x = (x + 1\ndata D = A of (Int) ;;",
+            "let f x = (x + 1 data D = A of (Int) ;;",
+        ],
+        expect![[r#"
+            let go slf (data, to) = to ;;
+                EV0010 1:13 `data`: unexpected `data`
+                  expected a pattern
+                     found `data`
+                  help: `data` is a reserved word: choose another name
+            let go slf (to, data) = {moved'send to data} ;;
+                EV0010 1:17 `data`: unexpected `data`
+                  expected a pattern
+                     found `data`
+                  help: `data` is a reserved word: choose another name
+            let f [first; options] = first ;;
+                EV0010 1:15 `options`: unexpected `options`
+                  expected a pattern
+                     found `options`
+                  help: `options` is a reserved word: choose another name
+            let f x = {send x (main + 1)} ;;
+                EV0010 1:20 `main`: unexpected `main`
+                  expected an expression
+                     found `main`
+                  help: `main` is a reserved word: choose another name
+            let f x = (x,
+              import) ;;
+                EV0010 2:3 `import`: unexpected `import`
+                  expected an expression
+                     found `import`
+                  help: `import` is a reserved word: choose another name
+            let f x = (x + 1
+            data D = A of (Int) ;;
+                EV0010 2:1 `data`: `(` is not closed
+                  1:11 opened here
+                  expected `)` or `,`
+                     found `data`
+                  help: write `)` before `data`
+            let f x = (x + 1 data D = A of (Int) ;;
+                EV0010 1:18 `data`: `(` is not closed
+                  1:11 opened here
+                  expected `)` or `,`
+                     found `data`
+                  help: write `)` before `data`
+        "#]],
+    );
+}
