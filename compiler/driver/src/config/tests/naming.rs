@@ -70,13 +70,11 @@ fn reserved_words_are_no_locations() {
     check_config(
         &with_names(&["data", "main"], "{data; main}"),
         expect![[r#"
-        error[EV0010]: `{` is not closed
+        error[EV0010]: unexpected `data`
           ┌─ c.toml:5:13
           │
         5 │ nodes = '''{data; main}'''
-          │            -^^^^
-          │            │
-          │            opened here
+          │             ^^^^
           │
           = expected an expression
                found `data`
