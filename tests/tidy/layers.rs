@@ -116,6 +116,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("leader-ring-node", &["evc-runtime", "evc-net", "evc-build"]),
     ("two-thirds-node", &["evc-runtime", "evc-net", "evc-build"]),
     ("paxos-node", &["evc-runtime", "evc-net", "evc-build"]),
+    ("raft-node", &["evc-runtime", "evc-net", "evc-build"]),
     ("aneris-node", &["evc-runtime", "evc-net", "evc-build"]),
     ("commit-node", &["evc-runtime", "evc-net", "evc-build"]),
     ("kv", &["evc-runtime", "evc-net", "evc-build"]),

@@ -42,6 +42,8 @@ mod pbft;
 mod pictures;
 #[path = "cli/projects.rs"]
 mod projects;
+#[path = "cli/raft.rs"]
+mod raft;
 #[path = "cli/reach.rs"]
 mod reach;
 #[path = "cli/reasons.rs"]
