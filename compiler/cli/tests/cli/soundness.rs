@@ -542,3 +542,20 @@ fn a_read_without_a_broadcast_is_not_linearizable() {
     assert_eq!(verdict("sim", "kv", &runs), "guarantee atomic: held in 50");
     assert_eq!(verdict("sim", "kv-stale", &runs), "guarantee atomic: violated");
 }
+
+#[test]
+fn a_claim_that_is_given_up_after_its_violation_still_gets_its_counterexample() {
+    let text = r"input go : Int
+        output out : Int
+        internal z : Int
+        class Go = (\slf. \n. {out''send 10 ann n; out'send bob 0; out''send 10 ann n}) o go'base ;;
+        class Z = (\slf. \n. {out''send 10 bob n}) o z'base ;;
+        let ordered = forall e1 e2 : Event. forall x y : Int.
+          out'base observes x @ e1 /\ out'base observes y @ e2
+          => e1 = e2 \/ e1 before e2 \/ e2 before e1 ;;
+        guarantee ordered
+        main (Go || Z) @ {a; b}";
+    let protocol = Protocol::new("given-up", text, &["b go 1", "b go 2"]);
+    let (status, _, last) = protocol.verify("--byzantine b --links fifo --lies 1");
+    assert_eq!((status, last.as_str()), (Some(1), "violated"));
+}

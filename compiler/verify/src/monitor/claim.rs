@@ -41,6 +41,8 @@ pub(crate) struct MonitoredClaim {
     pub(crate) is_proved: bool,
     /// Whether it is a liveness property that is left to the search for complete runs.
     pub(super) is_postponed: bool,
+    /// Whether some sights are alarms after some residuals.
+    has_alarms: bool,
     /// Why its marks cannot decide it, if so.
     pub(crate) obstacle: Option<Refused>,
 }
@@ -69,6 +71,7 @@ impl MonitoredClaim {
                 sights: BTreeMap::new(),
                 is_proved: false,
                 is_postponed: false,
+                has_alarms: false,
                 obstacle: None,
             };
             own.inspect(Ok(()));
@@ -105,7 +108,10 @@ impl MonitoredClaim {
         // Processes must stay apart if the claim can tell them apart, whatever is known of it.
         let is_local = self.violation.goal == Goal::Prefix;
         if !is_local && !self.is_open() && (!self.is_proved || self.applies()) {
-            return None;
+            // A search may have found an alarm before the claim was given up. The next one looks
+            // for a run to that alarm, and has to see the same.
+            let known = self.has_alarms.then(|| self.known.get(&self.part_of(seen)));
+            return *known??;
         }
         let seen = self.part_of(seen);
         if let Some(known) = self.known.get(&seen) {
@@ -157,6 +163,7 @@ impl MonitoredClaim {
             (_, Truth::Unknown(reason)) if goal == Goal::Complete => Some(reason.clone()),
             _ => None,
         });
+        self.has_alarms = self.violation.all.iter().any(|own| own.now != Truth::False);
         self.obstacle = self.obstacle.take().or(added.err()).or(unknown);
         self.postpone(self.needs_complete_runs());
         self.forget_application();
