@@ -393,9 +393,11 @@ impl Judge<'_> {
             }
             before = &block.info;
             let Some(Kind::Toml(name)) = Kind::of(&block.info) else { continue };
+            // Commands find the configuration that has the name of their specification.
+            let found = format!(" {}\n", name.replace(".toml", ".evml"));
             let uses = |other: &&Block| {
-                other.info == format!("evml run {name}")
-                    || (other.info == "sh" && other.text.contains(&name))
+                let names = other.text.contains(&name) || other.text.contains(&found);
+                other.info == format!("evml run {name}") || (other.info == "sh" && names)
             };
             if !self.page.blocks.iter().any(|other| uses(&other)) {
                 self.wrong(block.line, format!("nothing on this page runs with `{name}`"));

@@ -2,8 +2,10 @@
 
 mod write;
 
+use std::ops::RangeInclusive;
+
 use evc_base::{FileId, Span};
-use evc_config::{Places, Text, Tls, Verify};
+use evc_config::{Failures, Places, Text, Tls, Verify};
 use evc_hir::ty::TyId;
 use evc_hir::{
     Builtin, Expr, ExprKind, Header, Hir, LocalId, Message, MessageId, ParamId, TypeDefId,
@@ -36,6 +38,10 @@ pub struct Configuration {
     pub parameters: Vec<(ParamId, Value)>,
     /// The initial messages, in the order of the file.
     pub messages: Vec<Initial>,
+    /// The clients, in the order of the file.
+    pub clients: Vec<Client>,
+    /// The table `[environment]`.
+    pub environment: Failures,
     /// The table `[tls]`. Without it, connections are not encrypted.
     pub tls: Option<Tls>,
     /// The path of the private keys, if the file sets it.
@@ -44,6 +50,18 @@ pub struct Configuration {
     pub verify: Verify,
     /// For each message that `evc verify` filters, the predicate that its body must satisfy.
     pub only: Vec<(MessageId, Value)>,
+    /// For each message and class of which `evc verify` forgets a part, the function from a value
+    /// to its rounds and to what else is kept of it.
+    pub forget: Vec<(Forgotten, Value)>,
+}
+
+/// Something of which a search forgets a part.
+#[derive(Clone, Debug)]
+pub enum Forgotten {
+    /// The bodies of a message.
+    Message(MessageId),
+    /// The state of the class with this name.
+    Class(SmolStr),
 }
 
 /// A value in a configuration.
@@ -68,8 +86,21 @@ pub struct Initial {
     pub message: Option<(MessageId, Value)>,
     /// Whether it is signed.
     pub signed: bool,
+    /// When it arrives, in milliseconds, if not at the start.
+    pub at: Option<RangeInclusive<u64>>,
     /// Its place in the file.
     pub span: Span,
+}
+
+/// A client, which may send requests at any time.
+#[derive(Clone, Debug)]
+pub struct Client {
+    /// The requests among which it chooses.
+    pub requests: Vec<Initial>,
+    /// The maximum number of requests that it sends; `None` for any number.
+    pub times: Option<u32>,
+    /// When its requests arrive in a simulation, in milliseconds, if the file says so.
+    pub at: Option<RangeInclusive<u64>>,
 }
 
 impl Configuration {

@@ -12,7 +12,9 @@ use evc_ir::System;
 use evc_lower::observe::Observation;
 use evc_syntax::ast::Program;
 
-pub use configuration::{Configuration, Initial, UNRECOGNISED, Value, key, string};
+pub use configuration::{
+    Client, Configuration, Forgotten, Initial, UNRECOGNISED, Value, key, string,
+};
 pub use version::{Novelty, novelties};
 
 /// An analysed source text that has not been lowered.

@@ -3,10 +3,11 @@
 //! A trace contains only events. The actions of the environment and the states of processes are
 //! observed while the world is stepped. They are merged with the trace here, by step number.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use evc_runtime::Loc;
 use evc_runtime::trace::{self, Cause, Happening, Record, Trace};
+use evc_runtime::{Header, Loc, Value};
 
 use crate::columns::{printable, shortened};
 use crate::contrast;
@@ -44,6 +45,29 @@ impl Incident {
     }
 }
 
+/// The incidents of a trace that a chart shows. `first` returns the header and the body of a
+/// message from outside by its number, which the trace has only if the message arrives.
+pub fn incidents(trace: &Trace, first: impl Fn(u64) -> Option<(Header, Value)>) -> Vec<Incident> {
+    let originals = originals(trace);
+    let named = |incident: &trace::Incident| {
+        let Happening::Lost { message, to, cause: None } = incident.happening else { return None };
+        let (header, body) = first(originals.get(&message).copied().unwrap_or(message))?;
+        Some(Incident { step: incident.step, deed: Deed::LostFirst { to, header, body } })
+    };
+    trace.incidents().iter().filter_map(|own| named(own).or_else(|| Incident::of(own))).collect()
+}
+
+/// For the number of each duplicate, that of the message that was sent.
+pub(crate) fn originals(trace: &Trace) -> BTreeMap<u64, u64> {
+    let mut originals = BTreeMap::new();
+    for incident in trace.incidents() {
+        if let Happening::Duplicated { message, copy, .. } = incident.happening {
+            originals.insert(copy, originals.get(&message).copied().unwrap_or(message));
+        }
+    }
+    originals
+}
+
 /// An action of the environment.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Deed {
@@ -53,6 +77,15 @@ pub enum Deed {
         to: Loc,
         /// The send that produced the message; `None` if it came from outside the system.
         cause: Option<Cause>,
+    },
+    /// It lost one copy of a known message from outside the system.
+    LostFirst {
+        /// The destination of the message.
+        to: Loc,
+        /// Its header.
+        header: Header,
+        /// Its body.
+        body: Value,
     },
     /// It stopped the process at this location.
     Crash(Loc),
@@ -173,7 +206,7 @@ impl Journal {
     }
 }
 
-fn shown((name, value): &(String, evc_runtime::Value)) -> (String, String) {
+fn shown((name, value): &(String, Value)) -> (String, String) {
     (printable(name), shortened(&printable(&format!("{value:#}")), STATE_COLUMNS_MAX))
 }
 

@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_base::SourceMap;
+use evc_base::{SourceMap, Span};
 use evc_hir::Hir;
 use evc_interp::Program;
 use evc_ir::{
@@ -51,6 +51,8 @@ struct Named {
     name: String,
     /// The names of its components, if it is a tuple with named components.
     fields: Vec<String>,
+    /// Where it is declared, if it is a variable.
+    span: Option<Span>,
 }
 
 impl Remembered {
@@ -60,6 +62,7 @@ impl Remembered {
         let variables = machine.vars.iter().map(|var| Named {
             name: name(setting.hir, var),
             fields: var.fields.iter().map(ToString::to_string).collect(),
+            span: Some(var.span),
         });
         let mut names: Vec<Named> = variables.collect();
         for group in &machine.groups {
@@ -71,7 +74,7 @@ impl Remembered {
             };
             let is_taken = names.iter().any(|own| own.name == *name);
             let name = if is_taken { &group.name } else { name };
-            names.push(Named { name: name.to_string(), fields: Vec::new() });
+            names.push(Named { name: name.to_string(), fields: Vec::new(), span: None });
         }
         let conditions = Conditions::of(system, machine);
         let (mut own, mut kinds, mut known_kinds) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
@@ -97,6 +100,15 @@ impl Remembered {
     /// specification have an effect. `None` if nothing is known about the location.
     pub fn kind(&self, loc: Loc) -> Option<usize> {
         self.kinds.get(&loc).copied()
+    }
+
+    /// Where the variable with a printed name is declared, unless it stands for sub-processes.
+    pub fn span(&self, name: &str) -> Option<Span> {
+        let is_it = |own: &&Named| {
+            own.name == name
+                || own.fields.iter().any(|field| format!("{}.{field}", own.name) == name)
+        };
+        self.names.iter().find(is_it)?.span
     }
 
     /// The printed form of a process's state.

@@ -13,15 +13,29 @@ pub enum DeliveryConstraint {
     Link(Loc),
     /// At any time after this many milliseconds.
     Later(u64),
+    /// At any time, or never: it is a request of a [client](crate::Client). If the client's
+    /// requests are limited, this is its number, and each of its requests is in flight as often as
+    /// the client may still send one. Otherwise the request stays in flight.
+    Request(Option<u32>),
 }
 
 impl DeliveryConstraint {
+    /// Whether the message has to be delivered in a complete run, unless it is lost.
+    pub fn is_due(self) -> bool {
+        !matches!(self, Self::Again | Self::Request(_))
+    }
+
+    /// Whether the message is a request of a client.
+    pub fn is_request(self) -> bool {
+        matches!(self, Self::Request(_))
+    }
+
     /// The constraint after `ms` milliseconds have passed.
     pub(crate) fn after(self, ms: u64) -> Self {
         match self {
             Self::Later(left) if left > ms => Self::Later(left - ms),
             Self::Later(_) => Self::Free,
-            Self::Free | Self::Again | Self::Link(_) => self,
+            Self::Free | Self::Again | Self::Link(_) | Self::Request(_) => self,
         }
     }
 }
@@ -38,23 +52,28 @@ pub struct Flight<M> {
     pub local: bool,
     /// When it can be delivered. Always `Free` with unordered links and untimed delays.
     pub turn: DeliveryConstraint,
+    /// Whether it is on a link that may be cut, so that its loss does not count.
+    pub lossy: bool,
     /// The [colours](crate::System::take_coloured) of the step that sent it; 0 in other searches.
     pub colours: u64,
 }
 
 impl<M> Flight<M> {
-    /// A message without colours.
+    /// A message without colours, on a link that is not cut.
     pub fn new(to: Loc, msg: M, local: bool, turn: DeliveryConstraint) -> Self {
-        Self { to, msg, local, turn, colours: 0 }
+        Self { to, msg, local, turn, lossy: false, colours: 0 }
+    }
+
+    /// Whether the network can lose it.
+    pub(crate) fn can_be_lost(&self) -> bool {
+        !self.local && !self.turn.is_request()
     }
 
     /// The FIFO link on which it is: its receiver and its sender.
     pub(crate) fn link(&self) -> Option<(Loc, Loc)> {
         match self.turn {
             DeliveryConstraint::Link(from) => Some((self.to, from)),
-            DeliveryConstraint::Free | DeliveryConstraint::Again | DeliveryConstraint::Later(_) => {
-                None
-            }
+            _ => None,
         }
     }
 }

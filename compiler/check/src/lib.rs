@@ -67,7 +67,7 @@ pub use liveness::convergence::StateJudge;
 pub use liveness::response::Keeping;
 pub use liveness::runs::{Breach, StateGraph};
 pub use liveness::zeno::has_zeno_run;
-pub use model::{Delays, Links, Model, ModelError, Network, Outputs};
+pub use model::{Client, Delays, Failures, Links, Model, ModelError, Network, Outputs, Stops};
 pub use observer::Visibility;
 pub use observer::{BadTransition, Monitor, MonitorState, Observer};
 pub use property::{Faults, Invariant, Predicate};

@@ -1,5 +1,6 @@
 //! The input of the model checker: processes, initial messages, and what the environment may do.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use evc_runtime::sim::Recovery;
@@ -97,16 +98,21 @@ impl Network {
     pub(crate) fn keeps_such(self, is_local: bool, turn: DeliveryConstraint) -> bool {
         let is_free = matches!(turn, DeliveryConstraint::Free | DeliveryConstraint::Again);
         self.duplicate == Self::ANY && !is_local && is_free
+            || turn == DeliveryConstraint::Request(None)
     }
 
     /// When a message that stays in flight can be delivered after it was delivered once.
     pub(crate) fn turn_again(self, turn: DeliveryConstraint) -> DeliveryConstraint {
-        if self.expects { DeliveryConstraint::Again } else { turn }
+        if self.expects && !turn.is_request() { DeliveryConstraint::Again } else { turn }
     }
 
     /// The maximum number of equal messages of that kind in flight.
     pub(crate) fn copies_of(self, is_local: bool, turn: DeliveryConstraint) -> u32 {
-        if self.keeps_such(is_local, turn) { 1 } else { self.copies }
+        match turn {
+            _ if self.keeps_such(is_local, turn) => 1,
+            DeliveryConstraint::Request(_) => u32::MAX,
+            _ => self.copies,
+        }
     }
 
     /// When a message can be delivered that a node sends with a delay.
@@ -144,6 +150,53 @@ impl Network {
     pub fn is_harmful(self) -> bool {
         self.drop > 0 || self.duplicate > 0 || self.crash > 0
     }
+}
+
+/// The failures of single nodes and links, within the budgets of the [`Network`].
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Failures {
+    /// The nodes that may crash; `None` for all.
+    pub crashing: Option<BTreeSet<Loc>>,
+    /// The nodes that restart with the state that they had, whatever the network says of others.
+    pub kept: BTreeSet<Loc>,
+    /// The links that may be cut and repaired at any time, in both directions: any of their
+    /// messages may be lost.
+    pub cuts: BTreeSet<[Loc; 2]>,
+}
+
+/// The nodes that may stop for good, so that messages to them need not arrive.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Stops {
+    /// The maximum number of nodes that stop.
+    pub count: u32,
+    /// The nodes that may be among them; `None` for all.
+    pub nodes: Option<BTreeSet<Loc>>,
+}
+
+impl Stops {
+    /// Any nodes, up to a number.
+    pub fn any(count: u32) -> Self {
+        Self { count, nodes: None }
+    }
+
+    /// Whether a node may stop.
+    pub fn includes(&self, node: Loc) -> bool {
+        self.nodes.as_ref().is_none_or(|nodes| nodes.contains(&node))
+    }
+
+    /// Whether these nodes may all stop in one run.
+    pub fn allow(&self, nodes: &BTreeSet<Loc>) -> bool {
+        nodes.len() <= self.count as usize && nodes.iter().all(|node| self.includes(*node))
+    }
+}
+
+/// A client outside the system. Its requests may arrive at any time, and none has to.
+#[derive(Clone, Debug)]
+pub struct Client<M> {
+    /// The requests among which it chooses, each with the node that it goes to.
+    pub requests: Vec<(Loc, M)>,
+    /// The maximum number of its requests that arrive; `None` for any number.
+    pub times: Option<u32>,
 }
 
 /// What happens to messages to locations that are not nodes.
@@ -189,6 +242,8 @@ pub enum ModelError {
     /// Timed delays are combined with liars: these lie at any time, but time only advances to the
     /// ends of delays.
     TimedLies,
+    /// Timed delays are combined with clients, which send at any time.
+    TimedRequests,
 }
 
 impl fmt::Display for ModelError {
@@ -205,6 +260,10 @@ impl fmt::Display for ModelError {
             Self::TimedCopies => f.write_str(
                 "timed delays cannot be combined with any number of duplicates: time passes only \
                  while no message is on its way, and then some message always is",
+            ),
+            Self::TimedRequests => f.write_str(
+                "timed delays cannot be combined with clients: they send at any time, but timed \
+                 delays do not cover every time",
             ),
             Self::TimedLies => f.write_str(
                 "timed delays cannot be combined with liars: they lie at any time, but timed delays \

@@ -15,6 +15,7 @@ use evc_runtime::{Loc, Process, Send};
 use crate::automaton::Automaton;
 use crate::bijection::{Pairing, Shown};
 use crate::ids::{IdVec, SightId};
+use crate::model::Stops;
 
 /// Sees the steps of processes.
 pub trait Observer<P: Process> {
@@ -118,9 +119,9 @@ pub struct Monitor {
     /// The steps of an automaton that is computed during the search instead, each with the stage
     /// after it; `None` stands for a step that the automaton refuses.
     lazy: Option<BTreeMap<(u32, SightId), Option<u32>>>,
-    /// The number of nodes that may stop for good. A run can be complete although messages to them
-    /// are in flight.
-    stops: usize,
+    /// The nodes that may stop for good. A run can be complete although messages to them are in
+    /// flight.
+    stops: Stops,
     /// The number of alarms, and of sights that set and clear marks, that were added.
     changes: usize,
 }
@@ -218,15 +219,15 @@ impl Monitor {
         steps.copied().try_fold(stage, |stage, step| self.refined.after(stage, step?))
     }
 
-    /// Lets up to `nodes` nodes stop for good: a run can then be complete although messages to them
-    /// are in flight.
-    pub fn let_stop(&mut self, nodes: usize) {
-        self.stops = nodes;
+    /// Lets nodes stop for good: a run can then be complete although messages to them are in
+    /// flight.
+    pub fn let_stop(&mut self, stops: Stops) {
+        self.stops = stops;
     }
 
-    /// The number of nodes that may stop for good.
-    pub(crate) fn stops(&self) -> usize {
-        self.stops
+    /// The nodes that may stop for good.
+    pub(crate) fn stops(&self) -> &Stops {
+        &self.stops
     }
 
     /// The marks that must not be set when a run is complete.

@@ -108,7 +108,7 @@ pub struct Coverage {
 }
 
 /// The progress of a search.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Progress {
     /// Different states visited so far.
     pub states: u64,
@@ -141,6 +141,7 @@ impl fmt::Display for Limit {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::States(max) => write!(f, "there are more than {max} states"),
+            Self::Depth(1) => f.write_str("some states are more than 1 step away"),
             Self::Depth(max) => write!(f, "some states are more than {max} steps away"),
             Self::Memory(max) => write!(f, "the search needs more than {max} bytes of memory"),
             Self::Time(1) => f.write_str("the search needs more than a second"),

@@ -49,7 +49,8 @@ impl<M: Ord> InFlight<M> {
         let link = |index| self.get(index).and_then(|flight| flight.link());
         match self.get(index).map(|flight| flight.turn) {
             Some(DeliveryConstraint::Link(_)) => index.checked_sub(1).and_then(link) != link(index),
-            turn => matches!(turn, Some(DeliveryConstraint::Free | DeliveryConstraint::Again)),
+            Some(DeliveryConstraint::Later(_)) | None => false,
+            Some(_) => true,
         }
     }
 
@@ -59,10 +60,13 @@ impl<M: Ord> InFlight<M> {
         let stays = network.keeps(&flight);
         let is_same = |own: &Flight<M>| {
             (own.to, own.local, &own.msg) == (flight.to, flight.local, &flight.msg)
+                && own.lossy == flight.lossy
                 && (!stays || own.colours == flight.colours)
         };
-        // Once sent again, it has to be delivered again.
-        self.0.retain(|(own, _)| own.turn != DeliveryConstraint::Again || !is_same(own));
+        if !flight.turn.is_request() {
+            // Once sent again, it has to be delivered again.
+            self.0.retain(|(own, _)| own.turn != DeliveryConstraint::Again || !is_same(own));
+        }
         let alike = self.0.iter().filter(|(own, _)| is_same(own) && own.turn == flight.turn);
         let count: u64 = alike.map(|(_, count)| count).sum();
         if count == 0 || count < network.copies_of(flight.local, flight.turn).into() {
@@ -93,6 +97,14 @@ impl<M: Ord> InFlight<M> {
         if *count == 0 {
             self.0.remove(index);
         }
+    }
+
+    /// Removes one copy of each request of a client.
+    pub(crate) fn spend(&mut self, client: u32) {
+        self.0.retain_mut(|(flight, count)| {
+            *count -= u64::from(flight.turn == DeliveryConstraint::Request(Some(client)));
+            *count > 0
+        });
     }
 
     /// Removes the messages that do not pass a test.
@@ -129,8 +141,8 @@ impl<M: Ord + Clone> InFlight<M> {
     /// If no message can be delivered, lets time pass until one can.
     pub(crate) fn wait(&mut self, network: Network) {
         let left = self.0.iter().map(|(flight, _)| match flight.turn {
-            DeliveryConstraint::Free | DeliveryConstraint::Again | DeliveryConstraint::Link(_) => 0,
             DeliveryConstraint::Later(ms) => ms,
+            _ => 0,
         });
         let Some(passed) = left.min().filter(|ms| *ms > 0) else { return };
         self.turn(network, |flight| flight.turn.after(passed));

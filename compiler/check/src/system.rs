@@ -9,7 +9,7 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send};
 use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::NodeId;
 use crate::lies::{Lie, Lies};
-use crate::model::{Delays, Model, ModelError, Network, Outputs};
+use crate::model::{Client, Delays, Failures, Links, Model, ModelError, Network, Outputs};
 use crate::state::{InFlight, Node, Output, State};
 
 #[cfg(test)]
@@ -89,6 +89,7 @@ pub struct System<P: Process> {
     initial: State<P>,
     pub(crate) boot: Option<P::Msg>,
     pub(crate) network: Network,
+    failures: Arc<Failures>,
     pub(crate) outputs: Outputs,
     pub(crate) lies: Arc<Lies<P::Msg>>,
 }
@@ -105,9 +106,6 @@ impl<P: Process> System<P> {
         if let Some((loc, _)) = nodes.iter().find(|(loc, _)| !locs.insert(*loc)) {
             return Err(ModelError::DuplicateNode(*loc));
         }
-        if let Some((to, _)) = initial.iter().find(|(to, _)| !locs.contains(to)) {
-            return Err(ModelError::NoSuchNode(*to));
-        }
         if network.delays == Delays::Timed && network.crash > 0 {
             return Err(ModelError::TimedCrashes);
         }
@@ -119,7 +117,7 @@ impl<P: Process> System<P> {
             node.boots = boot.is_some() && node.listens();
             node
         };
-        let mut state = State {
+        let state = State {
             nodes: nodes.into_iter().map(node).collect(),
             in_flight: InFlight::new(),
             outputs: Arc::default(),
@@ -129,16 +127,79 @@ impl<P: Process> System<P> {
             crashed: 0,
             lied: 0,
         };
+        let mut system = Self {
+            initial: state,
+            boot,
+            network,
+            failures: Arc::default(),
+            outputs,
+            lies: Lies::none().into(),
+        };
         for (to, msg) in initial {
-            if state.nodes.iter().any(|node| node.loc == to && node.listens()) {
-                let flight = Flight::new(to, msg, false, DeliveryConstraint::Free);
-                match network.keeps(&flight) {
-                    true => state.in_flight.send(flight, network),
-                    false => state.in_flight.add(flight),
+            system.post(Flight::new(to, msg, false, DeliveryConstraint::Free))?;
+        }
+        Ok(system)
+    }
+
+    /// The same system, in which these nodes and links fail.
+    #[must_use]
+    pub fn with_failures(mut self, mut failures: Failures) -> Self {
+        // Otherwise a lost message is the same as one that is never delivered.
+        if !self.network.expects && !self.network.waits() {
+            failures.cuts.clear();
+        }
+        self.failures = failures.into();
+        self
+    }
+
+    /// The same system with further initial messages, each of which departs after a time in
+    /// milliseconds if delays are timed.
+    ///
+    /// # Errors
+    /// If a message goes to a location that is not a node.
+    pub fn with_late(mut self, late: Vec<(Loc, P::Msg, u64)>) -> Result<Self, ModelError> {
+        for (to, msg, delay_ms) in late {
+            let turn = match self.network.delays {
+                Delays::Timed if delay_ms > 0 => DeliveryConstraint::Later(delay_ms),
+                Delays::Timed | Delays::Any => DeliveryConstraint::Free,
+            };
+            self.post(Flight::new(to, msg, false, turn))?;
+        }
+        let mut initial = self.initial.clone();
+        self.let_time_pass(&mut initial);
+        Ok(Self { initial, ..self })
+    }
+
+    /// The same system, with clients.
+    ///
+    /// # Errors
+    /// If a request goes to a location that is not a node, or delays are timed.
+    pub fn with_clients(mut self, clients: Vec<Client<P::Msg>>) -> Result<Self, ModelError> {
+        if self.network.delays == Delays::Timed && !clients.is_empty() {
+            return Err(ModelError::TimedRequests);
+        }
+        for (Client { requests, times }, number) in clients.into_iter().zip(0..) {
+            let turn = DeliveryConstraint::Request(times.map(|_| number));
+            for (to, msg) in BTreeSet::from_iter(requests) {
+                for _ in 0..times.unwrap_or(1) {
+                    self.post(Flight::new(to, msg.clone(), false, turn))?;
                 }
             }
         }
-        Ok(Self { initial: state, boot, network, outputs, lies: Lies::none().into() })
+        Ok(self)
+    }
+
+    /// Puts a message in flight in the initial state, unless its node never handles any.
+    fn post(&mut self, flight: Flight<P::Msg>) -> Result<(), ModelError> {
+        let node = self.initial.nodes.iter().find(|node| node.loc == flight.to);
+        if !node.ok_or(ModelError::NoSuchNode(flight.to))?.listens() {
+            return Ok(());
+        }
+        match self.network.keeps(&flight) {
+            true => self.initial.in_flight.send(flight, self.network),
+            false => self.initial.in_flight.add(flight),
+        }
+        Ok(())
     }
 
     /// The same system, with liars. They know what is in the initial messages.
@@ -174,6 +235,30 @@ impl<P: Process> System<P> {
     /// What the environment may do.
     pub fn network(&self) -> Network {
         self.network
+    }
+
+    /// Whether a node may crash while the budget lasts. A node that keeps its state notices a crash
+    /// only on ordered links.
+    pub(crate) fn may_crash(&self, node: Loc) -> bool {
+        let Failures { crashing, kept, .. } = &*self.failures;
+        crashing.as_ref().is_none_or(|nodes| nodes.contains(&node))
+            && (self.network.links == Links::Fifo || !kept.contains(&node))
+    }
+
+    /// The state with which a node restarts.
+    pub fn recovery(&self, node: Loc) -> Recovery {
+        if self.failures.kept.contains(&node) { Recovery::Kept } else { self.network.recovery }
+    }
+
+    /// Whether the link between two nodes may be cut.
+    pub fn may_cut(&self, one: Loc, other: Loc) -> bool {
+        self.failures.cuts.contains(&[one, other]) || self.failures.cuts.contains(&[other, one])
+    }
+
+    /// Whether links may be cut, or clients may send requests.
+    pub(crate) fn is_open(&self) -> bool {
+        !self.failures.cuts.is_empty()
+            || self.initial.in_flight.iter().any(|(flight, _)| flight.turn.is_request())
     }
 
     /// The initial state.
@@ -244,13 +329,15 @@ impl<P: Process> System<P> {
             let passing = flights().filter(|(_, (flight, _))| repeats(flight) && ready(flight));
             moves.extend(passing.map(|(flight, _)| Move::Duplicate(flight)));
         }
-        if state.lost < self.network.drop {
-            let passing = flights().filter(|(_, (flight, _))| !flight.local);
-            moves.extend(passing.map(|(flight, _)| Move::Lose(flight)));
-        }
+        let is_lost = |flight: &Flight<P::Msg>| {
+            flight.lossy || flight.can_be_lost() && state.lost < self.network.drop
+        };
+        let lost = flights().filter(|(_, (flight, _))| is_lost(flight));
+        moves.extend(lost.map(|(flight, _)| Move::Lose(flight)));
         if state.crashed < self.network.crash {
             let nodes = self.initial.nodes.entries();
-            let installed = nodes.filter(|(_, node)| node.process.is_some());
+            let installed =
+                nodes.filter(|(_, node)| node.process.is_some() && self.may_crash(node.loc));
             moves.extend(installed.map(|(node, _)| Move::Crash(node)));
         }
         if state.lied < self.network.lies {
@@ -281,9 +368,12 @@ impl<P: Process> System<P> {
             }
             Move::Deliver(flight) => {
                 let Flight { to, msg, turn, .. } = in_flight(state, flight).clone();
-                match self.network.keeps(in_flight(state, flight)) {
-                    true => next.in_flight.stay(flight, self.network.turn_again(turn)),
-                    false => next.in_flight.remove(flight),
+                match turn {
+                    _ if self.network.keeps(in_flight(state, flight)) => {
+                        next.in_flight.stay(flight, self.network.turn_again(turn));
+                    }
+                    DeliveryConstraint::Request(Some(client)) => next.in_flight.spend(client),
+                    _ => next.in_flight.remove(flight),
                 }
                 self.deliver(&mut next, to, msg, see)
             }
@@ -299,12 +389,12 @@ impl<P: Process> System<P> {
             }
             Move::Lose(flight) => {
                 next.in_flight.remove(flight);
-                next.lost += 1;
+                next.lost += u32::from(!in_flight(state, flight).lossy);
                 None
             }
             Move::Crash(node) => {
                 let loc = state.nodes[node].loc;
-                if self.network.recovery == Recovery::Fresh {
+                if self.recovery(loc) == Recovery::Fresh {
                     next.in_flight.remove_to(loc, true);
                     next.nodes[node] = self.initial.nodes[node].clone();
                 }
@@ -318,13 +408,18 @@ impl<P: Process> System<P> {
                 self.deliver(&mut next, to, msg, see)
             }
         };
+        self.let_time_pass(&mut next);
+        (next, fault)
+    }
+
+    /// Lets time pass in a state, if delays are timed and nothing else can happen.
+    fn let_time_pass(&self, state: &mut State<P>) {
         // An action that can be taken is not late either.
         let acts = |node: &Node<P>| node.offers().is_ok_and(|actions| !actions.is_empty());
         let is_timed = self.network.delays == Delays::Timed;
-        if is_timed && !next.nodes.iter().any(|node| node.boots || acts(node)) {
-            next.in_flight.wait(self.network);
+        if is_timed && !state.nodes.iter().any(|node| node.boots || acts(node)) {
+            state.in_flight.wait(self.network);
         }
-        (next, fault)
     }
 
     fn deliver(
@@ -368,7 +463,8 @@ impl<P: Process> System<P> {
             Some(node) if node.listens() || self.network.forgets() => {
                 let local = to == from && self.network.is_harmful();
                 let turn = self.network.turn(from, delay_ms);
-                state.in_flight.send(Flight { to, msg, local, turn, colours }, self.network);
+                let lossy = self.may_cut(from, to);
+                state.in_flight.send(Flight { to, msg, local, turn, lossy, colours }, self.network);
             }
             Some(_) => {}
             None if self.outputs == Outputs::Kept => {

@@ -8,7 +8,9 @@
 mod chart_file;
 mod cmd;
 mod credentials;
+mod discovery;
 mod failure;
+mod failure_options;
 mod liars;
 mod output;
 mod package;

@@ -18,14 +18,24 @@ mod claims;
 mod command;
 #[path = "cli/convergences.rs"]
 mod convergences;
+#[path = "cli/discovery.rs"]
+mod discovery;
+#[path = "cli/endless.rs"]
+mod endless;
+#[path = "cli/environments.rs"]
+mod environments;
 #[path = "cli/explorer.rs"]
 mod explorer;
 #[path = "cli/findings.rs"]
 mod findings;
+#[path = "cli/forgetting.rs"]
+mod forgetting;
 #[path = "kit/geometry.rs"]
 mod geometry;
 #[path = "cli/halted.rs"]
 mod halted;
+#[path = "cli/jobs.rs"]
+mod jobs;
 #[path = "cli/liars.rs"]
 mod liars;
 #[path = "cli/limits.rs"]
@@ -64,6 +74,8 @@ mod saved;
 mod silence;
 #[path = "cli/simulations.rs"]
 mod simulations;
+#[path = "kit/sketch.rs"]
+mod sketch;
 #[path = "cli/soundness.rs"]
 mod soundness;
 #[path = "cli/states.rs"]

@@ -485,6 +485,20 @@ fn generated_rust_is_verified_compared_and_tested() {
     let path = tests.join("in_turn.rs");
     let path = path.to_str().expect("a path is text");
     assert_eq!(verify(&[&options[..], &[path]].concat(), None).status, Some(1));
+    // A third and a fourth, which need a message that stays in flight, and a request of a client.
+    let (places, _) = ADDED.split_once("[[messages]]").expect("it has messages");
+    let request = "to = 'a'\nheader = 'add'";
+    for (name, more) in [
+        ("stays.rs", format!("[[messages]]\n{request}\nvalue = '2'\n[verify]\ndup = 'any'")),
+        ("asked.rs", format!("[[clients]]\n{request}\nvalues = ['2']")),
+    ] {
+        write("adders.toml", &format!("{places}{more}"));
+        let path = tests.join(name);
+        assert_eq!(
+            verify(&["--emit-test", path.to_str().expect("it is text")], None).status,
+            Some(1)
+        );
+    }
     let cargo = |arguments: &[&str]| {
         let mut cargo = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
         cargo.args(arguments).arg("--manifest-path").arg(tests.with_file_name("Cargo.toml"));
@@ -493,7 +507,7 @@ fn generated_rust_is_verified_compared_and_tested() {
     };
     let failed = cargo(&["test"]);
     let complaints = failed.out.matches("adders violates the invariant `small`").count();
-    assert_eq!(complaints, 2, "{}", failed.err);
+    assert_eq!(complaints, 4, "{}", failed.err);
     assert!(!failed.err.contains("warning"), "{}", failed.err);
     write("simulated.evml", &ADDERS.replace("LIMIT", "3").replace("total < 9", "total < 2"));
     let build = ["build", "simulated.evml", "--no-compile"];

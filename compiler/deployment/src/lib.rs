@@ -7,20 +7,25 @@ use std::sync::{Arc, OnceLock};
 
 use evc_analysis::{self as analysis, Analysis, Configuration};
 use evc_base::{Diagnostic, SourceMap};
+use evc_chart::history::{self, Incident};
 use evc_chart::{Remembered, Setting};
+use evc_config::Failures;
 use evc_hir::{Message, ParamId};
 use evc_interp::{Machine, Program, Unusable};
 use evc_ir::System;
 use evc_net::Config;
-use evc_net::config::ConfigError;
+use evc_net::config::{ConfigError, Initial};
 use evc_reference::Reference;
+use evc_runtime::trace::Trace;
 use evc_runtime::{Fault, Function, Header, Loc, Schema, Value};
 
+mod environment;
 mod filter;
 mod liars;
 mod nodes;
 pub mod service;
 
+pub use environment::{Client, Environment, Interval, Quota, Request, posted};
 pub use filter::MessageFilter;
 
 /// Why a specification cannot run with a configuration. The user can correct all of these.
@@ -46,6 +51,9 @@ pub enum Unfit {
     /// A condition of `[verify.only]` cannot be used.
     #[error("{0}")]
     Condition(String),
+    /// These nodes or links cannot fail.
+    #[error("{0}")]
+    Failures(String),
     /// These nodes cannot lie.
     #[error("{0}")]
     Liars(String),
@@ -83,6 +91,11 @@ pub struct Deployment {
     pub config: Config,
     /// The values of the parameters, in order.
     pub values: Vec<Value>,
+    /// The failures that may happen.
+    pub environment: Environment,
+    /// The initial messages of the configuration, each with its time if it has one.
+    arrivals: Vec<(Initial, Option<Interval>)>,
+    clients: Vec<Client<Initial>>,
     /// The liars: nodes that run no process and send what they like. `config` treats them as
     /// external.
     pub liars: Vec<Loc>,
@@ -108,15 +121,50 @@ impl Deployment {
         let deployment = if findings.iter().any(Diagnostic::is_error) {
             Err(Unfit::Configuration)
         } else {
-            let names: Vec<_> =
-                analysis.hir.params.iter().map(|param| param.name.as_str()).collect();
-            config.values(&names).map_err(Unfit::from).map(|values| {
-                let remembered = OnceLock::new();
-                let (liars, honest) = (Vec::new(), None);
-                Self { analysis, configuration, config, values, liars, honest, remembered }
-            })
+            Self::new(analysis, configuration, config, &sources)
         };
         Reading { sources, findings, deployment }
+    }
+
+    fn new(
+        analysis: Analysis,
+        configuration: Configuration,
+        config: Config,
+        sources: &SourceMap,
+    ) -> Result<Self, Unfit> {
+        let names: Vec<_> = analysis.hir.params.iter().map(|param| param.name.as_str()).collect();
+        let initial =
+            |message: &analysis::Initial| nodes::initial(message, &configuration, sources);
+        let arrival = |message: &analysis::Initial| Some((initial(message)?, message.at.clone()));
+        let client = |client: &analysis::Client| Client {
+            requests: client.requests.iter().filter_map(initial).collect(),
+            times: client.times,
+            at: client.at.clone(),
+        };
+        Ok(Self {
+            values: config.values(&names)?,
+            environment: Environment::new(&configuration.environment, &config)
+                .map_err(Unfit::Failures)?,
+            arrivals: configuration.messages.iter().filter_map(arrival).collect(),
+            clients: configuration.clients.iter().map(client).collect(),
+            liars: Vec::new(),
+            honest: None,
+            remembered: OnceLock::new(),
+            analysis,
+            configuration,
+            config,
+        })
+    }
+
+    /// Lets these failures take precedence over those of `[environment]`.
+    ///
+    /// # Errors
+    /// If they name a location that is not a node.
+    pub fn allow(&mut self, failures: Failures) -> Result<(), Unfit> {
+        let failures = failures.or(&self.configuration.environment);
+        let config = self.honest.as_deref().unwrap_or(&self.config);
+        self.environment = Environment::new(&failures, config).map_err(Unfit::Failures)?;
+        Ok(())
     }
 
     /// The name of the specification: its own, or that of its file.
@@ -146,6 +194,44 @@ impl Deployment {
         Ok(self.config.messages(schema)?)
     }
 
+    /// For each of the [initial messages](Self::messages), when it arrives.
+    pub fn arrivals(&self) -> Vec<Interval> {
+        // Liars and upgrades leave some messages of the configuration out.
+        let mut all = self.arrivals.iter();
+        let arrival = |message| {
+            let (_, at) = all.find(|(own, _)| own == message)?;
+            at.clone()
+        };
+        self.config.messages.iter().map(arrival).map(|at| at.unwrap_or(0..=0)).collect()
+    }
+
+    /// The clients, with the nodes and messages of their requests.
+    pub fn clients<S: Schema>(&self, schema: &S) -> Result<Vec<Client<Request<S>>>, Unfit> {
+        self.clients.iter().map(|client| Ok(client.of_engine(&self.config, schema)?)).collect()
+    }
+
+    /// The messages that can come from outside: the initial ones, and each request of a client.
+    pub fn inputs<S: Schema>(&self, schema: &S) -> Result<Vec<(Loc, S::Msg)>, Unfit> {
+        let mut inputs = self.messages(schema)?;
+        inputs.extend(self.clients(schema)?.into_iter().flat_map(|client| client.requests));
+        Ok(inputs)
+    }
+
+    /// The incidents of a run for its chart, in which lost messages from outside have their
+    /// content.
+    pub fn incidents(&self, trace: &Trace) -> Vec<Incident> {
+        let boots = if self.config.boot { self.config.internal().count() } else { 0 };
+        let first = self.config.messages.iter().map(|own| (&own.header, &own.text));
+        let first: Vec<_> =
+            first.chain(trace.posted().iter().map(|own| (&own.header, &own.text))).collect();
+        history::incidents(trace, |number| {
+            let (header, text) = first.get((number as usize).checked_sub(boots)?)?;
+            // A body with signed values needs keys, and is not shown.
+            let body = evc_runtime::text::eval(text, &|name| self.config.meaning(name)).ok()?;
+            Some(((*header).clone(), body))
+        })
+    }
+
     /// The conditions of `[verify.only]`: a message with this header is sent only if the function
     /// holds for its body.
     pub fn only(&self) -> Result<Vec<Condition>, Unfit> {
@@ -153,14 +239,18 @@ impl Deployment {
         let holds = |(id, value): &(_, analysis::Value)| {
             let tokens = configuration.tokens_of(&configuration.hir[*id]);
             let tokens = tokens.expect("the configuration names the message by its header");
-            let name = |name: &str| self.config.meaning(name);
-            let value = evc_runtime::text::eval(value.text.as_str(), &name);
-            match value.map_err(|error| Unfit::Condition(error.to_string()))? {
-                Value::Function(holds) => Ok((Header::new(tokens.iter().map(|t| &**t)), holds)),
-                other => Err(Unfit::Condition(format!("`{other}` is not a function"))),
-            }
+            Ok((Header::new(tokens.iter().map(|token| &**token)), self.function(value)?))
         };
         configuration.only.iter().map(holds).collect()
+    }
+
+    /// The function that a value of `[verify.only]` or `[verify.forget]` denotes.
+    pub fn function(&self, value: &analysis::Value) -> Result<Function<Value, Value>, Unfit> {
+        let value = evc_runtime::text::eval(value.text.as_str(), &|name| self.config.meaning(name));
+        match value.map_err(|error| Unfit::Condition(error.to_string()))? {
+            Value::Function(function) => Ok(function),
+            other => Err(Unfit::Condition(format!("`{other}` is not a function"))),
+        }
     }
 
     /// The parameter with this name.

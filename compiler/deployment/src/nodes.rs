@@ -17,16 +17,7 @@ pub fn for_nodes(configuration: &Configuration, sources: &SourceMap) -> Config {
         text: value.text.as_str().to_owned(),
         line: line(value.text.span()),
     };
-    let message = |message: &analysis::Initial| {
-        let value = message.message.as_ref().map(|(_, value)| &value.text);
-        Some(Initial {
-            to: Loc::new(message.to.as_deref()?),
-            header: Header::new(configuration.header_of(message).iter().map(String::as_str)),
-            text: value.map_or("()", |text| text.as_str()).to_owned(),
-            signed: message.signed,
-            line: line(value.map_or(message.span, |text| text.span())),
-        })
-    };
+    let message = |message| initial(message, configuration, sources);
     let file = sources.source(configuration.file).name.clone();
     let folder = Path::new(&file).parent().unwrap_or(Path::new(""));
     let signers = configuration.places.signers.iter();
@@ -45,6 +36,22 @@ pub fn for_nodes(configuration: &Configuration, sources: &SourceMap) -> Config {
     }
 }
 
+/// Converts a message for nodes, if it has a destination.
+pub fn initial(
+    message: &analysis::Initial,
+    configuration: &Configuration,
+    sources: &SourceMap,
+) -> Option<Initial> {
+    let value = message.message.as_ref().map(|(_, value)| &value.text);
+    Some(Initial {
+        to: Loc::new(message.to.as_deref()?),
+        header: Header::new(configuration.header_of(message).iter().map(String::as_str)),
+        text: value.map_or("()", |text| text.as_str()).to_owned(),
+        signed: message.signed,
+        line: sources.position(value.map_or(message.span, |text| text.span())).line as usize,
+    })
+}
+
 /// Reports values that nodes cannot compute without a compiler.
 pub fn not_for_nodes(configuration: &Configuration, config: &Config) -> Vec<Diagnostic> {
     let names = |name: &str| {
@@ -53,9 +60,16 @@ pub fn not_for_nodes(configuration: &Configuration, config: &Config) -> Vec<Diag
         config.meaning(name).or(is_parameter.then_some(Value::Unit))
     };
     let parameters = configuration.parameters.iter().map(|(_, value)| value);
-    let messages = configuration.messages.iter().filter_map(|message| message.message.as_ref());
+    let requests = configuration.clients.iter().flat_map(|client| {
+        // Each destination has the same values.
+        let first = client.requests.first().map(|request| &request.to);
+        client.requests.iter().filter(move |request| Some(&request.to) == first)
+    });
+    let messages = configuration.messages.iter().chain(requests);
+    let messages = messages.filter_map(|message| message.message.as_ref());
     let only = configuration.only.iter().map(|(_, value)| value);
-    let values = parameters.chain(messages.map(|(_, value)| value)).chain(only);
+    let forget = configuration.forget.iter().map(|(_, value)| value);
+    let values = parameters.chain(messages.map(|(_, value)| value)).chain(only).chain(forget);
     let refused =
         values.filter_map(|value| {
             let error = evc_runtime::text::check(value.text.as_str(), &names).err()?;

@@ -182,7 +182,7 @@ impl<'a> Universe<'a> {
             let options = Options { seed, schedule, ..Options::calm(honest.config.boot) };
             let external = honest.config.external().collect();
             let mut world = World::new(program.schema(), nodes.clone(), external, options);
-            for (to, msg) in honest.messages(&program.schema())? {
+            for (to, msg) in honest.inputs(&program.schema())? {
                 world.post(to, msg);
             }
             for _ in 0..STEPS {

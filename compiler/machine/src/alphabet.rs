@@ -110,7 +110,7 @@ impl<'a> Messages<'a> {
         let schema = self.program.schema();
         let only = self.deployment.only()?;
         let mut arriving: BTreeMap<Loc, BTreeSet<Message>> = BTreeMap::new();
-        for (to, message) in self.deployment.messages(&schema)? {
+        for (to, message) in self.deployment.inputs(&schema)? {
             arriving.entry(to).or_default().insert(message);
         }
         let mut nodes = Vec::new();

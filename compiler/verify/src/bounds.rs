@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use evc_check::{Faults, Keeping, Lies, Network, Options, Strategy};
+use evc_check::{Faults, Keeping, Lies, Network, Options, Stops, Strategy};
 use evc_interp::Message;
 
 /// The environment that a search explores, and its limits.
@@ -28,8 +28,8 @@ pub struct Bounds {
     pub reductions: BTreeSet<ReductionKind>,
     /// The maximum number of lost messages in runs that must fulfil liveness properties.
     pub drop: u32,
-    /// The number of nodes that may stop for good in such runs.
-    pub stops: u32,
+    /// The nodes that may stop for good in such runs.
+    pub stops: Stops,
     /// When liveness properties count as fulfilled.
     pub keeping: Keeping,
     /// The order of the search with the seed of its random choices; `None` for breadth first.
@@ -46,14 +46,6 @@ impl Bounds {
         // Liars can make others send the same messages any number of times.
         let copies = if self.lies.is_some() { 1 } else { self.network.copies };
         Network { drop: self.drop, copies, expects: true, ..self.network }
-    }
-
-    /// Whether large searches count what a node does unnoticed as one step with the next one. Other
-    /// reductions of orders do not know liars.
-    pub(crate) fn has_transactions(&self) -> bool {
-        self.lies.is_some()
-            && self.reductions.contains(&ReductionKind::Order)
-            && self.options().allow_transactions(self.network)
     }
 
     /// The options for `evc_check`.

@@ -8,8 +8,8 @@
 use std::collections::BTreeMap;
 
 use evc_check::{
-    BadTransition, Choice, Coverage, DeliveryConstraint, Flight, Limit, Monitor, MonitorState,
-    Network, Progress, SightId, State, StateGraph,
+    BadTransition, Choice, Coverage, Flight, Limit, Monitor, MonitorState, Network, Progress,
+    SightId, State, StateGraph,
 };
 use evc_claims::{Formula, Letter, NEW_COLOUR, Refused, Samples, Seen, Truth};
 use evc_interp::Message;
@@ -297,15 +297,10 @@ impl Search<'_> {
 
     /// The number of the event of a choice with these sights.
     fn event(&mut self, choice: &Choice<Message>, sights: Vec<SightId>) -> u32 {
-        let is_due = match choice {
-            Choice::Boot(_) => true,
-            Choice::Deliver(flight) => flight.turn != DeliveryConstraint::Again,
-            Choice::Act(_, action) => self.observable.observations.is_fair(action),
-            _ => false,
-        };
+        let task = self.task;
         *self.events.entry((choice.clone(), sights)).or_insert_with_key(|(_, sights)| {
             let next = self.due.len() as u32;
-            let due = is_due.then(|| *self.due.entry(choice.clone()).or_insert(next));
+            let due = task.is_due(choice).then(|| *self.due.entry(choice.clone()).or_insert(next));
             let plain = |flight: &Flight<Message>| Flight { colours: 0, ..flight.clone() };
             let choice = match choice {
                 Choice::Deliver(flight) => Choice::Deliver(plain(flight)),
@@ -331,7 +326,7 @@ impl Search<'_> {
         };
         let mut rules = Monitor::new(vec![open]);
         rules.alarm(BadTransition { after: None, at: VIOLATES });
-        rules.let_stop(bounds.stops as usize);
+        rules.let_stop(bounds.stops.clone());
         if cut.is_none() {
             rules.due(0);
         }
@@ -352,7 +347,7 @@ impl Search<'_> {
         let evidence = match explored.err().or(cut) {
             _ if found.is_some() => Evidence::Violated,
             Some(reason) => Evidence::Unknown(reason),
-            None if self.runs.repeats(&[RECURS].into(), bounds.stops > 0) => {
+            None if self.runs.repeats(&[RECURS].into(), bounds.stops.count > 0) => {
                 Evidence::Unknown(Refused::new(AGAIN_AND_AGAIN))
             }
             None => Evidence::Unviolated { applies: self.claim.applies(), samples: self.samples },

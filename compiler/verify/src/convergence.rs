@@ -63,7 +63,7 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         let nothing = observable.observations.schema.boot();
         let mut states = States::new(&task.reference, claim, observed, nothing, &nodes, &messages);
         let is_due = meter.heed().is_continue();
-        let breach = is_due.then(|| check.divergence(&mut states, bounds.keeping, bounds.stops));
+        let breach = is_due.then(|| check.divergence(&mut states, bounds.keeping, &bounds.stops));
         let confirmed =
             breach.flatten().map(|breach| task.confirm_breach(claim, &breach, bounds.lossy()));
         let evidence = match (confirmed.transpose()?, states.obstacle) {

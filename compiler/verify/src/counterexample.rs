@@ -1,13 +1,16 @@
 //! Counterexamples: the simulator replays the run that a search has found, and the definition of
 //! the language confirms that it violates the claim.
 
+use std::collections::BTreeSet;
+
 use evc_chart::history::Journal;
 use evc_check::{Breach, Choice, Delays, Network};
 use evc_claims::Refused;
 use evc_interp::Message;
 use evc_reference::judge::{Shown, Violation};
 use evc_reference::{Claim, Run, Verdict};
-use evc_runtime::trace::Trace;
+use evc_runtime::Loc;
+use evc_runtime::trace::{Happening, Incident, Summary, Trace};
 
 use crate::replay::Replayed;
 use crate::task::Task;
@@ -21,12 +24,14 @@ const VARIANTS_MAX: usize = 256;
 pub enum End {
     /// In any way; it remains a violation.
     Any,
-    /// It ends: no message is in flight.
+    /// It ends: no message is in flight, except to nodes that have stopped.
     Over,
     /// Its last steps repeat for ever.
     Repeated {
         /// How many steps repeat.
         steps: usize,
+        /// The number of the first of them in the trace.
+        first: u64,
         /// Whether other steps could fulfil the property at any time.
         could_keep: bool,
     },
@@ -57,6 +62,8 @@ pub struct Found {
     pub length: Length,
     /// How the run continues.
     pub end: End,
+    /// The nodes that stop for good. The trace has a crash for each.
+    pub stopped: Vec<Loc>,
     /// The violated claim, with the reason; `None` if a step faults.
     pub claim: Option<(Claim, Violation)>,
 }
@@ -147,7 +154,8 @@ impl Task<'_> {
             let mut records = replayed.trace.records().iter();
             let is_wrong = match claim {
                 Some(_) => {
-                    (end != End::Over || replayed.is_over) && judged(&replayed.trace)?.is_ok()
+                    let is_over = || self.bounds.stops.allow(&self.waiting(&replayed));
+                    (end != End::Over || is_over()) && judged(&replayed.trace)?.is_ok()
                 }
                 None => {
                     records.any(|record| record.fault.is_some() || record.offer_fault.is_some())
@@ -169,21 +177,24 @@ impl Task<'_> {
                 choices = calmer;
             }
         }
-        let Replayed { trace, journal, .. } = setup.replay(&choices)?;
+        let replayed = setup.replay(&choices)?;
+        let waiting = self.waiting(&replayed).into_iter();
+        let stopped: Vec<Loc> = waiting.filter(|_| end == End::Over).collect();
+        let Replayed { trace, journal, .. } = replayed;
         let length = match is_shortest {
             true => Length::Shortest,
             false if self.supervisor.is_over() => Length::Any,
             false => Length::Needed,
         };
-        Ok(judged(&trace)?.map(|claim| Found {
-            network,
-            choices,
-            trace,
-            journal,
-            length,
-            end,
-            claim,
+        Ok(judged(&trace)?.map(|claim| {
+            let trace = with_stops(&trace, &stopped, steps(&trace));
+            Found { network, choices, trace, journal, length, end, stopped, claim }
         }))
+    }
+
+    /// The nodes at which something still has to happen at the end of a run.
+    fn waiting(&self, replayed: &Replayed) -> BTreeSet<Loc> {
+        replayed.next.iter().filter(|choice| self.is_due(choice)).map(Choice::loc).collect()
     }
 
     /// Replays a run through the state graph. A search does not say which of several equal messages
@@ -194,18 +205,26 @@ impl Task<'_> {
         breach: &Breach<Message>,
         network: Network,
     ) -> Outcome<Result<Found, Refuted>> {
+        let cycle = &breach.choices[breach.choices.len() - breach.repeated..];
+        self.confirm_lasso(claim, breach, cycle, network)
+    }
+
+    /// The same for a run whose cycle has the choices `again` when it is taken a second time.
+    pub(crate) fn confirm_lasso(
+        &self,
+        claim: Claim,
+        breach: &Breach<Message>,
+        again: &[Choice<Message>],
+        network: Network,
+    ) -> Outcome<Result<Found, Refuted>> {
         let Breach { choices, is_complete, repeated, could_keep, stopped } = breach;
-        let end = match *repeated {
-            0 if *is_complete => End::Over,
-            0 => End::Any,
-            steps => End::Repeated { steps, could_keep: *could_keep },
-        };
         let setup = self.setup(network);
-        let twice = [choices, &choices[choices.len() - repeated..]].concat();
+        let twice = [choices, again].concat();
         let mut copies = Vec::new();
         let mut first_reason = None;
         for _ in 0..VARIANTS_MAX {
-            let Replayed { trace, journal, waits, .. } = setup.replay_with(choices, &copies)?;
+            let Replayed { trace, journal, waits, first_steps, .. } =
+                setup.replay_with(choices, &copies)?;
             let longer = setup.replay_with(&twice, &copies)?;
             let time = |trace: &Trace| trace.records().last().map(|record| record.time_ms);
             let is_timed = network.delays == Delays::Timed && *repeated > 0;
@@ -221,10 +240,23 @@ impl Task<'_> {
             };
             match judged {
                 Ok(violation) => {
-                    let claim = Some((claim, violation));
-                    let choices = choices.clone();
-                    let length = Length::Shortest;
-                    return Ok(Ok(Found { network, choices, trace, journal, length, end, claim }));
+                    let cycle = first_steps.get(choices.len() - repeated).copied();
+                    let cycle = cycle.unwrap_or_else(|| steps(&trace));
+                    let first = cycle + stopped.len() as u64;
+                    return Ok(Ok(Found {
+                        network,
+                        choices: choices.clone(),
+                        trace: with_stops(&trace, stopped, cycle),
+                        journal,
+                        length: Length::Shortest,
+                        end: match *repeated {
+                            0 if *is_complete => End::Over,
+                            0 => End::Any,
+                            steps => End::Repeated { steps, first, could_keep: *could_keep },
+                        },
+                        stopped: stopped.clone(),
+                        claim: Some((claim, violation)),
+                    }));
                 }
                 Err(reason) => first_reason.get_or_insert(reason),
             };
@@ -242,7 +274,7 @@ impl Task<'_> {
         once: &Trace,
         twice: &Trace,
     ) -> Outcome<Result<Violation, Refused>> {
-        let steps = (once.records().len() + once.incidents().len()) as u64;
+        let steps = steps(once);
         let is_late =
             |(_, value): &(String, Shown)| matches!(value, Shown::Event(at) if at.step >= steps);
         Ok(self.judge(claim, &self.run(twice)?).and_then(|violation| {
@@ -252,4 +284,36 @@ impl Task<'_> {
             }
         }))
     }
+}
+
+/// The number of steps of a run.
+fn steps(trace: &Trace) -> u64 {
+    (trace.records().len() + trace.incidents().len()) as u64
+}
+
+/// The run in which some nodes crash before the step with a number, after which nothing happens
+/// there.
+fn with_stops(trace: &Trace, nodes: &[Loc], before: u64) -> Trace {
+    let count = nodes.len() as u64;
+    let mut records = trace.records().to_vec();
+    let mut incidents = trace.incidents().to_vec();
+    let events = records.iter_mut().map(|own| (&mut own.step, own.time_ms));
+    let others = incidents.iter_mut().map(|own| (&mut own.step, own.time_ms));
+    let mut time_ms = 0;
+    for (step, own_ms) in events.chain(others) {
+        match *step < before {
+            true => time_ms = time_ms.max(own_ms),
+            false => *step += count,
+        }
+    }
+    let stop = |(node, step): (&Loc, u64)| Incident {
+        step,
+        time_ms,
+        happening: Happening::Crashed(*node),
+    };
+    incidents.extend(nodes.iter().zip(before..).map(stop));
+    incidents.sort_by_key(|incident| incident.step);
+    let summary = Summary { crashed: trace.summary().crashed + count, ..trace.summary() };
+    let stopped = Trace::new(records, summary).with_incidents(incidents);
+    stopped.with_liars(trace.liars().to_vec()).with_posted(trace.posted().to_vec())
 }

@@ -108,6 +108,9 @@ pub(crate) enum Role {
     /// It visits the states for liveness properties, or convergences. Each violation is reported,
     /// not only the first.
     Liveness,
+    /// The same for all claims, if a part of each state is forgotten. It has tested up to some
+    /// round that this makes no difference.
+    Forgetting { tested_round: Option<i64> },
 }
 
 /// Remarks on the search for faults and safety properties.
@@ -166,12 +169,17 @@ pub struct Findings {
     pub is_contradicted: bool,
     /// The limit that made a search incomplete, if any, with the coverage at that point.
     pub limit: Option<(Limit, Coverage)>,
+    /// What grows in long runs, if the system was too large for the limits: a sentence for each
+    /// part.
+    pub growth: Vec<String>,
     /// The coverage of the search for faults and safety properties.
     pub coverage: Coverage,
     /// Remarks on that search.
     pub remarks: Remarks,
     /// The greatest coverage of a search for liveness properties, if there was one.
     pub survey: Option<Coverage>,
+    /// The round up to which it was tested that what is forgotten makes no difference.
+    pub tested_round: Option<i64>,
     /// What liars have tried, if there are any.
     pub lying: Option<Lying>,
     /// What they can send.
@@ -194,7 +202,8 @@ impl Findings {
     /// Makes verdicts of the evidence of a search. A claim holds only if the search was complete.
     pub(crate) fn record(&mut self, searched: Searched) {
         let Searched { claims, environment, found, limit, coverage, role, .. } = searched;
-        let is_complete = limit.is_none() && (found.is_none() || matches!(role, Role::Liveness));
+        let goes_on = matches!(role, Role::Liveness | Role::Forgetting { .. });
+        let is_complete = limit.is_none() && (found.is_none() || goes_on);
         for (claim, evidence) in claims {
             let status = match evidence {
                 Evidence::Violated => Status::Violated,
@@ -228,6 +237,11 @@ impl Findings {
                 self.remarks = remarks;
                 self.faults = environment;
                 self.limit = limit;
+            }
+            Role::Forgetting { tested_round } => {
+                self.survey = Some(coverage);
+                self.limit = limit;
+                self.tested_round = tested_round;
             }
             Role::Liveness => {
                 self.survey =

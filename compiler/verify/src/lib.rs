@@ -15,10 +15,11 @@
 //! | `liveness` | a complete run that violates a claim |
 //! | `convergence` | a complete run that ends in a wrong state, or returns to one for ever |
 //! | `causal` | any violation of one claim, slowly but with `before` as the causal order |
+//! | `forgetting` | a fault or a violation, in states that it compares by their views |
 //! | `random_runs` | a violation that the searches have missed |
 //!
 //! `monitor` gives the residuals of `evc_claims` to a search as marks. In an `upgrade`, nodes
-//! begin with another version.
+//! begin with another version. `growth` finds out why a search does not end.
 
 #![expect(
     clippy::indexing_slicing,
@@ -32,6 +33,8 @@ mod convergence;
 mod counterexample;
 mod distributed;
 mod findings;
+mod forgetting;
+mod growth;
 mod instances;
 mod interpreted;
 mod liveness;

@@ -4,9 +4,10 @@
 //! state graph is explored first. The observations there give the residuals of each claim, and then
 //! the search looks for a run that ends with a wrong one, or keeps one for ever.
 
-use evc_check::{Keeping, Limit, LivenessCheck, Monitor, Progress, StateGraph};
+use evc_check::{Breach, Keeping, Limit, LivenessCheck, Monitor, Progress, StateGraph};
 use evc_claims::{Reading, Refused, Truth};
 use evc_interp::Message;
+use evc_reference::Claim;
 
 use crate::bounds::Bounds;
 use crate::counterexample::{Found, Length, Refuted};
@@ -34,7 +35,7 @@ pub(crate) fn round(
     let (mut monitor, observable) =
         ClaimMonitor::new(task, &round.claims, Goal::Complete, bounds.lossy())?;
     let system = &observable.system;
-    let may_reduce = round.method == Method::Reduced && bounds.stops == 0;
+    let may_reduce = round.method == Method::Reduced && bounds.stops.count == 0;
     let local = may_reduce.then(|| Local::analyse(bounds, system, &mut monitor, meter)).flatten();
     let mut ample = local.and_then(|local| local.ample(bounds, None, &monitor));
     let mut progress = |progress: &Progress| meter.watch(progress);
@@ -46,7 +47,9 @@ pub(crate) fn round(
     let mut found = None;
     for (claim, (_, evidence)) in monitor.claims.iter_mut().zip(&mut claims) {
         if meter.heed().is_continue() {
-            *evidence = judge(task, claim, &mut check.runs, &mut found)?;
+            let mut confirm =
+                |claim, breach: &_| task.confirm_breach(claim, breach, bounds.lossy());
+            *evidence = judge(task, claim, &mut check.runs, &mut confirm, &mut found)?;
         }
     }
     if check.runs.is_tired() {
@@ -74,11 +77,15 @@ pub(crate) fn round(
     }
 }
 
+/// Makes a counterexample of a path through a graph that seems to violate a claim.
+type Confirm<'a> = dyn FnMut(Claim, &Breach<Message>) -> Outcome<Result<Found, Refuted>> + 'a;
+
 /// What the runs of a graph show of a claim. `found` is the shortest counterexample of any claim.
-fn judge(
+pub(crate) fn judge(
     task: &Task<'_>,
     claim: &mut MonitoredClaim,
     runs: &mut StateGraph<Message>,
+    confirm: &mut Confirm<'_>,
     found: &mut Option<Found>,
 ) -> Outcome<Evidence> {
     let network = task.bounds.lossy();
@@ -90,9 +97,9 @@ fn judge(
         return Ok(Evidence::NeedsCauses(None));
     }
     let mut rules = claim.violation.monitor();
-    rules.let_stop(task.bounds.stops as usize);
+    rules.let_stop(task.bounds.stops.clone());
     if let Some(breach) = runs.breach(&rules, task.bounds.keeping) {
-        return Ok(match task.confirm_breach(claim.claim, &breach, network)? {
+        return Ok(match confirm(claim.claim, &breach)? {
             Ok(own) => {
                 *found = Found::shorter(found.take(), own);
                 Evidence::Violated
@@ -133,5 +140,5 @@ fn covers_infinite_runs(
     } else {
         return true;
     };
-    !runs.repeats(&sights, bounds.stops > 0)
+    !runs.repeats(&sights, bounds.stops.count > 0)
 }

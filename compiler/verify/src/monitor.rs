@@ -4,7 +4,7 @@
 //! leaves to be true of the rest of a run that violates the claim. Each such residual from which a
 //! violation can follow is a mark of the search, and a violation an alarm.
 
-use evc_check::{BadTransition, Monitor, Network, Observer, SightId, Visibility};
+use evc_check::{BadTransition, Monitor, Network, Observer, SightId, Stops, Visibility};
 use evc_claims::Refused;
 use evc_interp::Message;
 use evc_reference::Claim;
@@ -41,8 +41,8 @@ pub(crate) struct ClaimMonitor {
     rules: Monitor,
     /// The marks that complete runs must not have, each with the index of its claim.
     due: Vec<(usize, usize)>,
-    /// The number of nodes that may stop for good in complete runs.
-    stops: usize,
+    /// The nodes that may stop for good in complete runs.
+    stops: Stops,
     /// Whether there are violations that the current search cannot detect, because it has no marks
     /// for them.
     pub(crate) wants_more: bool,
@@ -95,7 +95,7 @@ impl ClaimMonitor {
             sights: Vec::new(),
             rules: Monitor::default(),
             due: Vec::new(),
-            stops: task.bounds.stops as usize,
+            stops: task.bounds.stops.clone(),
             wants_more: false,
             enough: FIRST_STATES,
             is_proved: false,
@@ -187,7 +187,7 @@ impl ClaimMonitor {
             }
         }
         self.rules = Monitor::new(marks);
-        self.rules.let_stop(self.stops);
+        self.rules.let_stop(self.stops.clone());
         self.due.iter().for_each(|(mark, _)| self.rules.due(*mark));
         (0..self.sights.len() as u32).for_each(|sight| self.add_rules(SightId::new(sight)));
         assert!(!self.wants_more, "there are marks for all that is known");

@@ -5,14 +5,15 @@
 
 use std::collections::VecDeque;
 
-use evc_check::{Delays, Limit, Strategy};
-use evc_claims::{Automaton, Linearizable};
+use evc_check::{Coverage, Delays, Limit, Strategy};
+use evc_claims::{Automaton, Linearizable, Refused};
 use evc_deployment::Deployment;
 use evc_interp::Program;
 use evc_liars::Liars;
 use evc_reference::{Claim, Reference};
 
-use crate::findings::{Ending, Evidence, Findings, Searched};
+use crate::findings::{Conclusion, Ending, Evidence, Findings, Searched};
+use crate::growth::{self, Probing};
 use crate::instances::Instances;
 use crate::observations::Occurring;
 use crate::refinement::Refinement;
@@ -21,7 +22,7 @@ use crate::safety::Safety;
 use crate::supervisor::Meter;
 use crate::task::{Engines, Task, observation};
 use crate::trouble::{Outcome, Trouble};
-use crate::{causal, convergence, liveness, random_runs};
+use crate::{causal, convergence, forgetting, liveness, random_runs};
 
 /// The number of states of a trial with liars. It finds most values that occur, and shortest
 /// counterexamples, which transactions do not.
@@ -36,6 +37,9 @@ const NEW_LIES_MAX: usize = 3;
 
 /// How often a search in transactions is corrected before it gives way to one in single steps.
 const MISLED_MAX: usize = 8;
+
+/// Why refinements and convergences are not judged with `[verify.forget]`.
+const NEEDS_WHOLE_STATES: &str = "it needs whole states, and `[verify.forget]` forgets a part";
 
 /// Searches for runs that violate claims of a deployment. Also returns its compiled program.
 ///
@@ -66,6 +70,7 @@ pub fn verify(
                 plan.follow(round, ending, &mut *meter)?;
             }
         }
+        plan.explain_limit(&mut *meter)?;
         if let Some(reason) = engines.upgrade.and_then(|upgrade| upgrade.doubted()) {
             plan.findings.withdraw(&reason);
         }
@@ -113,6 +118,8 @@ struct Plan<'a> {
     new_lies: [usize; 2],
     /// The values that have occurred since the plan began.
     occurring: Occurring,
+    /// What grows, if a search was large.
+    growth: Option<Outcome<Vec<String>>>,
     kept: Kept,
 }
 
@@ -122,6 +129,8 @@ struct Kept {
     refinement: Option<Refinement>,
     safety: Option<Safety>,
     liveness: Option<Searched>,
+    /// The coverage of the trial that has given way to the current round.
+    trial: Option<Coverage>,
     /// How often a reduction was wrong.
     misled: usize,
 }
@@ -137,6 +146,7 @@ impl<'a> Plan<'a> {
             liars,
             new_lies: [0; 2],
             occurring: Occurring::default(),
+            growth: None,
             kept: Kept::default(),
         };
         plan.begin(Reason::First)?;
@@ -162,7 +172,7 @@ impl<'a> Plan<'a> {
             others.into_iter().partition(|claim| reference.is_convergence(*claim));
         let questions = refinements.into_iter().map(|claim| (Question::Refinement, vec![claim]));
         let questions = questions.chain([
-            (Question::Safety, others),
+            (if self.whole.forgets() { Question::Forgetting } else { Question::Safety }, others),
             (Question::Liveness, Vec::new()),
             (Question::Convergence, convergences),
             (Question::Zeno, Vec::new()),
@@ -196,7 +206,7 @@ impl<'a> Plan<'a> {
         match round.question {
             Question::Values => true,
             _ if findings.found.is_some() => false,
-            Question::Refinement | Question::Causal => true,
+            Question::Refinement | Question::Causal | Question::Forgetting => true,
             Question::Safety => !(round.claims.is_empty() && findings.is_free_of_faults),
             Question::Liveness | Question::Convergence => !round.claims.is_empty(),
             Question::Zeno => {
@@ -210,10 +220,16 @@ impl<'a> Plan<'a> {
     fn take(&mut self, round: &Round, meter: &mut dyn Meter) -> Outcome<Option<Ending>> {
         let task = self.instantiated.as_ref().unwrap_or(&self.whole);
         let Kept { refinement, safety, liveness, .. } = &mut self.kept;
+        let meter = &mut Probing { meter, task, growth: &mut self.growth };
         Ok(Some(match round.question {
+            Question::Refinement | Question::Convergence if task.forgets() => {
+                Searched::refused(&round.claims, &Refused::new(NEEDS_WHOLE_STATES)).into()
+            }
             Question::Refinement => Refinement::round(refinement, task, round, meter)?,
             Question::Safety => Safety::round(safety, task, round, meter)?,
-            Question::Liveness | Question::Convergence if let Some(reason) = task.cuts_runs() => {
+            Question::Liveness | Question::Convergence | Question::Forgetting
+                if let Some(reason) = task.cuts_runs() =>
+            {
                 Searched::refused(&round.claims, &reason).into()
             }
             Question::Liveness if task.bounds.route.is_some() => {
@@ -221,6 +237,7 @@ impl<'a> Plan<'a> {
             }
             Question::Liveness => liveness::round(liveness, task, round, meter)?,
             Question::Convergence => convergence::round(task, round, meter)?.into(),
+            Question::Forgetting => forgetting::round(task, round, meter)?.into(),
             Question::Causal => causal::round(task, round, meter)?.into(),
             Question::Zeno => {
                 self.findings.miss(task.standstill(meter)?);
@@ -235,7 +252,7 @@ impl<'a> Plan<'a> {
 
     /// Decides what follows a search.
     fn follow(&mut self, round: Round, ending: Ending, meter: &mut dyn Meter) -> Outcome {
-        let searched = match ending {
+        let mut searched = match ending {
             Ending::Again(reason) => {
                 self.repeat(round, reason);
                 return Ok(());
@@ -248,10 +265,16 @@ impl<'a> Plan<'a> {
             if self.has_new_lies(true)? {
                 return self.begin(Reason::NewValues);
             }
+            self.kept.trial = Some(searched.coverage);
             self.repeat(Round { trial: None, ..round }, Reason::ManyStates);
             return Ok(());
         }
         meter.end(&searched.coverage);
+        if searched.limit.is_some() && searched.found.is_none() {
+            // The limit may have come before this round got as far as its trial.
+            let trial = self.kept.trial.filter(|own| own.states > searched.coverage.states);
+            searched.coverage = trial.unwrap_or(searched.coverage);
+        }
         self.kept = Kept::default();
         self.pass_on(&searched);
         self.findings.record(searched);
@@ -260,7 +283,7 @@ impl<'a> Plan<'a> {
 
     /// Adds the round that repeats another one.
     fn repeat(&mut self, round: Round, reason: Reason) {
-        let has_transactions = self.task().bounds.has_transactions();
+        let has_transactions = self.task().has_transactions();
         self.kept.misled += usize::from(reason == Reason::Misled);
         let method = match (reason, round.method) {
             (Reason::ManyStates, _) if has_transactions => Method::Transactions,
@@ -313,6 +336,16 @@ impl<'a> Plan<'a> {
             self.findings.record_lies(liars.lying.clone());
         }
         self.findings.lies.clone_from(&self.whole.bounds.lies);
+        Ok(())
+    }
+
+    /// Adds what grows to the findings, if the system was too large for the limits.
+    fn explain_limit(&mut self, meter: &mut dyn Meter) -> Outcome {
+        let Conclusion::Cut(limit, _) = self.findings.conclusion() else { return Ok(()) };
+        if !matches!(limit, Limit::Endless | Limit::Standstill) {
+            let known = self.growth.take();
+            self.findings.growth = known.unwrap_or_else(|| growth::find(&self.whole, meter))?;
+        }
         Ok(())
     }
 

@@ -9,7 +9,6 @@ use std::ops::RangeInclusive;
 use evc_check::{Choice, Keeping, Network};
 use evc_interp::Message;
 use evc_reference::{Claim, Run, Verdict};
-use evc_runtime::Schema;
 use evc_runtime::rng::Rng;
 
 use crate::counterexample::{End, Suspect};
@@ -114,28 +113,15 @@ fn random_run(
     length_max: usize,
     rng: &mut Rng,
 ) -> Outcome<(Vec<Choice<Message>>, Run, bool)> {
-    let lies = task.bounds.lies.as_deref().filter(|lies| !lies.all().is_empty());
-    let lies =
-        lies.map(|lies| lies.only((0..LIES).map(|_| rng.below(lies.all().len() as u64) as usize)));
+    let lies = task.some_lies(LIES, rng);
     let setup = Setup { lies: lies.as_ref(), ..task.setup(network) };
     let mut stage = Stage::new(&setup, &[])?;
-    let fair = task.fair();
-    let schema = task.plain.schema();
-    let has_to_happen = |choice: &Choice<Message>| match choice {
-        Choice::Boot(_) | Choice::Deliver(_) => true,
-        Choice::Act(_, action) => fair.contains(schema.header(action)),
-        Choice::Offer(_)
-        | Choice::Duplicate(_)
-        | Choice::Lose(_)
-        | Choice::Crash(_)
-        | Choice::Lie(_) => false,
-    };
     let mut choices = Vec::new();
     let is_complete = loop {
         let mut possible = stage.choices();
         possible.retain(|choice| !matches!(choice, Choice::Offer(_)));
         let may_end = possible.is_empty() || rng.below(2) == 0;
-        let is_complete = may_end && !possible.iter().any(has_to_happen);
+        let is_complete = may_end && !possible.iter().any(|choice| task.is_due(choice));
         if is_complete || choices.len() == length_max {
             break is_complete;
         }

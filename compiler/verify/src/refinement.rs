@@ -95,7 +95,7 @@ impl Refinement {
         task.bounds.reductions.contains(&ReductionKind::Alike)
             && task.deployment.config.internal().nth(1).is_some()
             && task.bounds.network.crash == 0
-            && !task.bounds.has_transactions()
+            && !task.has_transactions()
     }
 
     /// Takes a round.

@@ -8,10 +8,10 @@ use std::collections::BTreeSet;
 
 use evc_chart::history::Journal;
 use evc_check::{Choice, Delays, DeliveryConstraint, Flight, Lie, Links, State, System};
-use evc_deployment::machines;
+use evc_deployment::{machines, posted};
 use evc_interp::{Machine, Message, Messages};
 use evc_runtime::sim::{Options, Pending, Schedule, Step, World};
-use evc_runtime::trace::{self, Happening, Trace};
+use evc_runtime::trace::{self, Happening, Posted, Trace};
 use evc_runtime::{Header, Loc, Process, Schema, Send, Value};
 
 use crate::interpreted::Interpreted;
@@ -27,8 +27,10 @@ pub struct Replayed {
     pub journal: Journal,
     /// The choices of the environment.
     pub choices: Vec<Choice<Message>>,
-    /// Whether no message is in flight at the end.
-    pub is_over: bool,
+    /// For each of them, the number of its first step in the trace.
+    pub(crate) first_steps: Vec<u64>,
+    /// The choices that are possible at the end.
+    pub(crate) next: Vec<Choice<Message>>,
     /// Whether a message waits for time to pass at the end.
     pub(crate) waits: bool,
     /// Wherever equal messages had different causes, which of them was chosen.
@@ -84,12 +86,15 @@ impl Setup<'_> {
         copies: &[usize],
     ) -> Outcome<Replayed> {
         let mut stage = Stage::new(self, copies)?;
+        choices.iter().for_each(|choice| stage.reserve(choice));
         let mut journal = Journal::new(stage.world.states(), self.session.remembered());
         let is_timed = self.network.delays == Delays::Timed;
         let mut made = Vec::new();
+        let mut first_steps = Vec::new();
         for (at, choice) in choices.iter().enumerate() {
             let Some(first) = stage.make(choice, &choices[at + 1..])? else { continue };
             made.push(choice.clone());
+            first_steps.push(first as u64);
             for step in &stage.steps[first..] {
                 match step {
                     Step::Event(record) => {
@@ -104,13 +109,13 @@ impl Setup<'_> {
                 }
             }
         }
-        let boots = stage.state.processes().any(|(loc, _)| stage.state.boots(loc));
         let turns: Vec<_> = stage.state.in_flight().map(|(flight, _)| flight.turn).collect();
         Ok(Replayed {
             trace: stage.trace(),
             journal,
             choices: made,
-            is_over: !boots && turns.iter().all(|turn| *turn == DeliveryConstraint::Again),
+            first_steps,
+            next: stage.choices(),
             waits: turns.iter().any(|turn| matches!(turn, DeliveryConstraint::Later(_))),
             copies: stage.copies,
         })
@@ -132,6 +137,10 @@ pub(crate) struct Stage<'a> {
     now_ms: u64,
     /// The messages that are in flight in the simulator but not in the system.
     gone: BTreeSet<u64>,
+    /// The requests of clients that were posted to the simulator.
+    posted: Vec<Posted>,
+    /// Those of them that have not arrived, each with its number.
+    reserved: Vec<(Flight<Message>, u64)>,
     /// The choices among equal messages that are asked for, and those that were made.
     wanted: &'a [usize],
     copies: Vec<CopyChoice>,
@@ -160,8 +169,8 @@ impl<'a> Stage<'a> {
         };
         let options = Options { schedule, ..Options::calm(config.boot) };
         let mut world = World::new(schema.clone(), nodes, external, options);
-        for (to, msg) in session.messages(&schema)? {
-            world.post(to, msg);
+        for (to, msg, delay_ms) in setup.first_messages()? {
+            world.post_after(delay_ms, to, msg);
         }
         let (system, _) = setup.system(None)?;
         let mut stage = Self {
@@ -173,6 +182,8 @@ impl<'a> Stage<'a> {
             steps: Vec::new(),
             now_ms: 0,
             gone: BTreeSet::new(),
+            posted: Vec::new(),
+            reserved: Vec::new(),
             wanted: copies,
             copies: Vec::new(),
         };
@@ -183,6 +194,27 @@ impl<'a> Stage<'a> {
     /// The choices that are possible next.
     pub(crate) fn choices(&self) -> Vec<Choice<Message>> {
         self.system.choices(&self.state)
+    }
+
+    /// Posts the message of a choice to the simulator, if it is a request of a client. A trace can
+    /// be replayed if all its requests were posted before its first step.
+    fn reserve(&mut self, choice: &Choice<Message>) {
+        let Choice::Deliver(flight) = choice else { return };
+        if flight.turn.is_request() {
+            self.posted.push(posted(self.world.schema(), flight.to, &flight.msg));
+            self.world.post(flight.to, flight.msg.clone());
+            let number = self.world.pending().last().expect("it was posted").message;
+            self.reserved.push((flight.clone(), number));
+        }
+    }
+
+    /// The number of a request in the simulator, which is posted if it was not reserved.
+    fn request(&mut self, flight: &Flight<Message>) -> u64 {
+        let place = self.reserved.iter().position(|(own, _)| own == flight).unwrap_or_else(|| {
+            self.reserve(&Choice::Deliver(flight.clone()));
+            self.reserved.len() - 1
+        });
+        self.reserved.remove(place).1
     }
 
     /// Takes the run so far.
@@ -196,7 +228,7 @@ impl<'a> Stage<'a> {
             }
         }
         let trace = Trace::new(records, self.world.summary()).with_incidents(incidents);
-        trace.with_liars(self.setup.session.liars.clone())
+        trace.with_liars(self.setup.session.liars.clone()).with_posted(self.posted.clone())
     }
 
     /// The state variables at a location; without a process, it has none.
@@ -254,6 +286,9 @@ impl<'a> Stage<'a> {
     /// The simulator's choices for a choice of the system.
     fn told(&mut self, choice: &Choice<Message>, later: &[Choice<Message>]) -> Vec<trace::Choice> {
         match choice {
+            Choice::Deliver(flight) if flight.turn.is_request() => {
+                vec![trace::Choice::Deliver(self.request(flight))]
+            }
             // In the simulator, a message that stays in flight is duplicated if it is needed again.
             Choice::Deliver(flight)
                 if self.system.network().keeps(flight) && is_needed(flight, later) =>
@@ -287,7 +322,7 @@ impl<'a> Stage<'a> {
             }
             Choice::Lose(flight) => vec![trace::Choice::Lose(self.find(flight))],
             Choice::Crash(loc) => {
-                let recovery = self.system.network().recovery;
+                let recovery = self.system.recovery(*loc);
                 vec![trace::Choice::Crash(*loc), trace::Choice::Recover(*loc, recovery)]
             }
         }
@@ -355,7 +390,7 @@ impl<'a> Stage<'a> {
             self.now_ms = self.now_ms.max(next_ms.unwrap_or(self.now_ms));
         }
         let in_flight = self.state.in_flight();
-        let mut in_flight: Vec<_> = in_flight.collect();
+        let mut in_flight: Vec<_> = in_flight.filter(|(own, _)| !own.turn.is_request()).collect();
         let mut gone = Vec::new();
         for own in self.pending() {
             let mut same = in_flight.iter_mut();
@@ -370,10 +405,12 @@ impl<'a> Stage<'a> {
         self.gone.extend(gone);
     }
 
-    /// The messages in flight, without boot messages.
+    /// The messages in flight, without boot messages and requests.
     fn pending(&self) -> Vec<Pending> {
         let mut pending = self.world.pending();
-        pending.retain(|own| !self.gone.contains(&own.message) && !is_boot(own));
+        let is_request = |own: &Pending| self.reserved.iter().any(|(_, it)| *it == own.message);
+        pending
+            .retain(|own| !self.gone.contains(&own.message) && !is_boot(own) && !is_request(own));
         pending
     }
 
@@ -395,7 +432,8 @@ impl<'a> Stage<'a> {
             turn => turn,
         };
         let is_there = (flight.to, flight.local, own_turn) == (own.to, is_local, turn);
-        is_there && is(self.world.schema(), &flight.msg, own)
+        let is_lossy = own.from.is_some_and(|from| self.system.may_cut(from, own.to));
+        is_there && flight.lossy == is_lossy && is(self.world.schema(), &flight.msg, own)
     }
 }
 
@@ -404,6 +442,8 @@ fn is_needed(flight: &Flight<Message>, later: &[Choice<Message>]) -> bool {
     later.iter().any(|choice| match choice {
         Choice::Deliver(own) | Choice::Duplicate(own) | Choice::Lose(own) => {
             (own.to, own.local, &own.msg) == (flight.to, flight.local, &flight.msg)
+                && own.lossy == flight.lossy
+                && !own.turn.is_request()
         }
         _ => false,
     })

@@ -33,6 +33,8 @@ pub(crate) enum Question {
     Convergence,
     /// Whether any run violates a claim that the other rounds cannot decide.
     Causal,
+    /// Whether a step faults or a run violates a claim, if states with the same view count as one.
+    Forgetting,
     /// Whether time can stand still, so that the other rounds have missed runs.
     Zeno,
     /// Whether values have occurred that liars or instances of claims do not use yet.
@@ -93,6 +95,7 @@ impl fmt::Display for Round {
             Question::Liveness => "liveness properties",
             Question::Convergence => "convergences",
             Question::Causal => "one property, with the causes of events",
+            Question::Forgetting => "faults and properties, without what may be forgotten",
             Question::Zeno => "runs in which no time passes",
             Question::Values => "values that occur",
             Question::RandomRuns => "random runs",

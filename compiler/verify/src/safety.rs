@@ -136,7 +136,14 @@ impl Safety {
         let mut on = |_: &Progress| meter.heed();
         let system = &self.observable.system;
         let route = (Strategy::Depth, 0);
-        let report = evc_check::explore_with(system, &mut self.monitor, route, &options, &mut on);
+        let report = evc_check::explore_with(
+            system,
+            &mut self.monitor,
+            Reduction::NONE,
+            route,
+            &options,
+            &mut on,
+        );
         (self.monitor.is_proved && report.verdict == Verdict::Incomplete(Limit::Observer))
             .then_some(report.coverage)
     }
@@ -159,7 +166,11 @@ impl Safety {
             Method::AllOrders => watch(Orders::All, self.symmetry.as_mut())?,
             Method::Transactions => watch(Orders::Transactions, None)?,
             Method::Route(strategy, seed) => {
-                evc_check::explore_with(system, monitor, (strategy, seed), &options, &mut progress)
+                let orders = Orders::Reduced(self.ample.as_mut());
+                let reduction =
+                    Reduction { quotient: self.quotient.as_deref(), symmetry: None, orders };
+                let route = (strategy, seed);
+                evc_check::explore_with(system, monitor, reduction, route, &options, &mut progress)
             }
         };
         let report = match (&report.verdict, round.method) {

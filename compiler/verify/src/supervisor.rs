@@ -38,4 +38,13 @@ pub trait Meter {
 
     /// Receives the coverage of the last round for a question.
     fn end(&mut self, coverage: &Coverage);
+
+    /// Whether a person has been watching the progress for some time.
+    fn is_slow(&self) -> bool;
+
+    /// Whether there is time to find out what grows, although the search may have reached a limit.
+    fn may_linger(&mut self) -> bool;
+
+    /// Receives a sentence on what grows, while the search continues.
+    fn grows(&mut self, sentence: &str);
 }

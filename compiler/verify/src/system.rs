@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use evc_check::{Lies, Model, Network, Outputs, System};
-use evc_deployment::{Deployment, MessageFilter, installed};
+use evc_check::{Client, Delays, Failures, Lies, Model, Network, Outputs, System};
+use evc_deployment::{Deployment, Environment, Interval, MessageFilter, installed};
 use evc_interp::{Message, Program};
 use evc_net::remote::Remote;
 use evc_runtime::{Loc, Schema};
@@ -74,16 +74,51 @@ impl Setup<'_> {
         let within = |node: DifferentialProcess| node.within(&followed);
         let model = Model {
             nodes: nodes.into_iter().map(|(loc, node)| (loc, node.map(within))).collect(),
-            initial: session.messages(&schema)?,
+            initial: Vec::new(),
             boot: session.config.boot.then(|| schema.boot()),
             network,
             outputs: Outputs::Forgotten,
         };
-        let system = System::new(model).map_err(input)?;
+        let system = self.environment(System::new(model).map_err(input)?)?;
         let system = match lies {
             Some(lies) => system.with_lies(lies.clone()).map_err(input)?,
             None => system,
         };
         Ok((system, followed))
+    }
+
+    /// Adds the failures of single nodes and links, and the messages from outside.
+    fn environment(
+        &self,
+        system: System<DifferentialProcess>,
+    ) -> Outcome<System<DifferentialProcess>> {
+        let Environment { crashes, kept, cuts, .. } = self.session.environment.clone();
+        let client =
+            |own: evc_deployment::Client<_>| Client { requests: own.requests, times: own.times };
+        let clients =
+            self.session.clients(&self.program.schema())?.into_iter().map(client).collect();
+        let system = system.with_failures(Failures { crashing: crashes.nodes, kept, cuts });
+        let system = system.with_late(self.first_messages()?).map_err(input)?;
+        system.with_clients(clients).map_err(input)
+    }
+
+    /// The first messages, each with the time at which it departs in milliseconds. Unless delays
+    /// are timed, a message may arrive at any time.
+    ///
+    /// # Errors
+    /// If delays are timed, and a message has a range of times.
+    pub fn first_messages(&self) -> Outcome<Vec<(Loc, Message, u64)>> {
+        let messages = self.session.messages(&self.program.schema())?;
+        let timed = |((to, msg), at): ((Loc, Message), Interval)| match self.network.delays {
+            Delays::Any => Ok((to, msg, 0)),
+            Delays::Timed if at.start() == at.end() => Ok((to, msg, *at.start())),
+            Delays::Timed => Err(input(format!(
+                "timed delays cannot be combined with `at = \"{}..{}\"`, because they do not cover \
+                 every time: give the message to `{to}` one time",
+                at.start(),
+                at.end()
+            ))),
+        };
+        messages.into_iter().zip(self.session.arrivals()).map(timed).collect()
     }
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use evc_base::Diagnostic;
-use evc_check::{Choice, Limit, Monitor, Network, Observer, Progress, SightId, System};
+use evc_check::{Choice, Lies, Limit, Monitor, Network, Observer, Progress, SightId, System};
 use evc_claims::{Observed, Refused};
 use evc_deployment::{Deployment, MessageFilter};
 use evc_interp::{Message, Program};
@@ -12,10 +12,11 @@ use evc_lower::observe::Observation;
 use evc_net::remote::Remote;
 use evc_reference::datum::Universe;
 use evc_reference::{Claim, Reference};
+use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
-use evc_runtime::{Header, Loc, Send};
+use evc_runtime::{Header, Loc, Schema, Send};
 
-use crate::bounds::Bounds;
+use crate::bounds::{Bounds, ReductionKind};
 use crate::memory::Memory;
 use crate::observations::{Observations, told};
 use crate::process::{DifferentialProcess, EnginePair, Unhandled};
@@ -174,10 +175,10 @@ impl<'a> Task<'a> {
         }
     }
 
-    /// The first messages of the deployment.
+    /// The first messages of the deployment, and the requests of its clients.
     pub(crate) fn messages(&self) -> Outcome<Vec<Msg>> {
         let schema = self.plain.schema();
-        Ok(self.deployment.messages(&schema)?.iter().map(|(_, msg)| told(msg, &schema)).collect())
+        Ok(self.deployment.inputs(&schema)?.iter().map(|(_, msg)| told(msg, &schema)).collect())
     }
 
     /// The values that occur before any step.
@@ -196,6 +197,43 @@ impl<'a> Task<'a> {
     /// property of the text, not an instance of one.
     pub(crate) fn counts_values(&self, claim: Claim) -> bool {
         matches!(claim, Claim::Property(id) if (id.0 as usize) < self.properties)
+    }
+
+    /// Whether searches forget a part of each state.
+    pub(crate) fn forgets(&self) -> bool {
+        !self.deployment.configuration.forget.is_empty()
+    }
+
+    /// So many random lies, if there are liars.
+    pub(crate) fn some_lies(&self, count: usize, rng: &mut Rng) -> Option<Lies<Message>> {
+        let lies = self.bounds.lies.as_deref().filter(|lies| !lies.all().is_empty())?;
+        Some(lies.only((0..count).map(|_| rng.below(lies.all().len() as u64) as usize)))
+    }
+
+    /// Whether a choice has to be made in the end if it stays possible.
+    pub(crate) fn is_due(&self, choice: &Choice<Message>) -> bool {
+        match choice {
+            Choice::Boot(_) => true,
+            Choice::Deliver(flight) => flight.turn.is_due(),
+            Choice::Act(_, action) => self.fair().contains(self.plain.schema().header(action)),
+            Choice::Offer(_)
+            | Choice::Duplicate(_)
+            | Choice::Lose(_)
+            | Choice::Crash(_)
+            | Choice::Lie(_) => false,
+        }
+    }
+
+    /// Whether large searches count what a node does unnoticed as one step with the next one. Other
+    /// reductions of orders do not know liars.
+    pub(crate) fn has_transactions(&self) -> bool {
+        let Self { bounds, deployment, .. } = self;
+        bounds.lies.is_some()
+            && bounds.reductions.contains(&ReductionKind::Order)
+            && bounds.options().allow_transactions(bounds.network)
+            // A request takes something from other nodes, and a cut link loses any message.
+            && deployment.configuration.clients.is_empty()
+            && (deployment.environment.cuts.is_empty() || !bounds.network.waits())
     }
 
     /// Why the runs of the deployment are not complete, if so.

@@ -1,7 +1,10 @@
 //! A configuration as written, independent of its format: words and texts with their places.
 
+use std::ops::RangeInclusive;
+
 use evc_base::Span;
 
+use crate::failures::Failures;
 use crate::text::Text;
 use crate::verify::Verify;
 
@@ -65,6 +68,12 @@ pub struct Document {
     pub parameters: Vec<Parameter>,
     /// The initial messages.
     pub messages: Vec<Message>,
+    /// The clients, which may send requests at any time.
+    pub clients: Vec<Client>,
+    /// The table `[environment]`.
+    pub environment: Failures,
+    /// The names in the failures of `[environment]` and `[verify]`, which must be those of nodes.
+    pub failing: Vec<Word>,
     /// The table `[tls]`. Without it, connections are not encrypted.
     pub tls: Option<Tls>,
     /// The locations that sign messages, with their public keys.
@@ -75,6 +84,8 @@ pub struct Document {
     pub verify: Verify,
     /// The table `[verify.only]`: headers with their predicates.
     pub only: Vec<(Header, Text)>,
+    /// The table `[verify.forget]`: headers and classes with their functions.
+    pub forget: Vec<(Header, Text)>,
 }
 
 impl Document {
@@ -94,11 +105,15 @@ impl Document {
             parameters_unread: false,
             parameters: Vec::new(),
             messages: Vec::new(),
+            clients: Vec::new(),
+            environment: Failures::default(),
+            failing: Vec::new(),
             tls: None,
             signers: Vec::new(),
             keys: None,
             verify: Verify::default(),
             only: Vec::new(),
+            forget: Vec::new(),
         }
     }
 }
@@ -164,6 +179,27 @@ pub struct Message {
     /// What it contains.
     pub content: Content,
     /// The place where it is marked as signed, if it is.
+    pub signed: Option<Span>,
+    /// When it arrives, in milliseconds, if not at the start.
+    pub at: Option<RangeInclusive<u64>>,
+}
+
+/// A client, which may send each of its values to each of its nodes. Missing parts were reported.
+#[derive(Debug)]
+pub struct Client {
+    /// Its place.
+    pub span: Span,
+    /// The nodes.
+    pub to: Vec<Word>,
+    /// The header of its requests.
+    pub header: Option<Header>,
+    /// The bodies of its requests.
+    pub values: Vec<Text>,
+    /// The maximum number of its requests; `None` for any number.
+    pub times: Option<u32>,
+    /// When its requests arrive in a simulation, in milliseconds, if the file says so.
+    pub at: Option<RangeInclusive<u64>>,
+    /// The place where its requests are marked as signed, if they are.
     pub signed: Option<Span>,
 }
 

@@ -21,6 +21,14 @@
 //! header = "start"
 //! value = "client"
 //! signed = true                # default: false; whether `'verify` recognises it
+//! at = 300                     # default: 0; when it arrives in a simulation, in ms
+//! [[clients]]                  # requests that may arrive at any time; nodes ignore them
+//! to = ["p"]
+//! header = "start"
+//! values = ["client", "p"]
+//! times = 2                    # default: "any"
+//! [environment]                # failures in `evc sim` and `evc verify`; nodes ignore them
+//! crashes = ["p"]
 //! [signers]                    # public keys of Ed25519 of the locations that sign messages
 //! client = "d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"
 //! [tls]                        # connections over mutual TLS; all three may be left out
@@ -43,6 +51,7 @@
 
 mod address;
 mod document;
+mod failures;
 mod literal;
 mod places;
 pub mod syntax;
@@ -52,9 +61,10 @@ mod verify;
 
 pub use address::{SOCKET_PATH_BYTES_MAX, unix_socket};
 pub use document::{
-    Connection, Content, Declared, Document, Format, Given, Group, Header, KEYS, Message,
+    Client, Connection, Content, Declared, Document, Format, Given, Group, Header, KEYS, Message,
     Parameter, Tls, Word,
 };
+pub use failures::{Cuts, Failures, Order, Recoveries, Selection};
 pub use places::{Location, NAME_BYTES_MAX, Places, Signer, hexadecimal};
 pub use tables::{Reader, read};
 pub use text::Text;

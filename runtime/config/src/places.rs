@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use evc_base::{Diagnostic, Span, codes};
 
 use crate::address::{self, Fault};
-use crate::document::{Connection, Document, Format, Group, Message, Word};
+use crate::document::{Connection, Document, Format, Group, Word};
 
 /// The greatest length of a location's name in bytes. Every name fits into a handshake.
 pub const NAME_BYTES_MAX: usize = 255;
@@ -110,11 +110,12 @@ impl Places {
     }
 
     /// The error in a signed message that no client could have signed. Without signers, the
-    /// configuration can only be used for simulations, which accept it.
-    pub fn unsignable(&self, message: &Message) -> Option<Diagnostic> {
+    /// configuration can only be used for simulations, which accept it. `signed` is the place where
+    /// the message is marked as signed, if it is.
+    pub fn unsignable(&self, signed: Option<Span>) -> Option<Diagnostic> {
         let signs = |name: &str| self.signers.iter().any(|signer| signer.name == name);
         let mut external = self.locations.iter().filter(|location| location.external);
-        let span = message.signed?;
+        let span = signed?;
         if self.signers.is_empty() || external.any(|location| signs(&location.name)) {
             return None;
         }

@@ -9,16 +9,20 @@ use toml::de::{DeTable, DeValue};
 use crate::document::{
     Content, Declared, Document, Format, Given, Group, Header, KEYS, Message, Parameter, Tls, Word,
 };
+use crate::failures::Failures;
 use crate::text::Text;
 use crate::verify::{Byzantine, Verify};
 use crate::{literal, syntax};
+
+mod environment;
 
 /// Who reads a configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reader {
     /// The compiler.
     Compiler,
-    /// A node. It ignores what is in `[verify]`, so that it accepts the options of later versions.
+    /// A node. It ignores what is in `[verify]`, `[environment]` and `[[clients]]`, so that it
+    /// accepts the options of later versions.
     Node,
 }
 
@@ -116,22 +120,34 @@ impl Tables<'_> {
         if let Some((_, _, value)) = section("keys") {
             self.document.keys = value.get_ref().as_str().map(str::to_owned);
         }
-        if let Some(table) = table("verify").filter(|_| self.reader == Reader::Compiler) {
+        if self.reader == Reader::Node {
+            return;
+        }
+        if let Some(table) = table("verify") {
             self.verify(table);
+        }
+        if let Some(table) = table("environment") {
+            self.environment(table);
+        }
+        if let Some((_, _, value)) = section("clients")
+            && let Some(clients) = value.get_ref().as_array()
+        {
+            self.clients(clients);
         }
     }
 
     /// Reports an unknown section, or one of the wrong kind.
     fn section_form(&mut self, key: &str, span: Range<usize>, value: &Spanned<DeValue<'_>>) {
         const PARTS: &str = "the parts of a configuration are `boot`, `restart`, `drop`, `keys`, \
-                            `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[signers]`, `[tls]` and \
-                            `[verify]`";
+                            `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[[clients]]`, \
+                            `[signers]`, `[tls]`, `[environment]` and `[verify]`";
         let wanted = match key {
             "boot" | "restart" => "`true` or `false`",
             "drop" => "a list of names in quotes",
             "keys" => "a path in quotes",
-            "locations" | "groups" | "parameters" | "signers" | "tls" | "verify" => "a table",
-            "messages" => "an array of tables",
+            "locations" | "groups" | "parameters" | "signers" | "tls" => "a table",
+            "environment" | "verify" => "a table",
+            "messages" | "clients" => "an array of tables",
             _ => {
                 let message = format!("a configuration has no `{key}`");
                 self.error(span, message, "unknown").help = Some(PARTS.to_owned());
@@ -144,7 +160,7 @@ impl Tables<'_> {
                 value.as_array().is_some_and(|names| names.iter().all(|it| it.get_ref().is_str()))
             }
             ("keys", value) => value.is_str(),
-            ("messages", value) => value.is_array(),
+            ("messages" | "clients", value) => value.is_array(),
             (_, value) => value.is_table(),
         };
         if !fits {
@@ -153,6 +169,7 @@ impl Tables<'_> {
                 "drop" => "write it as in `drop = [\"Sum\"]`".to_owned(),
                 "keys" => format!("write it as in `keys = {KEYS:?}`"),
                 "messages" => "write `[[messages]]` above each message".to_owned(),
+                "clients" => "write `[[clients]]` above each client".to_owned(),
                 _ => format!("write `[{key}]` on a line of its own"),
             });
         }
@@ -269,36 +286,50 @@ impl Tables<'_> {
 
     fn verify(&mut self, table: &DeTable<'_>) {
         self.document.verify.is_there = true;
+        self.document.verify.failures = self.failures(table);
         for (key, span, value) in entries(table) {
             if key == "only" {
-                self.only(key, value);
+                self.document.only = self.functions(key, value);
+            } else if key == "forget" {
+                self.document.forget = self.functions(key, value);
             } else if key == "byzantine" {
                 self.byzantine(key, value);
-            } else if let Some((_, words)) = Verify::WORDS.iter().find(|(own, _)| *own == key) {
-                let word = value.get_ref().as_str().filter(|word| words.contains(word));
-                if let Some(word) = word {
-                    self.document.verify.words.push((key.into(), word.into()));
-                } else {
-                    let [usual, other] = words;
-                    self.wrong_form(key, value, &format!("`\"{usual}\"` or `\"{other}\"`")).help =
-                        Some(format!("write it as in `{key} = \"{other}\"`"));
-                }
+            } else if key == "delays" {
+                let word = self.one_of(key, value, ["any", "timed"]);
+                self.document.verify.is_timed = word == Some("timed");
             } else if let Some((_, most)) = Verify::KEYS.iter().find(|(own, _)| *own == key) {
-                let is_any = value.get_ref().as_str() == Some("any");
-                let number = match is_any && Verify::UNLIMITED.contains(&key) {
+                let number = match key == "lies" && value.get_ref().as_str() == Some("any") {
                     true => Some(*most),
                     false => self.number(key, value, *most),
                 };
                 self.document.verify.entries.extend(number.map(|number| (key.into(), number)));
-            } else {
-                let words = Verify::WORDS.iter().map(|(key, _)| key);
-                let keys = Verify::KEYS.iter().map(|(key, _)| key);
-                let keys = keys.chain(words).chain([&"byzantine"]);
+            } else if !Failures::KEYS.contains(&key) {
+                let limits = Verify::KEYS.iter().map(|(key, _)| key);
+                let keys = Failures::KEYS.iter().chain(&["delays", "byzantine"]).chain(limits);
                 let keys: Vec<_> = keys.map(|key| format!("`{key}`")).collect();
                 self.error(span, format!("`[verify]` has no `{key}`"), "unknown").help =
-                    Some(format!("it may have {}, and a table `[verify.only]`", keys.join(", ")));
+                    Some(format!(
+                        "it may have {}, `[verify.only]` and `[verify.forget]`",
+                        keys.join(", ")
+                    ));
             }
         }
+    }
+
+    /// One of two words, of which the first is the default.
+    fn one_of(
+        &mut self,
+        key: &str,
+        value: &Spanned<DeValue<'_>>,
+        words: [&'static str; 2],
+    ) -> Option<&'static str> {
+        let word = words.into_iter().find(|word| value.get_ref().as_str() == Some(word));
+        if word.is_none() {
+            let [usual, other] = words;
+            self.wrong_form(key, value, &format!("`\"{usual}\"` or `\"{other}\"`")).help =
+                Some(format!("write it as in `{key} = \"{other}\"`"));
+        }
+        word
     }
 
     /// Reads which locations lie.
@@ -339,19 +370,20 @@ impl Tables<'_> {
         None
     }
 
-    /// Reads which messages are followed.
-    fn only(&mut self, key: &str, value: &Spanned<DeValue<'_>>) {
+    /// Reads a table within `[verify]` of headers, each with a function.
+    fn functions(&mut self, key: &str, value: &Spanned<DeValue<'_>>) -> Vec<(Header, Text)> {
         let Some(table) = value.get_ref().as_table() else {
             self.wrong_form(key, value, "a table").help =
-                Some("write `[verify.only]` on a line of its own".to_owned());
-            return;
+                Some(format!("write `[verify.{key}]` on a line of its own"));
+            return Vec::new();
         };
+        let mut functions = Vec::new();
         for (name, span, value) in entries(table) {
             let tokens = name.split_whitespace().map(str::to_owned).collect();
             let header = Header { tokens, span: self.span(span) };
-            let holds = self.quoted(name, value);
-            self.document.only.extend(holds.map(|holds| (header, holds)));
+            functions.extend(self.quoted(name, value).map(|function| (header, function)));
         }
+        functions
     }
 
     fn messages(&mut self, messages: &[Spanned<DeValue<'_>>]) {
@@ -370,10 +402,11 @@ impl Tables<'_> {
         const FIELDS: [&str; 3] = ["to", "header", "value"];
         let fields = entries(table);
         for (key, span, _) in &fields {
-            if !FIELDS.contains(key) && *key != "signed" {
+            if !FIELDS.contains(key) && !["signed", "at"].contains(key) {
                 let text = format!("a message has no `{key}`");
                 self.error(span.clone(), text, "unknown").help = Some(
-                    "a message has `to`, `header` and `value`, and perhaps `signed`".to_owned(),
+                    "a message has `to`, `header` and `value`, and perhaps `signed` and `at`"
+                        .to_owned(),
                 );
             }
         }
@@ -390,8 +423,9 @@ impl Tables<'_> {
         let value = value.and_then(|value| self.quoted("value", value));
         let signed = fields.iter().find(|(key, ..)| *key == "signed");
         let signed = signed.and_then(|(key, span, value)| self.signed(key, span.clone(), value));
+        let at = field("at").and_then(|at| self.interval("at", at));
         let content = Content::Full { header, ty: None, value };
-        self.document.messages.push(Message { span: self.span(range), to, content, signed });
+        self.document.messages.push(Message { span: self.span(range), to, content, signed, at });
     }
 
     /// The place where a message is marked as signed, if it is.

@@ -2,6 +2,8 @@
 
 use evc_base::Span;
 
+use crate::failures::Failures;
+
 /// The greatest value of a limit that the search counts in each state.
 const COUNT_MAX: u64 = u32::MAX as u64;
 
@@ -43,45 +45,29 @@ pub struct Verify {
     pub is_there: bool,
     /// Its keys with their numbers, in the order of the file.
     pub entries: Vec<(String, u64)>,
-    /// Its keys whose values are words, in the order of the file.
-    pub words: Vec<(String, String)>,
+    /// The failures, which take precedence over those of `[environment]`.
+    pub failures: Failures,
+    /// Whether delays are timed.
+    pub is_timed: bool,
     /// Which locations lie, if any.
     pub byzantine: Option<Byzantine>,
 }
 
 impl Verify {
-    /// The keys that take a number, each with its maximum.
-    pub const KEYS: [(&str, u64); 11] = [
-        ("drop", COUNT_MAX),
-        ("stops", COUNT_MAX),
-        ("dup", COUNT_MAX),
-        ("crashes", COUNT_MAX),
+    /// The keys that take a limit of the search, each with its maximum.
+    pub const KEYS: [(&str, u64); 8] = [
         ("copies", COUNT_MAX),
         ("lies", COUNT_MAX),
         ("bodies", COUNT_MAX),
+        ("lag", COUNT_MAX),
         ("max-states", u64::MAX),
         ("depth", COUNT_MAX),
         ("memory", u64::MAX),
         ("time", u64::MAX),
     ];
 
-    /// The keys whose number may be `"any"`, which stands for their maximum.
-    pub const UNLIMITED: [&str; 2] = ["dup", "lies"];
-
-    /// The keys that take a word, each with its allowed words.
-    pub const WORDS: [(&str, [&str; 2]); 3] = [
-        ("links", ["unordered", "fifo"]),
-        ("delays", ["any", "timed"]),
-        ("recovery", ["fresh", "kept"]),
-    ];
-
     /// The number of a key.
     pub fn get(&self, key: &str) -> Option<u64> {
         self.entries.iter().find(|(name, _)| name == key).map(|(_, number)| *number)
-    }
-
-    /// The word of a key.
-    pub fn word(&self, key: &str) -> Option<&str> {
-        self.words.iter().find(|(name, _)| name == key).map(|(_, word)| word.as_str())
     }
 }

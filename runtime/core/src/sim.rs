@@ -194,6 +194,35 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         }
     }
 
+    /// Like [`World::post`], for a message that arrives after a time in milliseconds. Only the
+    /// timed schedule looks at the time.
+    pub fn post_after(&mut self, delay_ms: u64, to: Loc, msg: P::Msg) -> bool {
+        match self.number(to) {
+            Some(node) if delay_ms > 0 => {
+                self.launch(delay_ms, None, node, None, msg);
+                true
+            }
+            _ => self.post(to, msg),
+        }
+    }
+
+    /// The time of the next step in milliseconds, if there is such a step.
+    pub fn next_ms(&mut self) -> Option<u64> {
+        let is_idle = self.in_flight.len() == 0 && !self.plan.goes_on() && self.offers.is_empty();
+        if is_idle {
+            return None;
+        }
+        if !self.is_timed() {
+            return Some(self.now_ms.max(self.steps));
+        }
+        let boots = self.boots.iter().any(|ticket| self.in_flight.get(*ticket).is_some());
+        if boots || !self.copies.is_empty() {
+            return Some(self.now_ms);
+        }
+        let due = [self.in_flight.due_ms(), self.offers.due_ms(), self.planned_ms()];
+        due.into_iter().flatten().min().map(|ms| ms.max(self.now_ms))
+    }
+
     /// Takes one step; `None` if no message is in flight, no node will recover, and no process
     /// offers an action.
     pub fn step(&mut self) -> Option<Step> {

@@ -356,6 +356,11 @@ impl Trace {
         &self.records
     }
 
+    /// The messages that were posted besides those of the configuration.
+    pub fn posted(&self) -> &[Posted] {
+        &self.posted
+    }
+
     /// The liars.
     pub fn liars(&self) -> &[Loc] {
         &self.liars

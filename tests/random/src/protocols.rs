@@ -31,8 +31,9 @@ pub fn protocol(rng: &mut Rng) -> Protocol {
     let has_home = rng.below(2) == 0;
     let mut writer = Writer { rng, values, goes_on, has_home };
     let options = writer.options();
-    let mut specification = writer.specification(options.contains(&"timed".to_owned()));
-    let configuration = writer.configuration(nodes);
+    let is_timed = options.contains(&"timed".to_owned());
+    let mut specification = writer.specification(is_timed);
+    let configuration = writer.configuration(nodes, is_timed);
     let refined = writer.once_in(3).then(|| {
         let step = writer.step();
         let main = specification.rfind("main ").expect("it has a main class");
@@ -86,17 +87,23 @@ impl Writer<'_> {
             add("--lies", self.pick(&["1", "1", "2", "any"]).to_owned());
         }
         if !is_timed && self.once_in(6) {
-            add("--crashes", "1".to_owned());
-            add("--recovery", self.pick(&["fresh", "kept"]).to_owned());
+            add("--crashes", self.pick(&["1", "1", "a", "1 of b"]).to_owned());
+            add("--recovery", self.pick(&["fresh", "kept", "a=kept"]).to_owned());
         }
         if !is_timed && self.once_in(6) {
-            add("--stops", "1".to_owned());
+            add("--stops", self.pick(&["1", "1", "a", "a,b"]).to_owned());
+        }
+        if self.once_in(8) {
+            add("--cuts", "a:b".to_owned());
         }
         if self.goes_on || self.once_in(8) {
             add("--copies", (1 + self.rng.below(2)).to_string());
         }
         if self.once_in(8) {
             add("--promises", "possible".to_owned());
+        }
+        if self.once_in(12) {
+            add("--search", self.pick(&["depth", "swarm"]).to_owned());
         }
         if self.once_in(12) {
             add("--threads", "2".to_owned());
@@ -332,7 +339,7 @@ impl Writer<'_> {
         }
     }
 
-    fn configuration(&mut self, nodes: usize) -> String {
+    fn configuration(&mut self, nodes: usize, is_timed: bool) -> String {
         let names = &["a", "b", "c"][..nodes];
         let next = if nodes == 2 { "b else a" } else { "b else if l = b then c else a" };
         let boot = self.once_in(4);
@@ -347,11 +354,23 @@ impl Writer<'_> {
             "nodes = \"{{{}}}\"\nnext = '\\l. if l = a then {next}'\n",
             names.join("; ")
         ));
-        for _ in 0..[1, 2, 2, 2, 3][self.rng.below(5) as usize] {
+        let has_client = !is_timed && self.once_in(5);
+        for _ in usize::from(has_client)..[1, 2, 2, 2, 3][self.rng.below(5) as usize] {
             let to = self.pick(names);
             let value = self.rng.below(self.values);
             text.push_str(&format!(
                 "[[messages]]\nto = \"{to}\"\nheader = \"go\"\nvalue = \"{value}\"\n"
+            ));
+            if is_timed && self.once_in(4) {
+                text.push_str(&format!("at = {}\n", self.pick(&["5", "10", "15"])));
+            }
+        }
+        if has_client {
+            let to = self.pick(&["'a'", "'b'", "['a', 'b']"]);
+            let values = self.pick(&["['0']", "['1']", "['0', '1']"]);
+            let times = self.pick(&["1", "1", "2", "'any'"]);
+            text.push_str(&format!(
+                "[[clients]]\nto = {to}\nheader = 'go'\nvalues = {values}\ntimes = {times}\n"
             ));
         }
         text.push_str("[verify]\n");

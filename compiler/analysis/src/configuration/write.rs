@@ -2,7 +2,7 @@
 
 use std::fmt::{Error, Write};
 
-use evc_config::{Byzantine, hexadecimal};
+use evc_config::{Byzantine, Failures, Order, hexadecimal};
 use toml_writer::{ToTomlKey, ToTomlValue, TomlKeyBuilder, TomlStringBuilder};
 
 use super::{Configuration, Initial};
@@ -21,8 +21,8 @@ pub fn key(name: &str) -> String {
 }
 
 impl Configuration {
-    /// The configuration as TOML for nodes, without type parameters and connections, which nodes do
-    /// not need.
+    /// The configuration as TOML for nodes, without what nodes do not need: type parameters,
+    /// connections, and the environment of simulations.
     pub fn to_toml(&self) -> String {
         let mut text = String::new();
         self.write(&mut text).expect("a string takes all that is written to it");
@@ -67,13 +67,26 @@ impl Configuration {
                 writeln!(out, "{} = {}", key(&signer.name), string(&hexadecimal(&signer.key)))?;
             }
         }
+        self.write_verify(out)?;
+        if let Some(mut tls) = self.tls.clone() {
+            writeln!(out, "\n[tls]")?;
+            for (key, path) in tls.paths() {
+                writeln!(out, "{key} = {}", string(path))?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Writes the table `[verify]`, and `[verify.only]`.
+    fn write_verify(&self, out: &mut String) -> Result<(), Error> {
         if self.verify.is_there {
             writeln!(out, "\n[verify]")?;
             for (key, number) in &self.verify.entries {
                 writeln!(out, "{key} = {number}")?;
             }
-            for (key, word) in &self.verify.words {
-                writeln!(out, "{key} = {}", string(word))?;
+            write_failures(&self.verify.failures, out)?;
+            if self.verify.is_timed {
+                writeln!(out, "delays = \"timed\"")?;
             }
             match &self.verify.byzantine {
                 None => {}
@@ -91,12 +104,6 @@ impl Configuration {
             let header = self.tokens_of(&self.hir[*id]).unwrap_or_default().join(" ");
             writeln!(out, "{} = {}", string(&header), string(holds.text.as_str()))?;
         }
-        if let Some(mut tls) = self.tls.clone() {
-            writeln!(out, "\n[tls]")?;
-            for (key, path) in tls.paths() {
-                writeln!(out, "{key} = {}", string(path))?;
-            }
-        }
         Ok(())
     }
 
@@ -110,6 +117,25 @@ impl Configuration {
             None => UNRECOGNISED.map(str::to_owned).into(),
         }
     }
+}
+
+/// Writes the keys that are set, one per line.
+fn write_failures(failures: &Failures, out: &mut String) -> Result<(), Error> {
+    let Failures { links, drop, dup, stops, crashes, recovery, cuts } = failures;
+    let order = |order| if order == Order::Fifo { "fifo" } else { "unordered" };
+    let values = [
+        links.map(|links| string(order(links))),
+        drop.map(|count| count.to_string()),
+        dup.map(|count| count.to_string()),
+        stops.as_ref().map(|own| string(&own.to_string())),
+        crashes.as_ref().map(|own| string(&own.to_string())),
+        recovery.as_ref().map(|own| string(&own.to_string())),
+        cuts.as_ref().map(|own| string(&own.to_string())),
+    ];
+    for (key, value) in Failures::KEYS.iter().zip(values) {
+        value.map_or(Ok(()), |value| writeln!(out, "{key} = {value}"))?;
+    }
+    Ok(())
 }
 
 /// The body of an initial message as nodes read it.

@@ -13,7 +13,7 @@ use super::colours::{COUNT, Colours};
 use super::label::Labels;
 use super::{Arrow, Boot, Change, Chart, End, Event, Label, Lane, Point, Row, Scene, Sent};
 use crate::columns::printable;
-use crate::history::{Deed, Entry, Moment, Variables, entries};
+use crate::history::{Deed, Entry, Moment, Variables, entries, originals};
 
 /// Builds the chart of a run. If `is_brief` holds, messages that are pending at the end are
 /// omitted.
@@ -59,6 +59,10 @@ struct Builder {
     received: BTreeSet<Cause>,
     /// The sends that already have an arrow.
     drawn: BTreeSet<Cause>,
+    /// The numbers of the messages from outside that already have an arrow.
+    drawn_first: BTreeSet<u64>,
+    /// For the number of each duplicate, that of its original.
+    originals: BTreeMap<u64, u64>,
     lost: BTreeMap<Cause, usize>,
     /// The delays of delayed messages, in milliseconds.
     delays: BTreeMap<Cause, u64>,
@@ -93,6 +97,8 @@ impl Builder {
             labels: Labels::new(trace, scene.spec, scene.headers),
             received: trace.records().iter().filter_map(|record| record.cause).collect(),
             drawn: BTreeSet::new(),
+            drawn_first: BTreeSet::new(),
+            originals: originals(trace),
             lost,
             delays: BTreeMap::new(),
             down: BTreeSet::new(),
@@ -137,7 +143,7 @@ impl Builder {
         match deed {
             Deed::Crash(loc) => drop(self.down.insert(*loc)),
             Deed::Recovery(loc) => drop(self.down.remove(loc)),
-            Deed::Lost { .. } | Deed::Partition(_) | Deed::Heal(_) | Deed::Repeat => {}
+            _ => {}
         }
         let change = match deed {
             Deed::Lost { cause: Some(_), .. } => None,
@@ -146,6 +152,13 @@ impl Builder {
                 let label = Label::unknown(vec!["lost".to_owned()]);
                 let arrow = Arrow { from: None, to, end: End::Lost, label, colour: COUNT };
                 self.rows.push(Row::Arrow(arrow));
+                None
+            }
+            Deed::LostFirst { to, header, body } => {
+                let to = lane(to);
+                let label = self.labels.label(header, body, vec!["lost".to_owned()]);
+                let colour = self.colours.of(header);
+                self.rows.push(Row::Arrow(Arrow { from: None, to, end: End::Lost, label, colour }));
                 None
             }
             Deed::Crash(loc) => lane(loc).map(Change::Crash),
@@ -192,6 +205,11 @@ impl Builder {
         if let Some(cause) = record.cause {
             notes.extend(self.delays.get(&cause).map(|ms| format!("after {ms} ms")));
             if !self.drawn.insert(cause) {
+                notes.push("duplicate".to_owned());
+            }
+        } else {
+            let original = self.originals.get(&record.message).copied().unwrap_or(record.message);
+            if !self.drawn_first.insert(original) {
                 notes.push("duplicate".to_owned());
             }
         }

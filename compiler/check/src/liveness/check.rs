@@ -15,13 +15,12 @@ use crate::ids::{EventId, Id as _, NodeId, NodeState, component};
 use crate::liveness::convergence::{self, Standings, StateJudge};
 use crate::liveness::response::Keeping;
 use crate::liveness::runs::{Breach, StateGraph};
-use crate::model::{Links, Network};
+use crate::model::{Links, Network, Stops};
 use crate::observer::Observer;
 use crate::reduce::ample::Ample;
 use crate::report::{Coverage, Limit, Progress};
 use crate::search::breadth_first::Options;
 use crate::space::collapse::Successors;
-use crate::space::collapse::keep;
 use crate::space::expand::StateExpander;
 use crate::space::state_table::StateTable;
 use crate::system::System;
@@ -63,7 +62,7 @@ impl<P: Process> LivenessCheck<P> {
         let runs = StateGraph::new(system.initial().nodes.iter().map(|node| node.loc).collect());
         let rows = StateTable::new(row.len());
         let network = Network { links: Links::Unordered, expects: false, ..system.network };
-        let is_calm = network == Network::RELIABLE;
+        let is_calm = network == Network::RELIABLE && !system.is_open();
         let mut ample = ample.filter(|ample| is_calm && ample.is_finite());
         ample.iter_mut().for_each(|ample| ample.begin());
         let is_reduced = ample.is_some();
@@ -89,17 +88,15 @@ impl<P: Process> LivenessCheck<P> {
         self.coverage
     }
 
-    /// The shortest run in which from some time on not every state is right, if there is one. Of up
-    /// to `stops` nodes that stop for good, the states do not matter.
+    /// The shortest run in which from some time on not every state is right, if there is one. Of
+    /// nodes that stop for good, the states do not matter.
     pub fn divergence(
         &mut self,
         judge: &mut dyn StateJudge<P>,
         keeping: Keeping,
-        stops: u32,
+        stops: &Stops,
     ) -> Option<Breach<P::Msg>> {
         let standings = self.standings(judge);
-        // Fewer states matter if more nodes stop, so each number of them has to be tried.
-        let stops = 0..=self.runs.nodes.len().min(stops as usize);
         self.runs.shortest(stops, |graph, work| {
             let wrong = standings.wrong(judge, &graph.stopping);
             convergence::broken(graph, &wrong, keeping, work)
@@ -148,10 +145,7 @@ impl<P: Process> LivenessCheck<P> {
             let row = self.rows.get(state as u32);
             self.ground.successors(row, watcher, &mut found);
             if let Some(ample) = &mut ample {
-                let (known, places) = self.ground.parts();
-                if let Some(only) = ample.enough(known, places, row, watcher) {
-                    keep(&mut found, 0, row.len(), places, &only);
-                }
+                ample.reduce(&mut self.ground, row, watcher, &mut found);
             }
             if let Some(limit) = self.limit_at(options, depth, &found) {
                 return ControlFlow::Break(limit);

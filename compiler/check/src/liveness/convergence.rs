@@ -92,7 +92,7 @@ pub(super) fn broken(
     let product = Product::new(graph, &Monitor::default());
     let pairs: Vec<u32> = (0..product.pairs.len() as u32).collect();
     let open = Open::new(graph);
-    let groups = SccMap::new(&open, [0]);
+    let groups = SccMap::new(&open, 0..graph.len() as u32);
     let could_keep = |state: u32| wrong[state as usize].then(|| can_settle[state as usize]);
     open.broken(&product, &pairs, &groups, keeping, work, could_keep)
 }

@@ -124,9 +124,10 @@ impl<'a> Open<'a> {
         Self { has_lies: false, ..self }
     }
 
-    /// Whether an edge of the graph counts.
+    /// Whether an edge of the graph counts. Nothing happens at a node that has stopped.
     pub(super) fn has(&self, edge: Edge) -> bool {
-        self.has_lies || !self.graph.events[edge.event].is_lie
+        let event = &self.graph.events[edge.event];
+        (self.has_lies || !event.is_lie) && !self.graph.stopping.contains(&event.node)
     }
 
     /// The shortest complete run that violates the property, which is open in some pairs of a

@@ -8,6 +8,7 @@ use crate::ids::{EventId, Id as _, IdVec, MessageId, NodeId, SightId};
 use crate::liveness::product::Product;
 use crate::liveness::response::{self, Broken, Keeping};
 use crate::liveness::state_graph::{Edge, Event, Graph};
+use crate::model::Stops;
 use crate::observer::Monitor;
 use crate::system::Choice;
 
@@ -85,8 +86,8 @@ impl<M: Clone> StateGraph<M> {
     }
 
     /// The shortest run that has an alarm of a monitor, or is complete while a due mark stays set.
-    /// As many nodes as the monitor [allows](Monitor::let_stop) may stop for good: from some time
-    /// on, messages to them never arrive.
+    /// Nodes may stop for good as the monitor [allows](Monitor::let_stop): from some time on,
+    /// nothing happens there.
     pub fn breach(&mut self, rules: &Monitor, keeping: Keeping) -> Option<Breach<M>> {
         let product = Product::new(&self.graph, rules);
         let alarm = product.alarm.map(|(pair, edge)| {
@@ -94,25 +95,28 @@ impl<M: Clone> StateGraph<M> {
             let broken = Broken { edges, repeated: 0, could_keep: false };
             Breach { is_complete: false, ..self.run(&broken, &[]) }
         });
-        let stops = rules.stops().min(self.nodes.len());
-        let complete = self.shortest(stops..=stops, |graph, work| {
+        let complete = self.shortest(rules.stops(), |graph, work| {
             response::broken(graph, &product, rules, keeping, work)
         });
         alarm.into_iter().chain(complete).min_by_key(|breach| breach.choices.len())
     }
 
-    /// The shortest of the violating runs that are found when so many nodes stop.
+    /// The shortest of the violating runs that are found when some nodes stop; of equally short
+    /// ones, that in which the fewest do.
     pub(super) fn shortest(
         &mut self,
-        stops: impl Iterator<Item = usize>,
+        stops: &Stops,
         mut broken: impl FnMut(&Graph, &mut usize) -> Option<Broken>,
     ) -> Option<Breach<M>> {
         let mut all = Vec::new();
-        for count in stops {
-            choose(self.nodes.len() as u32, count as u32, &mut Vec::new(), &mut all);
+        let nodes = self.nodes.iter().zip(0..).filter(|(loc, _)| stops.includes(**loc));
+        let nodes: Vec<NodeId> = nodes.map(|(_, number)| NodeId::new(number)).collect();
+        for count in 0..=nodes.len().min(stops.count as usize) {
+            choose(&nodes, count, &mut Vec::new(), &mut all);
         }
         let mut best: Option<Breach<M>> = None;
-        for stopping in all {
+        for mut stopping in all {
+            stopping.sort_unstable();
             self.graph.stopping = stopping;
             let found = broken(&self.graph, &mut self.work);
             let found = found.map(|found| self.run(&found, &self.graph.stopping));
@@ -137,13 +141,12 @@ impl<M: Clone> StateGraph<M> {
     }
 }
 
-/// Appends all combinations of `count` of the first `end` nodes, each together with those already
-/// chosen.
-fn choose(end: u32, count: u32, chosen: &mut Vec<NodeId>, all: &mut Vec<Vec<NodeId>>) {
+/// Appends all combinations of `count` of the nodes, each together with those already chosen.
+fn choose(nodes: &[NodeId], count: usize, chosen: &mut Vec<NodeId>, all: &mut Vec<Vec<NodeId>>) {
     let Some(others) = count.checked_sub(1) else { return all.push(chosen.clone()) };
-    for next in others..end {
-        chosen.push(NodeId::new(next));
-        choose(next, others, chosen, all);
+    for next in others..nodes.len() {
+        chosen.push(nodes[next]);
+        choose(&nodes[..next], others, chosen, all);
         chosen.pop();
     }
 }

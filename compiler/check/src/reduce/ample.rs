@@ -27,7 +27,8 @@ use crate::model::{Delays, Links, Network};
 use crate::observer::{Observer, Visibility};
 use crate::reduce::bisimulation::Bisimulation;
 use crate::reduce::reachability::LocalReachability;
-use crate::space::collapse::CollapsedStates;
+use crate::space::collapse::{CollapsedStates, Successors, keep};
+use crate::space::expand::StateExpander;
 use crate::space::kind::{Chosen, Kind};
 use crate::space::packed::PackedState;
 use crate::space::steps::{Outcome, TransitionCache};
@@ -123,6 +124,20 @@ impl<P: Process> Ample<P> {
         enough
     }
 
+    /// Removes the successors of a state that need not be explored.
+    pub(crate) fn reduce(
+        &mut self,
+        ground: &mut StateExpander<'_, P>,
+        row: &[u32],
+        watcher: &mut dyn Observer<P>,
+        found: &mut Successors,
+    ) {
+        let (known, places) = ground.parts();
+        if let Some(only) = self.enough(known, places, row, watcher) {
+            keep(found, 0, row.len(), places, &only);
+        }
+    }
+
     /// Selects a sufficient subset of the choices; `None` if all are needed.
     fn choose(
         &mut self,
@@ -146,8 +161,10 @@ impl<P: Process> Ample<P> {
         for (kind, pending) in moves {
             match kind {
                 // If a node may crash or a message may be lost, nothing commutes.
-                Kind::Crash | Kind::Lose | Kind::Offer | Kind::Lie => return None,
+                Kind::Crash | Kind::Lose | Kind::Cut | Kind::Offer | Kind::Lie => return None,
                 Kind::Duplicate => continue,
+                // It need not arrive, and may prevent requests to other nodes.
+                Kind::Deliver if known.turn(*pending).is_request() => continue,
                 // It stays in flight, so nothing happens, and the others remain possible.
                 Kind::Deliver if known.changes_nothing(state, *pending, watcher) => continue,
                 Kind::Boot | Kind::Deliver | Kind::Act => {}

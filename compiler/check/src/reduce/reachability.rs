@@ -151,7 +151,7 @@ impl<P: Process> LocalReachability<P> {
         for (flight, count) in &initial.flights {
             let to = soup.known.destination(*flight);
             soup.origins.insert(*flight);
-            if is_exact && system.network.duplicate == 0 {
+            if is_exact && system.network.duplicate == 0 && !soup.known.keeps(*flight) {
                 (0..*count).for_each(|_| put(&mut first[to], *flight));
             } else {
                 soup.common[to].add(*flight);

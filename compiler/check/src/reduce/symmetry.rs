@@ -7,8 +7,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
 
+use evc_runtime::sim::Recovery;
 use evc_runtime::{Loc, Process};
 
+use crate::flight::DeliveryConstraint;
 use crate::ids::{Id as _, IdVec, MessageId, NodeId, NodeState};
 use crate::model::Outputs;
 use crate::observer::Observer;
@@ -44,7 +46,7 @@ const USED_MAX: usize = 119;
 /// Why nodes are not interchangeable.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Obstacle<M> {
-    /// Their initial states or initial messages differ.
+    /// Their initial states, their initial messages or their failures differ.
     Beginning(Loc, Loc),
     /// A step and its image have different effects.
     Step {
@@ -137,6 +139,11 @@ impl<P: Process> Symmetry<P> {
                 Flaw::Beginning => Some(Obstacle::Beginning(loc(moved.0), loc(moved.1))),
                 Flaw::Monitor => Some(Obstacle::Monitor(loc(moved.0), loc(moved.1))),
             };
+            // One message that two nodes handle differently is the clearest reason.
+            let known = self.obstacles.get(&moved);
+            if matches!(known, Some(Obstacle::Step { one, other }) if one.1 == other.1) {
+                continue;
+            }
             self.obstacles.extend(obstacle().map(|obstacle| (moved, obstacle)));
         }
     }
@@ -212,10 +219,11 @@ fn with_first_steps<'s, P: Process>(
 /// A node or an initial message, with what distinguishes it from others.
 #[derive(PartialEq)]
 enum Thing {
-    /// A node, with the counts of its distinct messages.
-    Node { boots: bool, listens: bool, messages: Vec<u32> },
+    /// A node, with the counts of its distinct messages, and how it restarts if it may crash. A
+    /// fixed one is exchanged with no other.
+    Node { boots: bool, is_fixed: bool, messages: Vec<u32>, recovery: Option<Recovery> },
     /// A message to a node.
-    Message { to: NodeId, count: u32 },
+    Message { to: NodeId, count: u32, turn: DeliveryConstraint },
 }
 
 /// The nodes, which their boot messages stand for, and the initial messages.
@@ -227,11 +235,22 @@ fn things<P: Process>(
         let own = initial.flights.iter().filter(|(flight, _)| known.destination(*flight) == at);
         let mut messages: Vec<u32> = own.map(|(_, count)| *count).collect();
         messages.sort_unstable();
-        Thing::Node { boots: node.boots(), listens: known.listens(node.process()), messages }
+        let system = known.system();
+        let loc = known.loc(at);
+        let is_on_cut = initial.nodes.ids().any(|other| system.may_cut(loc, known.loc(other)));
+        let crashes = system.network.crash > 0 && known.may_crash(at);
+        Thing::Node {
+            boots: node.boots(),
+            // Exchanging a node that handles no messages would change nothing.
+            is_fixed: is_on_cut || !known.listens(node.process()),
+            messages,
+            recovery: crashes.then(|| system.recovery(loc)),
+        }
     };
     let message = |(flight, count): &(MessageId, u32)| Thing::Message {
         to: known.destination(*flight),
         count: *count,
+        turn: known.turn(*flight),
     };
     let nodes = initial.nodes.entries().map(node);
     nodes.chain(initial.flights.iter().map(message)).collect()
@@ -265,10 +284,14 @@ fn permute(
         return found.len() <= TRIED_MAX;
     };
     let is_alike = |image: MessageId, other: &Thing| match (thing, other) {
-        // A node that handles no messages stays fixed: exchanging it would change nothing.
-        (Thing::Node { listens: false, .. }, _) => image == own,
-        (Thing::Message { to, count }, Thing::Message { to: other, count: others }) => {
-            count == others && begun[MessageId::boot(*to)] == MessageId::boot(*other)
+        (Thing::Node { is_fixed: true, .. }, _) => image == own,
+        (
+            Thing::Message { to, count, turn },
+            Thing::Message { to: other, count: others, turn: same },
+        ) => {
+            count == others
+                && turn == same
+                && begun[MessageId::boot(*to)] == MessageId::boot(*other)
         }
         _ => thing == other,
     };

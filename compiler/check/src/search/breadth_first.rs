@@ -169,6 +169,7 @@ pub(super) struct Search<'a, P: Process> {
     size: usize,
     /// The number of explored states at the last progress report.
     reported: Option<u64>,
+    last_progress: Progress,
     explored: u64,
     coverage: Coverage,
 }
@@ -206,6 +207,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             harvests: (0..=threads).map(|_| SuccessorBatch::default()).collect(),
             size: FIRST,
             reported: None,
+            last_progress: Progress::default(),
             explored: 0,
             coverage: Coverage::default(),
         };
@@ -396,14 +398,14 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.reported = Some(self.explored);
         let states = self.visited.len();
         let next = states - self.bounds.1.iter().map(|size| u64::from(*size)).sum::<u64>();
-        let progress = Progress {
+        self.last_progress = Progress {
             states,
             transitions: self.coverage.transitions,
             depth,
             waiting: (self.level.len() - self.done) as u64 + next,
             memory_bytes: self.visited.bytes() + self.other_bytes(),
         };
-        (self.progress)(&progress).map_break(|()| End::Limit(Limit::Stopped))
+        (self.progress)(&self.last_progress).map_break(|()| End::Limit(Limit::Stopped))
     }
 
     /// Explores a batch of the states at the current depth.
@@ -536,6 +538,11 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                             let (places, known) = (&mut self.places, &mut self.known);
                             let own = (node, missing.place, &view[..]);
                             transactions.find(own, &ignores, places, known, self.watcher);
+                            // This can take as long as many states.
+                            let progress =
+                                Progress { states: self.visited.len(), ..self.last_progress };
+                            (self.progress)(&progress)
+                                .map_break(|()| End::Limit(Limit::Stopped))?;
                         }
                         (Lack::Stage(stage, sight), _) => self.watcher.extend(stage, sight),
                         _ => self.places.work_out(missing, &mut self.known, self.watcher),

@@ -17,17 +17,20 @@
 use std::collections::BTreeSet;
 use std::ops::{ControlFlow, Range};
 
-use evc_runtime::Process;
 use evc_runtime::rng::Rng;
+use evc_runtime::{Loc, Process};
 
-use crate::ids::{EventId, Id as _, IdVec, NodeId};
+use crate::ids::{EventId, Id as _, IdVec};
+use crate::model::Network;
 use crate::observer::Observer;
 use crate::property::Faults;
+use crate::reduce::ample::Ample;
 use crate::report::{Counterexample, Coverage, Limit, Progress, Report, Verdict, Violation};
-use crate::search::breadth_first::Options;
+use crate::search::breadth_first::{Options, Orders, Reduction};
 use crate::space::collapse::Successors;
 use crate::space::expand::StateExpander;
 use crate::space::state_table::StateTable;
+use crate::space::steps::TransitionCache;
 use crate::system::System;
 
 #[cfg(test)]
@@ -63,19 +66,35 @@ const OPEN_WEIGHT: u64 = 64;
 /// all random choices. The search ends when all states are visited, a violation is found, a limit
 /// is reached, or a random search has found nothing new for a long time. Counterexamples are not
 /// shortened.
+///
+/// Of the reductions, it uses the quotient, and partial-order reduction if no run is infinite. It
+/// uses no symmetry, because its paths have to be runs.
 pub fn explore_with<P: Process>(
     system: &System<P>,
     watcher: &mut dyn Observer<P>,
+    Reduction { quotient, orders, .. }: Reduction<'_, P>,
     (route, seed): (Strategy, u64),
     options: &Options,
     progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
 ) -> Report<P::Msg> {
-    let (ground, row) = StateExpander::new(system);
+    let (mut known, initial) = TransitionCache::new(system);
+    quotient.into_iter().for_each(|quotient| known.reduce(quotient));
+    known.hinder();
+    let (ground, row) = StateExpander::of(known, &initial);
+    // Without cycles, no choice is postponed for ever.
+    let ends =
+        |ample: &&mut Ample<P>| ample.is_finite() && system.network.duplicate != Network::ANY;
+    let mut ample = match orders {
+        Orders::Reduced(ample) => ample.filter(ends),
+        Orders::All | Orders::Transactions => None,
+    };
+    ample.iter_mut().for_each(|ample| ample.begin());
     let mut marks = watcher.rules().initial();
     // An additional mark records that a state was explored at all.
     marks.push(1);
     let mut wanderer = Wanderer {
         ground,
+        ample,
         rows: StateTable::new(row.len()),
         words: marks.len(),
         needed: Vec::new(),
@@ -138,6 +157,7 @@ struct Step {
 
 struct Wanderer<'a, 's, P: Process> {
     ground: StateExpander<'s, P>,
+    ample: Option<&'s mut Ample<P>>,
     rows: StateTable,
     /// The number of words that the marks of a state take.
     words: usize,
@@ -316,6 +336,9 @@ impl<P: Process> Wanderer<'_, '_, P> {
         let last = self.path.last().expect("a path has its first state").clone();
         let row = self.rows.get(last.state).to_vec();
         self.ground.successors(&row, self.watcher, &mut self.found);
+        if let Some(ample) = &mut self.ample {
+            ample.reduce(&mut self.ground, &row, self.watcher, &mut self.found);
+        }
         if self.is_explored(&last) {
             self.vain += u64::from(last.next == 0);
             return ControlFlow::Continue(());
@@ -328,8 +351,8 @@ impl<P: Process> Wanderer<'_, '_, P> {
         self.coverage.quiescent += u64::from(is_new && events.is_empty());
         let arriving =
             events.iter().filter(|event| self.ground.due(**event, self.watcher).is_some());
-        let nodes: BTreeSet<NodeId> = arriving.map(|event| self.ground.node(*event)).collect();
-        if nodes.len() <= self.watcher.rules().stops()
+        let nodes: BTreeSet<Loc> = arriving.map(|event| self.ground.node(*event)).collect();
+        if self.watcher.rules().stops().allow(&nodes)
             && let Some(mark) = self.watcher.rules().first_due(&last.marks)
         {
             return ControlFlow::Break(End::Violated(Violation::Due(mark), None));

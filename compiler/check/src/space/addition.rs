@@ -12,6 +12,7 @@ pub(crate) struct Addition(u32);
 const KIND: u32 = 0b11 << 30;
 const TIME: u32 = 0b01 << 30;
 const CRASH: u32 = 0b10 << 30;
+const REQUEST: u32 = 0b11 << 30;
 
 /// In changes of the environment, the bit that distinguishes facts from outputs.
 const FACT: u32 = 1 << 31;
@@ -24,6 +25,8 @@ pub(crate) enum Change {
     Time(SpanId),
     /// Another node crashes, which cuts the links between them.
     Crash(NodeId),
+    /// Another node receives a request of the client with this number.
+    Request(u32),
 }
 
 impl Addition {
@@ -40,6 +43,11 @@ impl Addition {
     /// Another node crashes.
     pub(crate) fn crash(node: NodeId) -> Self {
         Self::tagged(CRASH, node.number())
+    }
+
+    /// Another node receives a request of a client.
+    pub(crate) fn request(client: u32) -> Self {
+        Self::tagged(REQUEST, client)
     }
 
     /// The environment uses one of its budgets.
@@ -68,6 +76,7 @@ impl Addition {
         match self.0 & KIND {
             TIME => Change::Time(SpanId::new(number)),
             CRASH => Change::Crash(NodeId::new(number)),
+            REQUEST => Change::Request(number),
             _ => Change::Message(MessageId::new(number)),
         }
     }

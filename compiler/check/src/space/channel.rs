@@ -47,7 +47,9 @@ pub(crate) fn next<P: Process>(
     let is_next = |(_, message): &(usize, MessageId)| {
         let last = before.replace(*message);
         match known.turn(*message) {
-            DeliveryConstraint::Free | DeliveryConstraint::Again => last != Some(*message),
+            DeliveryConstraint::Free
+            | DeliveryConstraint::Again
+            | DeliveryConstraint::Request(_) => last != Some(*message),
             DeliveryConstraint::Link(_) => {
                 last.and_then(|last| known.link(last)) != known.link(*message)
             }
@@ -82,6 +84,20 @@ pub(crate) fn without_idle<P: Process>(
     row
 }
 
+/// The component after a client has sent a request: one copy of each of its requests is gone.
+pub(crate) fn spent<P: Process>(
+    known: &TransitionCache<'_, P>,
+    row: &[u32],
+    client: u32,
+) -> Vec<u32> {
+    let mut before = None;
+    let left = messages(row).filter(|message| {
+        let is_copy = before.replace(*message) == Some(*message);
+        is_copy || known.turn(*message) != DeliveryConstraint::Request(Some(client))
+    });
+    [row[0]].into_iter().chain(left.map(Id::number)).collect()
+}
+
 /// Removes the order of messages on the links from some nodes, after a crash.
 pub(crate) fn cut<P: Process>(
     known: &mut TransitionCache<'_, P>,
@@ -111,8 +127,8 @@ pub(crate) fn pause<P: Process>(
     row: &[u32],
 ) -> Option<u64> {
     let left = messages(row).map(|message| match known.turn(message) {
-        DeliveryConstraint::Free | DeliveryConstraint::Again | DeliveryConstraint::Link(_) => 0,
         DeliveryConstraint::Later(ms) => ms,
+        _ => 0,
     });
     let own = NodeState::of(row);
     let is_busy = own.boots() || known.act_count(node, own.process()).is_ok_and(|count| count > 0);

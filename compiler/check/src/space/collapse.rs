@@ -371,8 +371,8 @@ impl CollapsedStates {
                 || known.listens(own.process()) && messages(place).next().is_some()
                 || known.act_count(node, own.process()) != Ok(0)
                 || is_told && known.listens(own.process())
-                || loses && messages(place).any(|flight| !known.is_local(flight))
-                || crashes && known.fresh(node).is_some()
+                || loses && messages(place).any(|flight| known.can_be_lost(flight))
+                || crashes && known.may_crash(node)
         })
     }
 

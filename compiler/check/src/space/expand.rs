@@ -1,9 +1,9 @@
 //! Computes the successors of states on demand, for searches on one thread.
 
-use evc_runtime::{Fault, Process};
+use evc_runtime::{Fault, Loc, Process};
 
 use crate::flight::DeliveryConstraint;
-use crate::ids::{EventId, MessageId, NodeId, SightId};
+use crate::ids::{EventId, MessageId, SightId};
 use crate::observer::Observer;
 use crate::space::collapse::{CollapsedStates, Successors};
 use crate::space::kind::Kind;
@@ -75,16 +75,18 @@ impl<'s, P: Process> StateExpander<'s, P> {
         let event = self.places.event(event);
         let is_due = match event.kind {
             Kind::Boot => true,
-            Kind::Deliver => self.known.turn(event.pending) != DeliveryConstraint::Again,
+            Kind::Deliver => self.known.turn(event.pending).is_due(),
             Kind::Act => watcher.is_fair(&self.known.message(event.pending)),
-            Kind::Offer | Kind::Duplicate | Kind::Lose | Kind::Crash | Kind::Lie => false,
+            Kind::Offer | Kind::Duplicate | Kind::Lose | Kind::Cut | Kind::Crash | Kind::Lie => {
+                false
+            }
         };
         is_due.then_some(event.pending)
     }
 
     /// The node at which an event happens.
-    pub(crate) fn node(&self, event: EventId) -> NodeId {
-        self.known.destination(self.places.event(event).pending)
+    pub(crate) fn node(&self, event: EventId) -> Loc {
+        self.known.loc(self.known.destination(self.places.event(event).pending))
     }
 
     /// The sights of an event.

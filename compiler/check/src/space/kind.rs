@@ -17,6 +17,8 @@ pub(crate) enum Kind {
     Duplicate,
     /// A message is lost.
     Lose,
+    /// A message is lost on a link that may be cut, which needs no budget.
+    Cut,
     /// A node crashes and restarts in its initial state.
     Crash,
     /// A liar sends a message, which the node handles at once.
@@ -32,7 +34,7 @@ impl Kind {
     /// The index of its budget, if the network limits how often it can happen.
     pub(crate) fn budget(self) -> Option<u32> {
         match self {
-            Self::Boot | Self::Deliver | Self::Act | Self::Offer => None,
+            Self::Boot | Self::Deliver | Self::Act | Self::Offer | Self::Cut => None,
             Self::Lose => Some(0),
             Self::Duplicate => Some(1),
             Self::Crash => Some(2),

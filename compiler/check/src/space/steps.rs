@@ -27,6 +27,7 @@ use crate::system::{Choice, System};
 use ahead::{Ahead, taken};
 
 mod ahead;
+mod network;
 mod telling;
 
 /// The result of a process step.
@@ -68,6 +69,15 @@ struct Route {
     /// Whether the node sent it to itself, so that the network cannot lose or duplicate it.
     is_local: bool,
     turn: DeliveryConstraint,
+    /// Whether its link may be cut.
+    is_lossy: bool,
+}
+
+impl Route {
+    /// The route of something that does not pass the network.
+    fn local(to: NodeId) -> Self {
+        Self { to, is_local: true, turn: DeliveryConstraint::Free, is_lossy: false }
+    }
 }
 
 /// An equivalence of processes, and the messages that are idle: they no longer have an effect. It
@@ -302,14 +312,11 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     /// The number of something that a node may handle.
     pub(crate) fn pend(&mut self, pending: Pending<P::Msg>) -> MessageId {
         let route = match &pending {
-            Pending::Boot(node) => {
-                Route { to: *node, is_local: true, turn: DeliveryConstraint::Free }
-            }
             Pending::Flight(to, flight) => {
-                Route { to: *to, is_local: flight.local, turn: flight.turn }
+                Route { to: *to, is_local: flight.local, turn: flight.turn, is_lossy: flight.lossy }
             }
-            Pending::Act(node, _) | Pending::Lie(node, _) => {
-                Route { to: *node, is_local: true, turn: DeliveryConstraint::Free }
+            Pending::Boot(node) | Pending::Act(node, _) | Pending::Lie(node, _) => {
+                Route::local(*node)
             }
         };
         let (number, is_new) = self.pending.number(pending);
@@ -343,74 +350,6 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         self.system.network.forgets() || self.listens(process)
     }
 
-    /// The network, and whether outputs are kept.
-    pub(crate) fn environment(&self) -> (Network, Outputs) {
-        (self.system.network, self.system.outputs)
-    }
-
-    /// Whether the network cannot lose or duplicate a message, because its node sent it to itself.
-    pub(crate) fn is_local(&self, pending: MessageId) -> bool {
-        self.route(pending).is_local
-    }
-
-    /// Whether a message stays in flight after it is delivered.
-    pub(crate) fn keeps(&self, pending: MessageId) -> bool {
-        let Route { is_local, turn, .. } = self.route(pending);
-        self.system.network.keeps_such(is_local, turn)
-    }
-
-    /// The maximum number of messages in flight that are equal to this one.
-    pub(crate) fn copies(&self, pending: MessageId) -> u32 {
-        let Route { is_local, turn, .. } = self.route(pending);
-        self.system.network.copies_of(is_local, turn)
-    }
-
-    /// When a message can be delivered.
-    pub(crate) fn turn(&self, pending: MessageId) -> DeliveryConstraint {
-        self.route(pending).turn
-    }
-
-    /// The sender of a message on a FIFO link.
-    pub(crate) fn link(&self, pending: MessageId) -> Option<Loc> {
-        match self.turn(pending) {
-            DeliveryConstraint::Link(from) => Some(from),
-            DeliveryConstraint::Free | DeliveryConstraint::Again | DeliveryConstraint::Later(_) => {
-                None
-            }
-        }
-    }
-
-    /// The number of the same message with another delivery constraint.
-    pub(crate) fn turned(&mut self, pending: MessageId, turn: DeliveryConstraint) -> MessageId {
-        match Pending::clone(self.pending.get(pending)) {
-            Pending::Flight(to, flight) if flight.turn != turn => {
-                self.pend(Pending::Flight(to, Flight { turn, ..flight }))
-            }
-            _ => pending,
-        }
-    }
-
-    /// The number of a message after its delivery, if it stays in flight.
-    pub(crate) fn delivered(&mut self, pending: MessageId) -> Option<MessageId> {
-        let turn = self.system.network.turn_again(self.turn(pending));
-        self.keeps(pending).then(|| self.turned(pending, turn))
-    }
-
-    /// The number of the same message after its first delivery, if it stays in flight and has been
-    /// delivered in some state.
-    pub(crate) fn again(&self, pending: MessageId) -> Option<MessageId> {
-        let turn = self.system.network.turn_again(self.turn(pending));
-        if turn == self.turn(pending) || !self.keeps(pending) {
-            return None;
-        }
-        match Pending::clone(self.pending.get(pending)) {
-            Pending::Flight(to, flight) => {
-                self.pending.find(&Arc::new(Pending::Flight(to, Flight { turn, ..flight })))
-            }
-            _ => None,
-        }
-    }
-
     /// The location of a node.
     pub(crate) fn loc(&self, node: NodeId) -> Loc {
         self.locs[node]
@@ -441,14 +380,13 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             let passing = flights().filter(|(_, own)| repeats(own) && ready(own.to));
             moves.extend(passing.map(|(flight, _)| (Kind::Duplicate, flight)));
         }
-        if lost < network.drop {
-            let passing = flights().filter(|(_, own)| !own.is_local);
-            moves.extend(passing.map(|(flight, _)| (Kind::Lose, flight)));
-        }
+        let passing = flights().filter(|(flight, own)| {
+            own.is_lossy || lost < network.drop && self.can_be_lost(*flight)
+        });
+        moves.extend(passing.map(|(flight, _)| (self.loss(flight), flight)));
         if crashed < network.crash {
-            let nodes = self.origins.entries();
-            let installed = nodes.filter(|(_, origin)| origin.is_some());
-            moves.extend(installed.map(|(node, _)| (Kind::Crash, MessageId::boot(node))));
+            let crashing = self.locs.ids().filter(|node| self.may_crash(*node));
+            moves.extend(crashing.map(|node| (Kind::Crash, MessageId::boot(node))));
         }
     }
 
@@ -665,7 +603,8 @@ impl<'a, P: Process> TransitionCache<'a, P> {
                 Some(receiver) => {
                     let local = receiver == node && self.system.network.is_harmful();
                     let turn = self.system.network.turn(loc, delay_ms);
-                    let flight = Flight::new(to, msg, local, turn);
+                    let lossy = self.system.may_cut(loc, to);
+                    let flight = Flight { lossy, ..Flight::new(to, msg, local, turn) };
                     effect.flights.push(self.pend(Pending::Flight(receiver, flight)));
                 }
                 _ if self.system.outputs == Outputs::Kept => {
@@ -752,7 +691,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             Kind::Act => Choice::Act(loc(), self.message(pending)),
             Kind::Offer => Choice::Offer(loc()),
             Kind::Duplicate => Choice::Duplicate(flight()),
-            Kind::Lose => Choice::Lose(flight()),
+            Kind::Lose | Kind::Cut => Choice::Lose(flight()),
             Kind::Crash => Choice::Crash(loc()),
             Kind::Lie => Choice::Lie(self.lie(pending)),
         }

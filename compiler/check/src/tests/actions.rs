@@ -221,7 +221,14 @@ fn every_strategy_takes_actions() {
     let states = run(&model, 1).coverage.states;
     for route in [Strategy::Depth, Strategy::Random, Strategy::Swarm] {
         let mut eye = Eye(Monitor::default(), false);
-        let found = explore_with(&system, &mut eye, (route, 1), &Options::SAFE, &mut on);
+        let found = explore_with(
+            &system,
+            &mut eye,
+            crate::Reduction::NONE,
+            (route, 1),
+            &Options::SAFE,
+            &mut on,
+        );
         assert_eq!((found.verdict, found.coverage.states), (Verdict::Verified, states));
     }
 }

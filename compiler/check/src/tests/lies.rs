@@ -99,7 +99,14 @@ fn searched(system: &System<Hearer>) -> BTreeSet<State<Hearer>> {
     let report = explore(system, &[collect], &Options::SAFE, &mut on).unwrap();
     assert_eq!(report.verdict, Verdict::Verified);
     let mut blind = Blind(Monitor::default());
-    let deep = explore_with(system, &mut blind, (Strategy::Depth, 0), &Options::SAFE, &mut on);
+    let deep = explore_with(
+        system,
+        &mut blind,
+        crate::Reduction::NONE,
+        (Strategy::Depth, 0),
+        &Options::SAFE,
+        &mut on,
+    );
     assert_eq!(deep.coverage.states, report.coverage.states);
     found.take()
 }

@@ -1,10 +1,12 @@
 //! `evc sim`: simulates runs deterministically.
 
 use std::io::Write;
+use std::path::Path;
 
 use evc_driver::Analysis;
 use evc_ir::System;
 
+use crate::discovery::{self, Pair};
 use crate::failure::{Outcome, environment, write};
 use crate::output::{Output, print};
 use crate::session::{analyse, deploy, lower, runnable};
@@ -14,6 +16,7 @@ mod arguments;
 mod crash;
 mod engine;
 mod environment;
+mod injection;
 mod interactive;
 mod many;
 mod network;
@@ -31,10 +34,14 @@ use verdicts::Claims;
 
 /// Simulates the requested runs, and prints the results.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
+    let Pair { specification: file, configuration } =
+        discovery::usual(Path::new(&arguments.file), arguments.config.as_deref())?;
+    let arguments = &Arguments { file, config: Some(configuration.clone()), ..arguments.clone() };
     arguments.agree()?;
     let analysis = analyse(&arguments.file, output)?;
     let system = lowered(&analysis, arguments.engine, output)?;
-    let deployment = deploy(analysis, &arguments.config, output)?;
+    let mut deployment = deploy(analysis, &configuration, output)?;
+    deployment.allow(arguments.failures.failures())?;
     let recorded = replay::text(&arguments.replay, &deployment.config)?;
     let script = recorded.as_ref().map(replay::Recorded::script).transpose()?;
     let liars = match &script {
@@ -61,7 +68,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     if let Some(path) = &arguments.trace {
         write(path, &run.trace.to_json_lines())?;
     }
-    let verdicts = claims.map(|claims| claims.judge(&run.trace)).transpose()?;
+    let verdicts = claims.map(|claims| claims.judge(&run)).transpose()?;
     let (system, verdicts) = (system.as_ref(), verdicts.as_ref());
     Finished { simulation: &simulation, system, run: &run, verdicts }.show()?;
     verdicts.map_or(Ok(()), verdicts::Verdicts::outcome)
@@ -88,6 +95,7 @@ fn survey(
     };
     let survey = many::survey(simulation, system, runs)?;
     print(&survey.text())?;
+    remark(&survey.notes());
     match survey.worst() {
         None => Ok(()),
         Some(seed) => run(&Arguments { seed, runs: None, ..simulation.arguments.clone() }, output),

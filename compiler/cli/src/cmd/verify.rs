@@ -2,20 +2,21 @@
 
 use std::collections::BTreeSet;
 use std::num::NonZeroUsize;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::ValueEnum;
 use evc_base::Span;
-use evc_check::{Coverage, Delays, Faults, Keeping, Links, Network, Strategy};
-use evc_config::{Byzantine, Verify};
-use evc_deployment::Deployment;
+use evc_check::{Coverage, Delays, Faults, Keeping, Links, Network, Stops, Strategy};
+use evc_config::{Byzantine, Failures, Verify};
+use evc_deployment::{Deployment, Quota};
 use evc_reference::Claim;
 use evc_runtime::sim::Recovery;
 use evc_verify::{Bounds, ReductionKind};
-use toml::de::DeTable;
 
+use crate::discovery::{self, Pair};
 use crate::failure::{Failure, Outcome, environment};
+use crate::failure_options::FailureOptions;
 use crate::output::{Output, print};
 use crate::session::{analyse, deploy};
 
@@ -51,7 +52,8 @@ enum Engine {
 pub struct Arguments {
     /// The specification, or the folder that contains it
     path: PathBuf,
-    /// The configuration [default: every one in the folder with a section `[verify]`]
+    /// The configuration [default: every one in the folder with a section `[verify]`, or else the
+    /// one beside the specification]
     #[arg(long, short, value_name = "CONFIG")]
     config: Option<PathBuf>,
     /// Let each node begin with this older version, and turn to the specification at any time
@@ -65,21 +67,14 @@ pub struct Arguments {
     /// to all nodes then
     #[arg(long, value_name = "HEADER", requires = "from")]
     when_upgraded: Option<String>,
-    /// The order in which messages from one node to another arrive. Connections between real nodes
-    /// are `fifo`
-    #[arg(long, value_name = "ORDER")]
-    links: Option<Order>,
     /// What delays mean. With `timed`, every delay is longer than the delivery of messages without
     /// one
     #[arg(long, value_name = "HOW")]
     delays: Option<Timing>,
     /// Lose at most N messages when checking liveness, or with `--links fifo` or `--delays timed`.
     /// In all other cases, any message may be lost
-    #[arg(long, value_name = "N")]
+    #[arg(long, value_name = "N", value_parser = losses)]
     drop: Option<u32>,
-    /// Stop at most N nodes permanently when checking liveness. For safety, any node may stop
-    #[arg(long, value_name = "N")]
-    stops: Option<u32>,
     /// How liveness properties have to hold: in every run, or so that every reachable state has
     /// some continuation that fulfils them
     #[arg(long, value_name = "HOW", default_value = "always")]
@@ -87,12 +82,6 @@ pub struct Arguments {
     /// Duplicate at most N messages. With `any`, each stays in flight after it is delivered
     #[arg(long, value_name = "N", value_parser = duplicates)]
     dup: Option<u32>,
-    /// Crash and restart nodes at most N times
-    #[arg(long, value_name = "N")]
-    crashes: Option<u32>,
-    /// The state with which crashed nodes restart
-    #[arg(long, value_name = "STATE")]
-    recovery: Option<Memory>,
     /// Keep at most N equal messages in flight to a node and drop further ones. Needed if a node
     /// repeats messages until it gets an answer
     #[arg(long, value_name = "N")]
@@ -188,6 +177,8 @@ pub struct Arguments {
     /// specification as Rust
     #[arg(long, value_name = "OUT")]
     emit_test: Option<PathBuf>,
+    #[command(flatten)]
+    failures: FailureOptions,
 }
 
 /// The default limit for the states visited before exploration by hand, because the user waits for
@@ -197,15 +188,6 @@ const EXPLORED_MAX: u64 = 100_000;
 /// The default number of bodies that liars try for each header.
 const BODIES_MAX: u32 = 1_000;
 
-/// The order in which messages from one node to another arrive.
-#[derive(Clone, Copy, Debug, ValueEnum)]
-enum Order {
-    /// In any order
-    Unordered,
-    /// In the order in which they were sent
-    Fifo,
-}
-
 /// What delays mean.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum Timing {
@@ -214,15 +196,6 @@ enum Timing {
     /// A message is sent when its delay is over; time passes only when no other message is in
     /// flight
     Timed,
-}
-
-/// What a node that restarts remembers.
-#[derive(Clone, Copy, Debug, ValueEnum)]
-enum Memory {
-    /// Nothing: it has its initial state
-    Fresh,
-    /// All that it has handled, as with `--data`
-    Kept,
 }
 
 /// The order in which states are visited.
@@ -274,15 +247,21 @@ enum Promises {
 /// Verifies the requested specifications, and prints the results.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let mut worst = Ok(());
-    let tasks = arguments.tasks()?;
-    for (at, (file, config)) in tasks.iter().enumerate() {
+    let tasks = discovery::to_verify(&arguments.path, arguments.config.as_deref())?;
+    for (at, Pair { specification: file, configuration: config }) in tasks.iter().enumerate() {
+        if arguments.config.is_none() {
+            let gap = if at == 0 { "" } else { "\n" };
+            let name = config.file_name().expect("it was found in a folder");
+            print(&format!("{gap}configuration: {}\n", name.display()))?;
+        }
         let analysis = analyse(file, output)?;
         let mut session = deploy(analysis, config, output)?;
+        arguments.allow_failures(&mut session)?;
         let goal = self::reach::goal(&mut session.analysis.hir, arguments.reach.as_deref())?;
         let mut watch = arguments.watch(&session)?;
         watch.upgrade = upgrade::prepare(arguments, &mut session, config, &watch.bounds, output)?;
         let is_wrong = !matches!(worst, Ok(()) | Err(Failure::Incomplete));
-        let others = tasks.iter().skip(at + 1).map(|(_, config)| config.clone()).collect();
+        let others = tasks.iter().skip(at + 1).map(|own| own.configuration.clone()).collect();
         let rest = Rest { network: watch.bounds.network, others, is_wrong };
         watch.limits.enforce(move |forced| rest.give_up(forced));
         let outcome = match arguments.agree {
@@ -325,43 +304,11 @@ impl Rest {
 }
 
 impl Arguments {
-    /// The specifications, each with a configuration.
-    fn tasks(&self) -> Outcome<Vec<(String, PathBuf)>> {
-        let named = |file: &Path| file.to_string_lossy().into_owned();
-        let is_folder = self.path.is_dir();
-        if let Some(config) = &self.config {
-            let file = if is_folder { specification(&self.path)? } else { self.path.clone() };
-            return Ok(vec![(named(&file), config.clone())]);
-        }
-        let beside = self.path.parent().filter(|folder| !folder.as_os_str().is_empty());
-        let folder = if is_folder { &*self.path } else { beside.unwrap_or(Path::new(".")) };
-        let specifications = files(folder, "evml")?;
-        let configurations = to_verify(folder)?;
-        if configurations.is_empty() {
-            return Err(environment(format!(
-                "no configuration beside `{}` has a section [verify]: name one with `--config`",
-                if is_folder { named(&specification(folder)?) } else { named(&self.path) }
-            )));
-        }
-        if is_folder && specifications.len() > 1 {
-            let task = |config: PathBuf| match owner(&config, &specifications) {
-                Some(own) => Ok((named(own), config)),
-                None => Err(environment(format!(
-                    "`{}` belongs to none of the specifications beside it: begin its name with that \
-                     of one of them",
-                    config.display()
-                ))),
-            };
-            return configurations.into_iter().map(task).collect();
-        }
-        let file = if is_folder { specification(folder)? } else { self.path.clone() };
-        let is_own = |config: &PathBuf| {
-            let owner = owner(config, &specifications);
-            owner.is_none_or(|owner| owner.file_name() == file.file_name())
-        };
-        let (own, others): (Vec<_>, Vec<_>) = configurations.into_iter().partition(is_own);
-        let used = if own.is_empty() { others } else { own };
-        Ok(used.into_iter().map(|config| (named(&file), config)).collect())
+    /// Sets the failures of a deployment: options take precedence over `[verify]`, and that over
+    /// `[environment]`.
+    fn allow_failures(&self, session: &mut Deployment) -> Outcome {
+        let options = Failures { drop: self.drop, dup: self.dup, ..self.failures.failures() };
+        Ok(session.allow(options.or(&session.configuration.verify.failures))?)
     }
 
     /// Searches for violations, for each set of liars that is to be tried, until there is one.
@@ -395,36 +342,33 @@ impl Arguments {
 
     /// What the environment may do to messages and nodes, according to the configuration. Options
     /// override it.
-    fn network(&self, said: &Verify) -> Network {
-        let links = match self.links.or_else(|| word(said, "links")) {
-            Some(Order::Fifo) => Links::Fifo,
-            Some(Order::Unordered) | None => Links::Unordered,
-        };
-        let delays = match self.delays.or_else(|| word(said, "delays")) {
+    fn network(&self, session: &Deployment) -> Network {
+        let said = &session.configuration.verify;
+        let failures = &session.environment;
+        let links = if failures.is_ordered { Links::Fifo } else { Links::Unordered };
+        let delays = match self.delays {
             Some(Timing::Timed) => Delays::Timed,
+            None if said.is_timed => Delays::Timed,
             Some(Timing::Any) | None => Delays::Any,
         };
-        let recovery = match self.recovery.or_else(|| word(said, "recovery")) {
-            Some(Memory::Kept) => Recovery::Kept,
-            Some(Memory::Fresh) | None => Recovery::Fresh,
-        };
-        let crashes = count(self.crashes, said, "crashes").unwrap_or(0);
+        let mut crashing =
+            session.config.internal().filter(|node| failures.crashes.includes(*node));
+        let all_keep = crashing.all(|node| failures.kept.contains(&node));
+        let recovery = if all_keep { Recovery::Kept } else { Recovery::Fresh };
         // If neither their order nor their time matters, a node that keeps its state was only slow.
-        let is_slow =
-            recovery == Recovery::Kept && (links, delays) == (Links::Unordered, Delays::Any);
+        let is_slow = all_keep && (links, delays) == (Links::Unordered, Delays::Any);
         let lies = count(self.lies, said, "lies").unwrap_or(Network::ANY);
         let has_liars = !self.agree && (self.byzantine.is_some() || said.byzantine.is_some());
         // Liars can send again what others have sent, in any order.
         let is_free = has_liars && lies == Network::ANY;
         let links = if is_free { Links::Unordered } else { links };
-        let duplicate = count(self.dup, said, "dup").unwrap_or(0);
         Network {
             links,
             delays,
             recovery,
-            drop: count(self.drop, said, "drop").unwrap_or(0),
-            duplicate: if is_free { Network::ANY } else { duplicate },
-            crash: if is_slow { 0 } else { crashes },
+            drop: failures.drop,
+            duplicate: if is_free { Network::ANY } else { failures.dup },
+            crash: if is_slow { 0 } else { failures.crashes.count },
             copies: match count(self.copies, said, "copies").filter(|copies| *copies > 0) {
                 _ if is_free => 1,
                 copies => copies.unwrap_or(u32::MAX),
@@ -467,9 +411,11 @@ impl Arguments {
             Some(mib) => memory::granted(mib.saturating_mul(1 << 20)),
             None => memory::affordable(),
         };
-        let network = self.network(said);
-        let (drop, stops) = (network.drop, count(self.stops, said, "stops").unwrap_or(0));
-        self.check_delays(session, network, stops)?;
+        let network = self.network(session);
+        let drop = network.drop;
+        let Quota { count: stopping, nodes } = session.environment.stops.clone();
+        let stops = Stops { count: stopping, nodes };
+        self.check_delays(session, network, stops.count)?;
         let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
         let bounds = Bounds {
             threads: self.threads.unwrap_or_else(cores).get(),
@@ -518,6 +464,14 @@ impl Arguments {
     }
 }
 
+/// A number of lost messages.
+fn losses(text: &str) -> Result<u32, String> {
+    text.parse().map_err(|_| match text.contains('.') {
+        true => "expected a number of messages; a probability is for `evc sim --drop-rate`".into(),
+        false => format!("expected a number up to {}", u32::MAX),
+    })
+}
+
 /// A number of duplicates, or `any`.
 fn duplicates(text: &str) -> Result<u32, String> {
     match text {
@@ -530,61 +484,4 @@ fn duplicates(text: &str) -> Result<u32, String> {
 fn count(own: Option<u32>, said: &Verify, key: &str) -> Option<u32> {
     let fits = |said| u32::try_from(said).expect("a configuration has no greater count");
     own.or_else(|| said.get(key).map(fits))
-}
-
-/// The value of a key in the configuration that takes a word.
-fn word<T: ValueEnum>(said: &Verify, key: &str) -> Option<T> {
-    T::from_str(said.word(key)?, false).ok()
-}
-
-/// The files of a folder with the given extension, sorted.
-fn files(folder: &Path, ending: &str) -> Outcome<Vec<PathBuf>> {
-    let failed = |error| environment(format!("cannot read `{}`: {error}", folder.display()));
-    let entries = std::fs::read_dir(folder).map_err(failed)?;
-    let mut found = entries
-        .map(|entry| entry.map(|entry| entry.path()))
-        .collect::<Result<Vec<_>, _>>()
-        .map_err(failed)?;
-    found.retain(|path| path.extension().is_some_and(|own| own.eq_ignore_ascii_case(ending)));
-    found.sort();
-    Ok(found)
-}
-
-/// The configurations of a folder that have a section `[verify]`.
-fn to_verify(folder: &Path) -> Outcome<Vec<PathBuf>> {
-    let mut found = Vec::new();
-    for path in files(folder, "toml")? {
-        let text = evc_driver::loader::read(&path).map_err(environment)?;
-        // An invalid TOML file is reported only if it is the requested configuration.
-        let (table, _) = DeTable::parse_recoverable(&text);
-        if table.get_ref().contains_key("verify") {
-            found.push(path);
-        }
-    }
-    Ok(found)
-}
-
-/// The specification to which a configuration belongs, if there are several: the one whose name
-/// begins that of the configuration, as `ring.evml` does for `ring-lossy.toml`.
-fn owner<'f>(config: &Path, specifications: &'f [PathBuf]) -> Option<&'f PathBuf> {
-    let config = config.file_stem()?.to_string_lossy();
-    let begins = |file: &&PathBuf| {
-        let rest = file.file_stem().and_then(|own| config.strip_prefix(&*own.to_string_lossy()));
-        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
-    };
-    let several = specifications.iter().filter(|_| specifications.len() > 1);
-    several.filter(begins).max_by_key(|file| file.as_os_str().len())
-}
-
-/// The only specification of a folder.
-fn specification(folder: &Path) -> Outcome<PathBuf> {
-    let found = files(folder, "evml")?;
-    match &found[..] {
-        [only] => Ok(only.clone()),
-        [] => Err(environment(format!("there is no specification in `{}`", folder.display()))),
-        _ => Err(environment(format!(
-            "there are several specifications in `{}`: name one of them",
-            folder.display()
-        ))),
-    }
 }

@@ -84,11 +84,11 @@ main Copy @ nodes"
         convergence same: held
         convergence two: violated
         convergence none: held for the 2 values of type `Int` that occur
-        This run violates the convergence `two`; no run with fewer than 1 steps does.
+        This run violates the convergence `two`; no run with fewer than 1 step does.
         Here `x` is 1 in event 0 at a.
-        No message is in flight except to stopped nodes, so nothing changes any more, but `x = 2` is false.
         violated
-    "#]].assert_eq(&said(&out));
+    "#]]
+    .assert_eq(&said(&out));
 }
 
 #[test]
@@ -97,6 +97,7 @@ fn the_last_states_of_a_run_that_ends_violate_a_convergence() {
     let claims = format!("{SAME} Last == x = y ;;\nmain Copy @ nodes");
     let out = verify(&folder, &claims, &[("a", 1), ("b", 2)], &[]);
     expect![[r#"
+        configuration: config.toml
         replicas: 13 states, 14 transitions, depth 4; 4 local transitions
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `a` and `b` may each stop; none restarts
@@ -130,7 +131,7 @@ fn the_last_states_of_a_run_that_ends_violate_a_convergence() {
     let out = verify(&folder, &claims, &[("a", 1)], &[]);
     expect![[r#"
         convergence same: violated
-        This run violates the convergence `same`; no run with fewer than 1 steps does.
+        This run violates the convergence `same`; no run with fewer than 1 step does.
         Here `x` is 1 in event 0 at a and `y at b` is 0.
         No message is in flight, so nothing changes any more, but `x = y` is false.
         violated
@@ -144,6 +145,7 @@ fn a_run_that_never_settles_violates_a_convergence() {
     let claims = format!("{SAME} Last == x = y ;;\nmain Pass @ nodes");
     let out = verify(&folder, &claims, &[("a", 1), ("b", 2)], &[]);
     expect![[r#"
+        configuration: config.toml
         replicas: 31 states, 44 transitions, depth 6; 18 local transitions
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `a` and `b` may each stop; none restarts
@@ -232,7 +234,7 @@ fn why_a_convergence_is_not_evaluated() {
     expect![[r#"
         invariant never: violated
         convergence same: not checked, because something else is violated
-        This run violates the invariant `never`; no run with fewer than 1 steps does.
+        This run violates the invariant `never`; no run with fewer than 1 step does.
         Here `n` is 1 in event 0 at a.
         violated
     "#]]
@@ -255,6 +257,6 @@ fn why_a_convergence_is_not_evaluated() {
     let few = verify(&folder, &same, &[("a", 1), ("b", 2)], &["--max-states", "5"]);
     expect![[r#"
         convergence same: no violation found
-        incomplete: there are more than 5 states. Covered 5 states, including all within 1 steps, with messages delayed or lost; the successors of 3 of them were not visited
+        incomplete: there are more than 5 states. Covered 5 states, including all within 1 step, with messages delayed or lost; the successors of 3 of them were not visited
     "#]].assert_eq(&said(&few));
 }

@@ -80,7 +80,8 @@ main Tell @ {node}
 fn more_local_transitions_prove_more() {
     let folder = folder("limits-local");
     expect![[r#"
-        round: 2 states, 1 transitions, depth 1; 1 local transitions
+        configuration: config.toml
+        round: 2 states, 1 transition, depth 1; 1 local transition
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `n` may stop; none restarts
         invariant small: held
@@ -88,7 +89,8 @@ fn more_local_transitions_prove_more() {
     "#]]
     .assert_eq(&verify(&folder, ROUND, &[1], &[]).out);
     expect![[r#"
-        round: 1 states, 0 transitions, depth 0; 1000 local transitions
+        configuration: config.toml
+        round: 1 state, 0 transitions, depth 0; 1000 local transitions
         links: all may delay, reorder, lose and duplicate messages, any number of times
         nodes: `n` may stop, or crash and restart, any number of times
         invariant small: held
@@ -121,10 +123,12 @@ fn a_single_step_can_reach_a_limit() {
         ended.out
     };
     expect![[r#"
+        configuration: config.toml
         incomplete: the search needs more than 1 MiB of memory. Covered 0 states, with messages delayed or lost
     "#]].assert_eq(&ended(50, &["--memory", "1"]));
     expect![[r#"
-        incomplete: the search needs more than a second. Covered 1 states, with messages delayed or lost; the successors of 1 of them were not visited
+        configuration: config.toml
+        incomplete: the search needs more than a second. Covered 1 state, with messages delayed or lost; the successors of 1 of them were not visited
     "#]].assert_eq(&ended(0, &["--time", "1", "--plain"]));
 }
 
@@ -133,11 +137,12 @@ fn time_that_is_over_ends_a_search() {
     let folder = folder("limits-time");
     let ended = verify(&folder, SUMS, &[3, 4], &["--time", "0"]);
     expect![[r#"
-        sums: 1 states, 0 transitions, depth 0
+        configuration: config.toml
+        sums: 1 state, 0 transitions, depth 0
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `n` may stop; none restarts
         invariant small: no violation found
-        incomplete: the search needs more than 0 seconds. Covered 1 states, with messages delayed or lost; the successors of 1 of them were not visited
+        incomplete: the search needs more than 0 seconds. Covered 1 state, with messages delayed or lost; the successors of 1 of them were not visited
     "#]].assert_eq(&ended.out);
     assert_eq!(ended.status, Some(3));
 }
@@ -163,6 +168,7 @@ fn a_circle_among_many_states_is_shown_soon() {
     let ended = verify(&folder, BALLS, &[1, 2, 3, 4, 5, 6], &[]);
     let is_told = |line: &&str| !line.contains(['│', '├', '┊', '═']) && !line.is_empty();
     expect![[r#"
+        configuration: config.toml
         balls: 15625 states, 93750 transitions, depth 24; 30 local transitions
         symmetry: `go 1`, `go 2`, `go 3`, `go 4` and `go 5` are interchangeable
         links: all may delay, reorder and lose messages; no message is duplicated
@@ -229,7 +235,7 @@ fn little_address_space_is_enough_or_said_to_be_too_little() {
         let ended = within(1_000_000, &arguments);
         assert_eq!((ended.status, &ended.out), (Some(0), &run(&arguments).out), "{}", ended.err);
     }
-    let ended = within(200_000, &["check", SPEC]);
+    let ended = within(120_000, &["check", SPEC]);
     expect![[r#"
         error: not enough address space for another stack: allow more, as with `ulimit -v`
     "#]]

@@ -29,7 +29,7 @@ fn usage_is_status_2() {
         &["check"],
         &["elect", SPEC],
         &["check", SPEC, "--verbose"],
-        &["sim", SPEC],
+        &["run", SPEC],
         &["sim", SPEC, "--config", CONFIG, "--drop", "1.5"],
         &["sim", SPEC, "--config", CONFIG, "--seed", "one"],
         &["sim", SPEC, "--config", CONFIG, "--schedule", "unfair"],

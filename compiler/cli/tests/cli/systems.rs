@@ -55,7 +55,8 @@ fn what_the_systems_promise_holds_in_storms() {
     let systems = [(RING, 100), (TWO_THIRDS, 30), (PAXOS, 10), (PAXOS_AWAY, 5), (ANERIS, 5)];
     for (system, runs) in systems {
         let Ended { status, out, err } = system.runs(examples(), runs);
-        assert_eq!((status, err.as_str()), (Some(0), ""), "{}: {out}", system.name);
+        assert_eq!(status, Some(0), "{}: {out}", system.name);
+        assert!(err.lines().all(|line| line.contains("applies to no event")), "{err}");
         assert!(out.contains(&format!("held in {runs}")), "{}: {out}", system.name);
     }
 }

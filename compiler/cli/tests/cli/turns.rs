@@ -66,6 +66,7 @@ fn what_is_lost_makes_way() {
     assert_eq!(ended(&[]).status, Some(0));
     let violated = ended(&["--drop", "1"]);
     expect![[r#"
+        configuration: config.toml
         count: 5 states, 5 transitions, depth 2; 17 local transitions
         links: all may delay messages, and keep their order; at most 1 message is lost; no message is duplicated
         nodes: `a` and `b` may each stop; none restarts
@@ -111,6 +112,7 @@ fn delays_end_when_nothing_else_happens() {
     let thought = COUNT.replace("CLAIM", claim);
     let ended = |more: &[&str]| verify(&folder, &thought, "delays = \"timed\"\n", more);
     expect![[r#"
+        configuration: config.toml
         count: 10 states, 14 transitions, depth 5; 17 local transitions
         links: all may reorder messages; no message is lost; no message is duplicated
         nodes: none stops or crashes
@@ -120,6 +122,7 @@ fn delays_end_when_nothing_else_happens() {
     .assert_eq(&ended(&[]).out);
     assert_eq!(ended(&["--delays", "any"]).status, Some(1));
     expect![[r#"
+        configuration: config.toml
         count: 23 states, 40 transitions, depth 5; 17 local transitions
         links: all may reorder messages; at most 1 message is lost; no message is duplicated
         nodes: none stops or crashes
@@ -182,6 +185,7 @@ main (Begin || Late || Pass) @ {a; b}
     let ended = verify(&folder, spec, "delays = \"timed\"\n", &[]);
     assert_eq!(ended.status, Some(3), "{}{}", ended.out, ended.err);
     expect![[r#"
+        configuration: config.toml
         still: 3 states, 3 transitions, depth 2; 6 local transitions
         links: all may reorder messages; no message is lost; no message is duplicated
         nodes: none stops or crashes

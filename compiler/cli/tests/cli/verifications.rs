@@ -240,11 +240,11 @@ fn limits_say_what_was_covered() {
     let texts = texts.map(|more| said(&[&more[..], &["--plain"]].concat()));
     expect![[r#"
         invariant three: no violation found
-        incomplete: there are more than 4 states. Covered 4 states, including all within 1 steps, with messages delayed or lost; the successors of 3 of them were not visited
+        incomplete: there are more than 4 states. Covered 4 states, including all within 1 step, with messages delayed or lost; the successors of 3 of them were not visited
         invariant three: no violation found
         incomplete: some states are more than 2 steps away. Covered 6 states, including all within 2 steps, with messages delayed or lost; the successors of 3 of them were not visited
         invariant three: no violation found
-        incomplete: the search needs more than 0 MiB of memory. Covered 1 states, with messages delayed or lost; the successors of 1 of them were not visited
+        incomplete: the search needs more than 0 MiB of memory. Covered 1 state, with messages delayed or lost; the successors of 1 of them were not visited
     "#]].assert_eq(&texts.concat());
 }
 
@@ -368,7 +368,7 @@ fn promises_are_kept_by_whole_runs() {
         guarantee answered: no violation found
         guarantee later: no violation found
         guarantee thanked: no violation found
-        incomplete: some states are more than 1 steps away. Covered 2 states, including all within 1 steps, with messages delayed or lost; the successors of 1 of them were not visited
+        incomplete: some states are more than 1 step away. Covered 2 states, including all within 1 step, with messages delayed or lost; the successors of 1 of them were not visited
         Some(3)
 
         if n = 1 then {work'send slf 2; work'send slf 3} else {done'send server 1} ["--drop", "1"]
@@ -389,6 +389,7 @@ fn a_promise_that_can_be_kept_at_any_time_is_told_from_one_that_is() {
       else if n = last then {done'send server 1} else {work'send slf n}";
     let ended = |more: &[&str]| helped(&folder, help, more);
     expect![[r#"
+        configuration: config.toml
         helped: 19 states, 24 transitions, depth 8; 14 local transitions
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `a` and `b` may each stop; none restarts
@@ -432,6 +433,7 @@ fn a_promise_that_can_be_kept_at_any_time_is_told_from_one_that_is() {
         violated
     "#]].assert_eq(&ended(&[]).out);
     expect![[r#"
+        configuration: config.toml
         helped: 19 states, 24 transitions, depth 8; 14 local transitions
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `a` and `b` may each stop; none restarts
@@ -449,6 +451,7 @@ fn a_run_that_never_ends_is_drawn() {
     let trace = trace.to_str().expect("a path is text");
     let ended = helped(&folder, "{work'send slf n}", &["--trace", trace]);
     expect![[r#"
+        configuration: config.toml
         helped: 3 states, 3 transitions, depth 2; 3 local transitions
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `a` and `b` may each stop; none restarts
@@ -548,6 +551,7 @@ fn the_ring_of_three_is_verified() {
     let ended = run(&["verify", "examples/leader-ring"]);
     assert_eq!(ended.status, Some(0), "{}", ended.err);
     expect![[r#"
+        configuration: five.toml
         leader_ring: 119 states, 127 transitions, depth 27; 79 local transitions
         links: all may delay, reorder, lose and duplicate messages, any number of times
         nodes: `n1`, `n2`, `n3`, `n4` and `n5` may each stop, or crash and restart, any number of times
@@ -557,6 +561,8 @@ fn the_ring_of_three_is_verified() {
         guarantee declares_itself: held
         guarantee declares_for_a_reason: held
         verified: for any loss, duplication, delay and crash
+
+        configuration: three.toml
         leader_ring: 39 states, 38 transitions, depth 11; 37 local transitions
         links: all may delay, reorder, lose and duplicate messages, any number of times
         nodes: `n1`, `n2` and `n3` may each stop, or crash and restart, any number of times
@@ -587,10 +593,8 @@ fn the_ring_of_three_keeps_its_promises() {
 }
 
 #[test]
-fn a_folder_without_a_section_is_refused() {
+fn a_folder_without_a_section_is_verified_with_its_only_configuration() {
     let ended = run(&["verify", "examples/ping-pong"]);
-    assert_eq!(ended.status, Some(2));
-    expect![[r#"
-        error: no configuration beside `examples/ping-pong/ping-pong.evml` has a section [verify]: name one with `--config`
-    "#]].assert_eq(&ended.err);
+    assert_eq!(ended.status, Some(0), "{ended:?}");
+    assert!(ended.out.starts_with("configuration: two.toml\n"), "{}", ended.out);
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use evc_base::{Diagnostic, FileId, Severity, Span, codes};
-use evc_config::{Document, Format, Given, Parameter, Places, Text, Verify, Word};
+use evc_config::{Document, Failures, Format, Given, Parameter, Places, Text, Verify, Word};
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Hir, ParamId, TypeDefId, TypeDefKind};
 use evc_runtime::stack;
@@ -40,10 +40,13 @@ impl Checker {
             types: Vec::new(),
             parameters: Vec::new(),
             messages: Vec::new(),
+            clients: Vec::new(),
+            environment: Failures::default(),
             tls: None,
             keys: None,
             verify: Verify::default(),
             only: Vec::new(),
+            forget: Vec::new(),
         };
         Self { configuration, found: Vec::new(), open: Vec::new() }
     }
@@ -67,6 +70,7 @@ impl Checker {
         self.configuration.tls.clone_from(&document.tls);
         self.configuration.keys.clone_from(&document.keys);
         self.configuration.verify.clone_from(&document.verify);
+        self.configuration.environment.clone_from(&document.environment);
         let (places, found) = Places::of(document);
         self.configuration.places = places;
         self.found.extend(found);
@@ -75,7 +79,10 @@ impl Checker {
             self.parameters(document);
         }
         self.messages(document);
+        document.clients.iter().for_each(|client| self.client(client));
         self.only(document);
+        self.forget(document);
+        self.failing(document);
         self.byzantine();
     }
 

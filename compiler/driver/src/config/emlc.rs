@@ -493,7 +493,7 @@ impl<'t> Parser<'t> {
                 return None;
             }
         };
-        Some(Message { span, to, content, signed: None })
+        Some(Message { span, to, content, signed: None, at: None })
     }
 
     /// Takes the words up to the closing parenthesis, split at commas; `None` if it is missing.

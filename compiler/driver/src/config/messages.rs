@@ -1,9 +1,9 @@
-//! The initial messages of a configuration.
+//! The initial messages and the clients of a configuration, and the nodes that fail or lie.
 
-use evc_analysis::UNRECOGNISED;
+use evc_analysis::{Client, Forgotten, UNRECOGNISED};
 use evc_base::{Diagnostic, Span, codes};
 use evc_config::{Byzantine, Content, Document, Format, Header, Text, Word};
-use evc_hir::ty::{Con, TyId};
+use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{self as hir, Component, Direction, ExprKind, MessageId};
 use smol_str::SmolStr;
 
@@ -31,7 +31,7 @@ impl Checker {
                     self.content(header.as_ref(), ty.as_ref(), value.as_ref()).map(Some)
                 }
             };
-            if let Some(error) = self.configuration.places.unsignable(message) {
+            if let Some(error) = self.configuration.places.unsignable(message.signed) {
                 self.found.push(error);
             } else if let (Some(span), Some(content)) = (message.signed, &content) {
                 self.signature_matters(content.as_ref().map(|(id, _)| *id), span);
@@ -41,10 +41,46 @@ impl Checker {
                     to: message.to.as_ref().map(|to| to.text.clone()),
                     message: content,
                     signed: message.signed.is_some(),
+                    at: message.at.clone(),
                     span: message.span,
                 });
             }
         }
+    }
+
+    /// Checks the requests of a client.
+    pub(super) fn client(&mut self, client: &evc_config::Client) {
+        let errors = self.errors();
+        client.to.iter().for_each(|to| self.destination(to));
+        let header = client.header.as_ref();
+        let bodies =
+            client.values.iter().map_while(|value| self.content(header, None, Some(value)));
+        let bodies: Vec<(MessageId, Value)> = bodies.collect();
+        if let Some(error) = self.configuration.places.unsignable(client.signed) {
+            self.found.push(error);
+        } else if let (Some(span), Some((id, _))) = (client.signed, bodies.first()) {
+            self.signature_matters(Some(*id), span);
+        }
+        if self.errors() > errors {
+            return;
+        }
+        let mut requests = Vec::new();
+        for to in &client.to {
+            requests.extend(bodies.iter().map(|body| Initial {
+                to: Some(to.text.clone()),
+                message: Some(body.clone()),
+                signed: client.signed.is_some(),
+                at: None,
+                span: client.span,
+            }));
+        }
+        let at = client.at.clone();
+        self.configuration.clients.push(Client { requests, times: client.times, at });
+    }
+
+    /// Checks that the locations that stop, crash or have links that are cut are nodes.
+    pub(super) fn failing(&mut self, document: &Document) {
+        document.failing.iter().for_each(|name| self.node(name, "fail"));
     }
 
     /// Checks the predicates that select which messages are followed.
@@ -69,21 +105,66 @@ impl Checker {
         }
     }
 
+    /// Checks the functions that say what may be forgotten.
+    pub(super) fn forget(&mut self, document: &Document) {
+        for (header, function) in &document.forget {
+            let Some((forgotten, value)) = self.forgotten(header) else {
+                self.unknown_header(header, "message");
+                let found = self.found.last_mut().expect("it was reported");
+                found
+                    .notes
+                    .push("a key of `[verify.forget]` is a header, or the name of a class".into());
+                continue;
+            };
+            if self.is_open(value) {
+                continue;
+            }
+            let errors = self.errors();
+            let types = &mut self.configuration.hir.types;
+            let round = types.atom(Con::Int);
+            let parts = [types.con(Con::List, [round]), types.fresh(0)];
+            let result = types.product(&parts);
+            let ty = types.arrow(value, result);
+            let function = self.value(function, ty, &[]);
+            if self.errors() == errors {
+                self.configuration.forget.push((forgotten, function));
+            }
+        }
+    }
+
+    /// The message with a header, or the class with that name, and the type of its values.
+    fn forgotten(&self, header: &Header) -> Option<(Forgotten, TyId)> {
+        let hir = self.hir();
+        if let Some(id) = self.declared(&header.tokens) {
+            return Some((Forgotten::Message(id), hir[id].ty));
+        }
+        let class = hir.defs.iter().rfind(|def| header.tokens == [def.name.as_str()])?;
+        match hir.types.view(class.scheme.ty) {
+            View::Con(Con::Class, [value]) => Some((Forgotten::Class(class.name.clone()), *value)),
+            _ => None,
+        }
+    }
+
     /// Checks that the locations that lie are those of processes.
     pub(super) fn byzantine(&mut self) {
         let Some(Byzantine::These(liars)) = self.configuration.verify.byzantine.clone() else {
             return;
         };
-        for (name, span) in &liars {
-            if !self.is_location(&Word { text: name.clone(), span: *span }) {
-                continue;
-            }
-            if let Some(group) = self.configuration.places.external(name) {
-                let message = format!("`{name}` is external: no process runs there that could lie");
-                let found = Diagnostic::error(codes::EXTERNAL_LOCATION, *span, message);
-                let found = found.here("external").label(group, "made external here");
-                self.found.push(found.help("name a location that is not in `external`"));
-            }
+        for (text, span) in liars {
+            self.node(&Word { text, span }, "lie");
+        }
+    }
+
+    /// Checks that a location is a node. `verb` says what its process would do.
+    fn node(&mut self, word: &Word, verb: &str) {
+        let Word { text: name, span } = word;
+        if self.is_location(word)
+            && let Some(group) = self.configuration.places.external(name)
+        {
+            let message = format!("`{name}` is external: no process runs there that could {verb}");
+            let found = Diagnostic::error(codes::EXTERNAL_LOCATION, *span, message);
+            let found = found.here("external").label(group, "made external here");
+            self.found.push(found.help("name a location that is not in `external`"));
         }
     }
 

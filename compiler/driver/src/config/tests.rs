@@ -94,7 +94,7 @@ fn what_a_checker_is_told() {
             13 │ drops = 1
                │ ^^^^^ unknown
                │
-               = help: it may have `drop`, `stops`, `dup`, `crashes`, `copies`, `lies`, `bodies`, `max-states`, `depth`, `memory`, `time`, `links`, `delays`, `recovery`, `byzantine`, and a table `[verify.only]`
+               = help: it may have `links`, `drop`, `dup`, `stops`, `crashes`, `recovery`, `cuts`, `delays`, `byzantine`, `copies`, `lies`, `bodies`, `lag`, `max-states`, `depth`, `memory`, `time`, `[verify.only]` and `[verify.forget]`
 
             error[EV0401]: `dup` has the wrong form
                ┌─ c.toml:14:7
@@ -318,7 +318,7 @@ fn unknown_keys() {
             1 │ seed = 1
               │ ^^^^ unknown
               │
-              = help: the parts of a configuration are `boot`, `restart`, `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[signers]`, `[tls]` and `[verify]`
+              = help: the parts of a configuration are `boot`, `restart`, `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[[clients]]`, `[signers]`, `[tls]`, `[environment]` and `[verify]`
 
             error[EV0401]: a configuration has no `options`
                ┌─ c.toml:11:2
@@ -326,7 +326,7 @@ fn unknown_keys() {
             11 │ [options]
                │  ^^^^^^^ unknown
                │
-               = help: the parts of a configuration are `boot`, `restart`, `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[signers]`, `[tls]` and `[verify]`
+               = help: the parts of a configuration are `boot`, `restart`, `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[[clients]]`, `[signers]`, `[tls]`, `[environment]` and `[verify]`
 
         "#]],
     );
@@ -353,7 +353,7 @@ fn unknown_keys() {
             14 │ delay = 5
                │ ^^^^^ unknown
                │
-               = help: a message has `to`, `header` and `value`, and perhaps `signed`
+               = help: a message has `to`, `header` and `value`, and perhaps `signed` and `at`
 
         "#]],
     );

@@ -121,6 +121,23 @@ impl Plan {
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
+    /// The time of the next crash or recovery that the plan has for this step or for a time. The
+    /// crash of a node that is down does not happen.
+    pub(super) fn planned_ms(&self) -> Option<u64> {
+        let is_up = |number: usize| {
+            self.number(self.plan.crash(number).loc).is_some_and(|node| !self.node(node).crashed)
+        };
+        let mut due = self.plan.by_step.iter().take_while(|(step, _)| *step <= self.steps);
+        if due.any(|(_, number)| is_up(*number)) {
+            return Some(self.now_ms);
+        }
+        let happens = |deed: Deed| match deed {
+            Deed::Crash(number) => is_up(number),
+            Deed::Recover(_) => true,
+        };
+        self.plan.by_time.iter().find(|(_, deed)| happens(*deed)).map(|(ms, _)| *ms)
+    }
+
     /// Carries out the next crash that is planned for this step.
     pub(super) fn planned_by_step(&mut self) -> Option<Incident> {
         while let Some(number) = self.plan.by_step(self.steps) {

@@ -19,7 +19,7 @@ pub(super) fn read(file: &str, text: &str) -> Result<Config, ConfigError> {
         found.extend(errors);
         for message in &document.messages {
             found.extend(message.to.as_ref().and_then(|to| places.undeclared(to)));
-            found.extend(places.unsignable(message));
+            found.extend(places.unsignable(message.signed));
         }
         if found.is_empty() {
             return Ok(config(file, &document, &places, line));

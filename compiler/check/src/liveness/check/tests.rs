@@ -88,9 +88,9 @@ fn game(plays: bool, ends: bool, network: Network) -> System<Player> {
 }
 
 /// The end follows a serve, if so many nodes may stop.
-fn promise(stops: usize) -> Monitor {
+fn promise(stops: u32) -> Monitor {
     let mut rules = response(sight(Ball::Serve), sight(Ball::Out));
-    rules.let_stop(stops);
+    rules.let_stop(crate::Stops::any(stops));
     rules
 }
 

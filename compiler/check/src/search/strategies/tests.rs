@@ -36,7 +36,9 @@ fn search(
     options: &Options,
 ) -> Report<Token> {
     let system = System::new(model.clone()).unwrap();
-    explore_with(&system, watcher, (route, seed), options, &mut |_| ControlFlow::Continue(()))
+    explore_with(&system, watcher, crate::Reduction::NONE, (route, seed), options, &mut |_| {
+        ControlFlow::Continue(())
+    })
 }
 
 #[test]
@@ -144,6 +146,13 @@ fn booting_nodes_are_visited() {
     let mut on = |_: &Progress| ControlFlow::Continue(());
     let all = crate::explore(&system, &[], &Options::SAFE, &mut on).unwrap().coverage;
     let mut deaf = Deaf(Monitor::default());
-    let found = explore_with(&system, &mut deaf, (Strategy::Swarm, 3), &Options::SAFE, &mut on);
+    let found = explore_with(
+        &system,
+        &mut deaf,
+        crate::Reduction::NONE,
+        (Strategy::Swarm, 3),
+        &Options::SAFE,
+        &mut on,
+    );
     assert_eq!((found.verdict, found.coverage.states), (Verdict::Verified, all.states));
 }

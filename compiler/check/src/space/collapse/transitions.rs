@@ -15,7 +15,7 @@ use crate::model::{Links, Network};
 use crate::observer::Observer;
 use crate::space::actions::{Actions, NewStep, Step, Steps};
 use crate::space::addition::{Addition, Change};
-use crate::space::channel::{arrived, cut, later, next, without_idle};
+use crate::space::channel::{arrived, cut, later, next, spent, without_idle};
 use crate::space::component::LocalTransition;
 use crate::space::environment;
 use crate::space::kind::Kind;
@@ -79,8 +79,8 @@ impl CollapsedStates {
         self.columns[node.column()].know(place, &happenings);
     }
 
-    /// The component of a node after an external change: an arrived message, cut links or elapsed
-    /// time.
+    /// The component of a node after an external change: an arrived message, cut links, elapsed
+    /// time, or a request to another node.
     fn changed<P: Process>(
         &self,
         row: &[u32],
@@ -96,6 +96,7 @@ impl CollapsedStates {
                 let crashed = known.loc(node);
                 cut(known, row, |from| from == crashed)
             }
+            Change::Request(client) => spent(known, row, client),
             Change::Message(message) => arrived(known, row.to_vec(), message),
         }
     }
@@ -128,7 +129,10 @@ impl CollapsedStates {
             let left = match known.delivered(*flight) {
                 Some(same) if same == *flight => row.to_vec(),
                 Some(again) => arrived(known, without(*at), again),
-                None => without(*at),
+                None => match known.turn(*flight) {
+                    DeliveryConstraint::Request(Some(client)) => spent(known, row, client),
+                    _ => without(*at),
+                },
             };
             found.push(self.step((node, Kind::Deliver), left, *flight, known, watcher));
         }
@@ -137,7 +141,7 @@ impl CollapsedStates {
             self.lie((node, row), &mut found, known, watcher);
         }
         for (at, flight) in next {
-            if known.is_local(flight) {
+            if !known.can_be_lost(flight) {
                 continue;
             }
             let repeats = network.duplicate > 0 && !known.keeps(flight);
@@ -145,27 +149,37 @@ impl CollapsedStates {
                 let kind = (node, Kind::Duplicate);
                 found.push(self.step(kind, row.to_vec(), flight, known, watcher));
             }
-            if network.drop > 0 {
+            let loss = known.loss(flight);
+            if loss == Kind::Cut || network.drop > 0 {
                 let after = self.number(known, node.column(), &without(at));
-                found.push(LocalTransition { after, event: self.happen(Kind::Lose, flight) });
+                found.push(LocalTransition { after, event: self.happen(loss, flight) });
             }
         }
-        if let Some(fresh) = known.fresh(node).filter(|_| network.crash > 0) {
-            let after = match network.recovery {
-                Recovery::Fresh => {
-                    // The messages that the node sent to itself are lost, too.
-                    let passing = messages(row).filter(|flight| !known.is_local(*flight));
-                    [fresh.number()].into_iter().chain(passing.map(Id::number)).collect()
-                }
-                Recovery::Kept => row.to_vec(),
-            };
-            let crashed = known.loc(node);
-            let after = cut(known, &after, |from| from != crashed);
-            let after = self.number(known, node.column(), &after);
-            let event = self.happen(Kind::Crash, MessageId::boot(node));
-            found.push(LocalTransition { after, event });
+        if network.crash > 0 && known.may_crash(node) {
+            found.push(self.crash((node, row), known));
         }
         found
+    }
+
+    /// The local transition in which a node crashes and restarts.
+    fn crash<P: Process>(
+        &mut self,
+        (node, row): (NodeId, &[u32]),
+        known: &mut TransitionCache<'_, P>,
+    ) -> LocalTransition {
+        let crashed = known.loc(node);
+        let after = match known.system().recovery(crashed) {
+            Recovery::Fresh => {
+                let fresh = known.fresh(node).expect("a node that may crash has a process");
+                // The messages that the node sent to itself are lost, too.
+                let passing = messages(row).filter(|flight| !known.is_local(*flight));
+                [fresh.number()].into_iter().chain(passing.map(Id::number)).collect()
+            }
+            Recovery::Kept => row.to_vec(),
+        };
+        let after = cut(known, &after, |from| from != crashed);
+        let after = self.number(known, node.column(), &after);
+        LocalTransition { after, event: self.happen(Kind::Crash, MessageId::boot(node)) }
     }
 
     /// Appends the local transitions of the actions that a process offers.
@@ -259,6 +273,10 @@ impl CollapsedStates {
     ) -> (Vec<u32>, EventId) {
         let node = known.destination(own.1);
         let mut additions = Vec::new();
+        if let DeliveryConstraint::Request(Some(client)) = known.turn(own.1) {
+            let others = self.node_columns().map(|(other, _)| other).filter(|other| *other != node);
+            additions.extend(others.map(|other| (other.column(), Addition::request(client))));
+        }
         if effect.fault.is_none() {
             row[0] = NodeState::new(process, false).number();
             if !known.takes(process) {

@@ -71,7 +71,7 @@ impl Scheme {
             body: schema.body(&msg),
             authentic: schema.authentic(&msg),
         };
-        let first = honest.messages(&schema)?.into_iter();
+        let first = honest.inputs(&schema)?.into_iter();
         let first = first.filter(|(to, _)| twins.contains(to)).map(|(to, own)| (to, msg(own)));
         let first = first.collect();
         Ok(Some(Arc::new(Self {

@@ -9,6 +9,7 @@ use evc_runtime::sim::Delay;
 
 use crate::chart_file::ChartFile;
 use crate::failure::{Outcome, environment};
+use crate::failure_options::FailureOptions;
 
 /// The default limit for the steps of a run, because some runs are infinite.
 pub const STEPS_MAX: u64 = 100_000;
@@ -40,11 +41,11 @@ pub enum Engine {
 /// Simulate a run deterministically, and check the properties on it
 #[derive(Clone, Debug, clap::Args)]
 pub struct Arguments {
-    /// The specification
+    /// The specification, or the folder that contains it
     pub file: String,
-    /// The configuration
+    /// The configuration [default: the one beside the specification]
     #[arg(long, short, value_name = "CONFIG")]
-    pub config: PathBuf,
+    pub config: Option<PathBuf>,
     /// The seed of all random choices
     #[arg(long, default_value_t = 0)]
     pub seed: u64,
@@ -53,8 +54,8 @@ pub struct Arguments {
     #[arg(long, default_value_t = STEPS_MAX)]
     pub steps: u64,
     /// Stop after this many virtual milliseconds
-    #[arg(long, value_name = "MS")]
-    pub time: Option<u64>,
+    #[arg(long, alias = "time", value_name = "MS")]
+    pub duration: Option<u64>,
     /// Make N runs with consecutive seeds from `--seed` on, count the verdicts, and show the
     /// shortest run that violates a property
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..),
@@ -68,16 +69,16 @@ pub struct Arguments {
     #[arg(long, value_name = "LEAST..MOST", value_parser = delay)]
     pub delay: Option<Delay>,
     /// The probability that a message is lost, from 0 to 1
-    #[arg(long, value_name = "P", default_value = "0")]
-    pub drop: Probability,
+    #[arg(long, alias = "drop", value_name = "P", default_value = "0")]
+    pub drop_rate: Probability,
     /// The probability that a message is duplicated, from 0 to 1
-    #[arg(long, value_name = "P", default_value = "0")]
-    pub dup: Probability,
+    #[arg(long, alias = "dup", value_name = "P", default_value = "0")]
+    pub dup_rate: Probability,
     /// Crash a node at a step; repeatable. With +MS it recovers after that many virtual
     /// milliseconds with its initial state, with +MS:kept with the state it had. Traces number
     /// steps; charts number events only
-    #[arg(long, value_name = "NODE@STEP[+MS]")]
-    pub crash: Vec<String>,
+    #[arg(long, alias = "crash", value_name = "NODE@STEP[+MS]")]
+    pub crash_at: Vec<String>,
     /// Nodes that lie, as in `n3,n4`: instead of running their process, they send other nodes what
     /// they like
     #[arg(long, value_name = "NODES", conflicts_with = "interactive")]
@@ -96,8 +97,8 @@ pub struct Arguments {
     /// Replay the run of a trace. For a run of real nodes, name the trace files of all their
     /// programs
     #[arg(long, value_name = "TRACE", num_args = 1.., conflicts_with_all =
-        ["seed", "steps", "schedule", "delay", "drop", "dup", "crash", "network", "byzantine",
-         "twins", "lies"])]
+        ["seed", "steps", "schedule", "delay", "drop_rate", "dup_rate", "crash_at", "network",
+         "byzantine", "twins", "lies", "stops", "crashes", "recovery", "cuts", "links"])]
     pub replay: Vec<PathBuf>,
     /// Choose each step with commands on standard input; `help` lists them
     #[arg(long, conflicts_with_all = ["json", "steps"])]
@@ -128,6 +129,8 @@ pub struct Arguments {
     /// Draw only events up to this number
     #[arg(long, value_name = "EVENT")]
     pub chart_to: Option<u64>,
+    #[command(flatten)]
+    pub failures: FailureOptions,
 }
 
 fn delay(text: &str) -> Result<Delay, String> {
@@ -176,7 +179,7 @@ impl Arguments {
         let same = |input: &Path| {
             out.canonicalize().is_ok_and(|out| input.canonicalize().is_ok_and(|input| input == out))
         };
-        let mut inputs = [Some(&self.config), self.network.as_ref()].into_iter().flatten();
+        let mut inputs = [self.config.as_ref(), self.network.as_ref()].into_iter().flatten();
         let is_read =
             inputs.any(|input| same(input)) || self.replay.iter().any(|input| same(input));
         if same(Path::new(&self.file)) || is_read {

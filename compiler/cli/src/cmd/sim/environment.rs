@@ -3,7 +3,7 @@
 use evc_deployment::Deployment;
 use evc_runtime::sim::{Delay, Effect, Network};
 
-use super::arguments::Arguments;
+use super::arguments::{Arguments, Order};
 use super::crash;
 use super::network::{self, Environment};
 use crate::failure::{Outcome, environment};
@@ -18,6 +18,10 @@ pub fn read(
     deployment: &Deployment,
     output: &Output,
 ) -> Outcome<Environment> {
+    if deployment.environment.is_ordered && arguments.schedule == Order::Random {
+        return Err(environment("`--schedule random` does not keep the order of links")
+            .help("leave it out, or add `--links unordered`"));
+    }
     let said = match &arguments.network {
         Some(path) => {
             let mut sources = deployment.analysis.sources.clone();
@@ -31,10 +35,10 @@ pub fn read(
     };
     let usual = arguments.network.is_none().then_some(DELAY);
     let delay = arguments.delay.or(usual).map(Effect::Delay);
-    let others = [Effect::Loss(arguments.drop), Effect::Duplication(arguments.dup)];
+    let others = [Effect::Loss(arguments.drop_rate), Effect::Duplication(arguments.dup_rate)];
     let own = delay.into_iter().chain(others).fold(Network::PERFECT, Network::with);
     let mut crashes = said.crashes;
-    for text in &arguments.crash {
+    for text in &arguments.crash_at {
         crashes.push(crash::parse(text, deployment)?.into());
     }
     Ok(Environment { network: own.and(said.network), crashes })

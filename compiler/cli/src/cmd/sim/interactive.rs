@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use evc_chart::Remembered;
 use evc_runtime::sim::{Offered, Pending, Recovery, Step, World};
-use evc_runtime::trace::{Cause, Choice, Happening, Incident, Record, Trace, Written};
+use evc_runtime::trace::{Cause, Choice, Happening, Incident, Posted, Record, Trace, Written};
 use evc_runtime::{Loc, Process, Schema};
 
 use crate::failure::{Failure, Outcome, environment};
@@ -30,6 +30,8 @@ pub struct Table<'t, P: Process, S: Schema<Msg = P::Msg>> {
     incidents: Vec<Incident>,
     /// The trace that is followed instead of the schedule, if there is one.
     script: Option<&'t Written<'t>>,
+    /// The requests of clients, which are in flight from the start.
+    posted: Vec<Posted>,
     /// Writes a file, unless the run was read from it.
     write: &'t dyn Fn(&Path, &str) -> Outcome,
     /// How states are printed.
@@ -51,6 +53,7 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
     /// files, and `remembered` describes how states are printed.
     pub fn new(
         world: World<P, S>,
+        posted: Vec<Posted>,
         script: Option<&'t Written<'t>>,
         write: &'t dyn Fn(&Path, &str) -> Outcome,
         remembered: Arc<Remembered>,
@@ -58,7 +61,7 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
         let line = script.map(|_| 0);
         let now = Moment { world, events: 0, incidents: 0, line };
         let (past, records, incidents) = (Vec::new(), Vec::new(), Vec::new());
-        Self { now, past, records, incidents, script, write, remembered }
+        Self { now, past, records, incidents, script, posted, write, remembered }
     }
 
     /// Executes commands up to the end of the input or `quit`. Returns the final world and the
@@ -105,8 +108,7 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
 
     fn trace(&self) -> Trace {
         let trace = Trace::new(self.records.clone(), self.now.world.summary());
-        let posted = self.script.map(|script| script.posted.clone()).unwrap_or_default();
-        trace.with_incidents(self.incidents.clone()).with_posted(posted)
+        trace.with_incidents(self.incidents.clone()).with_posted(self.posted.clone())
     }
 
     /// Executes a command and returns the answer.

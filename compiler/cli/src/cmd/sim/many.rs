@@ -10,7 +10,7 @@ use evc_ir::System;
 use evc_reference::Verdict;
 use evc_runtime::stack;
 
-use super::simulation::Simulation;
+use super::simulation::{Run, Simulation};
 use super::verdicts::Claims;
 use crate::failure::{Outcome, input};
 use crate::terminal;
@@ -36,6 +36,8 @@ pub struct Survey {
     events: u64,
     /// The number of runs with faults.
     faulty: u64,
+    /// The number of runs that a limit of steps or time has ended.
+    cut: u64,
     names: Vec<String>,
     counts: Vec<Count>,
     /// The length in events and the seed of the shortest run with a violation.
@@ -43,7 +45,9 @@ pub struct Survey {
 }
 
 impl Survey {
-    fn add(&mut self, seed: u64, summary: evc_runtime::trace::Summary, verdicts: &[Verdict]) {
+    fn add(&mut self, seed: u64, run: &Run, verdicts: &[Verdict]) {
+        let summary = run.trace.summary();
+        self.cut += u64::from(run.is_cut);
         self.runs += 1;
         self.events += summary.events;
         self.faulty += u64::from(summary.faults > 0);
@@ -68,11 +72,26 @@ impl Survey {
         self.worst.map(|(_, seed)| seed)
     }
 
+    /// Notes on the claims of which no run has shown anything, one per line.
+    pub fn notes(&self) -> String {
+        let all = self.names.iter().zip(&self.counts);
+        let note = |(name, _)| {
+            format!(
+                "{name} applies to no event of any run. If it should, messages may come too early: \
+                 give them a time in the configuration, such as `at = \"0..1000\"`\n"
+            )
+        };
+        all.filter(|(_, count)| count.vacuous == self.runs).map(note).collect()
+    }
+
     /// The results as text: one line for the runs, and one for each claim.
     pub fn text(&self) -> String {
         let mut text = format!("{} runs, {} events", self.runs, self.events);
         if self.faulty > 0 {
             text.push_str(&format!(", {} runs with faults", self.faulty));
+        }
+        if self.cut > 0 {
+            text.push_str(&format!(", {} ended by a limit", self.cut));
         }
         text.push('\n');
         for (name, count) in self.names.iter().zip(&self.counts) {
@@ -156,9 +175,9 @@ fn work(
     let claims = Claims::of(deployment, &arguments.check, arguments.no_claims)?;
     let program = deployment.program(system)?;
     let nodes = machines(&program, simulation.places())?;
-    let add = |seed, summary, verdicts: &[Verdict]| -> Outcome {
+    let add = |seed, run: &Run, verdicts: &[Verdict]| -> Outcome {
         let mut survey = survey.lock().map_err(|_| input("another thread has panicked"))?;
-        survey.add(seed, summary, verdicts);
+        survey.add(seed, run, verdicts);
         if survey.names.is_empty() {
             survey.names = claims.iter().flat_map(Claims::names).collect();
         }
@@ -168,8 +187,8 @@ fn work(
         let seed = simulation.seed.wrapping_add(number);
         let simulation = Simulation { seed, ..simulation.clone() };
         let run = simulation.run(program.schema(), nodes.clone())?;
-        let verdicts = claims.as_ref().map(|claims| claims.verdicts(&run.trace)).transpose()?;
-        add(seed, run.trace.summary(), &verdicts.unwrap_or_default())?;
+        let verdicts = claims.as_ref().map(|claims| claims.verdicts(&run)).transpose()?;
+        add(seed, &run, &verdicts.unwrap_or_default())?;
     }
     Ok(())
 }

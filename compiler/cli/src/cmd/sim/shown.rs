@@ -1,6 +1,5 @@
 //! Prints the results of a run.
 
-use evc_chart::history::Incident;
 use evc_chart::sequence::{self, Chart, Scene, Violated};
 use evc_ir::System;
 use evc_runtime::Loc;
@@ -80,7 +79,7 @@ fn chart(simulation: &Simulation<'_>, run: &Run, violated: Option<&Violated>) ->
     let is_chosen = arguments.interactive || !arguments.replay.is_empty();
     let has_seed = !is_chosen && arguments.schedule != Order::Fifo;
     let mut incidents = network::partitions(&run.network, &run.trace);
-    incidents.extend(run.trace.incidents().iter().filter_map(Incident::of));
+    incidents.extend(deployment.incidents(&run.trace));
     incidents.sort_by_key(|incident| incident.step);
     let scene = Scene {
         spec: &deployment.name(),

@@ -5,13 +5,14 @@ use std::path::Path;
 use std::sync::Arc;
 
 use evc_chart::history::Journal;
-use evc_deployment::Deployment;
+use evc_deployment::{Deployment, posted};
 use evc_runtime::sim::{Divergence, Network, Options, Schedule, Step, World};
-use evc_runtime::trace::{Happening, Trace, Written};
-use evc_runtime::{Loc, Process, Schema};
+use evc_runtime::trace::{Happening, Posted, Trace, Written};
+use evc_runtime::{Header, Loc, Process, Schema};
 
 use super::adversary::{Adversary, Scheme};
 use super::arguments::{Arguments, Order, STEPS_MAX};
+use super::injection::Injector;
 use super::interactive::Table;
 use super::network::Environment;
 use super::{crash, replay};
@@ -45,8 +46,19 @@ pub struct Run {
     pub network: Network,
     /// Times and states, if they were recorded.
     pub journal: Option<Journal>,
+    /// Whether a limit of steps or time ended it although more could happen.
+    pub is_cut: bool,
     /// Notes for the user, one per line.
     pub notes: String,
+}
+
+/// A world before its first step, with what its seed has chosen.
+struct Start<P: Process, S: Schema<Msg = P::Msg>> {
+    world: World<P, S>,
+    network: Network,
+    /// The requests of clients.
+    posted: Vec<Posted>,
+    injector: Injector,
 }
 
 impl Simulation<'_> {
@@ -68,27 +80,41 @@ impl Simulation<'_> {
             let twins = twins.into_iter().filter_map(|(loc, node)| Some((loc, node?)));
             Adversary::new(scheme, self.seed, &schema, twins)
         });
-        let world = self.world(schema, nodes)?;
+        let start = self.start(schema, nodes)?;
         if self.arguments.interactive {
-            return self.play(world);
+            return self.play(start);
         }
         match &self.script {
-            Some(script) => self.replay(world, script),
-            None => Ok(self.finish(world, adversary)),
+            Some(script) => self.replay(start.world, script),
+            None => Ok(self.finish(start, adversary)),
         }
     }
 
     /// The world before the first step.
-    fn world<P: Process, S: Schema<Msg = P::Msg> + Clone>(
+    fn start<P: Process, S: Schema<Msg = P::Msg> + Clone>(
         &self,
         schema: S,
         nodes: Vec<(Loc, Option<P>)>,
-    ) -> Outcome<World<P, S>> {
-        let config = &self.deployment.config;
-        let mut messages = self.deployment.messages(&schema)?;
-        if let Some(script) = &self.script {
-            messages.extend(replay::posted(&script.posted, config, &schema)?);
-        }
+    ) -> Outcome<Start<P, S>> {
+        let Self { deployment, script, .. } = self;
+        let config = &deployment.config;
+        let mut injector = Injector::new(&deployment.environment, self.seed);
+        let times = deployment.arrivals().into_iter().map(|at| injector.time_ms(&at));
+        let messages: Vec<_> = times.zip(deployment.messages(&schema)?).collect();
+        let requests: Vec<_> = match script {
+            Some(script) => {
+                let recorded = replay::posted(&script.posted, config, &schema)?;
+                recorded.into_iter().map(|request| (0, request)).collect()
+            }
+            None => {
+                deployment.clients(&schema)?.iter().flat_map(|own| injector.requests(own)).collect()
+            }
+        };
+        let posted = match script {
+            Some(script) => script.posted.clone(),
+            None => requests.iter().map(|(_, (to, msg))| posted(&schema, *to, msg)).collect(),
+        };
+        let network = injector.network(self.environment.network.clone());
         let options = Options {
             seed: self.seed,
             schedule: match self.arguments.schedule {
@@ -96,25 +122,27 @@ impl Simulation<'_> {
                 Order::Random => Schedule::Random,
                 Order::Fifo => Schedule::Fifo,
             },
-            network: self.environment.network.clone(),
+            network: network.clone(),
             crashes: self.environment.crashes(self.seed),
             boot: config.boot,
         };
         let mut world = World::new(schema, nodes, config.external().collect(), options);
-        for (to, msg) in messages {
-            if !world.post(to, msg) {
+        let first = world.summary().pending + messages.len() as u64;
+        injector.requests = first..first + requests.len() as u64;
+        for (time_ms, (to, msg)) in messages.into_iter().chain(requests) {
+            if !world.post_after(time_ms, to, msg) {
                 return Err(input(format!(
                     "an initial message goes to `{to}`, which is not a node"
                 )));
             }
         }
-        Ok(world)
+        Ok(Start { world, network, posted, injector })
     }
 
     /// Lets the user decide each step.
     fn play<P: Process, S: Schema<Msg = P::Msg> + Clone>(
         &self,
-        world: World<P, S>,
+        Start { world, network, posted, .. }: Start<P, S>,
     ) -> Outcome<Run> {
         let (lines, out) = (std::io::stdin(), std::io::stdout());
         let prompt = if lines.is_terminal() { "> " } else { "" };
@@ -123,13 +151,12 @@ impl Simulation<'_> {
             write(path, text)
         };
         let remembered = self.deployment.remembered();
-        let table = Table::new(world.clone(), self.script.as_ref(), &save, remembered);
+        let table = Table::new(world.clone(), posted, self.script.as_ref(), &save, remembered);
         let (ended, trace) = table.play(Script::new(lines.lock()), out.lock(), prompt)?;
         let text = trace.to_json_lines();
         let played = Written::read(&text).map_err(input)?;
         let journal = self.retell(world, &played)?;
-        let network = self.environment.network.clone();
-        Ok(Run { trace, network, journal, notes: crash::in_vain(&ended) })
+        Ok(Run { trace, network, journal, is_cut: false, notes: crash::in_vain(&ended) })
     }
 
     /// Replays a recorded run.
@@ -141,24 +168,27 @@ impl Simulation<'_> {
         let trace = world.clone().replay(script).map_err(diverged)?;
         let trace = trace.with_liars(script.liars.clone());
         let journal = self.retell(world, script)?;
-        Ok(Run { trace, network: Network::PERFECT, journal, notes: String::new() })
+        Ok(Run { trace, network: Network::PERFECT, journal, is_cut: false, notes: String::new() })
     }
 
     /// Steps a world until nothing is left to do, or a limit is reached.
     fn finish<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
-        mut world: World<P, S>,
+        Start { mut world, network, posted, mut injector }: Start<P, S>,
         mut adversary: Option<Adversary<P>>,
     ) -> Run {
         let (mut records, mut incidents) = (Vec::new(), Vec::new());
         let mut recorder = self.recorder(&world);
-        let end_ms = self.arguments.time.unwrap_or(u64::MAX);
+        let is_late = |world: &mut World<P, S>| {
+            let next_ms = |world: &mut World<P, S>| world.next_ms().unwrap_or(world.now_ms());
+            self.arguments.duration.is_some_and(|end_ms| next_ms(world) > end_ms)
+        };
         while world.steps() < self.arguments.steps
-            && world.now_ms() < end_ms
-            && let Some(step) = match &mut adversary {
+            && (injector.is_restarting() || !is_late(&mut world))
+            && let Some(step) = injector.step(&mut world).or_else(|| match &mut adversary {
                 Some(adversary) => adversary.step(&mut world),
                 None => world.step(),
-            }
+            })
         {
             recorder.iter_mut().for_each(|recorder| recorder.enter(&step, &world));
             match step {
@@ -167,13 +197,26 @@ impl Simulation<'_> {
             }
         }
         let trace = Trace::new(records, world.summary()).with_incidents(incidents);
-        let trace = trace.with_liars(self.deployment.liars.clone());
+        let trace = trace.with_liars(self.deployment.liars.clone()).with_posted(posted);
+        let is_cut = injector.is_restarting() || self.has_to_go_on(&world);
         let mut notes = crash::in_vain(&world);
         if world.steps() == STEPS_MAX && self.arguments.steps == STEPS_MAX {
             notes.push_str(&format!("stopped after {STEPS_MAX} steps: `--steps` allows more\n"));
         }
         let journal = recorder.map(|recorder| recorder.journal);
-        Run { trace, network: self.environment.network.clone(), journal, notes }
+        Run { trace, network, journal, is_cut, notes }
+    }
+
+    /// Whether a run is not complete: a message is in flight, or a fair action can happen.
+    fn has_to_go_on<P: Process, S: Schema<Msg = P::Msg>>(&self, world: &World<P, S>) -> bool {
+        let offered = world.offered();
+        let can_happen = |header: Header| offered.iter().any(|own| own.header == header);
+        let declared = self.deployment.analysis.hir.messages.iter();
+        world.summary().pending > 0
+            || !offered.is_empty()
+                && declared
+                    .zip(self.deployment.headers())
+                    .any(|(own, it)| own.fair && can_happen(it))
     }
 
     /// The journal of a recorded run, if states are to be recorded.

@@ -1,20 +1,25 @@
 //! Checks the properties of a specification on a finished run.
 
+use std::cell::OnceCell;
+
 use evc_chart::Palette;
 use evc_chart::sequence::Violated;
+use evc_claims::Automaton;
 use evc_deployment::Deployment;
-use evc_reference::judge::{Place, Sample, Shown, Sighting, Violation};
+use evc_reference::judge::{Obstacle, Place, Sample, Shown, Sighting, Violation};
 use evc_reference::{Claim, NoClaim, Reference, Run, Verdict};
 use evc_runtime::Loc;
 use evc_runtime::json::{write_array, write_number, write_str, write_value};
-use evc_runtime::trace::Trace;
 
+use super::simulation;
 use crate::failure::{Failure, Outcome, input};
 
 /// The claims to check: those of the specification, and those named on the command line.
 pub struct Claims {
     reference: Reference,
     claims: Vec<Claim>,
+    /// For each claim, whether a later event can fulfil it; computed for the first run that is cut.
+    liveness: Vec<OnceCell<bool>>,
     /// The locations of the configuration at which nodes run.
     nodes: Vec<Loc>,
 }
@@ -42,19 +47,35 @@ impl Claims {
             claims.retain(|claim| named.contains(&reference.name(*claim)));
         }
         let nodes = session.config.internal().collect();
-        Ok(Some(Self { reference, claims, nodes }))
+        let liveness = vec![OnceCell::new(); claims.len()];
+        Ok(Some(Self { reference, claims, liveness, nodes }))
     }
 
     /// Checks the claims on a run.
-    pub fn judge(self, trace: &Trace) -> Outcome<Verdicts> {
-        let verdicts = self.verdicts(trace)?;
+    pub fn judge(self, run: &simulation::Run) -> Outcome<Verdicts> {
+        let verdicts = self.verdicts(run)?;
         Ok(Verdicts { claims: self, verdicts })
     }
 
-    /// The verdict on each claim.
-    pub fn verdicts(&self, trace: &Trace) -> Outcome<Vec<Verdict>> {
-        let run = Run::of(trace).map_err(input)?.among(self.nodes.iter().copied());
-        Ok(self.reference.judge(&run, &self.claims))
+    /// The verdict on each claim. A run that was cut violates no liveness property.
+    pub fn verdicts(&self, run: &simulation::Run) -> Outcome<Vec<Verdict>> {
+        let events = Run::of(&run.trace).map_err(input)?.among(self.nodes.iter().copied());
+        let mut verdicts = self.reference.judge(&events, &self.claims);
+        for ((verdict, claim), liveness) in
+            verdicts.iter_mut().zip(&self.claims).zip(&self.liveness)
+        {
+            let is_liveness = || {
+                let automaton = |own: &Reference| Automaton::of_violation(own, *claim);
+                self.reference.at_ease(|own| automaton(own).is_ok_and(|it| it.form.is_liveness))
+            };
+            if run.is_cut
+                && matches!(verdict, Verdict::Violated(_))
+                && *liveness.get_or_init(is_liveness)
+            {
+                *verdict = Verdict::NotEvaluated(Obstacle::Unfinished(run.trace.summary().pending));
+            }
+        }
+        Ok(verdicts)
     }
 
     /// The keyword and the name of each claim.

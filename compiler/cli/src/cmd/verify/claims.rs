@@ -9,7 +9,7 @@ use evc_verify::{Engines, Findings, Trouble, Unhandled};
 use super::explore::explore;
 use super::output::Printer;
 use super::progress::Watch;
-use super::{Arguments, Engine, reach};
+use super::{Arguments, Engine, interruption, reach};
 use crate::cmd::generated;
 use crate::cmd::sim::verdicts::claims;
 use crate::failure::{Failure, Outcome, input};
@@ -45,7 +45,10 @@ pub fn verify(
     };
     let outcome = printer.print(&findings);
     match arguments.explore {
-        Some(port) => explore(&printer, &program, &findings, port),
+        Some(port) => {
+            interruption::end_on_signal();
+            explore(&printer, &program, &findings, port)
+        }
         None => outcome,
     }
 }

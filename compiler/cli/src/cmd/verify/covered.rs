@@ -1,6 +1,9 @@
 //! Describes what a search has covered.
 
-use evc_check::{Coverage, Delays, Limit, Links, Network};
+use std::collections::BTreeSet;
+
+use evc_check::{Coverage, Delays, Limit, Links, Network, Stops};
+use evc_deployment::Deployment;
 use evc_runtime::Loc;
 use evc_runtime::sim::Recovery;
 use evc_verify::listed;
@@ -19,14 +22,15 @@ pub fn incomplete(limit: Limit, coverage: &Coverage, network: Network) -> String
     };
     let near = match depth_covered {
         0 => String::new(),
-        depth => format!(", including all within {depth} steps"),
+        depth => format!(", including all within {}", counted(*depth, "step")),
     };
     let rest = match unexplored {
         0 => String::new(),
         states => format!("; the successors of {states} of them were not visited"),
     };
     let environment = environment(network);
-    format!("incomplete: {limit}. Covered {states} states{near}, {environment}{rest}\n")
+    let states = counted(*states, "state");
+    format!("incomplete: {limit}. Covered {states}{near}, {environment}{rest}\n")
 }
 
 /// What the environment was allowed to do.
@@ -50,29 +54,30 @@ pub fn environment(network: Network) -> String {
         Network::ANY => parts.push("any number duplicated".to_owned()),
         duplicate => parts.push(format!("up to {duplicate} duplicated")),
     }
-    if crash > 0 {
-        parts.push(format!("up to {crash} crashes"));
+    match crash {
+        0 => {}
+        1 => parts.push("up to 1 crash".to_owned()),
+        crash => parts.push(format!("up to {crash} crashes")),
     }
     if copies < u32::MAX && duplicate != Network::ANY {
-        parts.push(format!("at most {copies} equal messages in flight to a node"));
+        parts.push(format!("at most {} in flight to a node", counted(copies, "equal message")));
     }
     match lies {
         Network::ANY => {}
-        1 => parts.push("at most 1 lie".to_owned()),
-        lies => parts.push(format!("at most {lies} lies")),
+        lies => parts.push(format!("at most {}", counted(lies, "lie"))),
     }
     format!("with {}", parts.join(", "))
 }
 
 /// Which links and nodes may fail, and how, on one line each. If `is_any` holds, the verdict does
 /// not depend on the number of failures.
-pub fn failures(network: Network, nodes: &[Loc], is_any: bool) -> String {
-    let nodes: Vec<_> = nodes.iter().map(|node| format!("`{node}`")).collect();
-    let nodes = match &nodes[..] {
+pub fn failures(session: &Deployment, network: Network, is_any: bool) -> String {
+    let all: Vec<Loc> = session.config.internal().collect();
+    let nodes = match &all[..] {
         [] => return String::new(),
-        [node] => format!("{node} may"),
+        [node] => format!("`{node}` may"),
         nodes if nodes.len() > NAMED_MAX => format!("each of the {} may", nodes.len()),
-        nodes => format!("{} may each", listed(nodes)),
+        nodes => format!("{} may each", named(nodes)),
     };
     if is_any {
         return format!(
@@ -88,24 +93,98 @@ pub fn failures(network: Network, nodes: &[Loc], is_any: bool) -> String {
         (Links::Fifo, Delays::Timed) => "all keep the order of messages",
     };
     let lost = network.waits().then(|| format!("; {}", up_to(drop, "lost")));
-    let (lost, duplicated) = (lost.unwrap_or_default(), up_to(duplicate, "duplicated"));
-    let nodes = match (delays, crash, recovery) {
-        (Delays::Timed, ..) => "none stops or crashes".to_owned(),
-        (Delays::Any, 0, Recovery::Kept) if links == Links::Unordered => {
+    let lost = lost.unwrap_or_default();
+    let cuts = cuts(session).filter(|_| network.waits()).map(|cuts| format!("; {cuts}"));
+    let cuts = cuts.unwrap_or_default();
+    let duplicated = up_to(duplicate, "duplicated");
+    let failures = &session.environment;
+    let crashing: Vec<Loc> =
+        all.iter().copied().filter(|own| failures.crashes.includes(*own)).collect();
+    let kept: Vec<Loc> = all.iter().copied().filter(|own| failures.kept.contains(own)).collect();
+    let nodes = match delays {
+        Delays::Timed => "none stops or crashes".to_owned(),
+        Delays::Any if links == Links::Unordered && kept.len() == all.len() => {
             format!("{nodes} stop, or restart with the state that it had, any number of times")
         }
-        (Delays::Any, 0, _) => format!("{nodes} stop; none restarts"),
-        (Delays::Any, crash, recovery) => {
-            let state = if recovery == Recovery::Kept { " with the state that it had" } else { "" };
-            match crash {
-                1 => format!("{nodes} stop; one of them may crash and restart{state} once"),
-                _ => {
-                    format!("{nodes} stop; there are at most {crash} crashes with a restart{state}")
-                }
-            }
+        Delays::Any if links == Links::Unordered && !kept.is_empty() => {
+            let fresh: Vec<Loc> = crashing.into_iter().filter(|own| !kept.contains(own)).collect();
+            let others = (crash > 0).then(|| format!("; {}", crashes(crash, &fresh, all.len())));
+            format!(
+                "{nodes} stop; {} may restart with the state kept, any number of times{}",
+                named(&kept),
+                others.unwrap_or_default()
+            )
+        }
+        Delays::Any if crash == 0 => format!("{nodes} stop; none restarts"),
+        Delays::Any => {
+            let state = match recovery {
+                Recovery::Kept => " with the state that it had".to_owned(),
+                Recovery::Fresh if kept.is_empty() => String::new(),
+                Recovery::Fresh => format!(", with the state kept at {}", named(&kept)),
+            };
+            format!("{nodes} stop; {}{state}", crashes(crash, &crashing, all.len()))
         }
     };
-    format!("links: {order}{lost}; {duplicated}\nnodes: {nodes}\n")
+    format!("links: {order}{lost}{cuts}; {duplicated}\nnodes: {nodes}\n")
+}
+
+/// Describes the crashes of some among so many nodes.
+fn crashes(count: u32, nodes: &[Loc], all: usize) -> String {
+    match (count, nodes) {
+        (1, _) if nodes.len() == all => "one of them may crash and restart once".to_owned(),
+        (1, [node]) => format!("`{node}` may crash and restart once"),
+        (1, _) => format!("one of {} may crash and restart once", named(nodes)),
+        _ if nodes.len() == all => format!("there are at most {count} crashes with a restart"),
+        _ => format!("there are at most {count} crashes of {} with a restart", named(nodes)),
+    }
+}
+
+/// Describes the links that may be cut, if there are any.
+fn cuts(session: &Deployment) -> Option<String> {
+    let links = session.environment.cuts.iter().map(|[one, other]| format!("`{one}:{other}`"));
+    let links: Vec<String> = links.collect();
+    (!links.is_empty()).then(|| format!("{} may be cut", listed(&links)))
+}
+
+/// What clients may send, on one line for each.
+pub fn clients(session: &Deployment) -> String {
+    let configuration = &session.configuration;
+    let mut text = String::new();
+    for client in &configuration.clients {
+        let header = configuration
+            .header_of(client.requests.first().expect("a client has requests"))
+            .join(" ");
+        let mut nodes: Vec<String> = client
+            .requests
+            .iter()
+            .filter_map(|own| Some(format!("`{}`", own.to.as_ref()?)))
+            .collect();
+        nodes.dedup();
+        let values = match client.requests.len() / nodes.len() {
+            1 => String::new(),
+            count => format!(" with any of {count} values"),
+        };
+        let times =
+            client.times.map_or("any number of".to_owned(), |times| format!("at most {times}"));
+        text.push_str(&format!(
+            "client: {times} `{header}`{values} may arrive at {}\n",
+            nodes.join(" or ")
+        ));
+    }
+    text
+}
+
+/// The names of nodes in a sentence.
+pub fn named(nodes: &[Loc]) -> String {
+    listed(&nodes.iter().map(|node| format!("`{node}`")).collect::<Vec<_>>())
+}
+
+/// A number of things with a regular plural.
+pub fn counted(count: impl Into<u64>, thing: &str) -> String {
+    match count.into() {
+        1 => format!("1 {thing}"),
+        count => format!("{count} {thing}s"),
+    }
 }
 
 /// Describes a limit for the number of messages that are affected.
@@ -121,25 +200,44 @@ fn up_to(count: u32, what: &str) -> String {
 /// The limits for failures under which liveness properties have to hold, as far as safety
 /// properties have to hold without them. If `is_any` holds, the verdict on safety does not depend
 /// on the number of failures.
-pub fn conditions(network: Network, stops: u32, is_any: bool) -> Vec<String> {
+pub fn conditions(
+    session: &Deployment,
+    network: Network,
+    stops: &Stops,
+    is_any: bool,
+) -> Vec<String> {
     let Network { links, delays, drop, duplicate, crash, copies, .. } = network;
     let ordered =
         (is_any && links == Links::Fifo).then(|| "links keep the order of messages".to_owned());
     let timed =
         (is_any && delays == Delays::Timed).then(|| "delays are longer than deliveries".to_owned());
-    let few = (is_any && copies < u32::MAX && duplicate != Network::ANY)
-        .then(|| format!("at most {copies} equal messages are in flight to a node"));
-    let lost = (is_any || !network.waits()).then(|| up_to(drop, "lost"));
-    let duplicated = is_any.then(|| up_to(duplicate, "duplicated"));
-    let stopped = (delays == Delays::Any).then(|| match stops {
-        0 => "no node stops".to_owned(),
-        1 => "at most 1 node stops".to_owned(),
-        stops => format!("at most {stops} nodes stop"),
+    let few = (is_any && copies < u32::MAX && duplicate != Network::ANY).then(|| {
+        format!("a node has at most {} in flight to it", counted(copies, "equal message"))
     });
-    let crashed = is_any.then(|| match crash {
-        0 => "no node crashes".to_owned(),
-        1 => "at most 1 node crashes".to_owned(),
-        crash => format!("nodes crash at most {crash} times"),
+    let lost = (is_any || !network.waits()).then(|| match cuts(session) {
+        Some(cuts) => format!("{cuts}, {} otherwise", up_to(drop, "lost")),
+        None => up_to(drop, "lost"),
+    });
+    let duplicated = is_any.then(|| up_to(duplicate, "duplicated"));
+    let chosen = |nodes: &Option<BTreeSet<Loc>>| {
+        nodes.as_ref().map(|nodes| named(&Vec::from_iter(nodes.iter().copied())))
+    };
+    let stopped = (delays == Delays::Any).then(|| match (stops.count, chosen(&stops.nodes)) {
+        (0, _) => "no node stops".to_owned(),
+        (1, None) => "at most 1 node stops".to_owned(),
+        (count, None) => format!("at most {count} nodes stop"),
+        (count, Some(nodes)) if stops.nodes.iter().flatten().count() <= count as usize => {
+            format!("only {nodes} may stop")
+        }
+        (count, Some(nodes)) => format!("only {count} of {nodes} may stop"),
+    });
+    let crashed = is_any.then(|| match (crash, chosen(&session.environment.crashes.nodes)) {
+        (0, _) => "no node crashes".to_owned(),
+        (1, None) => "at most 1 node crashes".to_owned(),
+        (crash, None) => format!("nodes crash at most {crash} times"),
+        (crash, Some(nodes)) => {
+            format!("only {nodes} may crash, at most {}", counted(crash, "time"))
+        }
     });
     [ordered, timed, few, lost, duplicated, stopped, crashed].into_iter().flatten().collect()
 }

@@ -10,8 +10,9 @@ use std::collections::BTreeSet;
 use evc_check::{Choice, Delays, DeliveryConstraint, Flight, Links, Network};
 use evc_deployment::Deployment;
 use evc_driver::config;
-use evc_interp::Message;
-use evc_runtime::trace::Record;
+use evc_interp::Messages;
+use evc_runtime::Schema;
+use evc_runtime::trace::{Happening, Posted, Record};
 use evc_verify::Found;
 
 use crate::cmd::build;
@@ -29,10 +30,17 @@ const NODES: &str = include_str!("emitted/nodes.txt");
 const FIND: &str = include_str!("emitted/find.txt");
 const TURN: &str = include_str!("emitted/turn.txt");
 
-/// The functions that execute the run. The last two are included only if the run needs them.
-const RECEIVE: &str = include_str!("emitted/receive.txt");
-const REPEAT: &str = include_str!("emitted/repeat.txt");
-const CRASH: &str = include_str!("emitted/crash.txt");
+/// The functions that execute a run, by name. A test has those that its steps call.
+const FUNCTIONS: [(&str, &str); 5] = [
+    ("receive", include_str!("emitted/receive.txt")),
+    ("act", include_str!("emitted/act.txt")),
+    ("repeat", include_str!("emitted/repeat.txt")),
+    ("lose", include_str!("emitted/lose.txt")),
+    ("crash", include_str!("emitted/crash.txt")),
+];
+
+/// Takes a step and checks its effects.
+const TAKE: &str = include_str!("emitted/take.txt");
 
 /// The greatest length of a text that describes the new value of a state variable.
 const EFFECT_LENGTH_MAX: usize = 1000;
@@ -63,22 +71,22 @@ pub fn test(
     why.lines().for_each(|line| text.push_str(&format!("//! {line}\n")));
     text.push_str(&head(network));
     text.push_str(&format!("\n{}\n\n", rust.declaration()));
-    let configuration = literal(&(configuration(session) + &lies(found)));
+    let configuration = literal(&(configuration(session) + &further_messages(found)));
     text.push_str(&format!(
         "/// Where the nodes are, what the parameters are, and what is sent to begin with.\n\
-         const CONFIGURATION: &str = {configuration};\n\n{}\n{}\n{RECEIVE}\n",
-        nodes(network),
-        finder(network)
+         const CONFIGURATION: &str = {configuration};\n\n{}\n",
+        nodes(network, session)
     ));
-    let has = |is: fn(&Choice<Message>) -> bool| found.choices.iter().any(is);
-    if has(|choice| matches!(choice, Choice::Duplicate(_))) {
-        text.push_str(&format!("{REPEAT}\n"));
+    let steps = steps(found, session, &session.program(&system)?.schema());
+    let calls = |name: &str| steps.iter().any(|step| step.starts_with(&format!("{name}(")));
+    let finder = finder(network);
+    let helpers =
+        [(calls("receive") || calls("lose"), &*finder), (calls("receive") || calls("act"), TAKE)];
+    let functions = FUNCTIONS.map(|(name, function)| (calls(name), function));
+    for (_, function) in helpers.into_iter().chain(functions).filter(|(is_called, _)| *is_called) {
+        text.push_str(&format!("{function}\n"));
     }
-    if has(|choice| matches!(choice, Choice::Crash(_))) {
-        let recovery = format!("Recovery::{:?}", network.recovery);
-        text.push_str(&format!("{}\n", CRASH.replace("Recovery::Fresh", &recovery)));
-    }
-    let steps: String = steps(found).iter().map(|step| format!("    {step}\n")).collect();
+    let steps: String = steps.iter().map(|step| format!("    {step}\n")).collect();
     let complaint = literal(&format!("{name} {does}"));
     text.push_str(&format!(
         "/// The run, up to the first step that the processes no longer take.\n\
@@ -101,7 +109,7 @@ fn head(network: Network) -> String {
 }
 
 /// Creates the nodes before the run. The world has a clock if delays are timed.
-fn nodes(network: Network) -> String {
+fn nodes(network: Network, session: &Deployment) -> String {
     let options = "Options::calm(config.boot)";
     match network.delays {
         Delays::Any => NODES.to_owned(),
@@ -109,7 +117,14 @@ fn nodes(network: Network) -> String {
             let timed = format!("Options {{ schedule: Schedule::Timed, ..{options} }}");
             let world = "    let mut world";
             let nodes = NODES.replace(options, "options");
-            nodes.replace(world, &format!("    let options = {timed};\n{world}"))
+            let nodes = nodes.replace(world, &format!("    let options = {timed};\n{world}"));
+            let times: Vec<u64> = session.arrivals().iter().map(|at| *at.start()).collect();
+            if times.iter().all(|ms| *ms == 0) {
+                return nodes;
+            }
+            let times = format!("    let mut times_ms = {times:?}.into_iter();\n    for (to, msg)");
+            let post = "post_after(times_ms.next().expect(\"each message has a time\"), to";
+            nodes.replace("    for (to, msg)", &times).replace("post(to", post)
         }
     }
 }
@@ -139,47 +154,67 @@ fn configuration(session: &Deployment) -> String {
     configuration.to_toml()
 }
 
-/// The messages of liars, which are in flight from the start in the test.
-fn lies(found: &Found) -> String {
+/// The requests of clients and the messages of liars, which are in flight from the start in the
+/// test.
+fn further_messages(found: &Found) -> String {
     let lies = found.trace.records().iter().filter(|record| record.liar.is_some());
-    let message = |Record { loc, header, value, signed, .. }: &Record| {
-        let [to, header] = [loc.name(), &header.to_string()].map(config::string);
-        let value = config::string(&format!("{value:#}"));
-        let signed = if *signed { "signed = true\n" } else { "" };
+    let lies = lies.map(|Record { loc, header, value, signed, .. }| Posted {
+        to: *loc,
+        header: header.clone(),
+        text: format!("{value:#}"),
+        signed: *signed,
+    });
+    let message = |Posted { to, header, text, signed }| {
+        let [to, header, value] = [to.name(), &header.to_string(), &text].map(config::string);
+        let signed = if signed { "signed = true\n" } else { "" };
         format!("\n[[messages]]\nto = {to}\nheader = {header}\nvalue = {value}\n{signed}")
     };
-    lies.map(message).collect()
+    found.trace.posted().iter().cloned().chain(lies).map(message).collect()
 }
 
 /// The steps of the run as function calls.
-fn steps(found: &Found) -> Vec<String> {
+fn steps(found: &Found, session: &Deployment, schema: &Messages) -> Vec<String> {
     let sightings = found.claim.iter().flat_map(|(_, violation)| &violation.sightings);
     let seen: BTreeSet<u64> = sightings.map(|sighting| sighting.event.event).collect();
+    let duplications = found.trace.incidents().iter();
+    let duplications =
+        duplications.filter(|own| matches!(own.happening, Happening::Duplicated { .. }));
+    // A message is duplicated just before it is received.
+    let duplicated: BTreeSet<u64> = duplications.map(|incident| incident.step + 1).collect();
     let mut events = found.trace.records().iter();
     let mut steps = Vec::new();
     for choice in &found.choices {
-        match choice {
-            // A lost message is simply not received, and determining actions changes nothing.
-            Choice::Lose(_) | Choice::Offer(_) => continue,
-            Choice::Crash(loc) => {
-                steps.push(format!("crash(world, {})?;", literal(loc.name())));
-                continue;
-            }
-            Choice::Boot(_)
-            | Choice::Deliver(_)
-            | Choice::Act(..)
-            | Choice::Duplicate(_)
-            | Choice::Lie(_) => {}
-        }
-        let Some(event) = events.next() else { break };
-        let way = match choice {
-            Choice::Deliver(Flight { to, turn: DeliveryConstraint::Link(from), .. }) => {
+        let way = literal(&match choice {
+            Choice::Deliver(Flight { to, turn: DeliveryConstraint::Link(from), .. })
+            | Choice::Lose(Flight { to, turn: DeliveryConstraint::Link(from), .. }) => {
                 format!("{from} to {to}")
             }
-            _ => event.loc.to_string(),
+            _ => choice.loc().to_string(),
+        });
+        let function = match choice {
+            // Other messages wait for it.
+            Choice::Lose(Flight { msg, .. }) if found.network.waits() => {
+                let message = literal(&format!("{} {}", schema.header(msg), schema.body(msg)));
+                steps.push(format!("lose(world, {way}, {message})?;"));
+                continue;
+            }
+            // A lost message is simply not received, and determining actions changes nothing.
+            Choice::Lose(_) | Choice::Offer(_) => continue,
+            Choice::Crash(node) => {
+                let recovery = session.environment.recovery(*node);
+                steps.push(format!(
+                    "crash(world, {way}, evc_runtime::sim::Recovery::{recovery:?})?;"
+                ));
+                continue;
+            }
+            Choice::Act(..) => "act",
+            Choice::Boot(_) | Choice::Deliver(_) | Choice::Duplicate(_) | Choice::Lie(_) => {
+                "receive"
+            }
         };
-        let call = format!("{}, {}", literal(&way), literal(&received(event)));
-        if matches!(choice, Choice::Duplicate(_)) {
+        let event = events.next().expect("the run has an event for each step of a process");
+        let call = format!("{way}, {}", literal(&received(event)));
+        if duplicated.contains(&event.step) {
             steps.push(format!("repeat(world, {call})?;"));
         }
         let effects = if seen.contains(&event.event) || event.fault.is_some() {
@@ -188,7 +223,7 @@ fn steps(found: &Found) -> Vec<String> {
             Vec::new()
         };
         let effects: Vec<_> = effects.iter().map(|effect| literal(effect)).collect();
-        steps.push(format!("receive(world, {call}, &[{}])?;", effects.join(", ")));
+        steps.push(format!("{function}(world, {call}, &[{}])?;", effects.join(", ")));
     }
     steps
 }

@@ -266,7 +266,8 @@ impl<'a> Explorer<'a> {
                 }
                 DeliveryConstraint::Free
                 | DeliveryConstraint::Again
-                | DeliveryConstraint::Link(_) => return None,
+                | DeliveryConstraint::Link(_)
+                | DeliveryConstraint::Request(_) => return None,
             };
             let mut message = self.message("wait", flight.to, &flight.msg);
             merge(&mut message, json!({"waits": waits}));

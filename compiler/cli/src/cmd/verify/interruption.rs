@@ -1,28 +1,58 @@
-//! Handles Ctrl-C during a search: the search ends, and its coverage is printed.
+//! Handles Ctrl-C and SIGTERM during a search: the search ends, and its coverage is printed.
 
-use std::sync::Once;
 use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, LazyLock, OnceLock};
+use std::time::{Duration, Instant};
 
-/// The exit status of a program that was ended by Ctrl-C, as shells report it.
-const INTERRUPTED: i32 = 130;
+use signal_hook::consts::{SIGINT, SIGTERM};
+use signal_hook::flag;
 
-static ASKED: AtomicBool = AtomicBool::new(false);
-static LISTENS: Once = Once::new();
+/// The time within which further signals are the same request: `timeout` sends one to the program
+/// and one to its group.
+const ECHO: Duration = Duration::from_millis(500);
 
-/// Installs the handler. The first Ctrl-C ends the search, the second one the program.
+/// What shells add to the number of a signal that has ended a program.
+const SIGNALLED: i32 = 128;
+
+/// What the handlers of signals write and read.
+#[derive(Default)]
+struct Flags {
+    /// Whether a signal has come.
+    is_asked: Arc<AtomicBool>,
+    /// Whether the next one ends the program.
+    is_final: Arc<AtomicBool>,
+}
+
+static FLAGS: OnceLock<Flags> = OnceLock::new();
+
+/// When the first signal was noticed.
+#[expect(clippy::disallowed_methods, reason = "signals come in real time")]
+static NOTICED: LazyLock<Instant> = LazyLock::new(Instant::now);
+
+/// Installs the handlers. The first signal ends the search, a later one the program.
 pub fn listen() {
-    LISTENS.call_once(|| {
-        let handler = || {
-            if ASKED.swap(true, Ordering::Relaxed) {
-                std::process::exit(INTERRUPTED);
-            }
-        };
-        // If the handler cannot be installed, Ctrl-C ends the program.
-        let _ = ctrlc::set_handler(handler);
+    FLAGS.get_or_init(|| {
+        let flags = Flags::default();
+        for signal in [SIGINT, SIGTERM] {
+            let is_final = Arc::clone(&flags.is_final);
+            flag::register_conditional_shutdown(signal, SIGNALLED + signal, is_final)
+                .and_then(|_| flag::register(signal, Arc::clone(&flags.is_asked)))
+                .expect("a program may handle these signals");
+        }
+        flags
     });
 }
 
-/// Whether the user has pressed Ctrl-C.
+/// Lets the next signal end the program, because no search is left to end.
+pub fn end_on_signal() {
+    FLAGS.get().iter().for_each(|flags| flags.is_final.store(true, Ordering::Relaxed));
+}
+
+/// Whether a signal has asked to end the search.
 pub fn is_asked() -> bool {
-    ASKED.load(Ordering::Relaxed)
+    let is_asked = FLAGS.get().is_some_and(|flags| flags.is_asked.load(Ordering::Relaxed));
+    if is_asked && NOTICED.elapsed() > ECHO {
+        end_on_signal();
+    }
+    is_asked
 }

@@ -45,7 +45,7 @@ struct State {
     spent: Duration,
     /// When the search reached a limit.
     is_due: Option<Instant>,
-    /// The last reported progress.
+    /// The progress of the round that has got furthest.
     progress: Option<Progress>,
     /// The claim that the run being evaluated seems to violate.
     suspect: Option<String>,
@@ -80,7 +80,7 @@ impl Limits {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The reached limit, if the user has pressed Ctrl-C or the time is over.
+    /// The reached limit, if a signal has come or the time is over.
     pub fn reached(&self) -> Option<Limit> {
         self.reached_in(&self.state())
     }
@@ -105,9 +105,10 @@ impl Limits {
         memory::resident().is_some_and(|memory| memory > max)
     }
 
-    /// Records the progress of the search.
+    /// Records the progress of the search, unless an earlier round has got further.
     pub fn note(&self, progress: &Progress) {
-        self.state().progress = Some(*progress);
+        let known = &mut self.state().progress;
+        *known = known.filter(|known| known.states > progress.states).or(Some(*progress));
     }
 
     /// Records the claim that the next run seems to violate, or `None` after its evaluation.

@@ -14,7 +14,7 @@ use evc_verify::{
     Bounds, Conclusion, End, Environment, Findings, Found, Judgement, Length, Status, listed,
 };
 
-use super::covered::{conditions, environment, failures, incomplete};
+use super::covered::{clients, conditions, counted, environment, failures, incomplete, named};
 use super::reach;
 use super::{Arguments, emitted};
 use crate::chart_file::ChartFile;
@@ -25,6 +25,9 @@ use crate::terminal;
 
 /// The greatest number of events for which each step of a run is described.
 const STEPS_EVENTS_MAX: u64 = 100;
+
+/// The number of states from which on it is worth saying that a search uses no symmetry.
+const SYMMETRY_STATES: u64 = 1_000;
 
 /// The context of a report.
 pub struct Printer<'a> {
@@ -45,35 +48,9 @@ pub struct Printer<'a> {
 impl Printer<'_> {
     /// Prints the results, writes the requested files, and determines the exit status.
     pub fn print(&self, findings: &Findings) -> Outcome {
-        let Findings { claims, found, coverage, survey, .. } = findings;
+        let Findings { claims, found, .. } = findings;
         let palette = terminal::output_palette();
-        // The search for liveness violations is separate, and usually visits more states.
-        let widest = survey.as_ref().filter(|survey| survey.states >= coverage.states);
-        let Coverage { states, transitions, depth, .. } = widest.unwrap_or(coverage);
-        let mut text = format!(
-            "{}: {states} states, {transitions} transitions, depth {depth}",
-            self.session.name()
-        );
-        if let Some(alone) = findings.remarks.alone {
-            text.push_str(&format!("; {alone} local transitions"));
-        }
-        text.push('\n');
-        findings.remarks.symmetry.iter().for_each(|said| text.push_str(&format!("{said}\n")));
-        let nodes: Vec<Loc> = self.session.config.internal().collect();
-        text.push_str(&failures(self.bounds.network, &nodes, is_for_any_network(findings)));
-        let versions = |own| super::upgrade::words(self.arguments, own, self.reference, findings);
-        text.extend(self.upgrade.map(versions));
-        findings
-            .lying
-            .iter()
-            .for_each(|lying| text.push_str(&format!("liars: {}\n", lying.words())));
-        let conditions = self.conditions(findings);
-        if found.is_some() && survey.is_some() && !conditions.is_empty() {
-            text.push_str(&format!(
-                "liveness properties have to hold if {}\n",
-                listed(&conditions)
-            ));
-        }
+        let mut text = self.head(findings);
         let claims = if self.arguments.reach.is_some() { &[] } else { &claims[..] };
         for Judgement { claim, status, .. } in claims {
             let (kind, name) = (self.reference.kind(*claim), self.reference.name(*claim));
@@ -100,6 +77,7 @@ impl Printer<'_> {
                 "a step of some run faults ({fault}), and a limit ended the search for that run\n"
             ));
         }
+        findings.growth.iter().for_each(|sentence| text.push_str(&format!("growth: {sentence}\n")));
         if let Some(goal) = &self.arguments.reach {
             return self.reached(goal, findings, text);
         }
@@ -112,6 +90,44 @@ impl Printer<'_> {
         text.push_str(&Palette::led(style, &self.verdict(findings)));
         print(&text)?;
         outcome
+    }
+
+    /// The lines before the verdicts: how much was searched, and in which environment.
+    fn head(&self, findings: &Findings) -> String {
+        let Findings { found, coverage, survey, .. } = findings;
+        // The search for liveness violations is separate, and usually visits more states.
+        let widest = survey.as_ref().filter(|survey| survey.states >= coverage.states);
+        let Coverage { states, transitions, depth, .. } = widest.unwrap_or(coverage);
+        let mut text = format!(
+            "{}: {}, {}, depth {depth}",
+            self.session.name(),
+            counted(*states, "state"),
+            counted(*transitions, "transition")
+        );
+        if let Some(alone) = findings.remarks.alone {
+            text.push_str(&format!("; {}", counted(alone, "local transition")));
+        }
+        text.push('\n');
+        findings.remarks.symmetry.iter().for_each(|said| text.push_str(&format!("{said}\n")));
+        if self.bounds.route.is_some() && *states > SYMMETRY_STATES {
+            text.push_str("symmetry: only `--search breadth` looks for interchangeable nodes\n");
+        }
+        text.push_str(&failures(self.session, self.bounds.network, is_for_any_network(findings)));
+        text.push_str(&clients(self.session));
+        let versions = |own| super::upgrade::words(self.arguments, own, self.reference, findings);
+        text.extend(self.upgrade.map(versions));
+        findings
+            .lying
+            .iter()
+            .for_each(|lying| text.push_str(&format!("liars: {}\n", lying.words())));
+        let conditions = self.conditions(findings);
+        if found.is_some() && survey.is_some() && !conditions.is_empty() {
+            text.push_str(&format!(
+                "liveness properties have to hold if {}\n",
+                listed(&conditions)
+            ));
+        }
+        text
     }
 
     /// The exit status.
@@ -239,14 +255,15 @@ impl Printer<'_> {
         };
         let facts = listed(&facts(violation));
         let conclusion = self.reference.conclusion(claim);
+        let steps = counted(found.choices.len() as u64, "step");
         let least = match (found.end, found.length) {
             (End::Repeated { .. }, _) => String::new(),
             (End::Any, _) if found.choices.is_empty() => " in its initial state".to_owned(),
             (_, Length::Shortest) if violation.disabled.is_some() => {
-                format!("; all runs with fewer than {} steps are", found.choices.len())
+                format!("; all runs with fewer than {steps} are")
             }
             (_, Length::Shortest) => {
-                format!("; no run with fewer than {} steps does", found.choices.len())
+                format!("; no run with fewer than {steps} does")
             }
             (_, Length::Any) => String::new(),
             (_, Length::Needed) => "; each of its steps is needed for that".to_owned(),
@@ -257,17 +274,14 @@ impl Printer<'_> {
             }
             End::Any => format!("So `{conclusion}` is false."),
             End::Over => {
-                let but = match found.trace.summary().pending {
-                    0 => "",
-                    _ => " except to stopped nodes",
-                };
+                let but = if found.stopped.is_empty() { "" } else { " to the other nodes" };
                 let so = match self.reference.is_convergence(claim) {
                     true => format!("so nothing changes any more, but `{conclusion}` is false"),
                     false => format!("and `{conclusion}` has not become true"),
                 };
                 format!("No message is in flight{but}, {so}.")
             }
-            End::Repeated { steps, could_keep } => {
+            End::Repeated { steps, could_keep, .. } => {
                 let repeats = match steps {
                     1 => "The last step repeats".to_owned(),
                     _ => format!("The last {steps} steps repeat"),
@@ -280,23 +294,44 @@ impl Printer<'_> {
                     true => "at any time, other steps could make it true",
                     false => "no other step can make it true",
                 };
-                format!("{repeats} forever, and `{conclusion}` {never}: {though}{good}.")
+                let rounds = match self.session.configuration.forget.is_empty() {
+                    true => "",
+                    false => " but for what is forgotten",
+                };
+                format!("{repeats} forever{rounds}, and `{conclusion}` {never}: {though}{good}.")
             }
         };
         let facts = if facts.is_empty() { facts } else { format!("Here {facts}.\n") };
+        let stops = match found.stopped.len() {
+            0 => String::new(),
+            1 => format!("{} stops for good. ", named(&found.stopped)),
+            _ => format!("{} stop for good. ", named(&found.stopped)),
+        };
         let what = match claim {
             Claim::Refinement(_) => format!("This run is not one of `{name}`{least}."),
             _ => format!("This run violates the {kind} `{name}`{least}."),
         };
-        format!("{what}\n{facts}{why}\n")
+        format!("{what}\n{facts}{stops}{why}\n")
     }
 
     /// The last line: what the search has covered.
     pub fn verdict(&self, findings: &Findings) -> String {
         let environment = environment(self.bounds.network);
         let mut promises = self.promises(findings);
+        if self.session.configuration.clients.iter().any(|client| client.times.is_some())
+            && !is_for_any_network(findings)
+        {
+            promises.insert_str(0, ", and as many requests as `[[clients]]` allows");
+        }
         if !self.session.configuration.only.is_empty() {
             promises.push_str(", with only the messages that `[verify.only]` allows");
+        }
+        if !self.session.configuration.forget.is_empty() {
+            promises
+                .push_str("; this assumes that what `[verify.forget]` forgets makes no difference");
+            promises.extend(
+                findings.tested_round.map(|round| format!(", as tested up to round {round}")),
+            );
         }
         let incomplete_because = |why| {
             format!("incomplete: every state was visited, {environment}{promises}, but {why}\n")
@@ -305,6 +340,10 @@ impl Printer<'_> {
             Conclusion::Violated => return "violated\n".to_owned(),
             Conclusion::Cut(limit, coverage) => {
                 return incomplete(limit, &coverage, self.bounds.network);
+            }
+            // The search has ended when it found that too much is forgotten.
+            Conclusion::Undecided if findings.survey.is_none() && findings.coverage.states == 0 => {
+                return "incomplete: no property was evaluated\n".to_owned();
             }
             Conclusion::Undecided => {
                 return incomplete_because("some properties were not evaluated");
@@ -341,7 +380,12 @@ impl Printer<'_> {
     /// The limits for failures under which liveness properties have to hold, as far as safety
     /// properties have to hold without them.
     fn conditions(&self, findings: &Findings) -> Vec<String> {
-        conditions(self.bounds.lossy(), self.bounds.stops, is_for_any_network(findings))
+        conditions(
+            self.session,
+            self.bounds.lossy(),
+            &self.bounds.stops,
+            is_for_any_network(findings),
+        )
     }
 
     /// Under which conditions liveness properties hold, if there are any.
@@ -400,10 +444,10 @@ pub fn chart(
 ) -> Chart {
     let nodes: Vec<Loc> = session.config.internal().collect();
     let external: Vec<Loc> = session.config.external().collect();
-    let mut incidents: Vec<_> = trace.incidents().iter().filter_map(Incident::of).collect();
-    if let End::Repeated { steps, .. } = end {
-        let first = trace.records().iter().rev().nth(steps - 1).map_or(0, |record| record.step);
-        incidents.push(Incident { step: first, deed: Deed::Repeat });
+    let mut incidents = session.incidents(trace);
+    if let End::Repeated { first, .. } = end {
+        let place = incidents.partition_point(|incident| incident.step < first);
+        incidents.insert(place, Incident { step: first, deed: Deed::Repeat });
     }
     let scene = Scene {
         spec: &session.name(),

@@ -15,6 +15,12 @@ use crate::terminal;
 /// The interval between updates.
 const PERIOD: Duration = Duration::from_millis(200);
 
+/// The time after which a person who watches the progress wants to know whether something grows.
+const PATIENCE: Duration = Duration::from_secs(3);
+
+/// The time that finding out what grows may take after the end of the time or a signal.
+const LINGERING: Duration = Duration::from_secs(1);
+
 /// The bounds and limits of a search.
 pub struct Watch {
     /// The bounds of the search.
@@ -54,6 +60,8 @@ pub struct Meter {
     limits: Arc<Limits>,
     /// The limit that ended the search.
     ended: Option<Limit>,
+    /// Since when evc finds out what grows although the search has to end.
+    lingers: Option<Instant>,
 }
 
 /// The form of the progress report.
@@ -83,6 +91,7 @@ impl Meter {
             bounds: (bounds.states_max.unwrap_or(u64::MAX), bounds.memory_max_bytes),
             limits: Arc::clone(limits),
             ended: None,
+            lingers: None,
         }
     }
 
@@ -143,8 +152,8 @@ impl evc_verify::Meter for Meter {
         }
     }
 
-    /// Prints the progress. Returns whether the search may continue: it ends if the user has
-    /// pressed Ctrl-C, the time is over, or the program uses too much memory.
+    /// Prints the progress. Returns whether the search may continue: it ends if a signal
+    /// has come, the time is over, or the program uses too much memory.
     fn watch(&mut self, progress: &Progress) -> ControlFlow<()> {
         if self.is_due() {
             if self.ended.is_none() && self.limits.is_too_large() {
@@ -179,5 +188,20 @@ impl evc_verify::Meter for Meter {
         self.began = now();
         // The next search may need less memory.
         self.ended = None;
+    }
+
+    fn is_slow(&self) -> bool {
+        !matches!(self.form, Form::Nothing) && self.seconds() > PATIENCE.as_secs_f64()
+    }
+
+    fn may_linger(&mut self) -> bool {
+        self.limits.reached().is_none()
+            || now().duration_since(*self.lingers.get_or_insert_with(now)) < LINGERING
+    }
+
+    fn grows(&mut self, sentence: &str) {
+        let start = if matches!(self.form, Form::OneLine) { "\r\x1b[K" } else { "" };
+        // If standard error is closed, progress is not shown; the search continues.
+        let _ = writeln!(std::io::stderr(), "{start}note: the search may never end: {sentence}");
     }
 }

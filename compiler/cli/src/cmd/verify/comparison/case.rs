@@ -86,7 +86,7 @@ impl Case {
         let claims = reference.claims();
         let rng = &mut Rng::new(self.seed);
         let mut runs =
-            |network| Runs::new(session, &program, network, bounds.stops, rng).map_err(told);
+            |network| Runs::new(session, &program, network, &bounds.stops, rng).map_err(told);
         let own = runs(bounds.lossy())?;
         let harsh = runs(Network { duplicate: 2, crash: 1, ..Network::RELIABLE })?;
         let witnesses =
@@ -152,6 +152,7 @@ impl Case {
         let analysis = analysis.expect("the file is there");
         assert!(analysis.is_sound(), "{:?}", analysis.diagnostics);
         let mut session = deploy(analysis, &self.folder.join("f.toml"), &output)?;
+        line.arguments.allow_failures(&mut session)?;
         if let Some(liar) = &line.arguments.byzantine {
             session = session.with_liars(&[Loc::lookup(liar).expect("it is a node")]);
         }

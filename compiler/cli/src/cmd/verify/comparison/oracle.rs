@@ -5,9 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use evc_check::{Delays, Links, Network};
-use evc_deployment::{Deployment, machines};
-use evc_interp::{Machine, Messages, Program};
+use evc_check::{Delays, Links, Network, Stops};
+use evc_deployment::{Client, Deployment, machines};
+use evc_interp::{Machine, Message, Messages, Program};
 use evc_reference::{Claim, Reference, Run, Verdict};
 use evc_runtime::rng::Rng;
 use evc_runtime::sim::{Options, Pending, Schedule, Step, World};
@@ -49,17 +49,18 @@ pub struct Witness {
 }
 
 impl<'a> Runs<'a> {
-    /// All runs if there are few, otherwise random ones. So many nodes may stop.
+    /// All runs if there are few, otherwise random ones. These nodes may stop.
     pub fn new(
         session: &'a Deployment,
         program: &Program,
         network: Network,
-        stops: u32,
+        stops: &Stops,
         rng: &mut Rng,
     ) -> Outcome<Self> {
         let first = Player::new(session, program, network, stops)?;
         let mut all = vec![first.clone()];
         let mut is_whole = session.liars.is_empty() && network.duplicate != Network::ANY;
+        is_whole &= session.configuration.clients.iter().all(|client| client.times.is_some());
         let mut next = 0;
         while let Some(run) = all.get(next).filter(|_| all.len() <= RUNS_MAX).cloned() {
             for own in run.moves() {
@@ -87,7 +88,7 @@ impl<'a> Runs<'a> {
         for player in &self.all {
             let trace = player.trace();
             let waiting = player.waiting();
-            let is_complete = waiting.len() <= player.stops as usize;
+            let is_complete = player.stops.allow(&waiting);
             let run =
                 Run::of(&trace).expect("it was simulated").among(player.session.config.internal());
             let run = if is_complete { run.ended(waiting) } else { run };
@@ -122,7 +123,7 @@ pub fn random_traces(
     rng: &mut Rng,
 ) -> Outcome<Vec<Trace>> {
     let network = Network { duplicate: REPETITIONS, ..Network::RELIABLE };
-    let first = Player::new(session, program, network, 0)?;
+    let first = Player::new(session, program, network, &Stops::default())?;
     let mut traces = Vec::new();
     for run in 0..RANDOM_RUNS {
         traces.extend(first.random_run(3 + run, rng)?.last().map(Player::trace));
@@ -136,7 +137,14 @@ enum Move {
     /// It delivers a copy of a message, which stays in flight.
     Repeat(u64),
     Lose(u64),
+    /// It loses a message on a link that may be cut.
+    Cut(u64),
     Restart(Loc),
+    /// The client with that index sends its request with that index.
+    Request {
+        client: usize,
+        request: usize,
+    },
     Act(Loc, usize),
     /// The liar sends a node what some node has sent.
     Lie(Loc, Header, Value),
@@ -148,7 +156,9 @@ struct Player<'a> {
     session: &'a Deployment,
     /// What the environment may still do.
     network: Network,
-    stops: u32,
+    stops: Stops,
+    /// The requests that may still arrive.
+    clients: Vec<Client<(Loc, Message)>>,
     world: World<Machine, Messages>,
     records: Vec<Record>,
     incidents: Vec<Incident>,
@@ -160,7 +170,7 @@ impl<'a> Player<'a> {
         session: &'a Deployment,
         program: &Program,
         mut network: Network,
-        stops: u32,
+        stops: &Stops,
     ) -> Outcome<Self> {
         let config = &session.config;
         let schedule = match network.delays {
@@ -170,12 +180,25 @@ impl<'a> Player<'a> {
         let options = Options { schedule, ..Options::calm(config.boot) };
         let nodes = machines(program, config.internal())?;
         let mut world = World::new(program.schema(), nodes, config.external().collect(), options);
-        for (to, msg) in session.messages(&program.schema())? {
-            world.post(to, msg);
+        for ((to, msg), at) in
+            session.messages(&program.schema())?.into_iter().zip(session.arrivals())
+        {
+            world.post_after(*at.start(), to, msg);
         }
+        let mut clients = session.clients(&program.schema())?;
+        clients.iter_mut().for_each(|client| client.times = client.times.or(Some(REPETITIONS)));
         network.duplicate = network.duplicate.min(REPETITIONS);
         network.lies = if session.liars.is_empty() { 0 } else { network.lies.min(REPETITIONS) };
-        Ok(Self { session, network, stops, world, records: Vec::new(), incidents: Vec::new() })
+        let stops = stops.clone();
+        Ok(Self {
+            session,
+            network,
+            stops,
+            clients,
+            world,
+            records: Vec::new(),
+            incidents: Vec::new(),
+        })
     }
 
     /// The run after each of at most so many random steps.
@@ -212,7 +235,13 @@ impl<'a> Player<'a> {
             let is_remote = own.from != Some(own.to) && !is_boot(&own);
             let is_linked = links == Links::Fifo && own.linked;
             moves.push(Move::Deliver(own.message));
-            moves.extend((drop > 0 && is_remote).then_some(Move::Lose(own.message)));
+            let is_on = |link: &[Loc; 2]| {
+                own.from.is_some_and(|from| link.contains(&from) && link.contains(&own.to))
+            };
+            match is_remote && self.session.environment.cuts.iter().any(is_on) {
+                true => moves.push(Move::Cut(own.message)),
+                false => moves.extend((drop > 0 && is_remote).then_some(Move::Lose(own.message))),
+            }
             moves.extend(
                 (duplicate > 0 && is_remote && !is_linked).then_some(Move::Repeat(own.message)),
             );
@@ -220,7 +249,13 @@ impl<'a> Player<'a> {
         let pending = self.world.pending();
         let is_up = |loc: &Loc| !pending.iter().any(|own| own.to == *loc && is_boot(own));
         let nodes = self.session.config.internal().filter(|loc| crash > 0 && is_up(loc));
-        moves.extend(nodes.map(Move::Restart));
+        let crashing = nodes.filter(|node| self.session.environment.crashes.includes(*node));
+        moves.extend(crashing.map(Move::Restart));
+        for (client, own) in self.clients.iter().enumerate().filter(|(_, own)| own.times != Some(0))
+        {
+            let requests = own.requests.iter().enumerate().filter(|(_, (to, _))| is_up(to));
+            moves.extend(requests.map(|(request, _)| Move::Request { client, request }));
+        }
         let offered = self.world.offered().into_iter().filter(|own| is_up(&own.at));
         moves.extend(offered.map(|own| Move::Act(own.at, own.place)));
         // The header of an output has one token.
@@ -236,7 +271,7 @@ impl<'a> Player<'a> {
     /// allows.
     fn after(&self, own: Move) -> Outcome<Option<Self>> {
         let mut next = self.clone();
-        let Self { network, world, .. } = &mut next;
+        let Self { network, clients, world, .. } = &mut next;
         let mut choose = |budget: &mut u32, choices: &[Choice]| {
             *budget -= 1;
             choices.iter().map(|choice| world.choose(*choice)).collect()
@@ -245,13 +280,22 @@ impl<'a> Player<'a> {
             Move::Deliver(message) => choose(&mut 1, &[Choice::Deliver(message)]),
             Move::Act(loc, place) => choose(&mut 1, &[Choice::Act(loc, place)]),
             Move::Lose(message) => choose(&mut network.drop, &[Choice::Lose(message)]),
+            Move::Cut(message) => choose(&mut 1, &[Choice::Lose(message)]),
+            Move::Request { client, request } => {
+                let Client { requests, times, .. } = &mut clients[client];
+                *times = times.map(|times| times - 1);
+                let (to, msg) = requests[request].clone();
+                world.post(to, msg);
+                let message = world.pending().last().expect("it was posted").message;
+                world.choose(Choice::Deliver(message)).map(|step| vec![step])
+            }
             Move::Repeat(message) => choose(
                 &mut network.duplicate,
                 &[Choice::Duplicate(message), Choice::Deliver(message)],
             ),
             Move::Restart(loc) => choose(
                 &mut network.crash,
-                &[Choice::Crash(loc), Choice::Recover(loc, network.recovery)],
+                &[Choice::Crash(loc), Choice::Recover(loc, self.session.environment.recovery(loc))],
             ),
             Move::Lie(to, header, body) => {
                 network.lies -= 1;

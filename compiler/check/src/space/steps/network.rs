@@ -1,0 +1,101 @@
+//! What the environment can do to the messages and nodes that a search has found.
+
+use std::sync::Arc;
+
+use evc_runtime::{Loc, Process};
+
+use super::{Route, TransitionCache};
+use crate::flight::{DeliveryConstraint, Flight};
+use crate::ids::{MessageId, NodeId};
+use crate::model::{Network, Outputs};
+use crate::space::interned::Pending;
+use crate::space::kind::Kind;
+use crate::system::System;
+
+impl<P: Process> TransitionCache<'_, P> {
+    /// The system.
+    pub(crate) fn system(&self) -> &System<P> {
+        &self.system
+    }
+
+    /// Whether a node may crash while the budget lasts.
+    pub(crate) fn may_crash(&self, node: NodeId) -> bool {
+        self.fresh(node).is_some() && self.system.may_crash(self.loc(node))
+    }
+
+    /// Whether the network can lose a message.
+    pub(crate) fn can_be_lost(&self, pending: MessageId) -> bool {
+        !self.is_local(pending) && !self.turn(pending).is_request()
+    }
+
+    /// The kind of the choice that loses a message.
+    pub(crate) fn loss(&self, pending: MessageId) -> Kind {
+        if self.route(pending).is_lossy { Kind::Cut } else { Kind::Lose }
+    }
+
+    /// The network, and whether outputs are kept.
+    pub(crate) fn environment(&self) -> (Network, Outputs) {
+        (self.system.network, self.system.outputs)
+    }
+
+    /// Whether the network cannot lose or duplicate a message, because its node sent it to itself.
+    pub(crate) fn is_local(&self, pending: MessageId) -> bool {
+        self.route(pending).is_local
+    }
+
+    /// Whether a message stays in flight after it is delivered.
+    pub(crate) fn keeps(&self, pending: MessageId) -> bool {
+        let Route { is_local, turn, .. } = self.route(pending);
+        self.system.network.keeps_such(is_local, turn)
+    }
+
+    /// The maximum number of messages in flight that are equal to this one.
+    pub(crate) fn copies(&self, pending: MessageId) -> u32 {
+        let Route { is_local, turn, .. } = self.route(pending);
+        self.system.network.copies_of(is_local, turn)
+    }
+
+    /// When a message can be delivered.
+    pub(crate) fn turn(&self, pending: MessageId) -> DeliveryConstraint {
+        self.route(pending).turn
+    }
+
+    /// The sender of a message on a FIFO link.
+    pub(crate) fn link(&self, pending: MessageId) -> Option<Loc> {
+        match self.turn(pending) {
+            DeliveryConstraint::Link(from) => Some(from),
+            _ => None,
+        }
+    }
+
+    /// The number of the same message with another delivery constraint.
+    pub(crate) fn turned(&mut self, pending: MessageId, turn: DeliveryConstraint) -> MessageId {
+        match Pending::clone(self.pending.get(pending)) {
+            Pending::Flight(to, flight) if flight.turn != turn => {
+                self.pend(Pending::Flight(to, Flight { turn, ..flight }))
+            }
+            _ => pending,
+        }
+    }
+
+    /// The number of a message after its delivery, if it stays in flight.
+    pub(crate) fn delivered(&mut self, pending: MessageId) -> Option<MessageId> {
+        let turn = self.system.network.turn_again(self.turn(pending));
+        self.keeps(pending).then(|| self.turned(pending, turn))
+    }
+
+    /// The number of the same message after its first delivery, if it stays in flight and has been
+    /// delivered in some state.
+    pub(crate) fn again(&self, pending: MessageId) -> Option<MessageId> {
+        let turn = self.system.network.turn_again(self.turn(pending));
+        if turn == self.turn(pending) || !self.keeps(pending) {
+            return None;
+        }
+        match Pending::clone(self.pending.get(pending)) {
+            Pending::Flight(to, flight) => {
+                self.pending.find(&Arc::new(Pending::Flight(to, Flight { turn, ..flight })))
+            }
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,149 @@
+//! Draws one run from what the environment of a configuration allows: its requests and failures.
+//!
+//! Runs differ in length by orders of magnitude, and their length is not known in advance. So each
+//! seed first chooses a scale, and then the moments within it.
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use evc_deployment::{Client, Environment, Interval};
+use evc_runtime::rng::Rng;
+use evc_runtime::sim::{Effect, Layer, Network, Pending, Step, World};
+use evc_runtime::trace::Choice;
+use evc_runtime::{Header, Loc, Process, Schema};
+
+/// The spans of time within which requests arrive and links are cut, in milliseconds.
+const SPANS_MS: [u64; 5] = [10, 50, 250, 1_000, 5_000];
+
+/// The mean numbers of steps between two failures.
+const GAPS: [u64; 5] = [3, 8, 20, 60, 200];
+
+/// The maximum number of requests of a client without a limit.
+const REQUESTS_MAX: u64 = 10;
+
+/// The random choices of the environment in one run.
+pub struct Injector {
+    /// The failures that may still happen.
+    left: Environment,
+    rng: Rng,
+    /// The span of time of this run.
+    span_ms: u64,
+    /// The mean number of steps between two failures in this run.
+    gap: u64,
+    /// The numbers of the requests of clients. Their limit counts duplicates, so there are none.
+    pub requests: Range<u64>,
+    /// The recovery that follows a crash.
+    recovery: Option<Choice>,
+}
+
+impl Injector {
+    /// The choices for a seed.
+    pub fn new(environment: &Environment, seed: u64) -> Self {
+        // Independent of the random numbers of the run itself.
+        let mut rng = Rng::new(seed ^ 0x696e_6a65_6374_6f72);
+        let span_ms = any(&SPANS_MS, &mut rng).expect("there are spans");
+        let gap = any(&GAPS, &mut rng).expect("there are gaps");
+        Self { left: environment.clone(), rng, span_ms, gap, requests: 0..0, recovery: None }
+    }
+
+    /// A time within an interval.
+    pub fn time_ms(&mut self, at: &Interval) -> u64 {
+        if at.start() == at.end() { *at.start() } else { self.rng.within(*at.start(), *at.end()) }
+    }
+
+    /// The requests that a client sends, each with its time.
+    pub fn requests<R: Clone>(&mut self, client: &Client<R>) -> Vec<(u64, R)> {
+        let most = client.times.map_or(REQUESTS_MAX, u64::from);
+        // Runs with more requests show more.
+        let count = self.rng.within(0, most).max(self.rng.within(0, most));
+        let at = client.at.clone().unwrap_or(0..=self.span_ms);
+        let request = |_| Some((self.time_ms(&at), any(&client.requests, &mut self.rng)?));
+        (0..count).filter_map(request).collect()
+    }
+
+    /// Adds the order of links, and the times at which they are cut, to a network.
+    pub fn network(&mut self, mut network: Network) -> Network {
+        if self.left.is_ordered {
+            network = network.with(Effect::InOrder);
+        }
+        for link in &self.left.cuts {
+            let begins_ms = self.rng.within(0, self.span_ms);
+            let ends_ms = match self.rng.below(4) {
+                0 => continue,
+                1 => None,
+                _ => Some(begins_ms + self.rng.within(1, self.span_ms)),
+            };
+            let sides = link.iter().map(|node| BTreeSet::from([*node])).collect();
+            network =
+                network.with(Layer::from(Effect::Partition(sides)).during(begins_ms, ends_ms));
+        }
+        network
+    }
+
+    /// Whether a node has crashed whose recovery is the next step.
+    pub fn is_restarting(&self) -> bool {
+        self.recovery.is_some()
+    }
+
+    /// Lets a failure happen, if the seed has one now.
+    pub fn step<P: Process, S: Schema<Msg = P::Msg>>(
+        &mut self,
+        world: &mut World<P, S>,
+    ) -> Option<Step> {
+        let choice = self.recovery.take().or_else(|| self.failure(world))?;
+        Some(world.choose(choice).expect("only possible failures are chosen"))
+    }
+
+    fn failure<P: Process, S: Schema<Msg = P::Msg>>(
+        &mut self,
+        world: &World<P, S>,
+    ) -> Option<Choice> {
+        let Environment { drop, dup, stops, crashes, is_ordered, .. } = &self.left;
+        let budgets = [*drop, *dup, stops.count, crashes.count];
+        if budgets == [0; 4] || self.rng.below(self.gap) > 0 {
+            return None;
+        }
+        let pending = world.pending();
+        if pending.iter().any(|own| own.header == Header::boot() && own.from.is_some()) {
+            return None;
+        }
+        let passes =
+            |own: &&Pending| own.from != Some(own.to) && !self.requests.contains(&own.message);
+        let passing = || pending.iter().filter(passes);
+        let free = passing().filter(|own| !(*is_ordered && own.linked));
+        let up = || world.nodes().into_iter().filter(|(_, is_down)| !is_down).map(|(node, _)| node);
+        let kinds: [Vec<Failure>; 4] = [
+            passing().map(|own| Failure::Loss(own.message)).collect(),
+            free.map(|own| Failure::Duplication(own.message)).collect(),
+            up().filter(|node| stops.includes(*node)).map(Failure::Stop).collect(),
+            up().filter(|node| crashes.includes(*node)).map(Failure::Crash).collect(),
+        ];
+        let possible = kinds.iter().zip(budgets).filter(|(own, left)| *left > 0 && !own.is_empty());
+        let kind = any(&possible.map(|(own, _)| own).collect::<Vec<_>>(), &mut self.rng)?;
+        let (budget, choice) = match any(kind, &mut self.rng)? {
+            Failure::Loss(message) => (&mut self.left.drop, Choice::Lose(message)),
+            Failure::Duplication(message) => (&mut self.left.dup, Choice::Duplicate(message)),
+            Failure::Stop(node) => (&mut self.left.stops.count, Choice::Crash(node)),
+            Failure::Crash(node) => {
+                self.recovery = Some(Choice::Recover(node, self.left.recovery(node)));
+                (&mut self.left.crashes.count, Choice::Crash(node))
+            }
+        };
+        *budget -= 1;
+        Some(choice)
+    }
+}
+
+/// A failure of a message with its number, or of a node.
+#[derive(Clone, Copy)]
+enum Failure {
+    Loss(u64),
+    Duplication(u64),
+    Stop(Loc),
+    Crash(Loc),
+}
+
+/// A random element, if there is one.
+fn any<T: Clone>(all: &[T], rng: &mut Rng) -> Option<T> {
+    all.get(rng.below(all.len() as u64) as usize).cloned()
+}

@@ -1,0 +1,155 @@
+//! Finds the configurations beside a specification, and the specifications in a folder.
+
+use std::path::{Path, PathBuf};
+
+use toml::de::DeTable;
+
+use crate::failure::{Outcome, environment};
+
+/// A specification with one of its configurations.
+pub struct Pair {
+    /// The path of the specification.
+    pub specification: String,
+    /// The path of the configuration.
+    pub configuration: PathBuf,
+}
+
+impl Pair {
+    fn new(specification: &Path, configuration: PathBuf) -> Self {
+        Self { specification: specification.to_string_lossy().into_owned(), configuration }
+    }
+}
+
+/// What `evc verify` checks for a specification or a folder: the configuration that is named, or
+/// else all with a section `[verify]`, or else [the usual one](usual).
+pub fn to_verify(path: &Path, named: Option<&Path>) -> Outcome<Vec<Pair>> {
+    let configurations = match named {
+        Some(_) => Vec::new(),
+        None => with_table(folder(path), "verify")?,
+    };
+    if configurations.is_empty() {
+        return Ok(vec![usual(path, named)?]);
+    }
+    let specifications = files(folder(path), "evml")?;
+    if path.is_dir() && specifications.len() > 1 {
+        let pair = |config: PathBuf| match owner(&config, &specifications) {
+            Some(own) => Ok(Pair::new(own, config)),
+            None => Err(environment(format!(
+                "`{}` belongs to none of the specifications beside it: begin its name with that of \
+                 one of them",
+                config.display()
+            ))),
+        };
+        return configurations.into_iter().map(pair).collect();
+    }
+    let file = specification(path)?;
+    let (own, others): (Vec<_>, Vec<_>) =
+        configurations.into_iter().partition(|config| may_belong(config, &file, &specifications));
+    let used = match own.is_empty() {
+        true if namesake(&file).is_file() => vec![namesake(&file)],
+        true => others,
+        false => own,
+    };
+    Ok(used.into_iter().map(|config| Pair::new(&file, config)).collect())
+}
+
+/// A specification, or that of a folder, with the configuration that is named. Otherwise the
+/// configuration is that with the specification's own name, or the only one beside it.
+pub fn usual(path: &Path, named: Option<&Path>) -> Outcome<Pair> {
+    let file = specification(path)?;
+    if let Some(named) = named {
+        return Ok(Pair::new(&file, named.to_owned()));
+    }
+    if namesake(&file).is_file() {
+        return Ok(Pair::new(&file, namesake(&file)));
+    }
+    // If the specification is missing, that is the error.
+    evc_driver::loader::read(&file).map_err(environment)?;
+    let specifications = files(folder(&file), "evml")?;
+    let mut found = with_table(folder(&file), "locations")?;
+    found.retain(|config| may_belong(config, &file, &specifications));
+    match &found[..] {
+        [only] => Ok(Pair::new(&file, only.clone())),
+        [] => Err(environment(format!("there is no configuration beside `{}`", file.display()))
+            .help(format!("write `{}`, or name one with `--config`", namesake(&file).display()))),
+        several => {
+            let names: Vec<_> = several.iter().map(|own| own.to_string_lossy()).collect();
+            Err(environment(format!(
+                "there are several configurations beside `{}`",
+                file.display()
+            ))
+            .help(format!("name one of {} with `--config`", evc_base::listed(&names))))
+        }
+    }
+}
+
+/// A folder itself, or that of a file.
+fn folder(path: &Path) -> &Path {
+    let parent = path.parent().filter(|folder| !folder.as_os_str().is_empty());
+    if path.is_dir() { path } else { parent.unwrap_or(Path::new(".")) }
+}
+
+/// The configuration with the name of a specification.
+fn namesake(specification: &Path) -> PathBuf {
+    specification.with_extension("toml")
+}
+
+/// The files of a folder with the given extension, sorted.
+fn files(folder: &Path, ending: &str) -> Outcome<Vec<PathBuf>> {
+    let failed = |error| environment(format!("cannot read `{}`: {error}", folder.display()));
+    let entries = std::fs::read_dir(folder).map_err(failed)?;
+    let mut found = entries
+        .map(|entry| entry.map(|entry| entry.path()))
+        .collect::<Result<Vec<_>, _>>()
+        .map_err(failed)?;
+    found.retain(|path| path.extension().is_some_and(|own| own.eq_ignore_ascii_case(ending)));
+    found.sort();
+    let shown = |path: PathBuf| path.strip_prefix(".").map_or(path.clone(), Path::to_owned);
+    Ok(found.into_iter().map(shown).collect())
+}
+
+/// The TOML files of a folder that have a table with a name.
+fn with_table(folder: &Path, name: &str) -> Outcome<Vec<PathBuf>> {
+    let mut found = Vec::new();
+    for path in files(folder, "toml")? {
+        let text = evc_driver::loader::read(&path).map_err(environment)?;
+        // An invalid TOML file is reported only if it is the requested configuration.
+        let (table, _) = DeTable::parse_recoverable(&text);
+        if table.get_ref().contains_key(name) {
+            found.push(path);
+        }
+    }
+    Ok(found)
+}
+
+/// Whether a configuration belongs to a specification, or to none of the others.
+fn may_belong(config: &Path, file: &Path, specifications: &[PathBuf]) -> bool {
+    owner(config, specifications).is_none_or(|owner| owner.file_name() == file.file_name())
+}
+
+/// The specification to which a configuration belongs, if there are several: the one whose name
+/// begins that of the configuration, as `ring.evml` does for `ring-lossy.toml`.
+fn owner<'f>(config: &Path, specifications: &'f [PathBuf]) -> Option<&'f PathBuf> {
+    let config = config.file_stem()?.to_string_lossy();
+    let begins = |file: &&PathBuf| {
+        let rest = file.file_stem().and_then(|own| config.strip_prefix(&*own.to_string_lossy()));
+        rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
+    };
+    let several = specifications.iter().filter(|_| specifications.len() > 1);
+    several.filter(begins).max_by_key(|file| file.as_os_str().len())
+}
+
+/// A file itself, or the only specification of a folder.
+fn specification(path: &Path) -> Outcome<PathBuf> {
+    if !path.is_dir() {
+        return Ok(path.to_owned());
+    }
+    match &files(path, "evml")?[..] {
+        [only] => Ok(only.clone()),
+        [] => Err(environment(format!("there is no specification in `{}`", path.display()))),
+        _ => Err(environment(format!(
+            "there are several specifications in `{}`: name one of them",
+            path.display()
+        ))),
+    }
+}

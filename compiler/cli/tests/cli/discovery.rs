@@ -1,0 +1,92 @@
+//! `evc verify` and `evc sim` find the configuration beside a specification.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use expect_test::{expect, expect_file};
+
+use crate::command::{Ended, end_of, evc, folder, root, run};
+use crate::sketch::lines;
+
+fn shop(file: &str) -> String {
+    fs::read_to_string(root().join("examples/shop").join(file)).expect("the example is there")
+}
+
+/// A folder with the corrected shop, and these configurations, each with further text.
+fn corrected(name: &str, configurations: &[(&str, &str)]) -> PathBuf {
+    let folder = folder(name);
+    let write = |name: &str, text| fs::write(folder.join(name), text).expect("it can be written");
+    write("shop.evml", shop("shop.evml").replace("true, paid'base", "true, buy'base"));
+    write("Cargo.toml", "[package]\nname = 'shop'\n".to_owned());
+    configurations.iter().for_each(|(name, more)| write(name, shop("shop.toml") + more));
+    folder
+}
+
+fn within(folder: &Path, arguments: &[&str]) -> Ended {
+    end_of(evc(arguments).current_dir(folder), b"")
+}
+
+#[test]
+fn the_configuration_has_the_name_of_the_specification_or_is_the_only_one() {
+    for names in [&["shop.toml", "other.toml"][..], &["small.toml"]] {
+        let configurations: Vec<_> = names.iter().map(|name| (*name, "")).collect();
+        let folder = corrected("discovery-one", &configurations);
+        for path in ["shop.evml", "."] {
+            let verified = within(&folder, &["verify", path]);
+            assert_eq!(verified.status, Some(0), "{}", verified.err);
+            assert_eq!(
+                lines(&verified.out, "configuration"),
+                format!("configuration: {}\n", names[0])
+            );
+            assert_eq!(within(&folder, &["sim", path]).status, Some(0));
+        }
+    }
+}
+
+#[test]
+fn each_result_says_to_which_configuration_it_belongs() {
+    let configurations = [("one.toml", "[verify]\n"), ("two.toml", "[verify]\ncrashes = 1\n")];
+    let ended = within(&corrected("discovery-several", &configurations), &["verify", "."]);
+    let starts = ["configuration", "guarantee"];
+    let said = ended.out.lines().filter(|line| starts.iter().any(|start| line.starts_with(start)));
+    expect![[r#"
+        configuration: one.toml
+        guarantee one_owner: held
+        configuration: two.toml
+        guarantee one_owner: violated"#]]
+    .assert_eq(&said.collect::<Vec<_>>().join("\n"));
+}
+
+#[test]
+fn none_and_several_are_errors() {
+    let none = corrected("discovery-none", &[]);
+    let several = corrected("discovery-ambiguous", &[("one.toml", ""), ("two.toml", "")]);
+    let mut errors = String::new();
+    for (folder, file) in [(&none, "shop.evml"), (&several, "shop.evml"), (&several, "shp.evml")] {
+        let ended = within(folder, &["sim", file]);
+        assert_eq!(ended.status, Some(2));
+        assert_eq!(within(folder, &["verify", file]).err, ended.err);
+        errors += &ended.err;
+    }
+    expect![[r#"
+        error: there is no configuration beside `shop.evml`
+          help: write `shop.toml`, or name one with `--config`
+        error: there are several configurations beside `shop.evml`
+          help: name one of `one.toml`, `two.toml` with `--config`
+        error: cannot read `shp.evml`: No such file or directory (os error 2)
+    "#]]
+    .assert_eq(&errors);
+}
+
+#[test]
+fn the_readme_and_the_tutorial_show_the_shop_and_its_counterexample() {
+    let chart = folder("discovery-chart").join("chart.svg");
+    let ended = run(&["verify", "examples/shop", "--chart", chart.to_str().expect("it is text")]);
+    assert_eq!(ended.status, Some(1), "{}", ended.err);
+    let chart = fs::read_to_string(chart).expect("it was written");
+    expect_file!["../../../../examples/shop/two-tickets.svg"].assert_eq(&chart);
+    let page = |path| fs::read_to_string(root().join(path)).expect("the page is there");
+    assert!(page("README.md").contains(&shop("shop.evml")));
+    let tutorial = page("stdlib/doc/tutorial.md");
+    assert!(tutorial.contains(&shop("shop.evml")) && tutorial.contains(&shop("shop.toml")));
+}

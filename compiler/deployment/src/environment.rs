@@ -1,0 +1,134 @@
+//! The environment of a deployment: failures of nodes and links, and messages from outside.
+//!
+//! `evc verify` explores everything that the environment allows. `evc sim` draws one run from it.
+
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+
+use evc_config::{Failures, Order, Selection};
+use evc_net::Config;
+use evc_net::config::Initial;
+use evc_runtime::sim::Recovery;
+use evc_runtime::trace::Posted;
+use evc_runtime::{Loc, Schema};
+
+/// The failures that may happen in a run.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Environment {
+    /// Whether messages from one node to another arrive in order.
+    pub is_ordered: bool,
+    /// The maximum number of lost messages, apart from those on links that are cut.
+    pub drop: u32,
+    /// The maximum number of duplicates; `u32::MAX` for any number.
+    pub dup: u32,
+    /// The nodes that may stop for good.
+    pub stops: Quota,
+    /// The crashes after which a node restarts at once.
+    pub crashes: Quota,
+    /// The nodes that restart with the state that they had. Others have their initial state.
+    pub kept: BTreeSet<Loc>,
+    /// The links that may be cut and repaired at any time, each with the lesser node first.
+    pub cuts: BTreeSet<[Loc; 2]>,
+}
+
+/// A maximum number of failures, and the nodes to which they may happen.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Quota {
+    /// The number.
+    pub count: u32,
+    /// The nodes; `None` for all.
+    pub nodes: Option<BTreeSet<Loc>>,
+}
+
+impl Quota {
+    /// Whether a node is one of those that may fail.
+    pub fn includes(&self, node: Loc) -> bool {
+        self.nodes.as_ref().is_none_or(|nodes| nodes.contains(&node))
+    }
+}
+
+impl Environment {
+    /// The environment with these failures.
+    ///
+    /// # Errors
+    /// If a name is not that of a node.
+    pub(crate) fn new(failures: &Failures, config: &Config) -> Result<Self, String> {
+        let node = |name: &String| {
+            config.internal().find(|node| node.name() == name).ok_or_else(|| {
+                let nodes: Vec<&str> = config.internal().map(Loc::name).collect();
+                let help = evc_base::alternatives(name, ("node", "nodes"), &nodes);
+                format!("`{name}` is not a node of `{}`: {help}", config.file)
+            })
+        };
+        let quota = |selection: Option<&Selection>| -> Result<Quota, String> {
+            let Some(Selection { count, nodes }) = selection else { return Ok(Quota::default()) };
+            let nodes = nodes.as_ref().map(|names| names.iter().map(node).collect());
+            Ok(Quota { count: *count, nodes: nodes.transpose()? })
+        };
+        let recovery = failures.recovery.clone().unwrap_or_default();
+        let mut kept: BTreeSet<Loc> = config.internal().filter(|_| recovery.others_keep).collect();
+        for (name, keeps) in &recovery.nodes {
+            match keeps {
+                true => kept.insert(node(name)?),
+                false => kept.remove(&node(name)?),
+            };
+        }
+        let mut cuts = BTreeSet::new();
+        for [one, other] in failures.cuts.iter().flat_map(|cuts| &cuts.0) {
+            let mut link = [node(one)?, node(other)?];
+            link.sort_unstable();
+            cuts.insert(link);
+        }
+        Ok(Self {
+            is_ordered: failures.links == Some(Order::Fifo),
+            drop: failures.drop.unwrap_or(0),
+            dup: failures.dup.unwrap_or(0),
+            stops: quota(failures.stops.as_ref())?,
+            crashes: quota(failures.crashes.as_ref())?,
+            kept,
+            cuts,
+        })
+    }
+
+    /// The state with which a node restarts.
+    pub fn recovery(&self, node: Loc) -> Recovery {
+        if self.kept.contains(&node) { Recovery::Kept } else { Recovery::Fresh }
+    }
+}
+
+/// The times at which a message may arrive, in milliseconds.
+pub type Interval = RangeInclusive<u64>;
+
+/// A request as a message of an engine, with its node.
+pub type Request<S> = (Loc, <S as Schema>::Msg);
+
+/// A client, which may send requests at any time. `R` is a request.
+#[derive(Clone, Debug)]
+pub struct Client<R> {
+    /// The requests among which it chooses.
+    pub requests: Vec<R>,
+    /// The maximum number of its requests that arrive; `None` for any number.
+    pub times: Option<u32>,
+    /// When they arrive in a simulation, if the configuration says so.
+    pub at: Option<Interval>,
+}
+
+impl Client<Initial> {
+    /// The client with messages of an engine, without its requests to locations that are no nodes.
+    pub(crate) fn of_engine<S: Schema>(
+        &self,
+        config: &Config,
+        schema: &S,
+    ) -> Result<Client<Request<S>>, evc_net::config::ConfigError> {
+        let mut messages = self.requests.clone();
+        messages.retain(|request| config.internal().any(|node| node == request.to));
+        let requests = Config { messages, ..config.clone() }.messages(schema)?;
+        Ok(Client { requests, times: self.times, at: self.at.clone() })
+    }
+}
+
+/// A request as a trace records it.
+pub fn posted<S: Schema>(schema: &S, to: Loc, msg: &S::Msg) -> Posted {
+    let text = format!("{:#}", schema.body(msg));
+    Posted { to, header: schema.header(msg).clone(), text, signed: schema.authentic(msg) }
+}

@@ -1,0 +1,168 @@
+//! The failures of nodes and links, as `[environment]`, `[verify]` and the command line say them.
+
+use std::fmt;
+use std::str::FromStr;
+
+/// The failures that may happen in a run. `None` is a key that is not set.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Failures {
+    /// Whether messages from one node to another arrive in order.
+    pub links: Option<Order>,
+    /// The number of messages that may be lost.
+    pub drop: Option<u32>,
+    /// The number of messages that may be duplicated; `u32::MAX` for any.
+    pub dup: Option<u32>,
+    /// The nodes that may stop for good.
+    pub stops: Option<Selection>,
+    /// The crashes after which a node restarts.
+    pub crashes: Option<Selection>,
+    /// The states with which nodes restart.
+    pub recovery: Option<Recoveries>,
+    /// The links that may be cut.
+    pub cuts: Option<Cuts>,
+}
+
+impl Failures {
+    /// The keys of a table.
+    pub const KEYS: [&str; 7] = ["links", "drop", "dup", "stops", "crashes", "recovery", "cuts"];
+
+    /// These failures, with the keys of `other` that are not set here.
+    #[must_use]
+    pub fn or(self, other: &Self) -> Self {
+        let other = other.clone();
+        Self {
+            links: self.links.or(other.links),
+            drop: self.drop.or(other.drop),
+            dup: self.dup.or(other.dup),
+            stops: self.stops.or(other.stops),
+            crashes: self.crashes.or(other.crashes),
+            recovery: self.recovery.or(other.recovery),
+            cuts: self.cuts.or(other.cuts),
+        }
+    }
+}
+
+/// The order in which messages from one node to another arrive.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Order {
+    /// Any order.
+    Unordered,
+    /// The order in which they were sent.
+    Fifo,
+}
+
+/// A number of failures, and the nodes to which they may happen: `2`, `w1,w2` or `1 of w1,w2`.
+/// Names without a number allow as many failures as there are names.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Selection {
+    /// The maximum number of failures.
+    pub count: u32,
+    /// The names of the nodes; `None` for all nodes.
+    pub nodes: Option<Vec<String>>,
+}
+
+impl FromStr for Selection {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        const FORMS: &str = "a number, nodes as in `w1,w2`, or both as in `1 of w1,w2`";
+        let text = text.trim();
+        let count = |text: &str| {
+            text.trim().parse().map_err(|_| format!("expected {FORMS}, found `{text}`"))
+        };
+        let is_number = |own: char| own.is_ascii_digit() || "-+.".contains(own);
+        if text.chars().all(is_number) {
+            return Ok(Self { count: count(text)?, nodes: None });
+        }
+        let Some((number, names)) = text.split_once(" of ") else {
+            let nodes = items(text, FORMS)?;
+            return Ok(Self { count: nodes.len() as u32, nodes: Some(nodes) });
+        };
+        Ok(Self { count: count(number)?, nodes: Some(items(names, FORMS)?) })
+    }
+}
+
+impl fmt::Display for Selection {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.nodes {
+            None => write!(f, "{}", self.count),
+            Some(nodes) => write!(f, "{} of {}", self.count, nodes.join(",")),
+        }
+    }
+}
+
+/// Whether nodes restart with the state that they had: `kept`, `q=kept` or `kept,w=fresh`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Recoveries {
+    /// Whether the nodes that are not named keep their state.
+    pub others_keep: bool,
+    /// The names of nodes, each with whether it keeps its state.
+    pub nodes: Vec<(String, bool)>,
+}
+
+impl FromStr for Recoveries {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        const FORMS: &str = "`fresh`, `kept`, or one of them for a node as in `q=kept`";
+        let keeps = |word: &str| match word.trim() {
+            "fresh" => Ok(false),
+            "kept" => Ok(true),
+            other => Err(format!("expected {FORMS}, found `{other}`")),
+        };
+        let mut recoveries = Self::default();
+        for item in items(text, FORMS)? {
+            match item.rsplit_once('=') {
+                Some((node, word)) => recoveries.nodes.push((node.trim().to_owned(), keeps(word)?)),
+                None => recoveries.others_keep = keeps(&item)?,
+            }
+        }
+        Ok(recoveries)
+    }
+}
+
+impl fmt::Display for Recoveries {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let word = |keeps| if keeps { "kept" } else { "fresh" };
+        f.write_str(word(self.others_keep))?;
+        self.nodes.iter().try_for_each(|(node, keeps)| write!(f, ",{node}={}", word(*keeps)))
+    }
+}
+
+/// Links, each by the names of its two nodes: `a:b,a:c`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Cuts(pub Vec<[String; 2]>);
+
+impl FromStr for Cuts {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Self, String> {
+        const FORMS: &str = "links between two nodes as in `a:b,a:c`";
+        let link = |item: String| {
+            let ends: Vec<&str> = item.split(':').map(str::trim).collect();
+            match ends[..] {
+                [one, other] if one != other && !ends.contains(&"") => {
+                    Ok([one.to_owned(), other.to_owned()])
+                }
+                _ => Err(format!("expected {FORMS}, found `{item}`")),
+            }
+        };
+        items(text, FORMS)?.into_iter().map(link).collect::<Result<_, _>>().map(Self)
+    }
+}
+
+impl fmt::Display for Cuts {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let links: Vec<String> = self.0.iter().map(|link| link.join(":")).collect();
+        f.write_str(&links.join(","))
+    }
+}
+
+/// The parts of a text between commas. `forms` describes the texts that are expected.
+fn items(text: &str, forms: &str) -> Result<Vec<String>, String> {
+    let item = |item: &str| match item.trim() {
+        "" => Err(format!("expected {forms}, found `{text}`")),
+        item => Ok(item.to_owned()),
+    };
+    text.split(',').map(item).collect()
+}
