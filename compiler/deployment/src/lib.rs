@@ -199,10 +199,10 @@ impl Deployment {
         // Liars and upgrades leave some messages of the configuration out.
         let mut all = self.arrivals.iter();
         let arrival = |message| {
-            let (_, at) = all.find(|(own, _)| own == message)?;
-            at.clone()
+            let (_, at) = all.find(|(own, _)| own == message).expect("the configuration has it");
+            at.clone().unwrap_or(0..=0)
         };
-        self.config.messages.iter().map(arrival).map(|at| at.unwrap_or(0..=0)).collect()
+        self.config.messages.iter().map(arrival).collect()
     }
 
     /// The clients, with the nodes and messages of their requests.

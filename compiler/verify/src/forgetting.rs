@@ -92,11 +92,12 @@ struct Graph {
 /// Takes the round, for faults and all claims.
 pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Searched> {
     let network = task.bounds.lossy();
-    let has_others = !task.deployment.liars.is_empty() || task.upgrade.is_some();
+    let has_others =
+        !task.deployment.liars.is_empty() || task.upgrade.is_some() || task.cuts_runs().is_some();
     if has_others || network.duplicate == Network::ANY || network.delays == Delays::Timed {
         return Err(input(
-            "`[verify.forget]` cannot be combined with liars, upgrades, timed delays or \
-             `--dup any`",
+            "`[verify.forget]` cannot be combined with liars, upgrades, timed delays, \
+             `--dup any` or `[verify.only]`",
         ));
     }
     let (monitor, observable) = ClaimMonitor::new(task, &round.claims, Goal::Complete, network)?;

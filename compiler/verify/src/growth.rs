@@ -63,7 +63,7 @@ enum Part {
 struct Size {
     /// The greatest magnitude of a number in it.
     number: u64,
-    /// The number of values of which it consists.
+    /// The number of values in it.
     parts: u64,
     /// Whether a list or bag in it consists mostly of repetitions.
     repeats: bool,

@@ -227,9 +227,7 @@ impl<'a> Plan<'a> {
             }
             Question::Refinement => Refinement::round(refinement, task, round, meter)?,
             Question::Safety => Safety::round(safety, task, round, meter)?,
-            Question::Liveness | Question::Convergence | Question::Forgetting
-                if let Some(reason) = task.cuts_runs() =>
-            {
+            Question::Liveness | Question::Convergence if let Some(reason) = task.cuts_runs() => {
                 Searched::refused(&round.claims, &reason).into()
             }
             Question::Liveness if task.bounds.route.is_some() => {

@@ -161,3 +161,11 @@ fn wrong_keys_and_functions_are_refused() {
         error: `[verify.forget]` names `Start`, which is not a state variable: the only variable is `Round`
     "#]].assert_eq(&sketch.errors("verify"));
 }
+
+#[test]
+fn no_verdict_leaves_out_the_search_or_its_assumption() {
+    let sketch = retries("forgetting-silent", "(r = round & false)");
+    assert!(sketch.ends(1, "verify --reach done").contains("this assumes that"));
+    sketch.configure(&format!("{FORGET}[verify.only]\n's ask' = '\\r. r < 9'\n"));
+    assert!(sketch.errors("verify").contains("cannot be combined with"));
+}

@@ -235,8 +235,10 @@ impl Printer<'_> {
                     Some(Status::Held(samples) | Status::Vacuous(samples)) => tried(samples),
                     _ => String::new(),
                 };
-                let verdict =
-                    format!("unreachable: no run reaches `{goal}`{samples}, {environment}\n");
+                let assumption = self.assumption(findings);
+                let verdict = format!(
+                    "unreachable: no run reaches `{goal}`{samples}, {environment}{assumption}\n"
+                );
                 (palette.bad, verdict, Err(Failure::Reported))
             }
         };
@@ -326,13 +328,7 @@ impl Printer<'_> {
         if !self.session.configuration.only.is_empty() {
             promises.push_str(", with only the messages that `[verify.only]` allows");
         }
-        if !self.session.configuration.forget.is_empty() {
-            promises
-                .push_str("; this assumes that what `[verify.forget]` forgets makes no difference");
-            promises.extend(
-                findings.tested_round.map(|round| format!(", as tested up to round {round}")),
-            );
-        }
+        promises.push_str(&self.assumption(findings));
         let incomplete_because = |why| {
             format!("incomplete: every state was visited, {environment}{promises}, but {why}\n")
         };
@@ -375,6 +371,17 @@ impl Printer<'_> {
         let upgrade =
             self.upgrade.map_or("", |_| ", while nodes turn from the old version to this one");
         format!("{verdict} {covered}{lies}{upgrade}{promises}\n")
+    }
+
+    /// The assumption on which a verdict rests if the search forgets something.
+    fn assumption(&self, findings: &Findings) -> String {
+        if self.session.configuration.forget.is_empty() {
+            return String::new();
+        }
+        let mut text =
+            "; this assumes that what `[verify.forget]` forgets makes no difference".to_owned();
+        text.extend(findings.tested_round.map(|round| format!(", as tested up to round {round}")));
+        text
     }
 
     /// The limits for failures under which liveness properties have to hold, as far as safety
