@@ -16,7 +16,9 @@ pub(super) fn weave(doc: &mut Doc, text: &str) {
     doc.leaves(&mut leaves);
     let places = align(&mut leaves, &pieces);
     put(&mut leaves, remarks, &places);
-    for leaf in leaves.iter_mut().filter(|leaf| leaf.first && leaf.blank) {
+    // No token follows the last comments on their line, even if a `;;` did in the source.
+    let begins_line = |leaf: &Leaf| leaf.first && leaf.blank || leaf.text.is_empty();
+    for leaf in leaves.iter_mut().filter(|leaf| begins_line(leaf)) {
         leaf.before.iter_mut().for_each(|comment| comment.own_line = true);
     }
 }
