@@ -88,7 +88,8 @@ fn specifications_are_formatted() {
     for path in specifications() {
         let analysis = analyse(&path);
         let text = &analysis.sources.source(analysis.file).text;
-        let formatted = evc_syntax::format(analysis.file, text).expect("it has no errors");
+        let formatted =
+            evc_driver::format(&Disk, &analysis.sources, analysis.file).expect("it has no errors");
         assert_eq!(&formatted, text, "{}", path.display());
     }
 }

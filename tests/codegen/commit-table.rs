@@ -363,13 +363,12 @@ impl Node {
 
     fn vote(&mut self, fx: &mut Effects<Msg>) -> Result<(), Fault> {
         let Progress {
-            put_received,
             votes_received,
             vote_sent,
-            commits_received,
             commit_sent,
             could_choose,
             has_chosen,
+            ..
         } = self.progress;
         if !has_finished(
             &self.params,
@@ -393,20 +392,7 @@ impl Node {
             let joins = enough && !vote_sent;
             let chooses = joins && could_choose;
             let commits = enough && !commit_sent;
-            let (part, part2) = if votes >= self.params.r {
-                (
-                    (
-                        put_received,
-                        votes_received,
-                        vote_sent,
-                        commits_received,
-                        commit_sent,
-                        could_choose,
-                        has_chosen,
-                    ),
-                    Bag::<(i64, Loc, Msg)>::new(),
-                )
-            } else {
+            if votes < self.params.r {
                 let peers = {
                     let mut joined: Bag<Loc> = Bag::new();
                     for x in self.params.replicas.iter().copied() {
@@ -416,58 +402,42 @@ impl Node {
                     }
                     joined
                 };
-                let bs = Bag::from([
-                    if joins {
-                        peers
-                            .iter()
-                            .copied()
-                            .map(|to| (0, to, Msg::Vote))
-                            .collect::<Bag<(i64, Loc, Msg)>>()
-                    } else {
-                        Bag::<(i64, Loc, Msg)>::new()
-                    },
-                    if commits {
-                        peers
-                            .into_iter()
-                            .map(|to2| (0, to2, Msg::Commit))
-                            .collect::<Bag<(i64, Loc, Msg)>>()
-                    } else {
-                        Bag::<(i64, Loc, Msg)>::new()
-                    },
-                ]);
-                let bs2: Bag<Bag<(i64, Loc, Msg)>> = Bag::from([
+                for x2 in Bag::from([
                     if chooses {
-                        Bag::from([(0, self.params.others, Msg::Occupied(self.loc))])
+                        Bag::from([(0i64, self.params.others, Msg::Occupied(self.loc))])
                     } else {
                         Bag::<(i64, Loc, Msg)>::new()
                     },
-                    bs.into_iter().flatten().collect::<Bag<(i64, Loc, Msg)>>(),
-                ]);
-                (
-                    (
-                        put_received,
-                        votes,
-                        vote_sent || joins,
-                        commits_received,
-                        commit_sent || commits,
-                        could_choose && !joins,
-                        has_chosen || chooses,
-                    ),
-                    bs2.into_iter().flatten().collect::<Bag<(i64, Loc, Msg)>>(),
-                )
-            };
-            for part3 in part2 {
-                fx.perform(part3, site(110, 6))?;
+                    Bag::from([
+                            if joins {
+                                peers
+                                    .iter()
+                                    .copied()
+                                    .map(|to| (0, to, Msg::Vote))
+                                    .collect::<Bag<(i64, Loc, Msg)>>()
+                            } else {
+                                Bag::<(i64, Loc, Msg)>::new()
+                            },
+                            if commits {
+                                peers
+                                    .into_iter()
+                                    .map(|to2| (0, to2, Msg::Commit))
+                                    .collect::<Bag<(i64, Loc, Msg)>>()
+                            } else {
+                                Bag::<(i64, Loc, Msg)>::new()
+                            },
+                        ]).into_iter().flatten().collect::<Bag<(i64, Loc, Msg)>>(),
+                ]) {
+                    for part in x2 {
+                        fx.perform(part, site(121, 12))?;
+                    }
+                }
+                self.progress.votes_received = votes;
+                self.progress.vote_sent = vote_sent || joins;
+                self.progress.commit_sent = commit_sent || commits;
+                self.progress.could_choose = could_choose && !joins;
+                self.progress.has_chosen = has_chosen || chooses;
             }
-            (
-                self.progress.put_received,
-                self.progress.votes_received,
-                self.progress.vote_sent,
-                self.progress.commits_received,
-                self.progress.commit_sent,
-                self.progress.could_choose,
-                self.progress.has_chosen,
-            ) = part;
         }
         Ok(())
     }

@@ -6,6 +6,7 @@
 use std::collections::BTreeSet;
 
 use evc_syntax::ast::*;
+use evc_syntax::parts::Part;
 
 /// The infix operators that the language declares itself.
 const OPERATORS: &[&str] = &[
@@ -79,6 +80,7 @@ const NAMED: &[&str] = &[
     "exists",
     "export",
     "forall",
+    "forall x in xs",
     "guarantee",
     "header",
     "if",
@@ -113,7 +115,9 @@ const NAMED: &[&str] = &[
     "parameter |",
     "parameter T : Type",
     "parameter T, d",
+    "process",
     "progress",
+    "r.f",
     "real",
     "refines",
     "specification",
@@ -130,6 +134,11 @@ const NAMED: &[&str] = &[
     "where",
     "x : A -> B",
     "x = e",
+    "{e | c}",
+    "{f := e}",
+    "{f := p}",
+    "{f : T}",
+    "{r with f}",
     "{x : T | P}",
     "{x -> y}",
     "{x; y}",
@@ -206,6 +215,7 @@ impl Constructs {
                 bindings.iter().for_each(|b| self.binding(b));
             }
             ItemKind::Property(p) => self.property(p),
+            ItemKind::Process(process) => self.process(process),
             ItemKind::Enable { after, class, .. } => {
                 self.exprs(after);
                 self.expr(class);
@@ -221,6 +231,15 @@ impl Constructs {
             | ItemKind::TypeOf(_)
             | ItemKind::Fixity(_) => {}
             ItemKind::Error => unreachable!("a sound tree has no error"),
+        }
+    }
+
+    fn process(&mut self, process: &Process) {
+        self.patterns(&process.args);
+        self.expr(&process.init);
+        for handler in &process.handlers {
+            self.patterns(&handler.args);
+            self.exprs([&handler.class, &handler.body]);
         }
     }
 
@@ -273,6 +292,9 @@ impl Constructs {
                     self.found.insert(literal_name(literal));
                 }
                 PatternKind::Tuple(parts) | PatternKind::List(parts) => self.patterns(parts),
+                PatternKind::Record(fields) => {
+                    fields.iter().for_each(|field| self.patterns([&field.value]));
+                }
                 PatternKind::Cons(head, tail) => self.patterns([&**head, &**tail]),
                 PatternKind::Constructor(_, inner) => self.patterns([&**inner]),
                 PatternKind::Ascribe(inner, ty) => {
@@ -298,6 +320,10 @@ impl Constructs {
             TypeKind::Product(parts) => {
                 self.types(parts);
                 "A * B"
+            }
+            TypeKind::Record(fields) => {
+                self.types(fields.iter().map(|field| &field.value));
+                "{f : T}"
             }
             TypeKind::Sum(a, b) => {
                 self.types([&**a, &**b]);
@@ -370,8 +396,22 @@ impl Constructs {
             | ExprKind::Lambda(..)
             | ExprKind::Let(..)
             | ExprKind::Case(..) => self.scope(&e.kind),
+            ExprKind::Record(_)
+            | ExprKind::Update(..)
+            | ExprKind::Access(..)
+            | ExprKind::Comprehension(..)
+            | ExprKind::Bounded(..) => self.parts(e),
             ExprKind::Run(_) | ExprKind::Error => unreachable!("a sound tree has neither"),
         }
+    }
+
+    /// The forms that consist only of expressions and patterns.
+    fn parts(&mut self, e: &Expr) {
+        Part::Expr(e).each_child(&mut |part| match part {
+            Part::Expr(inner) => self.expr(inner),
+            Part::Pattern(pattern) => self.patterns([pattern]),
+            _ => unreachable!("another form"),
+        });
     }
 
     /// The forms with a type, or with names that hold in a part of them.
@@ -466,6 +506,7 @@ fn item_name(kind: &ItemKind) -> &'static str {
         ItemKind::Class { .. } => "class",
         ItemKind::ClassRec(_) => "classrec",
         ItemKind::AbsType { .. } => "abstype",
+        ItemKind::Process(_) => "process",
         ItemKind::Enable { .. } => "enable",
         ItemKind::Carry { .. } => "carry",
         ItemKind::Refines { .. } => "refines",
@@ -494,6 +535,7 @@ fn pattern_name(kind: &PatternKind) -> &'static str {
         PatternKind::Unit => "unit in patterns",
         PatternKind::Tuple(_) => "(p, q)",
         PatternKind::List(_) => "[p; q]",
+        PatternKind::Record(_) => "{f := p}",
         PatternKind::Cons(..) => ". in patterns",
         PatternKind::Constructor(..) => "constructor in patterns",
         PatternKind::Ascribe(..) => "p : T",
@@ -522,6 +564,11 @@ fn expr_name(kind: &ExprKind) -> &'static str {
         ExprKind::Bag(_) => "{x; y}",
         ExprKind::Map(_) => "{x -> y}",
         ExprKind::Set(_) => "{| x |}",
+        ExprKind::Record(_) => "{f := e}",
+        ExprKind::Update(..) => "{r with f}",
+        ExprKind::Access(..) => "r.f",
+        ExprKind::Comprehension(..) => "{e | c}",
+        ExprKind::Bounded(..) => "forall x in xs",
         ExprKind::Negate(_) => "~",
         ExprKind::Apply(..) | ExprKind::Infix(..) | ExprKind::Row(..) => "application",
         ExprKind::Connective(connective, ..) => match connective {

@@ -10,6 +10,7 @@ use evc_base::{Diagnostic, FileId, SourceMap, Span};
 use evc_hir::{Hir, TypeDefKind, valueless};
 use evc_ir::System;
 use evc_lower::observe::Observation;
+use evc_syntax::Fields;
 use evc_syntax::ast::Program;
 
 pub use configuration::{
@@ -26,6 +27,8 @@ pub struct Analysis {
     pub file: FileId,
     /// The texts that it includes, directly or not, in the order in which they were read.
     pub included: Vec<FileId>,
+    /// The fields that these texts declare. They decide what a dot means in the specification.
+    pub fields: Fields,
     /// Its syntax tree.
     pub program: Program,
     /// Its typed tree; complete only if no diagnostic is an error.

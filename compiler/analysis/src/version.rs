@@ -22,7 +22,8 @@ pub fn version(analysis: &Analysis) -> u128 {
             || analysis.hir.messages.iter().any(|message| message.span.file == **file)
     });
     let included = included.map(|file| {
-        let (program, _) = evc_syntax::parse(*file, &analysis.sources.source(*file).text);
+        let text = &analysis.sources.source(*file).text;
+        let (program, _) = evc_syntax::parse_including(&analysis.fields, *file, text);
         of_text(analysis, *file, &program, &used)
     });
     let included: BTreeSet<String> = included.collect();
@@ -117,9 +118,11 @@ fn of_text(analysis: &Analysis, file: FileId, program: &Program, used: &[Span]) 
 /// Whether a declaration can affect what processes do.
 fn counts(item: &Item, used: &[Span]) -> bool {
     match item.kind {
-        ItemKind::Let(_) | ItemKind::LetRec(_) | ItemKind::Class { .. } | ItemKind::ClassRec(_) => {
-            used.iter().any(|name| item.span.contains(*name))
-        }
+        ItemKind::Let(_)
+        | ItemKind::LetRec(_)
+        | ItemKind::Class { .. }
+        | ItemKind::ClassRec(_)
+        | ItemKind::Process(_) => used.iter().any(|name| item.span.contains(*name)),
         ItemKind::Carry { .. }
         | ItemKind::Property(_)
         | ItemKind::Assume(_)

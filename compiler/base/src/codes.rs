@@ -50,6 +50,8 @@ codes! {
     DUPLICATE_KEY = 116, "one key twice in a map";
     NOT_AN_ACTION = 117, "enabling what is not an action";
     ACTION_IS_NEVER_SENT = 118, "sending an action";
+    DUPLICATE_FIELD = 119, "one field twice in a record";
+    DUPLICATE_HANDLER = 120, "two handlers that change the state at one message";
     // 0200-0299: types
     TYPE_MISMATCH = 201, "a type mismatch";
     INFINITE_TYPE = 202, "a type that contains itself";
@@ -68,6 +70,10 @@ codes! {
     BAD_RECURSION = 215, "a recursive class of the wrong form";
     DECIDER_EXPECTED = 216, "a function instead of an equality decider";
     TYPE_OF = 217, "the type that `typeof` asks for";
+    UNKNOWN_FIELD = 218, "a field that the record does not have";
+    MISSING_FIELD = 219, "a record without one of its fields";
+    FIELD_ORDER = 220, "the same fields in two orders";
+    NOT_A_COLLECTION = 221, "a generator without a suitable collection";
     // 0300-0399: well-formedness
     NO_MAIN = 301, "a specification without `main`, which cannot be run";
     UNUSED = 302, "an unused declaration";
@@ -100,6 +106,7 @@ codes! {
     BAD_CONNECTION = 410, "a connection of an unknown group";
     NEEDS_COMPILER = 411, "a value that only the compiler can compute";
     BAD_SIGNATURE = 412, "a signature that cannot be made or checked";
+    NO_CLIENT = 413, "a location without a process that is not external";
 }
 
 #[cfg(test)]

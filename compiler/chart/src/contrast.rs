@@ -104,6 +104,9 @@ impl Common {
             (Value::Tuple(these), Value::Tuple(those)) if these.len() == those.len() => {
                 self.of_parts(these, those)
             }
+            (Value::Record(this), Value::Record(that)) if this.is_like(that) => {
+                self.of_parts(this.values(), that.values())
+            }
             (Value::List(these), Value::List(those)) | (Value::Bag(these), Value::Bag(those)) => {
                 match self {
                     Self::Ends(..) => self.ends(these, those),
@@ -215,6 +218,16 @@ fn tree(value: &Value, common: &Common) -> Tree {
     match (value, common) {
         (_, Common::All) => leaf(value, true),
         (Value::Tuple(values), _) => parts("(", values, ", ", ")"),
+        (Value::Record(record), _) => {
+            let mut whole = parts("{", record.values(), "; ", "}");
+            if let Form::Parts(_, parts, ..) = &mut whole.form {
+                for (part, (field, _)) in parts.iter_mut().zip(record.entries()) {
+                    let form = Form::Parts(format!("{field} := "), vec![part.clone()], "", "");
+                    *part = Tree { form, is_common: part.is_common };
+                }
+            }
+            whole
+        }
         (Value::List(values), _) => parts("[", values, "; ", "]"),
         (Value::Bag(values), _) => parts("{", values, "; ", "}"),
         (Value::Inl(inner), _) => applied("inl", inner),

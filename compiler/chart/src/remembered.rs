@@ -130,6 +130,11 @@ impl Named {
                 let name = |field: &String| format!("{}.{field}", self.name);
                 self.fields.iter().map(name).zip(parts.iter().cloned()).collect()
             }
+            Value::Record(record) => {
+                let part =
+                    |(field, own): (_, &Value)| (format!("{}.{field}", self.name), own.clone());
+                record.entries().map(part).collect()
+            }
             _ => vec![(self.name.clone(), value)],
         }
     }

@@ -113,6 +113,11 @@ impl Formulas {
         };
         self.has_atom(formula, &|atom, _| match atom {
             Atom::Equal(a, b) => computes(a) || computes(b) || is_result(a, b) || is_result(b, a),
+            Atom::Member { value, list } => {
+                let mut variables = Vec::new();
+                [value, list].iter().for_each(|term| term.variables(&self.values, &mut variables));
+                variables.contains(&variable)
+            }
             Atom::Holds(term) => computes(term) || *term == Term::Variable(variable),
             Atom::Observes { value, .. } | Atom::At(_, value) => computes(value),
             Atom::Before { .. } | Atom::Coloured(..) | Atom::Same(..) => false,

@@ -55,6 +55,8 @@ pub(crate) enum Atom {
     At(LocalId, Term),
     /// Both values are equal.
     Equal(Term, Term),
+    /// The value is an element of the list, which is not known yet.
+    Member { value: Term, list: Term },
     /// The boolean is true.
     Holds(Term),
 }
@@ -319,6 +321,15 @@ impl Formulas {
                 let own = self.values.datum(own).as_bool();
                 Self::is(own.expect("the type checker accepts only booleans") == truth)
             }
+            Atom::Member { value, list: Term::Constant(list) }
+                if let Some(elements) = self.values.parts(list) =>
+            {
+                let equations: Vec<Formula> = elements
+                    .into_iter()
+                    .map(|own| self.equation(value.clone(), own, truth))
+                    .collect();
+                self.join(!truth, equations)
+            }
             Atom::Same(a, b) if a == b => Self::is(truth),
             Atom::Same(a, b) if b < a => self.intern(Node::Literal(Atom::Same(b, a), truth)),
             Atom::Before { first, second, .. } if first == second => Self::is(!truth),
@@ -345,6 +356,13 @@ impl Formulas {
                 }
             }
             (Term::Tuple(these), Term::Tuple(those)) if these.len() == those.len() => {
+                self.equations(&these, &those, truth)
+            }
+            (Term::Record(_, parts), Term::Constant(known)) => match self.values.parts(known) {
+                Some(known) => self.equations(&parts, &known, truth),
+                None => Self::is(!truth),
+            },
+            (Term::Record(_, these), Term::Record(_, those)) => {
                 self.equations(&these, &those, truth)
             }
             (Term::Injected(is_left, inner), Term::Constant(known)) => {
@@ -544,6 +562,11 @@ impl Formulas {
                 let b = self.values.with_value(b, variable, value);
                 a.and_then(|a| Ok(Atom::Equal(a, b?)))
             }
+            Atom::Member { value: element, list } => {
+                let element = self.values.with_value(element, variable, value);
+                let list = self.values.with_value(list, variable, value);
+                element.and_then(|value| Ok(Atom::Member { value, list: list? }))
+            }
             Atom::Holds(term) => self.values.with_value(term, variable, value).map(Atom::Holds),
             Atom::At(event, here) => {
                 self.values.with_value(here, variable, value).map(|here| Atom::At(*event, here))
@@ -615,7 +638,7 @@ impl Atom {
                 found.push(*event);
                 here.variables(values, found);
             }
-            Self::Equal(a, b) => {
+            Self::Equal(a, b) | Self::Member { value: a, list: b } => {
                 a.variables(values, found);
                 b.variables(values, found);
             }

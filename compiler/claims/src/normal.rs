@@ -112,6 +112,9 @@ impl<'a> Translation<'a> {
                 self.observes(&resolved(class, scope), false, &resolved(value, scope), event, truth)
             }
             ExprKind::Holds(inner) => self.proposition(inner, truth, scope),
+            ExprKind::Member(value, list) => {
+                self.member(&resolved(value, scope), &resolved(list, scope), truth)
+            }
             ExprKind::Bool(value) => Ok(Formulas::is(*value == truth)),
             // The condition has one of two values, and the branch for this value decides.
             ExprKind::If(condition, yes, no) => {
@@ -319,7 +322,8 @@ fn bound(hir: &Hir, pat: &Pat, value: Expr, scope: &Scope) -> Scope {
     scope
 }
 
-fn bind(hir: &Hir, pat: &Pat, value: Expr, scope: &mut Scope) {
+/// Adds the variables of such a pattern to a scope.
+pub(crate) fn bind(hir: &Hir, pat: &Pat, value: Expr, scope: &mut Scope) {
     match (&pat.kind, &value.kind) {
         (PatKind::Wild | PatKind::Unit, _) => {}
         (PatKind::Var(id), _) => {
@@ -335,6 +339,11 @@ fn bind(hir: &Hir, pat: &Pat, value: Expr, scope: &mut Scope) {
                     false => parts[at].clone(),
                 };
                 bind(hir, pat, part, scope);
+            }
+        }
+        (PatKind::Record(fields), ExprKind::Record(parts)) => {
+            for (field, own) in fields {
+                bind(hir, own, parts[hir.position(pat.ty, field)].clone(), scope);
             }
         }
         _ => pat.each_variable(&mut |id| {

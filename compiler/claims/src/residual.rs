@@ -164,6 +164,7 @@ impl Formulas {
             | Atom::Coloured(..)
             | Atom::Same(..)
             | Atom::Equal(..)
+            | Atom::Member { .. }
             | Atom::Holds(_) => self.literal(atom.clone(), truth),
         }
     }

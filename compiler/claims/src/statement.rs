@@ -9,7 +9,7 @@ use evc_hir::{Expr, ExprKind, LocalId, ParamId, Pat, PatKind, Property, Property
 use evc_reference::Claim;
 
 use crate::formula::{Atom, Formula};
-use crate::normal::{Built, Scope, Translation, resolved};
+use crate::normal::{Built, Scope, Translation, bind, resolved};
 use crate::refused::Refused;
 
 /// What is said of a claim.
@@ -200,9 +200,7 @@ impl Translation<'_> {
             return Ok(Expr { kind: ExprKind::Tuple(parts.collect::<Built<_>>()?), ..like });
         }
         let value = self.variable(&like, false, made)?;
-        if let PatKind::Var(id) = &pat.kind {
-            scope.insert(*id, value.clone());
-        }
+        bind(self.hir, pat, value.clone(), scope);
         Ok(value)
     }
 }

@@ -6,6 +6,7 @@ use evc_hir::{Expr, LocalId};
 use evc_reference::Reference;
 use evc_reference::datum::{Datum, NoDatum};
 use evc_runtime::Value;
+use evc_runtime::record::Fields;
 use foldhash::fast::FixedState;
 
 /// A table that is never iterated.
@@ -24,6 +25,8 @@ pub(crate) enum Term {
     Variable(LocalId),
     /// A tuple, the last component of which is none.
     Tuple(Box<[Term]>),
+    /// A record.
+    Record(Fields, Box<[Term]>),
     /// A left or right injection; `true` stands for a left one.
     Injected(bool, Box<Term>),
     /// An expression, with values of some of its variables.
@@ -84,7 +87,9 @@ impl Term {
         match self {
             Self::Constant(_) => {}
             Self::Variable(variable) => found.push(*variable),
-            Self::Tuple(parts) => parts.iter().for_each(|part| part.variables(values, found)),
+            Self::Tuple(parts) | Self::Record(_, parts) => {
+                parts.iter().for_each(|part| part.variables(values, found));
+            }
             Self::Injected(_, inner) => inner.variables(values, found),
             Self::Computed(code, known) => {
                 let is_known = |own: &&LocalId| known.iter().any(|(known, _)| known == *own);
@@ -97,7 +102,9 @@ impl Term {
     pub(crate) fn computes_with(&self, values: &Values, variable: LocalId) -> bool {
         match self {
             Self::Constant(_) | Self::Variable(_) => false,
-            Self::Tuple(parts) => parts.iter().any(|part| part.computes_with(values, variable)),
+            Self::Tuple(parts) | Self::Record(_, parts) => {
+                parts.iter().any(|part| part.computes_with(values, variable))
+            }
             Self::Injected(_, inner) => inner.computes_with(values, variable),
             Self::Computed(code, known) => {
                 values.variables_of(*code).contains(&variable)
@@ -125,6 +132,11 @@ impl Values {
                 let parts = parts.iter().map(|part| self.with_value(part, variable, value));
                 let parts: Vec<Term> = parts.collect::<Result<_, _>>()?;
                 self.tuple(parts)
+            }
+            Term::Record(fields, parts) => {
+                let parts = parts.iter().map(|part| self.with_value(part, variable, value));
+                let parts: Vec<Term> = parts.collect::<Result<_, _>>()?;
+                self.record(fields.clone(), parts)
             }
             Term::Injected(is_left, inner) => {
                 let inner = self.with_value(inner, variable, value)?;
@@ -166,14 +178,33 @@ impl Values {
             parts.pop();
             parts.extend(last);
         }
-        let known = parts.iter().map(|part| match part {
-            Term::Constant(own) => Some(self.datum(*own).clone()),
-            _ => None,
-        });
-        match known.collect::<Option<Vec<Datum>>>() {
+        match self.known(&parts) {
             Some(known) => Term::Constant(self.constant(Datum::tuple(known))),
             None => Term::Tuple(parts.into()),
         }
+    }
+
+    /// A record with these values.
+    pub(crate) fn record(&mut self, fields: Fields, parts: Vec<Term>) -> Term {
+        match self.known(&parts) {
+            Some(known) => Term::Constant(self.constant(Datum::record(fields, known))),
+            None => Term::Record(fields, parts.into()),
+        }
+    }
+
+    /// The values of some terms, if all are known.
+    fn known(&self, terms: &[Term]) -> Option<Vec<Datum>> {
+        let known = terms.iter().map(|term| match term {
+            Term::Constant(own) => Some(self.datum(*own).clone()),
+            _ => None,
+        });
+        known.collect()
+    }
+
+    /// The values of the fields of a known record, or the elements of a known list.
+    pub(crate) fn parts(&mut self, whole: Constant) -> Option<Vec<Term>> {
+        let parts = self.datum(whole).parts()?;
+        Some(parts.into_iter().map(|part| Term::Constant(self.constant(part))).collect())
     }
 
     /// An injection.

@@ -3,16 +3,24 @@
 use std::ops::{Deref, DerefMut};
 use std::path::Path;
 
+use evc_base::{Diagnostic, codes};
 use evc_deployment::Deployment;
-use evc_driver::{Analysis, Disk, Loader, config};
+use evc_driver::config::{self, Format};
+use evc_driver::{Analysis, Disk, Loader};
 use evc_interp::Program;
-use evc_ir::System;
+use evc_ir::{Direction, System};
+use evc_runtime::Loc;
 
 use crate::failure::{Outcome, environment, input};
 use crate::output::Output;
 
 /// Loads and analyses a specification that is to be run, and prints its diagnostics.
 pub fn analyse(path: &str, output: &Output) -> Outcome<Analysis> {
+    if [".toml", ".emlc"].iter().any(|ending| path.ends_with(ending)) {
+        return Err(input(format!(
+            "`{path}` is a configuration: name the specification first, and this after `--config`"
+        )));
+    }
     let analysis = evc_driver::analyse(&Disk, path).map_err(environment)?;
     output.report(&analysis.sources, &evc_driver::warnings_to_run(&analysis))?;
     Ok(analysis)
@@ -59,7 +67,35 @@ impl Session {
         let analysis = analyse(path, output)?;
         let system = lower(&analysis, output)?;
         let deployment = deploy(analysis, config, output)?;
-        Ok(Self { deployment, system })
+        let session = Self { deployment, system };
+        output.report(&session.analysis.sources, session.forgotten_clients().as_slice())?;
+        Ok(session)
+    }
+
+    /// The warning for locations without a process, if there are outputs and no external location
+    /// that could receive them.
+    fn forgotten_clients(&self) -> Option<Diagnostic> {
+        let places = &self.configuration.places;
+        let has_outputs = self.system.messages.iter().any(|it| it.direction == Direction::Output);
+        if !has_outputs || places.locations.iter().any(|location| location.external) {
+            return None;
+        }
+        // The command itself reports a program that cannot be made.
+        let program = self.deployment.program(&self.system).ok()?;
+        let idle = places.locations.iter();
+        let idle = idle.filter(|location| matches!(program.at(Loc::new(&location.name)), Ok(None)));
+        let idle: Vec<_> = idle.collect();
+        let first = idle.first()?;
+        let names: Vec<_> = idle.iter().map(|location| format!("{:?}", location.name)).collect();
+        let help = match places.format {
+            Format::Toml => {
+                format!("add the lines `[groups]` and `external = [{}]`", names.join(", "))
+            }
+            Format::Emlc => "put clients into an `external` group".to_owned(),
+        };
+        let title = format!("no process runs at `{}`, and it is not external", first.name);
+        let found = Diagnostic::warning(codes::NO_CLIENT, first.span, title);
+        Some(found.here("outputs to it are lost").help(help))
     }
 
     /// The program for the interpreter.

@@ -210,13 +210,17 @@ fn the_oldest_runtime_takes_the_modules_of_today_or_they_are_not_written() {
         assert_eq!(checked.status, Some(0), "{}", checked.err);
     };
     check(&["--crate-name=evc_runtime", "runtime/core/src/lib.rs"]);
-    for spec in [SPEC, "examples/aneris/aneris.evml", "tests/specs/abd.evml"] {
+    for spec in [SPEC, "tests/specs/kv_control.evml", "tests/specs/abd.evml"] {
         assert_eq!(generate(spec).status, Some(0));
         check(&["--extern=evc_runtime=libevc_runtime.rmeta", "src/spec.rs"]);
     }
     let module = || std::fs::read(project.join("src/spec.rs")).expect("it has one");
     let before = module();
-    for (spec, needed) in [("pbft/pbft", "`Digest`"), ("ring-automaton/automaton", "actions")] {
+    for (spec, needed) in [
+        ("pbft/pbft", "`Digest`"),
+        ("aneris/aneris", "records"),
+        ("ring-automaton/automaton", "actions"),
+    ] {
         let refused = generate(&format!("examples/{spec}.evml"));
         assert!(refused.err.contains(&format!("needs {needed}, which")), "{}", refused.err);
         assert!(refused.status == Some(2) && module() == before);

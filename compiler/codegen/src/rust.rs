@@ -22,6 +22,7 @@ mod node;
 mod order;
 mod params;
 mod print;
+mod records;
 mod refusal;
 mod rollback;
 mod scope;
@@ -112,7 +113,7 @@ impl<'a> Context<'a> {
     fn new(system: &'a System, sources: &'a SourceMap) -> Self {
         let storage = Storage::of(system, sources);
         let facts = Facts::new(system, sources, &storage.carries);
-        let names = Names::new(system);
+        let names = Names::new(system, facts.records());
         Self { system, sources, facts, names, storage: Some(storage), has_upgrades: true }
     }
 
@@ -151,7 +152,7 @@ impl<'a> Context<'a> {
             quote!(#(#spawned)*),
             self.functions(),
         ];
-        let given = [self.params(), self.data_types()];
+        let given = [self.params(), self.data_types(), self.records()];
         // The names of messages are not names of types.
         let (needed, own) = (self.needed_by_messages(), quote!(#(#sections)*));
         let opens = imports::has_method(&quote! { #needed #own }, "opened");
@@ -162,6 +163,7 @@ impl<'a> Context<'a> {
         let imports = imports::of(&quote! { #(#given)* #aliases #needed #own #open });
         let types: Vec<_> = self.type_params().map(|(_, name)| name.clone()).collect();
         let mut module = print::items(quote! { #(#given)* #aliases #(#messages)* #own });
+        records::unwrap(&mut module);
         shared::factor(&mut module);
         generic::generalise(&mut module, &types);
         let file = self.system.file.as_str();

@@ -8,7 +8,7 @@ use evc_base::{Diagnostic, FileId, Severity, SourceMap, codes};
 use evc_sema::{Includes, Others};
 use evc_syntax::ast::Program;
 
-use crate::include;
+use crate::include::{self, Included};
 use crate::library;
 use crate::loader::{LoadError, Loader};
 
@@ -38,10 +38,9 @@ fn analyse_with(
     let text = loader.load(path)?;
     let mut sources = SourceMap::new();
     let file = sources.add(path, text);
-    let (program, mut diagnostics) = evc_syntax::parse(file, &sources.source(file).text);
     let first = library::add(&mut sources);
-    let included = include::load(loader, &mut sources, &program);
-    diagnostics.extend(included.diagnostics);
+    let (program, included) = include::parse(loader, &mut sources, file);
+    let mut diagnostics = included.diagnostics;
     let library = library(first, &program, &included.texts);
     let others = Others { library: library.as_library(), includes: &included.texts };
     let (hir, found) = evc_sema::analyse_with(&program, others);
@@ -50,7 +49,8 @@ fn analyse_with(
         diagnostics.extend(evc_sema::wf::check(&program, &hir));
     }
     diagnostics.sort_by_key(|diagnostic| diagnostic.primary.span);
-    Ok(Analysis { sources, file, included: included.files, program, hir, diagnostics })
+    let Included { files: included, fields, .. } = included;
+    Ok(Analysis { sources, file, included, fields, program, hir, diagnostics })
 }
 
 /// All diagnostics of a specification that is checked but not run: those of `analysis` and, if

@@ -20,7 +20,7 @@ mod rewritten;
 #[cfg(test)]
 mod tests;
 
-use evc_base::{Diagnostic, SourceMap};
+use evc_base::{Diagnostic, FileId, SourceMap, Span, codes};
 use evc_config::{Reader, Text};
 use evc_hir::Hir;
 use evc_hir::ty::TyId;
@@ -46,12 +46,36 @@ pub fn read(
         }
     };
     let mut checker = Checker::new(hir, file);
+    if found.iter().any(Diagnostic::is_error)
+        && let Some(mistake) = other_format(Format::of(name), file, text)
+    {
+        return (checker.configuration, vec![mistake]);
+    }
     if let Some(document) = document {
         checker.document(&document);
     }
     found.append(&mut checker.found);
     found.sort_by_key(|diagnostic| diagnostic.primary.span);
     (checker.configuration, found)
+}
+
+/// The error for a text that has the other format than the ending of its file says.
+fn other_format(format: Format, file: FileId, text: &str) -> Option<Diagnostic> {
+    let (heading, ending) = match format {
+        Format::Toml => ("%locations", "emlc"),
+        Format::Emlc => ("[locations]", "toml"),
+    };
+    let mut headings = text.match_indices(heading).map(|(at, _)| at);
+    let start = headings
+        .find(|at| text.get(..*at).is_some_and(|it| it.is_empty() || it.ends_with('\n')))?;
+    let span = Span::new(file, start as u32, (start + heading.len()) as u32);
+    let title = format!("this configuration has the format of a `.{ending}` file");
+    let found = Diagnostic::error(codes::CONFIG_SYNTAX, span, title);
+    Some(
+        found
+            .here("the ending of the file decides how it is read")
+            .help(format!("give it the ending `.{ending}`")),
+    )
 }
 
 /// Checks a configuration like [`read`], but returns only the diagnostics.

@@ -101,21 +101,25 @@ fn declared(item: &Item) -> Option<&Name> {
     }
 }
 
-/// The entries with the given names; the whole library if there are none.
+/// The entries with the given names, or whose names contain them; the whole library if there are
+/// none.
 ///
 /// # Errors
 /// The first name that the library does not have.
 pub fn only(files: Vec<File>, names: &[String]) -> Result<Vec<File>, UnknownName> {
-    let known: Vec<&SmolStr> =
-        files.iter().flat_map(|file| &file.entries).map(|entry| &entry.name).collect();
-    if let Some(written) = names.iter().find(|name| !known.iter().any(|known| *known == *name)) {
-        let similar = evc_sema::similar(written, known.into_iter()).cloned();
+    let known: Vec<SmolStr> =
+        files.iter().flat_map(|file| &file.entries).map(|entry| entry.name.clone()).collect();
+    let is_known = |name: &String| known.iter().any(|known| known == name);
+    // What is no name of the library is a part of some.
+    let fits = |name: &String, own: &SmolStr| own == name || !is_known(name) && own.contains(name);
+    if let Some(written) = names.iter().find(|name| !known.iter().any(|own| fits(name, own))) {
+        let similar = evc_sema::similar(written, known.iter()).cloned();
         return Err(UnknownName { written: written.clone(), similar });
     }
     if names.is_empty() {
         return Ok(files);
     }
-    let wanted = |entry: &Entry| names.iter().any(|name| entry.name == *name);
+    let wanted = |entry: &Entry| names.iter().any(|name| fits(name, &entry.name));
     let kept = files
         .into_iter()
         .map(|file| File { entries: file.entries.into_iter().filter(wanted).collect(), ..file });

@@ -42,6 +42,8 @@ const PAGES: &[(Code, &str)] = &[
     (codes::DUPLICATE_KEY, include_str!("../explain/EV0116.md")),
     (codes::NOT_AN_ACTION, include_str!("../explain/EV0117.md")),
     (codes::ACTION_IS_NEVER_SENT, include_str!("../explain/EV0118.md")),
+    (codes::DUPLICATE_FIELD, include_str!("../explain/EV0119.md")),
+    (codes::DUPLICATE_HANDLER, include_str!("../explain/EV0120.md")),
     (codes::TYPE_MISMATCH, include_str!("../explain/EV0201.md")),
     (codes::INFINITE_TYPE, include_str!("../explain/EV0202.md")),
     (codes::NO_EQUALITY, include_str!("../explain/EV0203.md")),
@@ -59,6 +61,10 @@ const PAGES: &[(Code, &str)] = &[
     (codes::BAD_RECURSION, include_str!("../explain/EV0215.md")),
     (codes::DECIDER_EXPECTED, include_str!("../explain/EV0216.md")),
     (codes::TYPE_OF, include_str!("../explain/EV0217.md")),
+    (codes::UNKNOWN_FIELD, include_str!("../explain/EV0218.md")),
+    (codes::MISSING_FIELD, include_str!("../explain/EV0219.md")),
+    (codes::FIELD_ORDER, include_str!("../explain/EV0220.md")),
+    (codes::NOT_A_COLLECTION, include_str!("../explain/EV0221.md")),
     (codes::NO_MAIN, include_str!("../explain/EV0301.md")),
     (codes::UNUSED, include_str!("../explain/EV0302.md")),
     (codes::NEVER_SENT, include_str!("../explain/EV0303.md")),
@@ -89,6 +95,7 @@ const PAGES: &[(Code, &str)] = &[
     (codes::BAD_CONNECTION, include_str!("../explain/EV0410.md")),
     (codes::NEEDS_COMPILER, include_str!("../explain/EV0411.md")),
     (codes::BAD_SIGNATURE, include_str!("../explain/EV0412.md")),
+    (codes::NO_CLIENT, include_str!("../explain/EV0413.md")),
 ];
 
 /// The error for a text that is no diagnostic code.

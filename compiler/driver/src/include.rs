@@ -2,9 +2,10 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use evc_base::{Diagnostic, FileId, Label, SourceMap, Span};
+use evc_base::{Diagnostic, FileId, Label, SourceMap, Span, codes};
 use evc_sema::{Includes, NotIncluded};
 use evc_syntax::ast::{self, ItemKind, Program};
+use evc_syntax::{Fields, format_including, parse_including, tight_cons};
 
 use crate::loader::Loader;
 
@@ -21,14 +22,72 @@ pub struct Included {
     pub texts: Includes,
     /// The included files, in the order in which they were read.
     pub files: Vec<FileId>,
-    /// The parser's diagnostics for them.
+    /// The fields of their record types.
+    pub fields: Fields,
+    /// The parser's diagnostics for them, and for the specification.
     pub diagnostics: Vec<Diagnostic>,
+}
+
+/// Parses a file, and all that it includes or refines.
+///
+/// Only the tree of a text says what it includes, but the fields of its includes decide what its
+/// dots mean. So a text is parsed again if its includes have records.
+pub fn parse(loader: &dyn Loader, sources: &mut SourceMap, file: FileId) -> (Program, Included) {
+    let (mut program, mut diagnostics) = evc_syntax::parse(file, &sources.source(file).text);
+    let mut included = load(loader, sources, &program);
+    if !included.fields.is_empty() {
+        (program, diagnostics) =
+            parse_including(&included.fields, file, &sources.source(file).text);
+    }
+    included.diagnostics.splice(0..0, diagnostics);
+    (program, included)
+}
+
+/// The fields that the includes of a program declare, directly or indirectly.
+fn fields(texts: &Includes, program: &Program) -> Fields {
+    let mut found: BTreeMap<FileId, &Program> = BTreeMap::new();
+    let mut left = vec![program];
+    while let Some(program) = left.pop() {
+        for name in names(program) {
+            if let Some(Ok(file)) = texts.find(name.span.file, &name.text)
+                && let Some(text) = texts.program(*file)
+                && found.insert(*file, text).is_none()
+            {
+                left.push(text);
+            }
+        }
+    }
+    Fields::of(found.into_values())
+}
+
+/// Formats the text of a file, which may use the fields of its includes.
+///
+/// # Errors
+/// If it has errors, or if the meaning of a dot depends on an include that cannot be read.
+pub fn format(
+    loader: &dyn Loader,
+    sources: &SourceMap,
+    file: FileId,
+) -> Result<String, Vec<Diagnostic>> {
+    let (program, included) = parse(loader, &mut sources.clone(), file);
+    let is_read = |name: &&ast::Name| matches!(included.texts.find(file, &name.text), Some(Ok(_)));
+    if let Some(missing) = names(&program).find(|name| !is_read(name))
+        && let Some(dot) = tight_cons(&program)
+    {
+        let message = format!("the included file `{}` cannot be read", missing.text);
+        let error = Diagnostic::error(codes::INCLUDE_NOT_FOUND, missing.span, message)
+            .label(dot, "this is a cons, unless that file has a record with the field")
+            .help("format the text where the file can be found");
+        return Err(vec![error]);
+    }
+    format_including(&included.fields, file, &sources.source(file).text)
 }
 
 /// Reads all files that a program includes, directly or indirectly, each once.
 pub fn load(loader: &dyn Loader, sources: &mut SourceMap, program: &Program) -> Included {
     let mut included = Included::default();
     let mut known = BTreeMap::new();
+    let mut places = Vec::new();
     let mut left: VecDeque<ast::Name> = refined(program).chain(names(program)).cloned().collect();
     if let Some(root) = left.front().map(|name| name.span.file) {
         known.insert(sources.source(root).name.clone(), root);
@@ -37,12 +96,24 @@ pub fn load(loader: &dyn Loader, sources: &mut SourceMap, program: &Program) -> 
         let by = name.span.file;
         let found = find(loader, sources, &mut known, &name);
         if let Ok((file, true)) = found {
-            let program = included.parse(sources, file, name.span);
+            let program = included.parse(sources, &Fields::default(), file, name.span);
+            included.files.push(file);
+            places.push((file, name.span));
             left.extend(names(&program).cloned());
             included.texts.add(file, program);
         }
         included.texts.name(by, name.text, found.map(|(file, _)| file));
     }
+    for (file, place) in places {
+        let text = included.texts.program(file).expect("a file that was read has a tree");
+        let fields = fields(&included.texts, text);
+        if !fields.is_empty() {
+            included.diagnostics.retain(|finding| finding.primary.span.file != file);
+            let again = included.parse(sources, &fields, file, place);
+            included.texts.add(file, again);
+        }
+    }
+    included.fields = fields(&included.texts, program);
     included
 }
 
@@ -103,14 +174,19 @@ fn folder(path: &str) -> &str {
 }
 
 impl Included {
-    fn parse(&mut self, sources: &SourceMap, file: FileId, include: Span) -> Program {
-        let (program, found) = evc_syntax::parse(file, &sources.source(file).text);
+    fn parse(
+        &mut self,
+        sources: &SourceMap,
+        fields: &Fields,
+        file: FileId,
+        include: Span,
+    ) -> Program {
+        let (program, found) = parse_including(fields, file, &sources.source(file).text);
         let label = Label { span: include, text: "included here".to_owned() };
         self.diagnostics.extend(found.into_iter().map(|mut finding| {
             finding.labels.push(label.clone());
             finding
         }));
-        self.files.push(file);
         program
     }
 }

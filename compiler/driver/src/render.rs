@@ -3,8 +3,11 @@
 use codespan_reporting::diagnostic as cs;
 use codespan_reporting::files::{Error, Files};
 use codespan_reporting::term::{self, termcolor};
-use evc_base::{Diagnostic, FileId, Label, Severity, SourceMap, Span};
+use evc_base::{Diagnostic, FileId, Label, Position, Severity, SourceMap, Span};
 use serde_json::{Value, json};
+
+/// The greatest length of a line of source text that is shown.
+const LINE_BYTES_MAX: usize = 2000;
 
 /// The output format of diagnostics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -86,7 +89,15 @@ fn human(sources: &SourceMap, diagnostic: &Diagnostic, color: bool) -> String {
     };
     let labels = std::iter::once(label(cs::LabelStyle::Primary, &diagnostic.primary))
         .chain(diagnostic.labels.iter().map(|other| label(cs::LabelStyle::Secondary, other)));
+    let mut labels: Vec<_> = labels.collect();
     let mut notes = diagnostic.notes.clone();
+    if labels.iter().any(|label| has_long_line(sources, label)) {
+        labels.clear();
+        let span = diagnostic.primary.span;
+        let name = &sources.source(span.file).name;
+        let Position { line, column, .. } = sources.position(span);
+        notes.insert(0, format!("at {name}:{line}:{column}, in a line that is too long to show"));
+    }
     if notes.len() > 1 {
         notes = vec![notes.join("\n")];
     }
@@ -94,7 +105,7 @@ fn human(sources: &SourceMap, diagnostic: &Diagnostic, color: bool) -> String {
     let report = cs::Diagnostic::new(severity)
         .with_code(diagnostic.code.to_string())
         .with_message(&diagnostic.message)
-        .with_labels(labels.collect())
+        .with_labels(labels)
         .with_notes(notes);
     let config = term::Config::default();
     let mut buffer = if color { termcolor::Buffer::ansi() } else { termcolor::Buffer::no_color() };
@@ -109,6 +120,13 @@ fn human(sources: &SourceMap, diagnostic: &Diagnostic, color: bool) -> String {
         // The renderer refuses places outside the text; the diagnostic must still be shown.
         Err(_) => one(sources, diagnostic, Format::Short, color),
     }
+}
+
+/// Whether a label begins in a line that would fill the screen.
+fn has_long_line(sources: &SourceMap, label: &cs::Label<FileId>) -> bool {
+    let source = sources.source(label.file_id);
+    let line = source.position(label.range.start as u32).line as usize - 1;
+    source.line_bounds(line).is_some_and(|bounds| bounds.len() > LINE_BYTES_MAX)
 }
 
 /// Adapts the source map to the renderer's interface.

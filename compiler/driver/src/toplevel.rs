@@ -11,7 +11,7 @@ use evc_base::{Diagnostic, FileId, SourceMap, Span, codes};
 use evc_hir::{DefId, Hir, ParamId};
 use evc_sema::{Asked, Continuation, Continued, Others, analyse_continuation};
 use evc_syntax::ast::{self, Item, Program};
-use evc_syntax::{Entry, parse_entries, parse_type};
+use evc_syntax::{Entry, Fields, parse_entries, parse_type};
 use smol_str::SmolStr;
 
 use crate::config::Configuration;
@@ -39,6 +39,8 @@ pub struct Toplevel<'l> {
     locations: Vec<SmolStr>,
     library: library::Part,
     names: Vec<SmolStr>,
+    /// The fields that included texts declare.
+    fields: Fields,
 }
 
 /// A text that the user has entered.
@@ -133,6 +135,7 @@ impl<'l> Toplevel<'l> {
             locations: Vec::new(),
             library,
             names: Vec::new(),
+            fields: analysis.fields.clone(),
         };
         toplevel.look_around();
         toplevel
@@ -186,7 +189,7 @@ impl<'l> Toplevel<'l> {
         let (mut sources, file, read) = self.open(typed);
         let mut answers = Vec::new();
         let mut declared = 0;
-        for (entry, found) in parse_entries(&self.items(), file, &read) {
+        for (entry, found) in parse_entries(&self.items(), &self.fields, file, &read) {
             answers.push(match entry {
                 Entry::Expr(expr) => {
                     let answer = self.ask(sources.clone(), file, found, Asked::Expr(&expr));
@@ -273,7 +276,7 @@ impl<'l> Toplevel<'l> {
         text: &str,
         typed: &Typed<'_>,
     ) -> (ast::Expr, Vec<Diagnostic>) {
-        let mut entries = parse_entries(&self.items(), file, text);
+        let mut entries = parse_entries(&self.items(), &self.fields, file, text);
         match entries.pop() {
             Some((Entry::Expr(expr), found)) if entries.is_empty() => (expr, found),
             other => {
@@ -335,10 +338,12 @@ impl<'l> Toplevel<'l> {
         Answer::new(sources, found, lines)
     }
 
-    /// Updates the list of names in scope.
+    /// Updates the names and fields in scope.
     fn look_around(&mut self) {
         let mut sources = self.sources.clone();
         self.names = self.analyse(&mut sources, FileId(0), &self.typed, None).0.names;
+        let all = Program { items: self.items(), ..self.program.clone() };
+        self.fields = include::load(self.loader, &mut sources, &all).fields;
     }
 
     /// Analyses everything together. Of the diagnostics of earlier texts, only errors are kept.

@@ -29,6 +29,8 @@ pub enum PatKind {
     Unit,
     /// Takes a product apart; the last pattern takes all remaining components.
     Tuple(Vec<Pat>),
+    /// Takes some fields of a record.
+    Record(Vec<(SmolStr, Pat)>),
     /// Matches one integer; like all following forms, only in `case`.
     Int(i64),
     /// Matches `true` or `false`.
@@ -236,6 +238,17 @@ pub enum ExprKind {
     Type(TyId),
     /// A tuple of two components or more.
     Tuple(Vec<Expr>),
+    /// A record: the values of its fields, in the order of its type.
+    Record(Vec<Expr>),
+    /// `{r with f := a}`: a record with other values in some fields.
+    Update(Box<Expr>, Vec<(SmolStr, Expr)>),
+    /// `r.f`: a field of a record, or of the content of a signed one.
+    Access(Box<Expr>, SmolStr),
+    /// The list of the values that a generator takes from a [`Source`](crate::Source).
+    Elements(Box<Expr>),
+    /// Whether a list, the second operand, has an element with the structure of the first one.
+    /// It bounds the quantifier of a proposition, and has no value at run time.
+    Member(Box<Expr>, Box<Expr>),
     /// A list.
     List(Vec<Expr>),
     /// A bag.

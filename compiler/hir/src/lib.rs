@@ -8,6 +8,7 @@ mod expr;
 mod ids;
 mod library;
 pub mod semantics;
+mod source;
 pub mod ty;
 pub mod valueless;
 mod walk;
@@ -24,8 +25,9 @@ pub use crate::expr::{
 };
 pub use crate::ids::{ConstantId, DefId, IncludeId, LocalId, MessageId, ParamId, PropertyId};
 pub use crate::library::LibraryType;
+pub use crate::source::Source;
 pub use crate::ty::TypeDefId;
-use crate::ty::{Scheme, TyId, Types};
+use crate::ty::{Con, Record, Scheme, TyId, Types, View};
 
 /// A whole specification, with all that it includes.
 ///
@@ -78,6 +80,49 @@ impl Hir {
     /// Whether an `enable` says when an action may happen.
     pub fn is_enabled(&self, action: MessageId) -> bool {
         self.enables.iter().any(|enable| enable.action == action)
+    }
+
+    /// Which type of the library a type is, with its arguments.
+    pub fn library_type(&self, ty: TyId) -> Option<(LibraryType, &[TyId])> {
+        let View::Con(Con::Named(id, _), args) = self.types.view(ty) else { return None };
+        let TypeDefKind::Constant { library, .. } = self.type_defs.get(id.0 as usize)?.kind else {
+            return None;
+        };
+        Some((library?, args))
+    }
+
+    /// The fields that can follow a value of a type and a dot: those of a record, or of the content
+    /// of a signed one.
+    pub fn fields(&self, ty: TyId) -> Option<Record<'_>> {
+        match self.library_type(ty) {
+            Some((LibraryType::Signed, [content])) => self.types.record(*content),
+            _ => self.types.record(ty),
+        }
+    }
+
+    /// The place of a field among the [fields](Self::fields) of a type.
+    ///
+    /// # Panics
+    /// If the type has no such field: a tree without errors uses only those that it has.
+    pub fn position(&self, ty: TyId, field: &str) -> usize {
+        let position = self.fields(ty).and_then(|record| record.position(field));
+        position.expect("the type checker accepts only fields that exist")
+    }
+
+    /// The one of some values, one for each field of a record type, that belongs to a field.
+    ///
+    /// # Panics
+    /// If there is none.
+    pub fn field<'v, T>(&self, ty: TyId, field: &str, values: &'v [T]) -> &'v T {
+        values.get(self.position(ty, field)).expect("a record has a value for each field")
+    }
+
+    /// Like [`Self::field`], for a change.
+    ///
+    /// # Panics
+    /// If there is none.
+    pub fn field_mut<'v, T>(&self, ty: TyId, field: &str, values: &'v mut [T]) -> &'v mut T {
+        values.get_mut(self.position(ty, field)).expect("a record has a value for each field")
     }
 
     /// The definitions that some expressions use, directly or indirectly.
@@ -136,6 +181,8 @@ pub enum Referent {
     Type,
     /// A parameter of an included text, where it gets its argument.
     Argument,
+    /// A field of a record.
+    Field,
     /// A property.
     Property,
     /// An included text.
@@ -416,6 +463,16 @@ pub struct Def {
     pub span: Span,
 }
 
+impl Def {
+    /// The name of its declaration: that of the process, for the classes of its state.
+    pub fn declared_name(&self) -> &str {
+        match (self.kind, self.name.rsplit_once('\'')) {
+            (DefKind::ProcessState, Some((process, _))) => process,
+            _ => &self.name,
+        }
+    }
+}
+
 /// The keyword of a definition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum DefKind {
@@ -429,6 +486,10 @@ pub enum DefKind {
     Single,
     /// `classrec`
     ClassRec,
+    /// `process`: what its handlers send.
+    Process,
+    /// `P'memory` or `P'state` of a process `P`.
+    ProcessState,
     /// The value of `let (a, b) = e`, from which the definitions of `a` and `b` are taken. No text
     /// can name it.
     Whole,

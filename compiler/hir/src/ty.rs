@@ -4,12 +4,16 @@
 //! solution, so that expressions keep their ids and need no second pass. Products are pairs nested
 //! to the right, as the language defines them; printing flattens them.
 
+mod records;
 mod show;
 mod unify;
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use smol_str::SmolStr;
+
+pub use records::{NamedRecord, Record};
 
 /// Names a type of a [`Types`] arena.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -75,6 +79,8 @@ pub enum Con {
     Named(TypeDefId, SmolStr),
     /// Pairs of the two arguments.
     Product,
+    /// Records with these fields in this order; the arguments are their types.
+    Record(Arc<[SmolStr]>),
     /// Disjoint unions of the two arguments.
     Sum,
     /// Functions from the first argument to the second.
@@ -105,7 +111,7 @@ impl Con {
             Self::SetSig => "set-sig",
             Self::MapSig => "map-sig",
             Self::Named(_, name) => name,
-            Self::Product | Self::Sum | Self::Arrow => return None,
+            Self::Product | Self::Record(_) | Self::Sum | Self::Arrow => return None,
         })
     }
 
@@ -236,6 +242,8 @@ pub struct Types {
     names: BTreeMap<GenericId, SmolStr>,
     /// The variables for types with equality.
     equality: BTreeSet<GenericId>,
+    /// The record types that have names, in the order of their declarations.
+    named_records: Vec<NamedRecord>,
     /// The overwritten nodes of the current unification, restored if it fails.
     trail: Vec<(TyId, Node)>,
     /// How many nodes unifications have visited, and how many before the current one.

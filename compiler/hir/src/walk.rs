@@ -6,11 +6,10 @@ use evc_base::Span;
 
 use crate::{Expr, ExprKind, LocalId, ParamId, Pat, PatKind, Property, With};
 
-impl Expr {
-    /// Visits the direct subexpressions from left to right.
-    pub fn each_child<'e>(&'e self, visit: &mut dyn FnMut(&'e Expr)) {
-        match &self.kind {
-            ExprKind::Local(..)
+/// The pattern of the expressions without subexpressions.
+macro_rules! leaf {
+    () => {
+        ExprKind::Local(..)
             | ExprKind::Global(..)
             | ExprKind::Param(_)
             | ExprKind::Constant(..)
@@ -26,8 +25,18 @@ impl Expr {
             | ExprKind::Tok(_)
             | ExprKind::Type(_)
             | ExprKind::Null
-            | ExprKind::Error => {}
+            | ExprKind::Error
+    };
+}
+
+impl Expr {
+    /// Visits the direct subexpressions from left to right.
+    pub fn each_child<'e>(&'e self, visit: &mut dyn FnMut(&'e Expr)) {
+        match &self.kind {
+            leaf!() => {}
             ExprKind::Operation(a, _)
+            | ExprKind::Access(a, _)
+            | ExprKind::Elements(a)
             | ExprKind::ToBag(a)
             | ExprKind::ToInt(a)
             | ExprKind::Lambda(_, a)
@@ -49,12 +58,18 @@ impl Expr {
             | ExprKind::Otherwise(a, b)
             | ExprKind::ClassRec(_, a, b)
             | ExprKind::Wait(a, b)
+            | ExprKind::Member(a, b)
             | ExprKind::Logic(_, a, b) => [a, b].into_iter().for_each(|part| visit(part)),
             ExprKind::If(a, b, c) | ExprKind::Simulated(a, b, c) | ExprKind::Observes(a, b, c) => {
                 [a, b, c].into_iter().for_each(|part| visit(part))
             }
-            ExprKind::Tuple(parts) | ExprKind::List(parts) | ExprKind::Bag(parts) => {
-                parts.iter().for_each(visit);
+            ExprKind::Tuple(parts)
+            | ExprKind::Record(parts)
+            | ExprKind::List(parts)
+            | ExprKind::Bag(parts) => parts.iter().for_each(visit),
+            ExprKind::Update(record, fields) => {
+                visit(record);
+                fields.iter().for_each(|(_, value)| visit(value));
             }
             ExprKind::ComposeBags(function, inputs) => {
                 visit(function);
@@ -82,24 +97,10 @@ impl Expr {
     /// The direct subexpressions from left to right, mutable.
     fn children_mut(&mut self) -> Vec<&mut Self> {
         match &mut self.kind {
-            ExprKind::Local(..)
-            | ExprKind::Global(..)
-            | ExprKind::Param(_)
-            | ExprKind::Constant(..)
-            | ExprKind::Builtin(_)
-            | ExprKind::Component(..)
-            | ExprKind::Data(..)
-            | ExprKind::Abstract(..)
-            | ExprKind::Int(_)
-            | ExprKind::Real(_)
-            | ExprKind::Bool(_)
-            | ExprKind::Unit
-            | ExprKind::Str(_)
-            | ExprKind::Tok(_)
-            | ExprKind::Type(_)
-            | ExprKind::Null
-            | ExprKind::Error => Vec::new(),
+            leaf!() => Vec::new(),
             ExprKind::Operation(a, _)
+            | ExprKind::Access(a, _)
+            | ExprKind::Elements(a)
             | ExprKind::ToBag(a)
             | ExprKind::ToInt(a)
             | ExprKind::Lambda(_, a)
@@ -121,12 +122,18 @@ impl Expr {
             | ExprKind::Otherwise(a, b)
             | ExprKind::ClassRec(_, a, b)
             | ExprKind::Wait(a, b)
+            | ExprKind::Member(a, b)
             | ExprKind::Logic(_, a, b) => vec![a, b],
             ExprKind::If(a, b, c) | ExprKind::Simulated(a, b, c) | ExprKind::Observes(a, b, c) => {
                 vec![a, b, c]
             }
-            ExprKind::Tuple(parts) | ExprKind::List(parts) | ExprKind::Bag(parts) => {
-                parts.iter_mut().collect()
+            ExprKind::Tuple(parts)
+            | ExprKind::Record(parts)
+            | ExprKind::List(parts)
+            | ExprKind::Bag(parts) => parts.iter_mut().collect(),
+            ExprKind::Update(record, fields) => {
+                let values = fields.iter_mut().map(|(_, value)| value);
+                std::iter::once(&mut **record).chain(values).collect()
             }
             ExprKind::ComposeBags(function, inputs) => {
                 std::iter::once(&mut **function).chain(inputs).collect()
@@ -250,6 +257,7 @@ impl Pat {
         match &self.kind {
             PatKind::Var(id) => visit(*id),
             PatKind::Tuple(parts) => parts.iter().for_each(|part| part.each_variable(visit)),
+            PatKind::Record(fields) => fields.iter().for_each(|(_, pat)| pat.each_variable(visit)),
             PatKind::Inl(inner) | PatKind::Inr(inner) | PatKind::Constructor(_, _, inner) => {
                 inner.each_variable(visit);
             }

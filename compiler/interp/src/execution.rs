@@ -211,7 +211,7 @@ impl<'a> Frame<'a> {
             Pat::Wild => {}
             Pat::Local(id) => self.let_local(*id, value.clone()),
             Pat::Tuple(parts) => {
-                if let Value::Tuple(values) = value {
+                if let Some(values) = value.components() {
                     for (part, value) in parts.iter().zip(values.iter()) {
                         self.bind(part, value);
                     }

@@ -106,7 +106,7 @@ impl Memoized {
 
     fn become_like(&mut self, machine: &Machine) {
         let Shared { contents, .. } = &*self.shared;
-        let layout = &self.shared.plan().layout;
+        let layout = &self.shared.plan().stored;
         let vars = machine.instance.vars.iter().enumerate();
         let parts = vars.flat_map(|(var, value)| layout.split(var, value));
         self.parts = parts.map(|value| contents.number(value)).collect();
@@ -116,7 +116,7 @@ impl Memoized {
     /// The same process, without what it remembers.
     pub fn machine(&self) -> Machine {
         let Shared { first, contents, .. } = &*self.shared;
-        let (mut machine, layout) = (first.clone(), &self.shared.plan().layout);
+        let (mut machine, layout) = (first.clone(), &self.shared.plan().stored);
         let part = |part: usize| -> Result<Value, Infallible> {
             Ok(contents.get(*self.parts.get(part).expect("a state has all its parts")))
         };

@@ -78,12 +78,12 @@ impl Program {
     /// parameters.
     pub fn new(system: &System, params: Vec<Value>, sources: &SourceMap) -> Result<Self, Unusable> {
         let types = Types::new(system);
-        for (index, param) in system.params.iter().enumerate() {
-            if !params.get(index).is_some_and(|value| types.has(value, &param.ty)) {
-                let (param, expected) = (param.name.to_string(), param.ty.to_string());
-                return Err(Unusable::IllTyped { param, expected });
-            }
-        }
+        let fitted = system.params.iter().enumerate().map(|(index, param)| {
+            let value = params.get(index).and_then(|value| types.fitted(value, &param.ty));
+            let expected = param.ty.to_string();
+            value.ok_or_else(|| Unusable::IllTyped { param: param.name.to_string(), expected })
+        });
+        let params = fitted.collect::<Result<Vec<_>, _>>()?;
         let compiler = Compiler::new(sources, &types, Recursion::of(&system.functions));
         let functions = system.functions.iter().map(|function| compiler.function(function));
         let compiled = Compiled {

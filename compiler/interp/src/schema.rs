@@ -74,6 +74,7 @@ impl Messages {
                     && self.carries_well(&msg.body)
             }
             Value::Tuple(values) | Value::List(values) | Value::Bag(values) => all(values),
+            Value::Record(record) => all(record.values()),
             Value::Inl(value) | Value::Inr(value) | Value::Data(_, value) => {
                 self.carries_well(value)
             }
@@ -134,12 +135,12 @@ impl Schema for Messages {
         let Some((index, declared)) = found else {
             return Err(SchemaError::UnknownHeader(header.clone()));
         };
-        let carries_well = || !declared.carries || self.carries_well(body);
-        if !self.types.has(body, &declared.ty) || !carries_well() {
+        let body = self.types.fitted(body, &declared.ty);
+        let Some(body) = body.filter(|body| !declared.carries || self.carries_well(body)) else {
             let (header, expected) = (header.clone(), declared.ty.to_string());
             return Err(SchemaError::BodyType { header, expected });
-        }
-        Ok(Message { index: Some(index as u32), body: body.clone(), authentic: false })
+        };
+        Ok(Message { index: Some(index as u32), body, authentic: false })
     }
 
     fn encode(&self, msg: &Message, out: &mut Vec<u8>) {

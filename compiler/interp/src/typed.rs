@@ -5,14 +5,19 @@ use std::iter::repeat_n;
 use std::sync::Arc;
 
 use evc_ir::{System, Ty, TypeKind};
+use evc_runtime::record::Fields;
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Datum, Digest, Map, Signed, Tok, Value};
 use smol_str::SmolStr;
 
-/// The constructors of a system's data types, each with the type of its argument. Other declared
-/// types are opaque.
+/// The declared types of a system. Those that are no data types are opaque.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Types(Arc<BTreeMap<SmolStr, Vec<(SmolStr, Ty)>>>);
+pub(crate) struct Types {
+    /// The constructors of the data types, each with the type of its argument.
+    data: Arc<BTreeMap<SmolStr, Vec<(SmolStr, Ty)>>>,
+    /// The fields of the records that can be decoded, so that their values share the names.
+    fields: Arc<BTreeMap<Vec<SmolStr>, Fields>>,
+}
 
 impl Types {
     pub fn new(system: &System) -> Self {
@@ -20,7 +25,67 @@ impl Types {
             TypeKind::Data(constructors) => Some((def.name.clone(), constructors.clone())),
             TypeKind::Parameter | TypeKind::Abstract(_) => None,
         });
-        Self(Arc::new(data.collect()))
+        let types = Self { data: Arc::new(data.collect()), fields: Arc::default() };
+        let messages = system.messages.iter().map(|message| &message.ty);
+        let vars = system.machines.iter().flat_map(|machine| &machine.vars).map(|var| &var.ty);
+        let mut fields = BTreeMap::new();
+        for ty in messages.chain(vars) {
+            types.each_part(ty, &mut |part| {
+                fields.extend(part.fields().map(|names| (names.to_vec(), Fields::new(names))));
+            });
+        }
+        Self { fields: Arc::new(fields), ..types }
+    }
+
+    /// The fields of a record type.
+    fn fields(&self, ty: &Ty) -> Option<Fields> {
+        let names = ty.fields()?;
+        Some(self.fields.get(names).cloned().unwrap_or_else(|| Fields::new(names)))
+    }
+
+    /// A value from outside as one of a type, if it is one. A text may give the fields of a record
+    /// in any order.
+    pub fn fitted(&self, value: &Value, ty: &Ty) -> Option<Value> {
+        if self.has(value, ty) {
+            return Some(value.clone());
+        }
+        Some(self.in_order(value, ty)).filter(|value| self.has(value, ty))
+    }
+
+    /// A value with the fields of its records in the order of its type.
+    fn in_order(&self, value: &Value, ty: &Ty) -> Value {
+        let all = |values: &[Value], ty| values.iter().map(|own| self.in_order(own, ty)).collect();
+        match (value, ty) {
+            (Value::Record(record), Ty::Record(names, types))
+                if let Some(values) = record.in_order(names) =>
+            {
+                let values = values.into_iter().zip(types.iter());
+                let values = values.map(|(own, ty)| self.in_order(own, ty));
+                Value::product(self.fields(ty).as_ref(), values)
+            }
+            (Value::Tuple(parts), Ty::Tuple(types)) if parts.len() == types.len() => {
+                Value::tuple(parts.iter().zip(types.iter()).map(|(own, ty)| self.in_order(own, ty)))
+            }
+            (Value::List(elements), Ty::List(ty)) => Value::List(all(elements, ty)),
+            (Value::Bag(elements), Ty::Bag(ty)) => Value::Bag(all(elements, ty)),
+            (Value::Map(entries), Ty::Map(key, item)) => {
+                let entry = |(k, v)| (self.in_order(k, key), self.in_order(v, item));
+                Value::Map(entries.iter().map(entry).collect())
+            }
+            (Value::Inl(inner), Ty::Sum(ty, _)) => Value::Inl(self.in_order(inner, ty).into()),
+            (Value::Inr(inner), Ty::Sum(_, ty)) => Value::Inr(self.in_order(inner, ty).into()),
+            (Value::Signed(signed), Ty::Signed(ty)) if !self.has(signed.content(), ty) => {
+                Value::Signed(Signed::new(*signed.signer(), self.in_order(signed.content(), ty)))
+            }
+            (Value::Data(own, inner), Ty::Named(name)) => {
+                let mut constructors = self.data.get(name).into_iter().flatten();
+                match constructors.find(|(name, _)| name == own.as_str()) {
+                    Some((_, ty)) => Value::Data(own.clone(), self.in_order(inner, ty).into()),
+                    None => value.clone(),
+                }
+            }
+            _ => value.clone(),
+        }
     }
 
     /// The text of a type, including the constructors of all data types in it. Nodes with equal
@@ -29,7 +94,7 @@ impl Types {
         let mut text = ty.to_string();
         self.each_part(ty, &mut |ty| {
             if let Ty::Named(name) = ty
-                && let Some(constructors) = self.0.get(name)
+                && let Some(constructors) = self.data.get(name)
             {
                 text.push_str(&format!("; {name} ="));
                 for (constructor, ty) in constructors {
@@ -56,7 +121,7 @@ impl Types {
                     continue;
                 }
                 seen.push(name);
-                next.extend(self.0.get(name).into_iter().flatten().map(|(_, ty)| ty));
+                next.extend(self.data.get(name).into_iter().flatten().map(|(_, ty)| ty));
             }
             f(ty);
             next.extend(ty.parts());
@@ -81,6 +146,10 @@ impl Types {
                 parts.len() == types.len()
                     && parts.iter().zip(types.iter()).all(|(part, ty)| self.has(part, ty))
             }
+            (Value::Record(record), Ty::Record(fields, types)) => {
+                record.has_fields(fields)
+                    && record.values().iter().zip(types.iter()).all(|(own, ty)| self.has(own, ty))
+            }
             (Value::List(elements), Ty::List(ty)) | (Value::Bag(elements), Ty::Bag(ty)) => {
                 elements.iter().all(|element| self.has(element, ty))
             }
@@ -91,7 +160,7 @@ impl Types {
                 self.has(inner, ty)
             }
             (Value::Signed(signed), Ty::Signed(ty)) => self.has(signed.content(), ty),
-            (value, Ty::Named(name)) => match (self.0.get(name), value) {
+            (value, Ty::Named(name)) => match (self.data.get(name), value) {
                 (Some(constructors), Value::Data(own, inner)) => {
                     let found = constructors.iter().find(|(name, _)| name == own.as_str());
                     found.is_some_and(|(_, ty)| self.has(inner, ty))
@@ -119,6 +188,10 @@ impl Types {
             (Value::Tuple(parts), Ty::Tuple(types)) => {
                 parts.iter().zip(types.iter()).for_each(|(part, ty)| self.encode(part, ty, out));
             }
+            (Value::Record(record), Ty::Record(_, types)) => {
+                let values = record.values().iter();
+                values.zip(types.iter()).for_each(|(value, ty)| self.encode(value, ty, out));
+            }
             (Value::List(elements), Ty::List(ty)) | (Value::Bag(elements), Ty::Bag(ty)) => {
                 wire::put_len(elements.len(), out);
                 elements.iter().for_each(|element| self.encode(element, ty, out));
@@ -142,8 +215,8 @@ impl Types {
                 wire::put_variant(1, out);
                 self.encode(inner, ty, out);
             }
-            (Value::Data(own, inner), Ty::Named(name)) if self.0.contains_key(name) => {
-                let constructors = self.0.get(name).into_iter().flatten();
+            (Value::Data(own, inner), Ty::Named(name)) if self.data.contains_key(name) => {
+                let constructors = self.data.get(name).into_iter().flatten();
                 let found = constructors.enumerate().find(|(_, (name, _))| name == own.as_str());
                 if let Some((index, (_, ty))) = found {
                     wire::put_variant(index as u32, out);
@@ -171,10 +244,10 @@ impl Types {
             Ty::Real => Value::Real(input.take_str()?.into()),
             Ty::Tok => Value::Tok(Tok::new(input.take_str()?)),
             Ty::Loc => Value::Loc(input.take_loc()?),
-            Ty::Tuple(types) => {
+            Ty::Tuple(types) | Ty::Record(_, types) => {
                 let parts: Result<Vec<_>, _> =
                     types.iter().map(|ty| self.decode(ty, input)).collect();
-                Value::tuple(parts?)
+                Value::product(self.fields(ty).as_ref(), parts?)
             }
             Ty::List(ty) => Value::List(self.elements(ty, input)?),
             Ty::Bag(ty) => Value::Bag(self.elements(ty, input)?),
@@ -193,9 +266,9 @@ impl Types {
                 1 => Value::Inr(Arc::new(self.decode(right, input)?)),
                 other => return Err(WireError::UnknownVariant(other)),
             },
-            Ty::Named(name) if self.0.contains_key(name) => {
+            Ty::Named(name) if self.data.contains_key(name) => {
                 let variant = input.take_variant()?;
-                let found = self.0.get(name).and_then(|all| all.get(variant as usize));
+                let found = self.data.get(name).and_then(|all| all.get(variant as usize));
                 let (name, ty) = found.ok_or(WireError::UnknownVariant(variant))?;
                 // Only data types can be recursive, so only they count as a level of nesting, as in
                 // generated Rust.

@@ -60,6 +60,8 @@ pub enum Unary {
     ToBag,
     /// A bag as the list of its elements, in the order in which the bag was built.
     ToList,
+    /// The field of a record at this place, from 0.
+    Field(u32),
 }
 
 /// Operators with two operands, both always evaluated, left first.
@@ -271,7 +273,7 @@ pub enum ExprKind {
     When(VarId),
     /// A state variable after the event; no update of it may follow.
     After(VarId),
-    /// A tuple of two components or more.
+    /// A tuple of two components or more or, if that is its type, a record.
     Tuple(Vec<Expr>),
     /// A list.
     List(Vec<Expr>),
@@ -323,7 +325,7 @@ pub enum Pat {
     Wild,
     /// Binds the value.
     Local(LocalId),
-    /// Destructures a tuple; has as many patterns as the tuple has components.
+    /// Destructures a tuple or a record of two fields or more; has a pattern for each component.
     Tuple(Vec<Pat>),
 }
 
@@ -396,6 +398,26 @@ impl Expr {
                 | ExprKind::When(_)
                 | ExprKind::After(_)
         )
+    }
+
+    /// Whether it is [atomic](Self::is_atomic), or a field of what is a path itself.
+    pub fn is_path(&self) -> bool {
+        match &self.kind {
+            ExprKind::Unary(Unary::Field(_), record) => record.is_path(),
+            _ => self.is_atomic(),
+        }
+    }
+
+    /// The field of a record at a place.
+    ///
+    /// # Panics
+    /// If its type has no such field.
+    #[must_use]
+    pub fn field(self, at: usize) -> Self {
+        let Ty::Record(_, types) = &self.ty else { panic!("`{}` is no record", self.ty) };
+        let ty = types.get(at).expect("a field is one of its record").clone();
+        let span = self.span;
+        Self::new(ExprKind::Unary(Unary::Field(at as u32), self.into()), ty, span)
     }
 
     /// Whether it is a condition that can hold only at the first event of a machine.

@@ -6,11 +6,11 @@
 //!
 //! It walks backward through the code with the set of locals that are read later. A loop or a
 //! function may read the locals around it more than once. A value that one part of an expression
-//! borrows cannot be moved in another part.
+//! borrows cannot be moved in another part. Each field of a record has a last read of its own.
 
 use std::collections::BTreeSet;
 
-use crate::expr::{Expr, ExprKind, Pat, Primitive, Shape};
+use crate::expr::{Expr, ExprKind, Pat, Primitive, Shape, Unary};
 use crate::system::{LocalId, Stmt, StmtKind};
 use crate::{locals, visit};
 
@@ -25,7 +25,39 @@ pub struct Moves {
     rests: BTreeSet<LocalId>,
 }
 
-type Live = BTreeSet<LocalId>;
+/// A local, or one of its fields.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Place {
+    local: LocalId,
+    field: Option<u32>,
+}
+
+impl Place {
+    /// The place that an expression reads, if it does nothing else.
+    fn of(expr: &Expr) -> Option<Self> {
+        match &expr.kind {
+            ExprKind::Local(local) | ExprKind::Lazy(local) => {
+                Some(Self { local: *local, field: None })
+            }
+            ExprKind::Unary(Unary::Field(at), record) => match record.kind {
+                ExprKind::Local(local) => Some(Self { local, field: Some(*at) }),
+                _ => None,
+            },
+            _ => None,
+        }
+    }
+
+    /// Whether it overlaps one of some places.
+    fn is_in(self, live: &Live) -> bool {
+        let whole = Self { field: None, ..self };
+        match self.field {
+            Some(_) => live.contains(&self) || live.contains(&whole),
+            None => live.range(whole..).next().is_some_and(|first| first.local == self.local),
+        }
+    }
+}
+
+type Live = BTreeSet<Place>;
 
 fn address(expr: &Expr) -> usize {
     std::ptr::from_ref(expr).addr()
@@ -33,29 +65,40 @@ fn address(expr: &Expr) -> usize {
 
 /// The free locals of an expression.
 pub(crate) fn free(expr: &Expr) -> BTreeSet<LocalId> {
-    let (mut read, mut bound) = (Live::new(), Live::new());
-    visit::each(expr, &mut |part| {
-        if let ExprKind::Local(id) | ExprKind::Lazy(id) = part.kind {
-            read.insert(id);
-        }
-    });
-    locals::bound_in_expr(expr, &mut |id| {
-        bound.insert(id);
-    });
-    &read - &bound
+    places(expr).into_iter().map(|place| place.local).collect()
 }
 
-fn free_in_block(block: &[Stmt]) -> Live {
-    let (mut read, mut bound) = (Live::new(), Live::new());
-    visit::each_expr(block, &mut |part| {
-        if let ExprKind::Local(id) | ExprKind::Lazy(id) = part.kind {
-            read.insert(id);
-        }
+/// The places that an expression reads and does not bind.
+fn places(expr: &Expr) -> Live {
+    let mut read = Live::new();
+    add_places(expr, &mut read);
+    locals::bound_in_expr(expr, &mut |id| forget(id, &mut read));
+    read
+}
+
+/// The same for a block.
+fn places_in_block(block: &[Stmt]) -> Live {
+    let mut read = Live::new();
+    visit::each_stmt(block, &mut |stmt| {
+        visit::exprs(stmt).into_iter().for_each(|expr| add_places(expr, &mut read));
     });
-    locals::bound_in_block(block, &mut |id| {
-        bound.insert(id);
-    });
-    &read - &bound
+    locals::bound_in_block(block, &mut |id| forget(id, &mut read));
+    read
+}
+
+fn add_places(expr: &Expr, read: &mut Live) {
+    match Place::of(expr) {
+        Some(place) => read.extend([place]),
+        None => visit::parts(expr).into_iter().for_each(|part| add_places(part, read)),
+    }
+}
+
+/// Removes a local and its fields.
+fn forget(local: LocalId, live: &mut Live) {
+    let whole = Place { local, field: None };
+    while let Some(place) = live.range(whole..).next().filter(|own| own.local == local).copied() {
+        live.remove(&place);
+    }
 }
 
 impl Moves {
@@ -80,7 +123,7 @@ impl Moves {
         moves
     }
 
-    /// Whether an expression reads a local for the last time.
+    /// Whether an expression reads a local, or a field of one, for the last time.
     pub fn is_last(&self, expr: &Expr) -> bool {
         self.last.contains(&address(expr))
     }
@@ -128,15 +171,13 @@ impl Moves {
                 for (_, arm) in arms {
                     let mut inside = &after | &looked_at(value);
                     self.block(arm, &mut inside);
-                    live.extend(free_in_block(arm));
+                    live.extend(places_in_block(arm));
                 }
                 self.expr(value, live);
             }
             StmtKind::For(pat, source, block) => {
-                let mut free = free_in_block(block);
-                visit::bound(pat, &mut |id| {
-                    free.remove(&id);
-                });
+                let mut free = places_in_block(block);
+                visit::bound(pat, &mut |id| forget(id, &mut free));
                 live.extend(free);
                 self.block(block, &mut live.clone());
                 self.expr(source, live);
@@ -147,13 +188,12 @@ impl Moves {
 
     fn expr(&mut self, expr: &Expr, live: &mut Live) {
         match &expr.kind {
-            ExprKind::Local(id) => {
-                if live.insert(*id) && !self.held.contains(id) {
+            _ if let Some(place) = Place::of(expr) => {
+                let is_lazy = matches!(expr.kind, ExprKind::Lazy(_));
+                if !is_lazy && !place.is_in(live) && !self.held.contains(&place.local) {
                     self.last.insert(address(expr));
                 }
-            }
-            ExprKind::Lazy(id) => {
-                live.insert(*id);
+                live.insert(place);
             }
             ExprKind::Let(_, value, body) => {
                 self.expr(body, live);
@@ -171,7 +211,7 @@ impl Moves {
                 for (_, arm) in arms {
                     let mut inside = &after | &looked_at(value);
                     self.expr(arm, &mut inside);
-                    live.extend(free(arm));
+                    live.extend(places(arm));
                 }
                 self.expr(value, live);
             }
@@ -203,19 +243,15 @@ impl Moves {
     /// An expression that is evaluated any number of times, with new values for the locals of
     /// `pats`.
     fn repeated(&mut self, pats: &[&Pat], body: &Expr, live: &mut Live) {
-        let mut own = Live::new();
-        pats.iter().for_each(|pat| {
-            visit::bound(pat, &mut |id| {
-                own.insert(id);
-            });
-        });
-        live.extend(&free(body) - &own);
+        let mut read = places(body);
+        pats.iter().for_each(|pat| visit::bound(pat, &mut |id| forget(id, &mut read)));
+        live.extend(read);
         self.expr(body, &mut live.clone());
     }
 
     /// Parts of which some are borrowed while others are evaluated.
     fn apart(&mut self, parts: &[&Expr], live: &mut Live) {
-        let read: Vec<Live> = parts.iter().map(|part| free(part)).collect();
+        let read: Vec<Live> = parts.iter().map(|part| places(part)).collect();
         let after = live.clone();
         for (index, part) in parts.iter().enumerate() {
             let others = read.iter().enumerate().filter(|(other, _)| *other != index);
@@ -227,12 +263,11 @@ impl Moves {
     }
 }
 
-/// The locals of which a match borrows parts while its arms are evaluated.
+/// The places of which a match borrows parts while its arms are evaluated.
 fn looked_at(value: &Expr) -> Live {
     match value.kind {
-        ExprKind::Local(id) => Live::from([id]),
         // The result is a new value, which borrows nothing.
         ExprKind::Primitive(Primitive::MapFind | Primitive::Nth, _) => Live::new(),
-        _ => free(value),
+        _ => places(value),
     }
 }

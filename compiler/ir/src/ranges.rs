@@ -382,7 +382,9 @@ fn has_size(ty: &Ty, large: &BTreeSet<SmolStr>) -> bool {
 fn takes_memory(ty: &Ty, large: &BTreeSet<SmolStr>) -> bool {
     match ty {
         Ty::Unit => false,
-        Ty::Tuple(parts) => parts.iter().any(|part| takes_memory(part, large)),
+        Ty::Tuple(parts) | Ty::Record(_, parts) => {
+            parts.iter().any(|part| takes_memory(part, large))
+        }
         Ty::Named(name) => large.contains(name),
         _ => true,
     }

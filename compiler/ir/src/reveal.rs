@@ -39,6 +39,10 @@ pub fn reveal(system: &mut System) {
             TypeKind::Parameter => {}
         }
     }
+    for (mut ty, name) in std::mem::take(&mut system.records) {
+        types.reveal(&mut ty);
+        system.records.entry(ty).or_insert(name);
+    }
     system.params.iter_mut().for_each(|param| types.reveal(&mut param.ty));
     for message in &mut system.messages {
         types.reveal(&mut message.ty);
@@ -88,7 +92,9 @@ impl Types {
                     *ty = own;
                 }
             }
-            Ty::Tuple(parts) => Arc::make_mut(parts).iter_mut().for_each(|part| self.reveal(part)),
+            Ty::Tuple(parts) | Ty::Record(_, parts) => {
+                Arc::make_mut(parts).iter_mut().for_each(|part| self.reveal(part));
+            }
             Ty::List(part) | Ty::Bag(part) | Ty::Signed(part) => self.reveal(Arc::make_mut(part)),
             Ty::Map(a, b) | Ty::Sum(a, b) | Ty::Function(a, b) => {
                 self.reveal(Arc::make_mut(a));

@@ -17,6 +17,10 @@
 //!
 //! After [`common_definitions`]: no statement computes a value that an earlier one defines.
 //!
+//! After [`generators`]: no list is built of the keys of a map, or of an option, for a loop.
+//!
+//! After [`handlers`]: no pair is built whose components are only stored and sent.
+//!
 //! After [`join`]: no two neighbouring conditionals have the same condition.
 //!
 //! After [`inline_conditions`]: no local holds a comparison that is read only once.
@@ -56,6 +60,8 @@ pub mod constants;
 pub mod dead;
 pub mod fields;
 pub mod first_event;
+pub mod generators;
+pub mod handlers;
 pub mod hoist_faults;
 pub mod index;
 pub mod inline_conditions;
@@ -84,7 +90,8 @@ pub struct Passes {
     /// [`single`]
     pub single: bool,
     /// [`conditions`], [`fields`], [`loops`], [`updates`], [`dead`], [`common_definitions`],
-    /// [`join`], [`inline_conditions`], [`sink`], [`common_subexpressions`] and [`open`].
+    /// [`generators`], [`handlers`], [`join`], [`inline_conditions`], [`sink`],
+    /// [`common_subexpressions`] and [`open`].
     pub tidy: bool,
     /// [`unused`]
     pub unused: bool,
@@ -148,11 +155,14 @@ pub fn simplify(system: &mut System, passes: &Passes) {
     }
     if passes.tidy {
         open::run(system);
+        // A selection of entries shows only in the patterns of its loop.
+        generators::run(system);
     }
     locals::number(system);
 }
 
 fn tidy(system: &mut System) {
+    generators::run(system);
     conditions::run(system);
     let params: Vec<_> = system.params.iter().map(|param| param.name.clone()).collect();
     let functions: Vec<_> = system.functions.iter().map(|function| function.name.clone()).collect();
@@ -167,6 +177,12 @@ fn tidy(system: &mut System) {
         // Remove empty branches first: they would separate conditionals that can be joined.
         dead::run(action);
         common_definitions::run(action);
+        if handlers::run(action) {
+            loops::run(action);
+            updates::run(&mut action.body);
+            dead::run(action);
+            common_definitions::run(action);
+        }
         join::run(&mut action.body);
         inline_conditions::run(action);
         sink::run(action);

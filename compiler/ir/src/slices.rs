@@ -4,6 +4,7 @@
 //! the message and on a few variables only, though the whole action may read all of them.
 
 mod factors;
+mod fields;
 
 use std::collections::BTreeSet;
 
@@ -13,6 +14,7 @@ use crate::system::{Action, Stmt, StmtKind, VarId};
 use crate::visit;
 
 pub use factors::factors;
+pub use fields::{Scattered, scattered};
 
 /// What a slice computes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

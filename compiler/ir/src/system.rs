@@ -1,5 +1,7 @@
 //! Systems, machines and actions.
 
+use std::collections::BTreeMap;
+
 use evc_base::Span;
 use smol_str::SmolStr;
 
@@ -38,6 +40,8 @@ pub struct System {
     pub file: SmolStr,
     /// The types it declares, with unique names.
     pub types: Vec<TypeDef>,
+    /// The names that declarations give to record types. Two types may have the same name.
+    pub records: BTreeMap<Ty, SmolStr>,
     /// The parameters, in order of declaration.
     pub params: Vec<Param>,
     /// The messages, in order of declaration.

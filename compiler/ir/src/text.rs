@@ -46,7 +46,7 @@
 //!             | ("after" | "lazy" | "childless" | "parameter" | "valueless" | "wrong") name
 //! atom        = name | literal | "self" | "first" | "authentic" | "hole" | name"("expr,*")"
 //!             | "(" expr,* ")" | "[" expr;* "]" | "{" expr;* "}" | "(" atom "/~" ")"
-//!             | "(" expr ":" type ")"
+//!             | "(" expr ":" type ")" | "{" (name ":=" expr);* "}" | atom"."name
 //! ```
 //!
 //! A state variable is read as it was before the event; with `after`, as it is after the event.
@@ -174,16 +174,16 @@ fn whole(system: &System) -> String {
         let _ = write!(out, " runs {}", name(&system[system.root].name));
     }
     out.push_str("\n\n");
-    system.types.iter().for_each(|def| type_text(system, def, &mut out));
+    system.types.iter().for_each(|def| type_text(def, &mut out));
     if !system.types.is_empty() {
         out.push('\n');
     }
     for param in &system.params {
-        let _ = writeln!(out, "parameter {} : {}", name(&param.name), ty(system, &param.ty));
+        let _ = writeln!(out, "parameter {} : {}", name(&param.name), ty(&param.ty));
     }
     out.push('\n');
     for message in &system.messages {
-        let (header, body) = (header(system, message), ty(system, &message.ty));
+        let (header, body) = (header(system, message), ty(&message.ty));
         let _ = writeln!(out, "{} {} {header} : {body}", direction(message), name(&message.name));
     }
     for function in &system.functions {
@@ -212,14 +212,14 @@ pub(crate) fn definition(
     })
 }
 
-fn type_text(system: &System, def: &TypeDef, out: &mut String) {
+fn type_text(def: &TypeDef, out: &mut String) {
     let own = names::type_name(&def.name);
     let _ = match &def.kind {
         TypeKind::Parameter => writeln!(out, "type {own}"),
-        TypeKind::Abstract(kind) => writeln!(out, "abstype {own} = {}", ty(system, kind)),
+        TypeKind::Abstract(kind) => writeln!(out, "abstype {own} = {}", ty(kind)),
         TypeKind::Data(constructors) => {
             let all = constructors.iter();
-            let all = all.map(|(own, part)| format!("{} of {}", name(own), ty(system, part)));
+            let all = all.map(|(own, part)| format!("{} of {}", name(own), ty(part)));
             writeln!(out, "data {own} = {}", all.collect::<Vec<_>>().join(" | "))
         }
     };
@@ -249,8 +249,8 @@ fn function_text(system: &System, function: &Function, out: &mut String) {
     let printer = Printer::new(system, None, &function.locals, &context::of_function(function));
     let params = function.locals.iter().take(function.params).zip(&printer.names);
     let params: Vec<_> =
-        params.map(|(local, name)| format!("{name} : {}", ty(system, &local.ty))).collect();
-    let (own, result) = (names::function(&function.name), ty(system, &function.body.ty));
+        params.map(|(local, name)| format!("{name} : {}", ty(&local.ty))).collect();
+    let (own, result) = (names::function(&function.name), ty(&function.body.ty));
     let _ = writeln!(out, "function {own}({}) : {result} =", params.join(", "));
     let _ = writeln!(out, "  {}", printer.expr(&function.body));
 }
@@ -259,18 +259,18 @@ fn machine_text(system: &System, machine: &Machine, out: &mut String) {
     let all = context::of_machine(machine);
     let closed = Printer::new(system, Some(machine), &machine.locals, &all);
     let args = machine.vars.iter().take(machine.arguments());
-    let args: Vec<_> = args.map(|var| variable(system, var)).collect();
+    let args: Vec<_> = args.map(variable).collect();
     let _ = write!(out, "machine {}", name(&machine.name));
     if !args.is_empty() {
         let _ = write!(out, " ({})", args.join(", "));
     }
     if let Some(yields) = &machine.yields {
-        let _ = write!(out, " yields {}", ty(system, yields));
+        let _ = write!(out, " yields {}", ty(yields));
     }
     let _ = writeln!(out, " where {}", closed.expr(&machine.placement));
     for var in &machine.vars {
         let Some(init) = &var.init else { continue };
-        let _ = writeln!(out, "  variable {} = {}", variable(system, var), closed.expr(init));
+        let _ = writeln!(out, "  variable {} = {}", variable(var), closed.expr(init));
     }
     for group in &machine.groups {
         let machines: Vec<_> =
@@ -288,16 +288,16 @@ fn machine_text(system: &System, machine: &Machine, out: &mut String) {
 }
 
 /// A state variable with its type, perhaps with names of its components.
-fn variable(system: &System, var: &StateVar) -> String {
+fn variable(var: &StateVar) -> String {
     let own = name(&var.name);
     match &var.ty {
         Ty::Tuple(types) if !var.fields.is_empty() => {
             let fields = var.fields.iter().zip(types.iter());
             let fields: Vec<_> =
-                fields.map(|(own, part)| format!("{} : {}", name(own), ty(system, part))).collect();
+                fields.map(|(own, part)| format!("{} : {}", name(own), ty(part))).collect();
             format!("{own} : ({})", fields.join(", "))
         }
-        whole => format!("{own} : {}", ty(system, whole)),
+        whole => format!("{own} : {}", ty(whole)),
     }
 }
 
@@ -473,7 +473,7 @@ impl<'a> Printer<'a> {
         let own = self.local(id.index());
         let empty = self.machine.is_some_and(|machine| machine[group].machines.is_empty());
         match self.locals.get(id.index()) {
-            Some(local) if empty => format!("{own} : {}", ty(self.system, &local.ty)),
+            Some(local) if empty => format!("{own} : {}", ty(&local.ty)),
             _ => own,
         }
     }

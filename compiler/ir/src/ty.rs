@@ -31,6 +31,9 @@ pub enum Ty {
     Signed(Arc<Ty>),
     /// Tuples of two components or more.
     Tuple(Arc<[Ty]>),
+    /// Records: the names of their fields, and as many types. A record is made and taken apart like
+    /// a tuple, but it may have one field, and its last field may be a tuple.
+    Record(Arc<[SmolStr]>, Arc<[Ty]>),
     /// Lists.
     List(Arc<Ty>),
     /// Bags.
@@ -73,6 +76,19 @@ impl Ty {
         from.into_iter().rev().fold(to, |to, from| Self::Function(from.into(), to.into()))
     }
 
+    /// The types of the components of a tuple, or of the fields of a record.
+    pub fn components(&self) -> Option<&[Ty]> {
+        match self {
+            Self::Tuple(types) | Self::Record(_, types) => Some(types),
+            _ => None,
+        }
+    }
+
+    /// The names of the fields of a record.
+    pub fn fields(&self) -> Option<&[SmolStr]> {
+        if let Self::Record(fields, _) = self { Some(fields) } else { None }
+    }
+
     /// The type of the elements of a list or bag.
     pub fn element(&self) -> Option<&Ty> {
         match self {
@@ -94,7 +110,7 @@ impl Ty {
             | Self::Msg
             | Self::Digest
             | Self::Named(_) => Vec::new(),
-            Self::Tuple(components) => components.iter().collect(),
+            Self::Tuple(types) | Self::Record(_, types) => types.iter().collect(),
             Self::List(part) | Self::Bag(part) | Self::Signed(part) => vec![part],
             Self::Map(a, b) | Self::Sum(a, b) | Self::Function(a, b) => vec![a, b],
         }
@@ -134,6 +150,12 @@ impl Ty {
                     }
                     component.write(f, 3)?;
                 }
+            }
+            Self::Record(fields, types) => {
+                for (at, (field, ty)) in fields.iter().zip(types.iter()).enumerate() {
+                    write!(f, "{}{field} : {ty}", if at == 0 { "{" } else { "; " })?;
+                }
+                f.write_str("}")?;
             }
             Self::List(element) => {
                 element.write(f, 3)?;

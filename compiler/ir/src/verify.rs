@@ -216,10 +216,11 @@ impl<'a> Checker<'a> {
         match (pat, ty) {
             (Pat::Wild, _) => Ok(()),
             (Pat::Local(id), _) => self.bind_local(*id, ty, path),
-            (Pat::Tuple(pats), Ty::Tuple(components)) if pats.len() == components.len() => pats
-                .iter()
-                .zip(components.iter())
-                .try_for_each(|(pat, ty)| self.bind(pat, ty, path)),
+            (Pat::Tuple(pats), Ty::Tuple(types) | Ty::Record(_, types))
+                if pats.len() == types.len() && pats.len() > 1 =>
+            {
+                pats.iter().zip(types.iter()).try_for_each(|(pat, ty)| self.bind(pat, ty, path))
+            }
             (Pat::Tuple(_), _) => Err(format!("a tuple pattern for a value of type {ty}")),
         }
     }

@@ -12,6 +12,7 @@
 use std::collections::BTreeMap;
 
 use evc_ir::{System, Ty, TypeKind};
+use evc_runtime::record::Fields;
 use evc_runtime::{Digest, Loc, Map, Signed, Tok, Value};
 
 mod heeded;
@@ -24,8 +25,8 @@ const DEPTH_MAX: usize = 6;
 pub(crate) struct Domain {
     /// Values without parts, in the order in which they occurred.
     atoms: Vec<Value>,
-    /// The components of tuples, by their number.
-    tuples: BTreeMap<usize, Vec<Domain>>,
+    /// The components of tuples and records, by their number and their fields.
+    tuples: BTreeMap<(usize, Option<Fields>), Vec<Domain>>,
     /// The elements of lists and of bags, with their greatest number.
     lists: Option<(Box<Domain>, usize)>,
     bags: Option<(Box<Domain>, usize)>,
@@ -136,8 +137,10 @@ impl Domain {
             elements.iter().for_each(|element| domain.put(element, ty, (&mut *common, is_new)));
         };
         match (value, ty) {
-            (Value::Tuple(parts), Ty::Tuple(types)) => {
-                let places = self.tuples.entry(parts.len()).or_default();
+            (_, Ty::Tuple(types) | Ty::Record(_, types))
+                if let Some(parts) = value.components() =>
+            {
+                let places = self.tuples.entry((parts.len(), value.fields())).or_default();
                 places.resize(parts.len(), Self::default());
                 for (place, (part, ty)) in places.iter_mut().zip(parts.iter().zip(types.iter())) {
                     place.put(part, ty, (&mut *common, is_new));
@@ -202,9 +205,10 @@ impl Domain {
         };
         // One more shows that there are more.
         let more = most.saturating_add(1);
-        for places in self.tuples.values() {
+        for ((_, fields), places) in &self.tuples {
             let parts: Vec<_> = places.iter().map(&mut part).collect();
-            values.extend(combinations(&parts, more).into_iter().map(Value::tuple));
+            let rows = combinations(&parts, more).into_iter();
+            values.extend(rows.map(|row| Value::product(fields.as_ref(), row)));
         }
         if let Some((domain, length)) = &self.lists {
             values.extend(sequences(&part(domain), *length, more).into_iter().map(Value::list));
@@ -283,8 +287,9 @@ impl Domain {
             Ty::Unit => own.atoms = vec![Value::Unit],
             Ty::Bool => own.atoms = [false, true].map(Value::Bool).into(),
             Ty::Int | Ty::Real | Ty::Str | Ty::Tok | Ty::Loc | Ty::Digest => own.atoms = atoms(),
-            Ty::Tuple(parts) => {
-                own.tuples.insert(parts.len(), parts.iter().map(inner).collect());
+            Ty::Tuple(parts) | Ty::Record(_, parts) => {
+                let form = (parts.len(), ty.fields().map(Fields::new));
+                own.tuples.insert(form, parts.iter().map(inner).collect());
             }
             Ty::List(ty) => own.lists = Some((inner(ty).into(), 1)),
             Ty::Bag(ty) => own.bags = Some((inner(ty).into(), 1)),

@@ -142,6 +142,7 @@ pub fn signatures(value: &Value, liars: &[Loc], is_deep: bool) -> Vec<Value> {
             Value::Tuple(parts) | Value::List(parts) | Value::Bag(parts) => {
                 left.extend(parts.iter().cloned());
             }
+            Value::Record(record) => left.extend_from_slice(record.values()),
             Value::Map(entries) => {
                 let parts = entries.iter().flat_map(|(key, value)| [key.clone(), value.clone()]);
                 left.extend(parts);
@@ -289,6 +290,7 @@ fn mentions(value: &Value, loc: Loc) -> bool {
         Value::Tuple(parts) | Value::List(parts) | Value::Bag(parts) => {
             parts.iter().any(|part| mentions(part, loc))
         }
+        Value::Record(record) => record.values().iter().any(|part| mentions(part, loc)),
         Value::Inl(inner) | Value::Inr(inner) | Value::Data(_, inner) => mentions(inner, loc),
         _ => false,
     }

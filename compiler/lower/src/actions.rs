@@ -14,6 +14,7 @@ mod spawn;
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_hir as hir;
+use evc_ir::simplify::handlers::perform;
 use evc_ir::{self as ir, Expr, ExprKind, Pat, Stmt, StmtKind, Trigger, Ty};
 
 use crate::classes::halting::Time;
@@ -213,41 +214,4 @@ impl Bag<'_> {
             Self::Joined(parts) => parts.iter().any(Self::has_children),
         }
     }
-}
-
-/// Executes an instruction: sends its message.
-fn perform(instruction: Expr, out: &mut Block) {
-    let span = instruction.span;
-    let block = |instruction: Expr| {
-        let mut block = Block::new();
-        perform(instruction, &mut block);
-        block
-    };
-    let kind = match instruction.kind {
-        ExprKind::If(condition, yes, no) => StmtKind::If(*condition, block(*yes), block(*no)),
-        ExprKind::Case(value, arms) => {
-            let arms = arms.into_iter().map(|(shape, arm)| (shape, block(arm)));
-            StmtKind::Case(*value, arms.collect())
-        }
-        ExprKind::Let(pat, value, body) => {
-            out.push(Stmt { kind: StmtKind::Let(pat, *value), span });
-            return perform(*body, out);
-        }
-        ExprKind::Tuple(parts) => match <[Expr; 3]>::try_from(parts) {
-            Ok([delay, to, Expr { kind: ExprKind::Message(message, body, signed), .. }]) => {
-                let delay = Some(delay).filter(|delay| delay.kind != ExprKind::Int(0));
-                StmtKind::Send { delay, to, message, body: *body, signed }
-            }
-            Ok(parts) => {
-                let kind = ExprKind::Tuple(parts.into());
-                StmtKind::Perform(Expr::new(kind, instruction.ty, span))
-            }
-            Err(parts) => {
-                let kind = ExprKind::Tuple(parts);
-                StmtKind::Perform(Expr::new(kind, instruction.ty, span))
-            }
-        },
-        kind => StmtKind::Perform(Expr { kind, ..instruction }),
-    };
-    out.push(Stmt { kind, span });
 }

@@ -98,7 +98,10 @@ impl<'a> Lowering<'a> {
     pub(crate) fn charge_value(&mut self, value: &Value<'a>, span: Span) -> Lowered<()> {
         match value {
             Value::Dynamic(expr) => self.charge_expr(expr),
-            Value::Tuple(parts) | Value::List(parts) | Value::Operator(_, parts) => {
+            Value::Tuple(parts)
+            | Value::Record(_, parts)
+            | Value::List(parts)
+            | Value::Operator(_, parts) => {
                 parts.iter().try_for_each(|part| self.charge_value(part, span))
             }
             // These are shared, not copied.

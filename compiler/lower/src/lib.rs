@@ -308,6 +308,7 @@ impl<'a> Lowering<'a> {
             name,
             file: file.into(),
             types: std::mem::take(&mut self.types.defs),
+            records: std::mem::take(&mut self.types.records),
             params,
             messages,
             functions: self.functions.take(),

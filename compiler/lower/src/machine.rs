@@ -35,7 +35,7 @@ impl<'a> Lowering<'a> {
 
     /// The name of the definition that an expression belongs to.
     pub(crate) fn owner_name(&self, env: &Env<'a>, otherwise: &str) -> SmolStr {
-        env.owner.map_or_else(|| otherwise.into(), |def| self.hir[def].name.clone())
+        env.owner.map_or_else(|| otherwise.into(), |def| self.hir[def].declared_name().into())
     }
 
     /// The type of the bag of values that a group yields.
@@ -278,7 +278,7 @@ impl<'a> Lowering<'a> {
             Ty::Str => ExprKind::Str(SmolStr::default()),
             Ty::Tok => ExprKind::Tok("unused".into()),
             Ty::Loc => ExprKind::SelfLoc,
-            Ty::Tuple(types) => ExprKind::Tuple(
+            Ty::Tuple(types) | Ty::Record(_, types) => ExprKind::Tuple(
                 types.iter().map(|ty| self.unused(ty, span, within)).collect::<Option<_>>()?,
             ),
             Ty::List(_) => ExprKind::List(Vec::new()),

@@ -8,6 +8,7 @@ use std::sync::Arc;
 use evc_base::Span;
 use evc_driver::LoadError;
 use evc_hir::Referent;
+use evc_syntax::Fields;
 use lsp_types as lsp;
 use lsp_types::Uri;
 use serde_json::{Value, json};
@@ -91,7 +92,9 @@ impl Session {
             "textDocument/selectionRange" => self.selections(params),
             "textDocument/formatting" => {
                 let params: lsp::DocumentFormattingParams = read(params)?;
-                self.layout(&params.text_document.uri, |text, _| layout::format(text))
+                self.layout(&params.text_document.uri, |text, included, _| {
+                    layout::format(text, included)
+                })
             }
             "textDocument/rangeFormatting" => self.format_range(params),
             "textDocument/onTypeFormatting" => self.format_ended(params),
@@ -191,10 +194,9 @@ impl Session {
         let (here, name) = ((&*at.checked, at.offset), params.new_name);
         let changes = rename::rename(&mut self.documents, &self.folders, here, &name)?;
         let mut edits = serde_json::Map::new();
-        for (address, places) in changes {
+        for (address, changes) in changes {
             let text = self.documents.text(&address).unwrap_or_default();
-            let changes = places.into_iter().map(|place| Change { place, text: name.clone() });
-            edits.insert(self.uri(&address), self.edits(&text, changes.collect()));
+            edits.insert(self.uri(&address), self.edits(&text, changes));
         }
         Ok(json!({ "changes": edits }))
     }
@@ -217,7 +219,9 @@ impl Session {
         if typed.as_deref() == Some(":") && !text.get(..offset as usize).is_some_and(is_open) {
             return Ok(json!([]));
         }
-        let Completion { start, proposals } = complete::complete(&checked, offset);
+        let Completion { start, mut proposals } = complete::complete(&checked, offset);
+        // Other dots begin the body of a function, or the rest of a list.
+        proposals.retain(|proposal| typed.as_deref() != Some(".") || proposal.kind == Kind::Field);
         let replaced = range(&Lines::new(text), start..offset, self.client.encoding);
         let markup = self.client.documentation;
         let item = |(at, proposal): (usize, Proposal)| {
@@ -408,27 +412,31 @@ impl Session {
     fn layout(
         &mut self,
         uri: &Uri,
-        change: impl FnOnce(&str, &Lines<'_>) -> Vec<Change>,
+        change: impl FnOnce(&str, &Fields, &Lines<'_>) -> Vec<Change>,
     ) -> Answer {
         let checked = self.checked(uri)?;
         let text = checked.text();
-        Ok(self.edits(text, change(text, &Lines::new(text))))
+        Ok(self.edits(text, change(text, &checked.analysis.fields, &Lines::new(text))))
     }
 
     fn format_range(&mut self, params: Value) -> Answer {
         let params: lsp::DocumentRangeFormattingParams = read(params)?;
         let (encoding, range) = (self.client.encoding, params.range);
-        self.layout(&params.text_document.uri, |text, lines| {
+        self.layout(&params.text_document.uri, |text, included, lines| {
             let offset = |position| lines.offset(place(position), encoding) as usize;
-            layout::format_range(text, offset(range.start)..offset(range.end))
+            layout::format_range(text, included, offset(range.start)..offset(range.end))
         })
     }
 
     fn format_ended(&mut self, params: Value) -> Answer {
         let params: lsp::DocumentOnTypeFormattingParams = read(params)?;
         let (encoding, at) = (self.client.encoding, params.text_document_position);
-        self.layout(&at.text_document.uri, |text, lines| {
-            layout::format_ended(text, lines.offset(place(at.position), encoding) as usize)
+        self.layout(&at.text_document.uri, |text, included, lines| {
+            layout::format_ended(
+                text,
+                included,
+                lines.offset(place(at.position), encoding) as usize,
+            )
         })
     }
 
@@ -510,6 +518,7 @@ fn completion_kind(kind: Kind) -> lsp::CompletionItemKind {
         Kind::Constructor => lsp::CompletionItemKind::ENUM_MEMBER,
         Kind::Keyword => lsp::CompletionItemKind::KEYWORD,
         Kind::Parameter => lsp::CompletionItemKind::CONSTANT,
+        Kind::Field => lsp::CompletionItemKind::FIELD,
     }
 }
 

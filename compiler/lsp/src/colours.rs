@@ -73,7 +73,7 @@ fn kind(checked: &Checked, found: &Use) -> Option<&'static str> {
         Referent::Message(..) => "event",
         Referent::Constructor(_) => "enumMember",
         Referent::Type => "type",
-        Referent::Property => "property",
+        Referent::Property | Referent::Field => "property",
         Referent::Include => "namespace",
         Referent::Local(_) | Referent::Constant(_) | Referent::Overloaded => {
             by_type(checked, found.ty)

@@ -11,6 +11,7 @@ use evc_hir::{Component, Message};
 use evc_syntax::ast::{Direction, Item, ItemKind, Name};
 
 use crate::documents::Checked;
+use crate::fields;
 use crate::hover::{explanation, unindented};
 use crate::names::declared_types;
 use crate::source;
@@ -61,6 +62,7 @@ pub const KEYWORDS: &[&str] = &[
     "ordering",
     "output",
     "parameter",
+    "process",
     "progress",
     "refines",
     "specification",
@@ -126,6 +128,8 @@ pub enum Kind {
     Keyword,
     /// A parameter.
     Parameter,
+    /// A field of a record.
+    Field,
 }
 
 /// A completion item.
@@ -232,7 +236,7 @@ pub fn complete(checked: &Checked, offset: u32) -> Completion {
             if let Some(completion) = components(checked, start) {
                 return completion;
             }
-            in_scope(checked, start as u32)
+            fields(checked, start).unwrap_or_else(|| in_scope(checked, start as u32))
         }
     };
     Completion { start: start as u32, proposals }
@@ -253,6 +257,12 @@ fn components(checked: &Checked, start: usize) -> Option<Completion> {
     };
     let found: Vec<_> = in_scope(checked, begin as u32).into_iter().filter_map(component).collect();
     (!found.is_empty()).then_some(Completion { start: begin as u32, proposals: found })
+}
+
+/// The fields of the record before a dot.
+fn fields(checked: &Checked, start: usize) -> Option<Vec<Proposal>> {
+    let proposal = |(name, ty)| Proposal::new(name, Kind::Field, Some(ty));
+    Some(fields::before(checked, start)?.into_iter().map(proposal).collect())
 }
 
 fn is_type(entry: &Entry) -> bool {
@@ -412,6 +422,13 @@ impl Scope<'_> {
                 source::each_variable(&binding.target, &mut |name| {
                     found.push(self.value(name, Kind::Class));
                 });
+            }
+            ItemKind::Process(process) => {
+                let state = |suffix| format!("{}'{suffix}", process.name.text);
+                found.push(self.value(&process.name, Kind::Class));
+                found.extend(
+                    ["state", "memory"].map(|it| Proposal::new(state(it), Kind::Class, None)),
+                );
             }
             ItemKind::AbsType { name, bindings, .. } => {
                 found.push(Proposal::new(name.text.as_str(), Kind::Type, None));

@@ -193,7 +193,7 @@ pub fn abilities(client: &Client) -> Value {
             "referencesProvider": true,
             "documentHighlightProvider": true,
             "renameProvider": rename,
-            "completionProvider": { "triggerCharacters": ["'", ":"] },
+            "completionProvider": { "triggerCharacters": ["'", ":", "."] },
             "signatureHelpProvider": { "triggerCharacters": [" "] },
             "documentSymbolProvider": true,
             "workspaceSymbolProvider": true,

@@ -61,11 +61,13 @@ fn summary(analysis: &Analysis, found: &Use, name: &str) -> Option<String> {
         Referent::Local(_) | Referent::Constant(_) | Referent::Overloaded | Referent::Builtin => {
             typed("")
         }
+        Referent::Field => here.as_ref().map(|ty| format!("{name} : {ty}")),
         Referent::Param(_) => typed("parameter "),
         Referent::Def(id) => typed(match hir[id].kind {
             DefKind::Let | DefKind::Whole => "let ",
             DefKind::LetRec => "letrec ",
-            DefKind::Class | DefKind::Single | DefKind::Main => "class ",
+            DefKind::Class | DefKind::Single | DefKind::Main | DefKind::ProcessState => "class ",
+            DefKind::Process => "process ",
             DefKind::ClassRec => "classrec ",
             DefKind::Argument => "parameter ",
         }),

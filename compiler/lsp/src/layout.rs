@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use evc_base::FileId;
+use evc_syntax::Fields;
 
 /// The replacement of a byte range.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -15,8 +16,8 @@ pub struct Change {
 
 /// The edits that format a text. There are none if it has errors, because its structure is then
 /// uncertain.
-pub fn format(text: &str) -> Vec<Change> {
-    match evc_syntax::format(FileId(0), text) {
+pub fn format(text: &str, included: &Fields) -> Vec<Change> {
+    match evc_syntax::format_including(included, FileId(0), text) {
         Ok(formatted) => changes(text, &formatted),
         Err(_) => Vec::new(),
     }
@@ -24,14 +25,14 @@ pub fn format(text: &str) -> Vec<Change> {
 
 /// The edits that format the declarations which a byte range touches. Lines between them are
 /// unchanged.
-pub fn format_range(text: &str, range: Range<usize>) -> Vec<Change> {
-    let (program, _) = evc_syntax::parse(FileId(0), text);
+pub fn format_range(text: &str, included: &Fields, range: Range<usize>) -> Vec<Change> {
+    let (program, _) = evc_syntax::parse_including(included, FileId(0), text);
     let touched = program.parts().map(|part| part.span());
     let touched = touched
         .map(|span| span.start as usize..span.end as usize)
         .filter(|place| place.start <= range.end && range.start <= place.end);
     let touched: Vec<_> = touched.collect();
-    let mut found = format(text);
+    let mut found = format(text, included);
     found.retain(|change| {
         let inside = |place: &Range<usize>| {
             place.start <= change.place.start && change.place.end <= place.end
@@ -42,12 +43,12 @@ pub fn format_range(text: &str, range: Range<usize>) -> Vec<Change> {
 }
 
 /// The edits that format the declaration ended by the `;;` before a place.
-pub fn format_ended(text: &str, offset: usize) -> Vec<Change> {
+pub fn format_ended(text: &str, included: &Fields, offset: usize) -> Vec<Change> {
     let before = text.get(..offset).unwrap_or("");
     match before.strip_suffix(";;") {
         Some(rest) => {
             let end = rest.trim_end().len();
-            format_range(text, end..end)
+            format_range(text, included, end..end)
         }
         None => Vec::new(),
     }

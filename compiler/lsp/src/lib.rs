@@ -21,6 +21,7 @@ mod complete;
 mod convert;
 mod disk;
 mod documents;
+mod fields;
 mod fixes;
 mod hints;
 mod hover;

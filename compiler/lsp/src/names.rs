@@ -1,15 +1,19 @@
 //! The names in a text and in all that it includes: what they refer to, and where they are used.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::{FileId, Span};
 use evc_driver::Analysis;
 use evc_hir::ty::{Scheme, TyId};
 use evc_hir::{DefId, DefKind, LocalId, MessageId, ParamId, Referent, TypeDefKind, Use};
+use evc_syntax::ast::{Expr, ExprKind, Pattern, PatternKind};
+use evc_syntax::parts::Part;
 
 /// All names, in the order of their places.
 pub struct Names {
     uses: Vec<Use>,
+    /// The fields in the short form. Their places are also those of variables.
+    short: Vec<Use>,
 }
 
 /// What a name refers to. Several uses with the same symbol refer to the same thing.
@@ -33,7 +37,10 @@ impl Names {
     /// Collects the names of an analysis.
     pub fn read(analysis: &Analysis) -> Self {
         let mut known: BTreeMap<Span, Use> = BTreeMap::new();
-        let noted = analysis.hir.uses.iter().copied();
+        let places = short_fields(analysis);
+        let is_short = |own: &Use| own.referent == Referent::Field && places.contains(&own.span);
+        let (short, noted): (Vec<_>, Vec<_>) =
+            analysis.hir.uses.iter().copied().partition(is_short);
         for found in declared(analysis).into_iter().chain(noted) {
             // Some uses stand for generated code, and have the place of a whole expression.
             if !is_name(analysis.sources.text(found.span)) {
@@ -44,7 +51,7 @@ impl Names {
                 known.insert(found.span, found);
             }
         }
-        Self { uses: known.into_values().collect() }
+        Self { uses: known.into_values().collect(), short }
     }
 
     /// The name that contains or touches a place.
@@ -77,7 +84,7 @@ impl Names {
 
     /// All uses of a symbol, including its declarations.
     pub fn of(&self, wanted: Symbol) -> impl Iterator<Item = &Use> {
-        self.uses.iter().filter(move |found| symbol(found) == Some(wanted))
+        self.uses.iter().chain(&self.short).filter(move |found| symbol(found) == Some(wanted))
     }
 }
 
@@ -99,7 +106,7 @@ fn declared(analysis: &Analysis) -> Vec<Use> {
         }
     }
     for (at, def) in hir.defs.iter().enumerate().skip(hir.library) {
-        if !matches!(def.kind, DefKind::Main | DefKind::Whole) {
+        if !matches!(def.kind, DefKind::Main | DefKind::Whole | DefKind::ProcessState) {
             let referent = Referent::Def(DefId(at as u32));
             found.push(entry(def.span, referent, Some(def.scheme.ty)));
         }
@@ -129,4 +136,25 @@ pub fn declared_types(analysis: &Analysis) -> BTreeMap<Span, TyId> {
     let params = hir.params.iter().map(|param| (param.span, param.ty));
     let constants = hir.constants.iter().map(|own| (own.span, general(&own.scheme)));
     locals.chain(defs).chain(params).chain(constants).collect()
+}
+
+/// The places of the fields in the short form, where one name is the field and a variable.
+pub fn short_fields(analysis: &Analysis) -> BTreeSet<Span> {
+    fn collect(part: Part<'_>, found: &mut BTreeSet<Span>) {
+        match part {
+            Part::Expr(Expr { kind: ExprKind::Record(own) | ExprKind::Update(_, own), .. }) => {
+                let short = own.iter().filter(|field| field.name.span == field.value.span);
+                found.extend(short.map(|field| field.name.span));
+            }
+            Part::Pattern(Pattern { kind: PatternKind::Record(own), .. }) => {
+                let short = own.iter().filter(|field| field.name.span == field.value.span);
+                found.extend(short.map(|field| field.name.span));
+            }
+            _ => {}
+        }
+        part.each_child(&mut |child| collect(child, found));
+    }
+    let mut found = BTreeSet::new();
+    analysis.program.parts().for_each(|part| collect(part, &mut found));
+    found
 }

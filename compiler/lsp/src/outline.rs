@@ -104,6 +104,7 @@ fn declared(item: &Item, found: &mut Vec<Entry>) {
         ItemKind::Let(binding) => bound(binding, (item.span, "let"), found),
         ItemKind::LetRec(binding) => bound(binding, (item.span, "letrec"), found),
         ItemKind::Class { binding, .. } => bound(binding, (item.span, "class"), found),
+        ItemKind::Process(process) => found.push(own(&process.name, "process", Sort::Class)),
         ItemKind::ClassRec(binding) => bound(binding, (item.span, "classrec"), found),
         ItemKind::AbsType { name, bindings, .. } => {
             let mut inside = Vec::new();

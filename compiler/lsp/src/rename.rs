@@ -10,7 +10,8 @@ use evc_hir::{DefKind, Referent, Use};
 use crate::address::{Address, is_uri};
 use crate::disk;
 use crate::documents::{Changed, Checked, Documents};
-use crate::names::{Names, Symbol, symbol};
+use crate::layout::Change;
+use crate::names::{self, Names, Symbol, symbol};
 
 /// A byte range of a text.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -169,23 +170,31 @@ pub fn rename(
     folders: &[String],
     (checked, offset): (&Checked, u32),
     name: &str,
-) -> Result<BTreeMap<Address, Vec<Range<usize>>>, Refused> {
+) -> Result<BTreeMap<Address, Vec<Change>>, Refused> {
     let (_, old) = renamed(checked, offset)?;
     if !is_same_sort(&old, name) {
         return Err(Refused::NoName(name.to_owned()));
     }
+    let here = checked.names().at(checked.file(), offset);
+    let is_field = here.is_some_and(|found| found.referent == Referent::Field);
+    // A field in the short form keeps the old name for the other of its two meanings.
+    let long = if is_field { format!("{name} := {old}") } else { format!("{old} := {name}") };
     let references = references(documents, folders, (checked, offset));
-    let mut changes: BTreeMap<Address, Vec<Range<usize>>> = BTreeMap::new();
+    let mut changes: BTreeMap<Address, Vec<Change>> = BTreeMap::new();
+    let mut short: BTreeMap<&Address, BTreeSet<u32>> = BTreeMap::new();
     for (place, (_, text)) in &references {
-        if let Some(part) = part(text, &old) {
-            let start = place.start as usize + part.start;
-            changes.entry(place.text.clone()).or_default().push(start..start + part.len());
-        }
+        let Some(part) = part(text, &old) else { continue };
+        let short =
+            short.entry(&place.text).or_insert_with(|| short_fields(documents, &place.text));
+        let start = place.start as usize + part.start;
+        let text = if short.contains(&place.start) { long.clone() } else { name.to_owned() };
+        let change = Change { place: start..start + part.len(), text };
+        changes.entry(place.text.clone()).or_default().push(change);
     }
     let mut texts = BTreeMap::new();
-    for (address, places) in &changes {
+    for (address, changes) in &changes {
         if let Some(mut text) = documents.text(address) {
-            places.iter().rev().for_each(|place| text.replace_range(place.clone(), name));
+            changes.iter().rev().for_each(|it| text.replace_range(it.place.clone(), &it.text));
             texts.insert(address.clone(), text);
         }
     }
@@ -198,6 +207,12 @@ pub fn rename(
         }
     }
     Ok(changes)
+}
+
+/// Where the fields in the short form begin in a text.
+fn short_fields(documents: &mut Documents, address: &Address) -> BTreeSet<u32> {
+    let Ok(checked) = documents.checked(address) else { return BTreeSet::new() };
+    names::short_fields(&checked.analysis).into_iter().map(|span| span.start).collect()
 }
 
 /// Whether a text is a single name of the same kind as the old one: alphanumeric or symbolic.
@@ -223,9 +238,10 @@ fn clash(checked: &Checked, changed: &Changed<'_>) -> Option<String> {
     (!same).then(|| "another declaration has that name".to_owned())
 }
 
-/// For each name, in order, the index of its declaration.
+/// For each name, in order, the index of its declaration. Fields do not count: the short form has
+/// one name less, and two fields of one name are an error.
 fn meanings(names: &Names) -> Vec<Option<usize>> {
-    let order: BTreeMap<Span, usize> =
-        names.all().enumerate().map(|(at, found)| (found.span, at)).collect();
-    names.all().map(|found| order.get(&found.place?).copied()).collect()
+    let all = || names.all().filter(|found| found.referent != Referent::Field);
+    let order: BTreeMap<Span, usize> = all().enumerate().map(|(at, it)| (it.span, at)).collect();
+    all().map(|found| order.get(&found.place?).copied()).collect()
 }

@@ -27,6 +27,9 @@ pub fn declaration(sources: &SourceMap, place: Span) -> Option<Declaration> {
             let last = binding.args.last().unwrap_or(&binding.target).span.end;
             binding.ty.as_ref().map_or(last, |ty| ty.span.end)
         }
+        ItemKind::Process(process) => {
+            process.args.last().map_or(process.name.span, |it| it.span).end
+        }
         _ => item.span.end,
     };
     let head = text.get(item.span.start as usize..end as usize).unwrap_or("").to_owned();

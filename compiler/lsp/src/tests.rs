@@ -7,3 +7,4 @@ mod editing;
 mod kit;
 mod meaning;
 mod projects;
+mod records;

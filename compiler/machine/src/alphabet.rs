@@ -11,6 +11,7 @@ use evc_deployment::Deployment;
 use evc_interp::{Machine, Message, Program};
 use evc_ir::{Direction, System, Ty, TypeKind};
 use evc_runtime::machine::{Alphabet, Explored, STEPS_MAX, Unfinished, explore};
+use evc_runtime::record::Fields;
 use evc_runtime::{Function, Header, Loc, Schema, Tok, Value};
 
 use crate::refusal::Refusal;
@@ -185,7 +186,7 @@ impl Bodies<'_> {
             Ty::Loc if !self.locations.is_empty() => {
                 self.locations.iter().map(|loc| Value::Loc(*loc)).collect()
             }
-            Ty::Tuple(parts) => {
+            Ty::Tuple(parts) | Ty::Record(_, parts) => {
                 let mut rows: Vec<Vec<Value>> = vec![Vec::new()];
                 for part in parts.iter() {
                     let values = inner(part)?;
@@ -197,7 +198,8 @@ impl Bodies<'_> {
                     };
                     rows = rows.iter().flat_map(longer).take(VALUES_MAX + 1).collect();
                 }
-                rows.into_iter().map(Value::tuple).collect()
+                let fields = ty.fields().map(Fields::new);
+                rows.into_iter().map(|row| Value::product(fields.as_ref(), row)).collect()
             }
             Ty::Sum(left, right) => {
                 let left = inner(left)?.into_iter().map(|value| Value::Inl(value.into()));

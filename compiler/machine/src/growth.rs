@@ -11,6 +11,7 @@ pub fn size(value: &Value) -> u64 {
         Value::Int(integer) => integer.unsigned_abs(),
         Value::Str(text) => text.len() as u64,
         Value::Tuple(parts) => largest(parts),
+        Value::Record(record) => largest(record.values()),
         Value::List(parts) | Value::Bag(parts) => largest(parts).max(parts.len() as u64),
         Value::Inl(inner) | Value::Inr(inner) | Value::Data(_, inner) => size(inner),
         Value::Map(entries) => {

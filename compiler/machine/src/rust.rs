@@ -235,6 +235,12 @@ fn value_code(value: &Value) -> Result<String, Value> {
         Value::Str(text) => format!("Value::Str({text:?}.into())"),
         Value::Real(digits) => format!("Value::Real({digits:?}.into())"),
         Value::Tuple(parts) => format!("Value::tuple([{}])", all(parts)?),
+        Value::Record(record) => {
+            let fields = record.fields();
+            let names: Vec<&str> = fields.names().collect();
+            let values = all(record.values())?;
+            format!("evc_runtime::record::Fields::new({names:?}).with([{values}])")
+        }
         Value::List(parts) => format!("Value::list([{}])", all(parts)?),
         Value::Bag(parts) => format!("Value::bag([{}])", all(parts)?),
         Value::Inl(inner) => format!("Value::Inl({}.into())", value_code(inner)?),

@@ -46,6 +46,10 @@ fn common(one: &Value, other: &Value) -> Value {
     let joined = match (one, other) {
         _ if one == other => return one.clone(),
         (Value::Tuple(these), Value::Tuple(those)) => all(these, those).map(Value::Tuple),
+        (Value::Record(this), Value::Record(that)) => {
+            let values: Option<std::sync::Arc<[Value]>> = all(this.values(), that.values());
+            values.map(|values| this.fields().with(values.iter().cloned()))
+        }
         (Value::List(these), Value::List(those)) => all(these, those).map(Value::List),
         (Value::Inl(one), Value::Inl(other)) => Some(Value::Inl(common(one, other).into())),
         (Value::Inr(one), Value::Inr(other)) => Some(Value::Inr(common(one, other).into())),

@@ -20,6 +20,23 @@ mod ping {
     );
 }
 
+mod tally {
+    evc_macros::event_class!(
+        r#"
+        specification tally
+        parameter server : Loc
+        type Total = {sum : Int; count : Int}
+        input add : {client : Loc; amounts : Int List}
+        output total : Total
+        process Tally = \slf. {sum := 0; count := 0}
+          on add slf m s =
+            let s = {s with count := s.count + 1}
+            in (s, {total'send m.client {s with sum := n} | n in m.amounts, n > 0}) ;;
+        main Tally @ {server}
+        "#
+    );
+}
+
 fn sends<P: Process, S: Schema<Msg = P::Msg>>(
     schema: &S,
     effects: &Effects<P::Msg>,
@@ -38,6 +55,17 @@ fn a_text_runs() {
     server.step(ping::Msg::Ping(Loc::new("c")), &mut effects).unwrap();
     assert_eq!(sends::<ping::Node, _>(&ping::Messages::new(), &effects), ["c pong 7"]);
     assert_eq!(ping::Params::NAMES, ["server", "greeting"]);
+}
+
+#[test]
+fn records_are_structs() {
+    let at = Loc::new("server");
+    let mut server = tally::at(&Fixed::new(tally::Params { server: at }), at).unwrap().unwrap();
+    let mut effects = Effects::new();
+    let body = tally::Add { client: Loc::new("c"), amounts: [0, 4].into_iter().collect() };
+    server.step(tally::Msg::Add(body), &mut effects).unwrap();
+    let sent = sends::<tally::Node, _>(&tally::Messages::new(), &effects);
+    assert_eq!(sent, ["c total {sum := 4; count := 1}"]);
 }
 
 #[test]

@@ -315,13 +315,15 @@ fn mixed(value: &Value, other: &Value, at: Loc, rng: &mut Rng) -> Value {
             let content = mixed(value.content(), other.content(), at, rng);
             Value::Signed(Signed::new(at, content))
         }
-        (Value::Tuple(parts), Value::Tuple(others)) if !parts.is_empty() => {
+        _ if let (Some(parts @ [_, ..]), Some(others)) =
+            (value.components(), other.components()) =>
+        {
             let place = rng.below(parts.len() as u64) as usize;
             let mut parts = parts.to_vec();
             if let (Some(part), Some(other)) = (parts.get_mut(place), others.get(place)) {
                 *part = mixed(part, other, at, rng);
             }
-            Value::tuple(parts)
+            Value::product(value.fields().as_ref(), parts)
         }
         (Value::List(all), Value::List(others)) => Value::list(exchanged(all, others, at, rng)),
         (Value::Bag(all), Value::Bag(others)) => Value::bag(exchanged(all, others, at, rng)),

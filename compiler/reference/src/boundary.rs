@@ -67,6 +67,11 @@ pub(crate) fn enter(reference: &Reference, value: &Value, ty: TyId) -> Option<Me
             });
             Meaning::tuple(parts)
         }
+        (Con::Record(fields), types, Value::Record(record)) => {
+            let values = record.in_order(fields)?.into_iter().zip(types);
+            let values = values.map(|(value, ty)| enter(reference, value, *ty));
+            Meaning::Record(reference.fields(ty), values.collect::<Option<_>>()?)
+        }
         (Con::Msg, _, Value::Msg(msg)) => {
             // Parameters come before headers, which may depend on them.
             if !reference.headers().is_empty() {
@@ -155,6 +160,7 @@ fn enter_any(value: &Value) -> Meaning {
     let all = |values: &[Value]| values.iter().map(enter_any).collect::<Vec<_>>();
     match value {
         Value::Tuple(values) => Meaning::tuple(all(values)),
+        Value::Record(record) => Meaning::Record(record.fields(), all(record.values()).into()),
         Value::List(values) => Meaning::list(all(values)),
         Value::Bag(values) => Meaning::Bag(all(values).into()),
         Value::Inl(value) => Meaning::Inl(enter_any(value).into()),
@@ -211,6 +217,10 @@ impl Reference {
                 values.push(self.leave(&Meaning::rest(rest), *last, span)?);
                 Value::tuple(values)
             }
+            (Con::Record(_), types, Meaning::Record(fields, parts)) => {
+                let values = parts.iter().zip(types).map(|(part, ty)| self.leave(part, *ty, span));
+                fields.with(values.collect::<Option<Vec<_>>>()?)
+            }
             (Con::Named(id, _), args, meaning) => {
                 self.leave_declared(&self.program.hir[*id].kind, args, meaning, span)?
             }
@@ -254,6 +264,7 @@ impl Reference {
         Some(match meaning {
             Meaning::Atom(value) => value.clone(),
             Meaning::Tuple(parts) => Value::tuple(all(parts)?),
+            Meaning::Record(fields, parts) => fields.with(all(parts)?),
             Meaning::List(list) => Value::list(all(list.elements())?),
             Meaning::Bag(parts) => Value::bag(all(parts)?),
             Meaning::Inl(part) => Value::Inl(self.leave_any(part)?.into()),

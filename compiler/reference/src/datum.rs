@@ -9,6 +9,7 @@ use std::sync::{Arc, PoisonError};
 use evc_base::Span;
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Expr, LocalId};
+use evc_runtime::record::Fields;
 use evc_runtime::value::Msg;
 use evc_runtime::{Fault, Loc, Value};
 
@@ -85,6 +86,22 @@ impl Datum {
     pub fn tuple(parts: impl IntoIterator<Item = Self>) -> Self {
         let parts = parts.into_iter().map(|part| part.meaning).collect();
         Self::new(Meaning::tuple(parts)).expect("the parts can be compared")
+    }
+
+    /// A record with these values.
+    pub fn record(fields: Fields, values: impl IntoIterator<Item = Self>) -> Self {
+        let values = values.into_iter().map(|value| value.meaning).collect();
+        Self::new(Meaning::Record(fields, values)).expect("the values can be compared")
+    }
+
+    /// The values of the fields of a record, or the elements of a list.
+    pub fn parts(&self) -> Option<Vec<Self>> {
+        let parts = match &self.meaning {
+            Meaning::Record(_, values) => values,
+            Meaning::List(list) => list.elements(),
+            _ => return None,
+        };
+        parts.iter().cloned().map(Self::new).collect()
     }
 
     /// The left or right injection of it.

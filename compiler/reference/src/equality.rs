@@ -36,6 +36,14 @@ impl Reference {
                 }
                 Ok(these.len() == those.len())
             }
+            (Con::Record(_), types, Meaning::Record(_, these), Meaning::Record(_, those)) => {
+                for ((a, b), ty) in these.iter().zip(those.iter()).zip(types) {
+                    if !self.equal(*ty, a, b, span)? {
+                        return Ok(false);
+                    }
+                }
+                Ok(true)
+            }
             (Con::List, [element], Meaning::List(these), Meaning::List(those)) => {
                 self.all_equal(*element, these.elements(), those.elements(), span)
             }
@@ -150,6 +158,7 @@ pub(crate) fn structure(meaning: &Meaning) -> Option<Value> {
         Meaning::Atom(value) => value.clone(),
         Meaning::Event(at, _) => Value::Int(*at as i64),
         Meaning::Tuple(parts) => Value::tuple(all(parts)?),
+        Meaning::Record(fields, parts) => fields.with(all(parts)?),
         Meaning::List(list) => Value::list(all(list.elements())?),
         Meaning::Bag(parts) => {
             let mut parts = all(parts)?;

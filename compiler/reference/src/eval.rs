@@ -39,6 +39,11 @@ impl Reference {
     fn eval_form(&self, expr: &Expr, env: &Env) -> Evaluated {
         match &expr.kind {
             ExprKind::Tuple(parts) => self.each(parts, env).map(Meaning::tuple),
+            ExprKind::Record(parts) => self.record(expr, parts, env),
+            ExprKind::Update(record, fields) => self.updated(record, fields, env),
+            ExprKind::Access(record, field) => self.access(record, field, env),
+            ExprKind::Elements(collection) => self.generated(expr, collection, env),
+            ExprKind::Member(value, list) => self.is_member(value, list, env).map(Meaning::bool),
             ExprKind::List(parts) => self.each(parts, env).map(Meaning::list),
             ExprKind::Bag(parts) => Ok(Meaning::Bag(self.each(parts, env)?.into())),
             ExprKind::ToBag(list) => self.to_bag(list, env),
@@ -246,7 +251,7 @@ impl Reference {
         self.eval(expr, env)?.as_bool().ok_or_else(|| self.ill_typed(expr.span))
     }
 
-    fn each(&self, exprs: &[Expr], env: &Env) -> Result<Vec<Meaning>, Fault> {
+    pub(crate) fn each(&self, exprs: &[Expr], env: &Env) -> Result<Vec<Meaning>, Fault> {
         exprs.iter().map(|expr| self.eval(expr, env)).collect()
     }
 

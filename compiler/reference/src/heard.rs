@@ -123,7 +123,9 @@ impl Heard {
             Meaning::Closure(closure) if self.is_new(&*closure.code, &closure.env) => {
                 self.expr(hir, &closure.code, &closure.env);
             }
-            Meaning::Tuple(parts) => parts.iter().for_each(|part| self.meaning(hir, part)),
+            Meaning::Tuple(parts) | Meaning::Record(_, parts) => {
+                parts.iter().for_each(|part| self.meaning(hir, part));
+            }
             _ => {}
         }
     }

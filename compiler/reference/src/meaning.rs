@@ -6,6 +6,7 @@ use std::sync::Arc;
 use evc_base::Span;
 use evc_hir::ty::TyId;
 use evc_hir::{Builtin, Component, DataFunction, Expr, LocalId, MessageId};
+use evc_runtime::record::Fields;
 use evc_runtime::value::Msg;
 use evc_runtime::{Fault, Function, Header, Loc, Tok, Value};
 
@@ -23,6 +24,8 @@ pub(crate) enum Meaning {
     Atom(Value),
     /// A tuple of two components or more, the last of which is no tuple.
     Tuple(Bag),
+    /// A record with the values of its fields.
+    Record(Fields, Bag),
     /// A list.
     List(List),
     /// A bag, in the order its elements were produced.

@@ -55,6 +55,12 @@ impl Reference {
             (PatKind::Tuple(pats), Meaning::Tuple(parts)) => {
                 return self.components(pat, pats, parts, env);
             }
+            (PatKind::Record(fields), Meaning::Record(_, values)) => {
+                return fields.iter().try_fold(Some(env), |env, (field, own)| {
+                    let value = self.program.hir.field(pat.ty, field, values);
+                    env.map_or(Ok(None), |env| self.matches(own, value, env))
+                });
+            }
             _ => return Err(self.ill_typed(pat.span)),
         };
         Ok(matches.then_some(env))

@@ -32,6 +32,8 @@ pub enum Head {
     Unit,
     /// A pair; a longer tuple is a pair whose second component is one.
     Pair,
+    /// A record with those of its fields that some pattern of the `case` names.
+    Record(Vec<SmolStr>),
     /// An integer.
     Int(i64),
     /// `true` or `false`
@@ -57,6 +59,7 @@ impl Head {
     fn arity(&self) -> usize {
         match self {
             Self::Pair | Self::Cons => 2,
+            Self::Record(fields) => fields.len(),
             Self::Inl | Self::Inr | Self::Data(..) => 1,
             Self::Unit | Self::Int(_) | Self::Bool(_) | Self::Str(_) | Self::Tok(_) | Self::Nil => {
                 0
@@ -67,7 +70,7 @@ impl Head {
     /// All constructors of the same type; `None` if there are too many to list.
     fn family(&self, hir: &Hir) -> Option<Vec<Self>> {
         match self {
-            Self::Unit | Self::Pair => Some(vec![self.clone()]),
+            Self::Unit | Self::Pair | Self::Record(_) => Some(vec![self.clone()]),
             Self::Bool(_) => Some(vec![Self::Bool(true), Self::Bool(false)]),
             Self::Inl | Self::Inr => Some(vec![Self::Inl, Self::Inr]),
             Self::Nil | Self::Cons => Some(vec![Self::Nil, Self::Cons]),
@@ -92,13 +95,31 @@ pub enum Pattern {
 }
 
 impl Pattern {
-    /// What a pattern matches.
-    pub fn of(pat: &Pat) -> Self {
-        let of = |head, parts: &[&Pat]| Self::Of(head, parts.iter().map(|p| Self::of(p)).collect());
+    /// What the patterns of a `case` match.
+    pub fn all(pats: &[&Pat]) -> Vec<Self> {
+        let mut fields = BTreeSet::new();
+        pats.iter().for_each(|pat| named_fields(pat, &mut fields));
+        let fields: Vec<SmolStr> = fields.into_iter().collect();
+        pats.iter().map(|pat| Self::of(pat, &fields)).collect()
+    }
+
+    /// What a pattern matches. The type of a record need not be known yet, so all records count as
+    /// having all the `fields`.
+    fn of(pat: &Pat, fields: &[SmolStr]) -> Self {
+        let of = |head, parts: &[&Pat]| {
+            Self::Of(head, parts.iter().map(|part| Self::of(part, fields)).collect())
+        };
         match &pat.kind {
             PatKind::Wild | PatKind::Var(_) => Self::Any,
             PatKind::Unit => of(Head::Unit, &[]),
-            PatKind::Tuple(parts) => Self::tuple(parts),
+            PatKind::Tuple(parts) => Self::tuple(parts, fields),
+            PatKind::Record(own) => {
+                let parts = fields.iter().map(|field| {
+                    let part = own.iter().find(|(name, _)| name == field);
+                    part.map_or(Self::Any, |(_, part)| Self::of(part, fields))
+                });
+                Self::Of(Head::Record(fields.to_vec()), parts.collect())
+            }
             PatKind::Int(value) => of(Head::Int(*value), &[]),
             PatKind::Bool(value) => of(Head::Bool(*value), &[]),
             PatKind::Str(text) => of(Head::Str(text.clone()), &[]),
@@ -112,10 +133,28 @@ impl Pattern {
     }
 
     /// Tuples are pairs nested to the right, so that those of different lengths can meet.
-    fn tuple(parts: &[Pat]) -> Self {
-        let mut rest = parts.iter().rev().map(Self::of);
+    fn tuple(parts: &[Pat], fields: &[SmolStr]) -> Self {
+        let mut rest = parts.iter().rev().map(|part| Self::of(part, fields));
         let last = rest.next().unwrap_or(Self::Any);
         rest.fold(last, |tail, head| Self::Of(Head::Pair, vec![head, tail]))
+    }
+}
+
+/// Adds the fields that a pattern names.
+fn named_fields(pat: &Pat, found: &mut BTreeSet<SmolStr>) {
+    match &pat.kind {
+        PatKind::Record(fields) => {
+            for (name, part) in fields {
+                found.insert(name.clone());
+                named_fields(part, found);
+            }
+        }
+        PatKind::Tuple(parts) => parts.iter().for_each(|part| named_fields(part, found)),
+        PatKind::Inl(part) | PatKind::Inr(part) | PatKind::Constructor(_, _, part) => {
+            named_fields(part, found);
+        }
+        PatKind::Cons(head, tail) => [head, tail].iter().for_each(|part| named_fields(part, found)),
+        _ => {}
     }
 }
 
@@ -301,6 +340,7 @@ fn text(hir: &Hir, pattern: &Pattern, at: Precedence) -> String {
         Head::Tok(text) => (format!("`{text}`"), Precedence::Argument),
         Head::Nil => ("[]".to_owned(), Precedence::Argument),
         Head::Pair => (tuple(hir, pattern), Precedence::Argument),
+        Head::Record(fields) => (record(hir, fields, parts), Precedence::Argument),
         Head::Cons => {
             let (head, tail) = (part(0, Precedence::Operand), part(1, Precedence::List));
             (format!("{head} . {tail}"), Precedence::List)
@@ -329,4 +369,12 @@ fn tuple(hir: &Hir, pattern: &Pattern) -> String {
     }
     parts.push(text(hir, rest, Precedence::List));
     format!("({})", parts.join(", "))
+}
+
+/// A record with the fields that matter.
+fn record(hir: &Hir, fields: &[SmolStr], parts: &[Pattern]) -> String {
+    let texts = fields.iter().zip(parts).map(|(field, part)| (field, show(hir, part)));
+    let texts = texts.filter(|(_, text)| text != "_");
+    let texts: Vec<String> = texts.map(|(field, text)| format!("{field} := {text}")).collect();
+    if texts.is_empty() { "_".to_owned() } else { format!("{{{}}}", texts.join("; ")) }
 }

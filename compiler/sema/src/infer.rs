@@ -7,11 +7,13 @@
 mod action;
 mod argument;
 mod arms;
+mod build;
 mod carry;
 mod case;
 mod check;
 mod class;
 mod coerce;
+mod comprehension;
 mod continuation;
 mod data;
 mod decl;
@@ -24,12 +26,17 @@ mod library;
 mod logic;
 mod maps;
 mod message;
+mod misread;
+mod option;
 mod outer;
 mod overload;
+mod pairs;
 mod parameter;
 mod pat;
+mod process;
 mod property;
 mod reason;
+mod record;
 mod recursion;
 mod refinement;
 mod row;
@@ -39,6 +46,7 @@ mod types;
 mod unit;
 mod uses;
 mod variables;
+mod waiting;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -127,6 +135,8 @@ struct Infer {
     equality: Equality,
     /// The overloaded constants.
     overloads: Overloads,
+    /// The uses in the current top-level declaration that wait for a type.
+    waiting: Vec<waiting::Waiting>,
     /// Whether the current text belongs to the library.
     in_library: bool,
     /// Whether the current top-level declaration uses an unknown operator: its expressions are then

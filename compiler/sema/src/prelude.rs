@@ -49,8 +49,14 @@ pub const MAKE_DECIDER: &str = "mk-deq";
 /// Converts a list of keys and values to a map, for long map literals.
 pub const MAKE_MAP: &str = "map-of";
 
+/// The loop of the comprehensions of lists and bags.
+pub const FLAT_MAP: &str = "flat-map";
+
+/// The loop of other comprehensions, and of quantifiers.
+pub const FOLD: &str = "list_accum";
+
 /// Library definitions that programs use implicitly.
-pub const USED_BY_THE_LANGUAGE: &[&str] = &[MAKE_DECIDER, MAKE_MAP];
+pub const USED_BY_THE_LANGUAGE: &[&str] = &[MAKE_DECIDER, MAKE_MAP, FLAT_MAP, FOLD];
 
 /// Brings the predefined names into scope.
 pub fn populate(scope: &mut Scope) {

@@ -34,6 +34,8 @@ pub fn check(program: &ast::Program, hir: &Hir) -> Vec<Diagnostic> {
     found.extend(delays::check(hir));
     found.extend(valueless::check(hir).into_iter().map(Diagnostic::as_warning));
     found.sort_by_key(|finding| finding.primary.span);
+    // The classes of a process share its handlers.
+    found.dedup();
     found
 }
 

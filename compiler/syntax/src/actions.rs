@@ -6,6 +6,9 @@
 
 #![expect(clippy::boxed_local, reason = "the parser moves boxes, whatever an action does with one")]
 
+mod clauses;
+mod records;
+
 use evc_base::{Diagnostic, FileId, Span, codes};
 use smol_str::SmolStr;
 
@@ -278,6 +281,29 @@ impl Builder {
         ItemKind::ClassRec(binding)
     }
 
+    pub(crate) fn process(
+        &mut self,
+        name: Name,
+        args: Vec<Pattern>,
+        init: Box<Expr>,
+        handlers: Vec<Handler>,
+    ) -> Box<ItemKind> {
+        args.iter().for_each(|arg| self.irrefutable(arg));
+        Box::new(ItemKind::Process(Process { name, args, init: *init, handlers }))
+    }
+
+    pub(crate) fn handler(
+        &mut self,
+        l: u32,
+        class: Box<Expr>,
+        args: Vec<Pattern>,
+        body: Box<Expr>,
+        r: u32,
+    ) -> Box<Handler> {
+        args.iter().for_each(|arg| self.irrefutable(arg));
+        Box::new(Handler { class: *class, args, body: *body, span: self.span(l, r) })
+    }
+
     pub(crate) fn property(
         &mut self,
         kind: PropertyKind,
@@ -352,6 +378,9 @@ impl Builder {
             PatternKind::Tuple(parts) => {
                 return parts.iter().for_each(|part| self.always_matches(part));
             }
+            PatternKind::Record(fields) => {
+                return fields.iter().for_each(|field| self.always_matches(&field.value));
+            }
             PatternKind::Ascribe(inner, _) => return self.always_matches(inner),
             PatternKind::Lit(_) => "a literal",
             PatternKind::List(_) => "a list",
@@ -360,15 +389,15 @@ impl Builder {
         };
         let message = format!("{what} cannot be matched here");
         let error = Diagnostic::error(codes::ILLEGAL_PATTERN, pattern.span, message)
-            .expected("a variable, `_`, `()` or a tuple of these", what)
+            .expected("a variable, `_`, `()`, or a tuple or record of these", what)
             .help("bind a variable and take it apart with `case`");
         self.diagnostics.push(error);
     }
 
     fn distinct(&mut self, pattern: &Pattern, names: &mut Vec<Name>) {
         match &pattern.kind {
-            // These names are never variables.
-            PatternKind::Var(name) if matches!(&*name.text, "true" | "false" | "nil") => {}
+            // These names are constructors; `none` is one where it is imported.
+            PatternKind::Var(name) if matches!(&*name.text, "true" | "false" | "nil" | "none") => {}
             PatternKind::Var(name) => {
                 let first = names.iter().find(|earlier| earlier.text == name.text);
                 if let Some(first) = first {
@@ -388,6 +417,11 @@ impl Builder {
                     self.distinct(part, names);
                 }
             }
+            PatternKind::Record(fields) => {
+                for field in fields {
+                    self.distinct(&field.value, names);
+                }
+            }
             PatternKind::Cons(head, tail) => {
                 self.distinct(head, names);
                 self.distinct(tail, names);
@@ -405,7 +439,8 @@ impl Builder {
     /// `{e}` in the place of a type. It is parsed only for the sake of a clear message.
     pub(crate) fn brace_type(&mut self, l: u32, r: u32) -> Box<Type> {
         let span = self.span(l, r);
-        self.syntax(span, "an expression in braces is not a type", "write `{x : T | P}`");
+        let help = "write `{f : T; g : U}` for a record, or `{x : T | P}` for a subset";
+        self.syntax(span, "an expression in braces is not a type", help);
         let name = Name { text: SmolStr::new_static("Top"), span };
         Box::new(Type { kind: TypeKind::Constructor(name, Vec::new()), span })
     }
@@ -505,15 +540,15 @@ impl Builder {
 
     /// `State` and `Memory`: an initial value, followed by transitions and their classes.
     pub(crate) fn state(&mut self, l: u32, kind: StateKind, args: Vec<Expr>, r: u32) -> Box<Expr> {
-        let (word, counts, max) = match kind {
-            StateKind::State => ("State", "3, 5, 7, 9 or 11", 11),
-            StateKind::Memory => ("Memory", "3, 5, 7 or 9", 9),
+        let word = match kind {
+            StateKind::State => "State",
+            StateKind::Memory => "Memory",
         };
         let given = args.len();
-        if given < 3 || given.is_multiple_of(2) || given > max {
+        if given < 3 || given.is_multiple_of(2) {
             let message = format!("`{word}` cannot take {given} arguments");
             let error = Diagnostic::error(codes::SYNTAX, self.span(l, r), message)
-                .expected(format!("{counts} arguments"), given.to_string())
+                .expected("3, 5, 7 or more arguments: an odd number", given.to_string())
                 .help(format!("write `{word} (initial, transition, class, …)`"));
             self.diagnostics.push(error);
             return self.expr(l, ExprKind::Error, r);

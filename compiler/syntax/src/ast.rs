@@ -186,6 +186,8 @@ pub enum ItemKind {
     },
     /// `classrec F p = X || Y >>= F`
     ClassRec(Binding),
+    /// `process P p = i on X q = e on …`
+    Process(Process),
     /// `enable a after t from X`
     Enable {
         /// The action.
@@ -288,6 +290,41 @@ pub struct Binding {
     pub span: Span,
 }
 
+/// A state with a handler for each kind of message (`processes.md` of the manual).
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Process {
+    /// Its name.
+    pub name: Name,
+    /// The curried arguments.
+    pub args: Vec<Pattern>,
+    /// The initial state, a function of the location.
+    pub init: Expr,
+    /// One handler or more.
+    pub handlers: Vec<Handler>,
+}
+
+/// `on X slf m s = e` in a process.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Handler {
+    /// The name of a message, or a class.
+    pub class: Expr,
+    /// The curried arguments.
+    pub args: Vec<Pattern>,
+    /// The body.
+    pub body: Expr,
+    /// From `on` to the end of the body.
+    pub span: Span,
+}
+
+/// A field of a record with its type, pattern or value.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Field<T> {
+    /// Its name.
+    pub name: Name,
+    /// What follows `:` or `:=`. The short form `g` has the variable `g` at the place of the name.
+    pub value: T,
+}
+
 /// A property declaration (`properties.md` of the manual).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Property {
@@ -360,6 +397,8 @@ pub enum PatternKind {
     Unit,
     /// `(p, q, r)`
     Tuple(Vec<Pattern>),
+    /// `{f := p; g}`: a record with at least these fields.
+    Record(Vec<Field<Pattern>>),
     /// `[p; q]`, in `case` only.
     List(Vec<Pattern>),
     /// `p . q`, in `case` only.
@@ -396,6 +435,8 @@ pub enum TypeKind {
     Constructor(Name, Vec<Type>),
     /// `A * B * C`, two components or more
     Product(Vec<Type>),
+    /// `{f : A; g : B}`
+    Record(Vec<Field<Type>>),
     /// `A + B`
     Sum(Box<Type>, Box<Type>),
     /// `A -> B`
@@ -511,6 +552,28 @@ pub enum ClassForm {
     Skip,
 }
 
+/// A clause of a comprehension or of a quantifier over a collection.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Clause {
+    /// `p in xs`
+    Generator(Pattern, Expr),
+    /// A `Bool`.
+    Condition(Expr),
+}
+
+/// What a comprehension collects.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Collected {
+    /// `[e | …]`
+    List(Expr),
+    /// `{e | …}`
+    Bag(Expr),
+    /// `{| e | … |}`
+    Set(Expr),
+    /// `{k -> e | …}`
+    Map(Expr, Expr),
+}
+
 /// The forms of expression (`expressions.md` of the manual).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ExprKind {
@@ -534,6 +597,16 @@ pub enum ExprKind {
     Map(Vec<(Expr, Expr)>),
     /// `{| a; b |}`
     Set(Vec<Expr>),
+    /// `{f := a; g}`
+    Record(Vec<Field<Expr>>),
+    /// `{r with f := a; g}`
+    Update(Box<Expr>, Vec<Field<Expr>>),
+    /// `r.f`
+    Access(Box<Expr>, Name),
+    /// `{e | x in xs, c}` and the same for other collections.
+    Comprehension(Box<Collected>, Vec<Clause>),
+    /// `forall x in xs, c : e`: a bounded quantifier.
+    Bounded(Quantifier, Vec<Clause>, Box<Expr>),
     /// `~ e`
     Negate(Box<Expr>),
     /// `f x`

@@ -1,6 +1,6 @@
 //! Words that are reserved only where a declaration begins: `action`, `fair`, `enable`, `refines`,
-//! `carry` and `convergence`; and `after`, `from` and `by` inside such a declaration. Everywhere
-//! else they are names, so a text that uses them as names keeps its meaning.
+//! `carry`, `convergence` and `process`; and `after`, `from` and `by` inside such a declaration.
+//! Everywhere else they are names, so a text that uses them as names keeps its meaning.
 //!
 //! A declaration without `;;` ends where the next one begins. Names can follow a type in it,
 //! because types are applied to their arguments from the right, as in `input m : T Set`. There, a
@@ -12,6 +12,9 @@ use crate::token::Token;
 
 /// How far behind `carry` its `from` is looked for.
 const CARRIED_TOKENS_MAX: usize = 32;
+
+/// How far behind `process` its `=` is looked for.
+const HEAD_TOKENS_MAX: usize = 200;
 
 /// Replaces the names that are reserved words where they stand.
 pub(crate) fn reserve(text: &str, tokens: &mut [Spanned<'_>]) {
@@ -56,6 +59,7 @@ fn word(name: &str) -> Option<Token<'static>> {
         "refines" => Token::Refines,
         "carry" => Token::Carry,
         "convergence" => Token::Convergence,
+        "process" => Token::Process,
         _ => return None,
     })
 }
@@ -225,6 +229,7 @@ impl<'s> Scan<'s> {
                 | Token::Refines
                 | Token::Carry
                 | Token::Convergence
+                | Token::Process
         );
         let is_end = token == Token::Semicolon && self.previous == Token::Semicolon;
         if is_end || is_reserved || matches!(token, Token::Doc(_)) {
@@ -347,8 +352,26 @@ fn declares(tokens: &[Spanned<'_>], at: usize) -> bool {
             is_named(1) && operands.any(|token| token == Token::Ident("from"))
         }
         Some(Token::Ident("convergence")) => is_named(1) && next(2) == Some(Token::On),
+        Some(Token::Ident("process")) => is_named(1) && is_before_equal(tokens, at + 1),
         _ => false,
     }
+}
+
+/// Whether only names and brackets lie between `at` and the next `=`, as in the head of a
+/// definition.
+fn is_before_equal(tokens: &[Spanned<'_>], at: usize) -> bool {
+    let mut depth = 0_usize;
+    for (_, token, _) in tokens.iter().skip(at).take(HEAD_TOKENS_MAX) {
+        match token {
+            Token::OpenParen | Token::OpenBrace => depth += 1,
+            Token::CloseParen | Token::CloseBrace if depth > 0 => depth -= 1,
+            Token::Equal if depth == 0 => return true,
+            Token::Underscore | Token::Comment => {}
+            _ if depth > 0 || is_name(token) => {}
+            _ => return false,
+        }
+    }
+    false
 }
 
 /// The words that are nowhere a name in a text: each begins a line and is followed by the rest of a

@@ -173,15 +173,11 @@ fn item_kind(kind: &ItemKind) -> Node {
             list("variable", names.iter().map(leaf).chain([ty(t)]))
         }
         ItemKind::Message { direction, fair, name, header, ty: t } => {
-            let word = match direction {
-                Direction::Action if *fair => "fair-action",
-                Direction::Action => "action",
-                Direction::Input => "input",
-                Direction::Internal => "internal",
-                Direction::Output => "output",
-            };
             let header = header.iter().map(expr);
-            list(word, std::iter::once(leaf(name)).chain(header).chain([ty(t)]))
+            list(
+                message_word(*direction, *fair),
+                std::iter::once(leaf(name)).chain(header).chain([ty(t)]),
+            )
         }
         ItemKind::Import(list_of) => list("import", names(list_of)),
         ItemKind::ImportType(list_of) => list("import-type", names(list_of)),
@@ -209,8 +205,56 @@ fn item_kind(kind: &ItemKind) -> Node {
             let bindings = bindings.iter().map(|b| binding("let", b, []));
             list("abstype", [leaf(name), ty(t)].into_iter().chain(bindings))
         }
+        ItemKind::Process(p) => process(p),
         ItemKind::Property(p) => property(p),
         ItemKind::Error => list("error", []),
+    }
+}
+
+fn message_word(direction: Direction, is_fair: bool) -> &'static str {
+    match direction {
+        Direction::Action if is_fair => "fair-action",
+        Direction::Action => "action",
+        Direction::Input => "input",
+        Direction::Internal => "internal",
+        Direction::Output => "output",
+    }
+}
+
+fn process(p: &Process) -> Node {
+    let handlers = p.handlers.iter().map(|handler| {
+        let args = handler.args.iter().map(pattern);
+        list("on", [expr(&handler.class)].into_iter().chain(args).chain([expr(&handler.body)]))
+    });
+    let head = [leaf(&p.name)].into_iter().chain(p.args.iter().map(pattern));
+    list("process", head.chain([expr(&p.init)]).chain(handlers))
+}
+
+fn fields<T>(fields: &[Field<T>], value: fn(&T) -> Node) -> impl Iterator<Item = Node> {
+    fields.iter().map(move |field| list(field.name.text.as_str(), [value(&field.value)]))
+}
+
+fn clause(clause: &Clause) -> Node {
+    match clause {
+        Clause::Generator(p, source) => list("in", [pattern(p), expr(source)]),
+        Clause::Condition(condition) => expr(condition),
+    }
+}
+
+fn comprehension(collected: &Collected, clauses: &[Clause]) -> Node {
+    let (word, element) = match collected {
+        Collected::List(e) => ("list-of", expr(e)),
+        Collected::Bag(e) => ("bag-of", expr(e)),
+        Collected::Set(e) => ("set-of", expr(e)),
+        Collected::Map(key, value) => ("map-of", list("->", [expr(key), expr(value)])),
+    };
+    list(word, [element].into_iter().chain(clauses.iter().map(clause)))
+}
+
+fn quantifier(quantifier: Quantifier) -> &'static str {
+    match quantifier {
+        Quantifier::Forall => "forall",
+        Quantifier::Exists => "exists",
     }
 }
 
@@ -298,6 +342,7 @@ fn pattern(p: &Pattern) -> Node {
         PatternKind::Unit => Node::Leaf("()".into()),
         PatternKind::Tuple(parts) => list("tuple", parts.iter().map(pattern)),
         PatternKind::List(parts) => list("list", parts.iter().map(pattern)),
+        PatternKind::Record(own) => list("record", fields(own, pattern)),
         PatternKind::Cons(a, b) => list(".", [pattern(a), pattern(b)]),
         PatternKind::Constructor(name, inner) => list(name.text.as_str(), [pattern(inner)]),
         PatternKind::Ascribe(inner, t) => list(":", [pattern(inner), ty(t)]),
@@ -310,6 +355,7 @@ fn ty(t: &Type) -> Node {
         TypeKind::Constructor(name, args) if args.is_empty() => leaf(name),
         TypeKind::Constructor(name, args) => list(name.text.as_str(), args.iter().map(ty)),
         TypeKind::Product(parts) => list("*", parts.iter().map(ty)),
+        TypeKind::Record(own) => list("record", fields(own, ty)),
         TypeKind::Sum(a, b) => list("+", [ty(a), ty(b)]),
         TypeKind::Arrow(a, b) => list("->", [ty(a), ty(b)]),
         TypeKind::DependentArrow(name, a, b) => list("->", [leaf(name), ty(a), ty(b)]),
@@ -354,26 +400,21 @@ fn expr(e: &Expr) -> Node {
             list("row", [expr(first)].into_iter().chain(rest))
         }
         ExprKind::Connective(c, a, b) => list(connective(*c), [expr(a), expr(b)]),
-        ExprKind::Quantified { quantifier, names, ty: t, body } => {
-            let word = match quantifier {
-                Quantifier::Forall => "forall",
-                Quantifier::Exists => "exists",
-            };
-            list(word, names.iter().map(leaf).chain([ty(t), expr(body)]))
+        ExprKind::Quantified { quantifier: q, names, ty: t, body } => {
+            list(quantifier(*q), names.iter().map(leaf).chain([ty(t), expr(body)]))
         }
+        ExprKind::Bounded(q, clauses, body) => {
+            list(quantifier(*q), clauses.iter().map(clause).chain([expr(body)]))
+        }
+        ExprKind::Comprehension(collected, clauses) => comprehension(collected, clauses),
+        ExprKind::Record(own) => list("record", fields(own, expr)),
+        ExprKind::Update(e, own) => list("with", [expr(e)].into_iter().chain(fields(own, expr))),
+        ExprKind::Access(e, name) => list("field", [expr(e), leaf(name)]),
         ExprKind::Observes(c, v, e) => list("observes", [expr(c), expr(v), expr(e)]),
         ExprKind::Ascribe(e, t) => list(":", [expr(e), ty(t)]),
         ExprKind::Lambda(p, body) => list("\\", [pattern(p), expr(body)]),
         ExprKind::If(a, b, c) => list("if", [expr(a), expr(b), expr(c)]),
-        ExprKind::Let(kind, b, body) => {
-            let word = match kind {
-                LetKind::Let => "let-in",
-                LetKind::LetRec => "letrec-in",
-                LetKind::Class => "class-in",
-                LetKind::Where => "where",
-            };
-            binding(word, b, [expr(body)])
-        }
+        ExprKind::Let(kind, b, body) => binding(local_word(*kind), b, [expr(body)]),
         ExprKind::Case(e, arms) => {
             let arms = arms.iter().map(|(p, e)| list("of", [pattern(p), expr(e)]));
             list("case", std::iter::once(expr(e)).chain(arms))
@@ -426,6 +467,15 @@ fn connective(connective: Connective) -> &'static str {
         Connective::Disj => "\\/",
         Connective::Implies => "=>",
         Connective::Iff => "<=>",
+    }
+}
+
+fn local_word(kind: LetKind) -> &'static str {
+    match kind {
+        LetKind::Let => "let-in",
+        LetKind::LetRec => "letrec-in",
+        LetKind::Class => "class-in",
+        LetKind::Where => "where",
     }
 }
 

@@ -201,6 +201,7 @@ impl<'d> Grouper<'d> {
                 self.ty(ty);
                 bindings.iter_mut().for_each(|binding| self.binding(binding));
             }
+            ItemKind::Process(process) => self.process(process),
             ItemKind::Property(property) => self.property(property),
             ItemKind::Carry { part, from, by } => {
                 [part, from].into_iter().chain(by).for_each(|expr| self.expr(expr));
@@ -233,6 +234,16 @@ impl<'d> Grouper<'d> {
         for arg in args {
             self.constant_args(&mut arg.args);
             self.ty(&mut arg.ty);
+        }
+    }
+
+    fn process(&mut self, process: &mut Process) {
+        self.patterns(&mut process.args);
+        self.expr(&mut process.init);
+        for handler in &mut process.handlers {
+            self.expr(&mut handler.class);
+            self.patterns(&mut handler.args);
+            self.expr(&mut handler.body);
         }
     }
 
@@ -271,6 +282,9 @@ impl<'d> Grouper<'d> {
         match &mut pattern.kind {
             PatternKind::Wild | PatternKind::Var(_) | PatternKind::Lit(_) | PatternKind::Unit => {}
             PatternKind::Tuple(parts) | PatternKind::List(parts) => self.patterns(parts),
+            PatternKind::Record(fields) => {
+                fields.iter_mut().for_each(|field| self.pattern(&mut field.value));
+            }
             PatternKind::Cons(head, tail) => {
                 self.pattern(head);
                 self.pattern(tail);
@@ -291,6 +305,9 @@ impl<'d> Grouper<'d> {
         match &mut ty.kind {
             TypeKind::Var(_) => {}
             TypeKind::Constructor(_, args) | TypeKind::Product(args) => self.types(args),
+            TypeKind::Record(fields) => {
+                fields.iter_mut().for_each(|field| self.ty(&mut field.value));
+            }
             TypeKind::Sum(a, b) | TypeKind::Arrow(a, b) | TypeKind::DependentArrow(_, a, b) => {
                 self.ty(a);
                 self.ty(b);
@@ -313,8 +330,33 @@ impl<'d> Grouper<'d> {
         }
     }
 
+    fn fields(&mut self, fields: &mut [Field<Expr>]) {
+        fields.iter_mut().for_each(|field| self.expr(&mut field.value));
+    }
+
+    fn clauses(&mut self, clauses: &mut [Clause]) {
+        for clause in clauses {
+            match clause {
+                Clause::Generator(pattern, source) => self.abstraction(pattern, source),
+                Clause::Condition(condition) => self.expr(condition),
+            }
+        }
+    }
+
+    fn comprehension(&mut self, collected: &mut Collected, clauses: &mut [Clause]) {
+        match collected {
+            Collected::List(e) | Collected::Bag(e) | Collected::Set(e) => self.expr(e),
+            Collected::Map(key, value) => [key, value].into_iter().for_each(|e| self.expr(e)),
+        }
+        self.clauses(clauses);
+    }
+
     fn expr(&mut self, expr: &mut Expr) {
         match &mut expr.kind {
+            ExprKind::Name(name) if name.text == "_" => {
+                self.diagnostics.push(wildcard_as_value(name.span));
+                expr.kind = ExprKind::Error;
+            }
             ExprKind::Name(_)
             | ExprKind::Op(_)
             | ExprKind::Lit(_)
@@ -329,7 +371,12 @@ impl<'d> Grouper<'d> {
             | ExprKind::Bag(parts)
             | ExprKind::Set(parts) => self.exprs(parts),
             ExprKind::Map(entries) => self.pairs(entries),
-            ExprKind::Negate(e)
+            ExprKind::Record(fields) => self.fields(fields),
+            ExprKind::Update(record, fields) => self.update(record, fields),
+            ExprKind::Comprehension(collected, clauses) => self.comprehension(collected, clauses),
+            ExprKind::Bounded(_, clauses, body) => self.bounded(clauses, body),
+            ExprKind::Access(e, _)
+            | ExprKind::Negate(e)
             | ExprKind::ToBag(e)
             | ExprKind::ToInt(e)
             | ExprKind::Form(_, e)
@@ -343,29 +390,20 @@ impl<'d> Grouper<'d> {
                 self.expr(b);
             }
             ExprKind::Observes(a, b, c) | ExprKind::If(a, b, c) | ExprKind::Local(a, b, c) => {
-                self.expr(a);
-                self.expr(b);
-                self.expr(c);
+                [a, b, c].into_iter().for_each(|part| self.expr(part));
             }
             ExprKind::Run(elements) => {
                 let mut elements = std::mem::take(elements);
                 self.exprs(&mut elements);
                 expr.kind = self.group(elements).kind;
             }
-            ExprKind::Quantified { ty, body, .. } => {
-                self.ty(ty);
-                self.expr(body);
-            }
-            ExprKind::Ascribe(e, ty) => {
+            ExprKind::Ascribe(e, ty) | ExprKind::Quantified { ty, body: e, .. } => {
                 self.expr(e);
                 self.ty(ty);
             }
             ExprKind::Lambda(pattern, body) => self.abstraction(pattern, body),
             ExprKind::Let(_, binding, body) => self.definition(binding, body),
-            ExprKind::Case(e, arms) => {
-                self.expr(e);
-                arms.iter_mut().for_each(|(pattern, body)| self.abstraction(pattern, body));
-            }
+            ExprKind::Case(value, arms) => self.case(value, arms),
             ExprKind::Compose { function, inputs, prior, .. } => {
                 self.compose(function, inputs, prior.as_mut());
             }
@@ -377,6 +415,29 @@ impl<'d> Grouper<'d> {
                 self.expr(x);
                 self.abstraction(pattern, y);
             }
+        }
+    }
+
+    fn update(&mut self, record: &mut Expr, fields: &mut [Field<Expr>]) {
+        self.expr(record);
+        self.fields(fields);
+    }
+
+    fn bounded(&mut self, clauses: &mut [Clause], body: &mut Expr) {
+        self.clauses(clauses);
+        self.expr(body);
+    }
+
+    fn case(&mut self, value: &mut Expr, arms: &mut [(Pattern, Expr)]) {
+        self.expr(value);
+        for (pattern, body) in arms {
+            if let Some(span) = wildcard_arm(body) {
+                let message = "each arm of a `case` begins with `of`";
+                let error = Diagnostic::error(codes::SYNTAX, span, message);
+                self.diagnostics.push(error.help("write `of` before `_`"));
+                body.kind = ExprKind::Error;
+            }
+            self.abstraction(pattern, body);
         }
     }
 
@@ -499,6 +560,9 @@ impl<'d> Grouper<'d> {
         let error = Diagnostic::error(codes::BAD_FIXITY, name.span, message);
         self.diagnostics.push(match (text.as_str(), side, alone) {
             (_, "right", _) => error.help(format!("write an operand after `{text}`")),
+            (".", ..) => {
+                error.help("write an element before it; for a range, write `from-upto 0 n`")
+            }
             ("-", _, false) => error.help("write `~1` or `~(x)` for a negative number"),
             _ if text.starts_with(|c: char| c.is_ascii_alphabetic()) => error.help(format!(
                 "`{text}` is the name of an operator: choose another name for a variable, or write \
@@ -528,6 +592,19 @@ fn too_long(span: Span) -> Diagnostic {
     let message = format!("this row nests, and is longer than {ROW_MAX} operands");
     Diagnostic::error(codes::NESTED_TOO_DEEPLY, span, message)
         .help("give parts of it names with `let`")
+}
+
+fn wildcard_as_value(span: Span) -> Diagnostic {
+    Diagnostic::error(codes::SYNTAX, span, "`_` is not a value, and no name begins with it")
+        .help("write a name that begins with a letter; in a claim, one that a quantifier binds")
+}
+
+/// The place of the wildcard in `of p => e _ => f`, where the last arm lacks its `of`.
+fn wildcard_arm(body: &Expr) -> Option<Span> {
+    let ExprKind::Connective(Connective::Implies, left, _) = &body.kind else { return None };
+    let ExprKind::Run(operands) = &left.kind else { return None };
+    let last = operands.last()?;
+    matches!(&last.kind, ExprKind::Name(name) if name.text == "_").then_some(last.span)
 }
 
 fn apply(f: Expr, x: Expr) -> Expr {

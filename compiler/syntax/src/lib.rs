@@ -2,11 +2,11 @@
 //!
 //! [`parse`] turns a text into a [`Program`](ast::Program) and diagnostics; it never panics and
 //! never stops at the first error. Reading order: [`ast`] is the result; `token` and `lexer` split
-//! the text (`literal` handles escapes; `contextual` finds words that are not always reserved);
-//! `nesting` limits the height of trees; `grammar.lalrpop` defines the language; `actions`
-//! constructs the tree; [`fixity`] groups infix operators; `parser` calls these and recovers from
-//! errors; `traps` and `expected` word the errors; `dump` prints trees for tests. [`format()`] and
-//! [`print()`] convert a tree to text, [`Fragments`] parts of one.
+//! the text (`literal` handles escapes; `contextual` finds words that are not always reserved,
+//! `reading` the signs of records); `nesting` limits the height of trees; `grammar.lalrpop` defines
+//! the language; `actions` constructs the tree; [`fixity`] groups infix operators; `parser` calls
+//! these and recovers from errors; `traps` and `expected` word the errors; `dump` prints trees for
+//! tests. [`format()`] and [`print()`] convert a tree to text, [`Fragments`] parts of one.
 
 #![allow(
     clippy::large_enum_variant,
@@ -25,6 +25,7 @@ mod nesting;
 mod parser;
 pub mod parts;
 mod printer;
+mod reading;
 #[cfg(test)]
 mod tests;
 mod token;
@@ -33,9 +34,11 @@ mod traps;
 pub use dump::{dump_ast, dump_tokens};
 pub use lexer::tokens;
 pub use parser::{
-    Entry, is_unfinished, parse, parse_entries, parse_expr, parse_expr_within, parse_type,
+    Entry, is_unfinished, parse, parse_entries, parse_expr, parse_expr_within, parse_including,
+    parse_type,
 };
-pub use printer::{Fragments, format, print};
+pub use printer::{Fragments, format, format_including, print};
+pub use reading::{Fields, tight_cons};
 
 #[allow(clippy::all, clippy::unwrap_used, clippy::indexing_slicing, unused, missing_docs)]
 mod grammar {

@@ -18,6 +18,9 @@ pub(crate) const HEIGHT_MAX: usize = 400;
 /// The greatest height that a chain of associative operators adds.
 const ROW_MAX: usize = 64;
 
+/// The height that a clause of a comprehension adds: it stands for a loop around all later ones.
+const CLAUSE_HEIGHT: usize = 6;
+
 /// One open bracket.
 #[derive(Default)]
 struct Frame {
@@ -37,6 +40,8 @@ struct Frame {
     operators: usize,
     /// Whether the current token belongs to a type.
     in_type: bool,
+    /// Whether a comma separates the clauses of a comprehension or quantifier, which nest.
+    in_clauses: bool,
     /// The innermost arm.
     arm: Option<Arm>,
 }
@@ -127,10 +132,12 @@ pub(crate) fn limit(
                 Diagnostic::error(
                     codes::NESTED_TOO_DEEPLY,
                     span,
-                    format!(
-                        "the expression that starts here is nested deeper than {height_max} levels"
-                    ),
+                    "the expression that starts here is nested too deeply",
                 )
+                .note(format!(
+                    "{} pairs of brackets can be nested, and fewer with operators in them",
+                    height_max / 2 - 1
+                ))
                 .help("give parts of it names with `let`"),
             );
             for (at, (_, token, _)) in declaration.iter_mut().enumerate() {
@@ -273,7 +280,16 @@ fn too_high(height_max: usize, tokens: &[Spanned<'_>]) -> Option<usize> {
                 frame.below = frame.below.max(height);
                 frame.operand();
             }
-            Token::Comma | Token::Semicolon | Token::And => frame.separate(),
+            Token::Comma if frame.in_clauses => frame.link(CLAUSE_HEIGHT),
+            Token::Comma | Token::Semicolon | Token::And | Token::On => frame.separate(),
+            Token::Bar if !outer.is_empty() => {
+                frame.in_clauses = true;
+                frame.link(CLAUSE_HEIGHT);
+            }
+            Token::Forall | Token::Exists if !is_typed_quantifier(tokens, at) => {
+                frame.in_clauses = true;
+                frame.link(CLAUSE_HEIGHT);
+            }
             Token::Doc(_) | Token::Comment => {}
             Token::Then | Token::Else | Token::In => frame.link(0),
             Token::Of => frame.enter_arm(),
@@ -287,6 +303,12 @@ fn too_high(height_max: usize, tokens: &[Spanned<'_>]) -> Option<usize> {
     }
     outer.push(frame);
     outer.iter().find(|frame| frame.height() > height_max).map(|frame| frame.opened)
+}
+
+/// Whether the quantifier at `at` ranges over a type, as in `forall x y : T`.
+fn is_typed_quantifier(tokens: &[Spanned<'_>], at: usize) -> bool {
+    let mut rest = tokens.iter().skip(at + 1).map(|token| token.1);
+    rest.find(|token| !matches!(token, Token::Ident(_) | Token::Member(_))) == Some(Token::Colon)
 }
 
 /// Whether a token is an associative operator, whose chains stay flat.
@@ -303,6 +325,7 @@ fn declares_type(token: &Token<'_>) -> bool {
             | Token::Class
             | Token::ClassStar
             | Token::ClassRec
+            | Token::Process
             | Token::Main
             | Token::Invariant
             | Token::Ordering

@@ -19,6 +19,8 @@ use crate::fixity;
 use crate::grammar::StartParser;
 use crate::lexer::{self, Spanned};
 use crate::nesting;
+use crate::parts;
+use crate::reading::{Fields, Names, Reading, settle};
 use crate::token::Token;
 use crate::traps::{self, Failure, Scene};
 pub use entry::{Entry, is_unfinished, parse_entries};
@@ -28,16 +30,25 @@ pub use entry::{Entry, is_unfinished, parse_entries};
 /// The tree contains everything that could be parsed. Other parts are [`ItemKind::Error`] or
 /// [`ExprKind::Error`], and have a diagnostic.
 pub fn parse(file: FileId, text: &str) -> (Program, Vec<Diagnostic>) {
-    let mut session = match Session::open(Kind::Program, file, text, 0) {
-        Ok(session) => session,
-        Err(too_large) => return (Program::empty(), vec![*too_large]),
+    parse_including(&Fields::default(), file, text)
+}
+
+/// Like [`parse`], for a text whose includes declare fields.
+pub fn parse_including(included: &Fields, file: FileId, text: &str) -> (Program, Vec<Diagnostic>) {
+    let parse = |reading: Reading<'_>| {
+        let mut session = match Session::open(Kind::Program, reading, file, text, 0) {
+            Ok(session) => session,
+            Err(too_large) => return (Program::empty(), vec![*too_large]),
+        };
+        session.program();
+        let Builder { parts, mut diagnostics, .. } = session.builder;
+        let mut program = assemble(parts, &mut diagnostics);
+        fixity::group_program(&[], &mut program, &mut diagnostics);
+        sort(&mut diagnostics);
+        (program, diagnostics)
     };
-    session.program();
-    let Builder { parts, mut diagnostics, .. } = session.builder;
-    let mut program = assemble(parts, &mut diagnostics);
-    fixity::group_program(&[], &mut program, &mut diagnostics);
-    sort(&mut diagnostics);
-    (program, diagnostics)
+    let add = |program: &Program, names: &mut Names| program.parts().for_each(|it| names.add(it));
+    settle(text, &Names::before(&[], included), parse, add)
 }
 
 /// Parses a single expression, such as a value in a configuration. Spans are shifted by `offset`,
@@ -55,16 +66,20 @@ pub fn parse_expr_within(
     offset: u32,
 ) -> (Expr, Vec<Diagnostic>) {
     let nothing = |at: u32| Expr { kind: ExprKind::Error, span: Span::new(file, at, at) };
-    let mut session = match Session::within(height_max, Kind::Fragment, file, text, offset) {
-        Ok(session) => session,
-        Err(too_large) => return (nothing(offset), vec![*too_large]),
+    let parse = |reading: Reading<'_>| {
+        let session = Session::within(height_max, Kind::Fragment, reading, file, text, offset);
+        let mut session = match session {
+            Ok(session) => session,
+            Err(too_large) => return (nothing(offset), vec![*too_large]),
+        };
+        session.fragment(Token::StartExpr);
+        let Builder { expr, mut diagnostics, .. } = session.builder;
+        let mut expr = expr.unwrap_or_else(|| nothing(offset));
+        fixity::group_expr(&[], &mut expr, &mut diagnostics);
+        sort(&mut diagnostics);
+        (expr, diagnostics)
     };
-    session.fragment(Token::StartExpr);
-    let Builder { expr, mut diagnostics, .. } = session.builder;
-    let mut expr = expr.unwrap_or_else(|| nothing(offset));
-    fixity::group_expr(&[], &mut expr, &mut diagnostics);
-    sort(&mut diagnostics);
-    (expr, diagnostics)
+    settle(text, &Names::default(), parse, |expr, names| names.add(parts::Part::Expr(expr)))
 }
 
 /// Parses a single type. Spans are shifted by `offset`. An invalid text gives the type `Top` and a
@@ -73,7 +88,8 @@ pub fn parse_type(file: FileId, text: &str, offset: u32) -> (Type, Vec<Diagnosti
     let span = Span::new(file, offset, offset);
     let top = Name { text: "Top".into(), span };
     let nothing = Type { kind: TypeKind::Constructor(top, Vec::new()), span };
-    let mut session = match Session::open(Kind::Fragment, file, text, offset) {
+    let names = Names::default();
+    let mut session = match Session::open(Kind::Fragment, Reading::of(&names), file, text, offset) {
         Ok(session) => session,
         Err(too_large) => return (nothing, vec![*too_large]),
     };
@@ -110,6 +126,8 @@ enum Kind {
 struct Session<'s> {
     text: &'s str,
     tokens: Vec<Spanned<'s>>,
+    /// The offsets of the dots before fields, ascending. Only the grammar tells them from others.
+    field_dots: Vec<u32>,
     builder: Builder,
     /// Whether a declaration after `main` was reported. Further ones are then parsed as usual.
     main_passed: bool,
@@ -118,14 +136,21 @@ struct Session<'s> {
 }
 
 impl<'s> Session<'s> {
-    fn open(kind: Kind, file: FileId, text: &'s str, offset: u32) -> Result<Self, Box<Diagnostic>> {
-        Self::within(nesting::HEIGHT_MAX, kind, file, text, offset)
+    fn open(
+        kind: Kind,
+        reading: Reading<'_>,
+        file: FileId,
+        text: &'s str,
+        offset: u32,
+    ) -> Result<Self, Box<Diagnostic>> {
+        Self::within(nesting::HEIGHT_MAX, kind, reading, file, text, offset)
     }
 
     /// Like [`Self::open`], with another limit on the height of the tree.
     fn within(
         height_max: usize,
         kind: Kind,
+        reading: Reading<'_>,
         file: FileId,
         text: &'s str,
         offset: u32,
@@ -143,10 +168,12 @@ impl<'s> Session<'s> {
         if kind == Kind::Program {
             contextual::reserve(text, &mut tokens);
         }
+        reading.reserve_becomes(&mut tokens);
+        let field_dots = reading.field_dots(text, &tokens);
         nesting::limit(height_max, (file, offset), &mut tokens, &mut diagnostics);
         builder.settled = diagnostics.len();
         builder.diagnostics = diagnostics;
-        Ok(Self { text, tokens, builder, main_passed: false, failed_at: usize::MAX })
+        Ok(Self { text, tokens, field_dots, builder, main_passed: false, failed_at: usize::MAX })
     }
 
     /// Parses a range of tokens, followed by a `;;` if `terminate` holds.
@@ -161,15 +188,29 @@ impl<'s> Session<'s> {
         let first = tokens.first().map_or(0, |token| token.0);
         let last = tokens.last().map_or(0, |token| token.2);
         let semicolons = if terminate { 2 } else { 0 };
+        let mark = |(start, token, end): Spanned<'s>| match token {
+            Token::Dot if self.field_dots.binary_search(&start).is_ok() => {
+                (start, Token::FieldDot, end)
+            }
+            _ => (start, token, end),
+        };
+        // Messages do not distinguish the two dots.
+        let visible = |mut expected: Vec<String>| {
+            expected.retain(|terminal| terminal != "\"FIELD_DOT\"");
+            expected
+        };
         let stream = std::iter::once((first, start, first))
-            .chain(tokens.iter().copied().filter(|token| token.1 != Token::Comment))
+            .chain(tokens.iter().copied().filter(|token| token.1 != Token::Comment).map(mark))
             .chain(std::iter::repeat_n((last, Token::Semicolon, last), semicolons))
             .map(Ok);
         StartParser::new().parse(&mut self.builder, stream).map_err(|error| match error {
             ParseError::UnrecognizedToken { token: (l, _, _), expected } => {
-                Failure { at: self.tokens.partition_point(|token| token.0 < l), expected }
+                let at = self.tokens.partition_point(|token| token.0 < l);
+                Failure { at, expected: visible(expected) }
             }
-            ParseError::UnrecognizedEof { expected, .. } => Failure { at: end, expected },
+            ParseError::UnrecognizedEof { expected, .. } => {
+                Failure { at: end, expected: visible(expected) }
+            }
             ParseError::ExtraToken { .. }
             | ParseError::InvalidToken { .. }
             | ParseError::User { .. } => Failure { at: end, expected: Vec::new() },

@@ -3,8 +3,8 @@
 use evc_base::Span;
 
 use crate::ast::{
-    Binding, ConstantArg, Expr, ExprKind, IncludeArg, Item, ItemKind, Name, Pattern, PatternKind,
-    Program, Property, Type, TypeKind,
+    Binding, Clause, Collected, ConstantArg, Expr, ExprKind, Handler, IncludeArg, Item, ItemKind,
+    Name, Overloads, Pattern, PatternKind, Program, Property, Type, TypeKind,
 };
 
 /// A part of a tree.
@@ -24,6 +24,8 @@ pub enum Part<'t> {
     Expr(&'t Expr),
     /// An arm of a `case`.
     Arm(&'t (Pattern, Expr)),
+    /// A handler of a process.
+    Handler(&'t Handler),
 }
 
 impl Program {
@@ -45,6 +47,7 @@ impl<'t> Part<'t> {
             Self::Type(ty) => ty.span,
             Self::Expr(expr) => expr.span,
             Self::Arm((pattern, body)) => pattern.span.to(body.span),
+            Self::Handler(handler) => handler.span,
         }
     }
 
@@ -66,6 +69,11 @@ impl<'t> Part<'t> {
             Self::Arm((pattern, body)) => {
                 visit(Part::Pattern(pattern));
                 visit(Part::Expr(body));
+            }
+            Self::Handler(handler) => {
+                visit(Part::Expr(&handler.class));
+                handler.args.iter().for_each(|arg| visit(Part::Pattern(arg)));
+                visit(Part::Expr(&handler.body));
             }
         }
     }
@@ -108,17 +116,15 @@ fn in_item<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
             visit(Part::Name(name));
             [key, value].into_iter().for_each(|ty| visit(Part::Type(ty)));
         }
-        ItemKind::Constant { name, args, ty, .. } => {
+        ItemKind::Constant { name, args, ty, overloads } => {
             visit(Part::Name(name));
             args.iter().for_each(|arg| in_argument(arg, visit));
             visit(Part::Type(ty));
+            overloads.iter().for_each(|overloads| in_overloads(overloads, visit));
         }
         ItemKind::Data { name, constructors } => {
             visit(Part::Name(name));
-            for (name, ty) in constructors {
-                visit(Part::Name(name));
-                visit(Part::Type(ty));
-            }
+            in_constructors(constructors, visit);
         }
         ItemKind::Variable { names, ty } => {
             names.iter().for_each(|name| visit(Part::Name(name)));
@@ -144,10 +150,10 @@ fn in_item<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
         | ItemKind::LetRec(binding)
         | ItemKind::Class { binding, .. }
         | ItemKind::ClassRec(binding) => visit(Part::Binding(binding)),
-        ItemKind::Enable { .. } | ItemKind::Refines { .. } => in_action(item, visit),
-        ItemKind::Carry { part, from, by } => {
-            [part, from].into_iter().chain(by).for_each(|expr| visit(Part::Expr(expr)));
-        }
+        ItemKind::Process(_)
+        | ItemKind::Enable { .. }
+        | ItemKind::Refines { .. }
+        | ItemKind::Carry { .. } => in_behaviour(item, visit),
         ItemKind::AbsType { name, ty, bindings } => {
             visit(Part::Name(name));
             visit(Part::Type(ty));
@@ -158,9 +164,18 @@ fn in_item<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
     }
 }
 
-/// Visits the parts of a declaration about actions.
-fn in_action<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
+/// Visits the parts of a declaration about states and steps.
+fn in_behaviour<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
     match item {
+        ItemKind::Process(process) => {
+            visit(Part::Name(&process.name));
+            process.args.iter().for_each(|arg| visit(Part::Pattern(arg)));
+            visit(Part::Expr(&process.init));
+            process.handlers.iter().for_each(|handler| visit(Part::Handler(handler)));
+        }
+        ItemKind::Carry { part, from, by } => {
+            [part, from].into_iter().chain(by).for_each(|expr| visit(Part::Expr(expr)));
+        }
         ItemKind::Enable { action, after, class } => {
             visit(Part::Name(action));
             after.iter().for_each(|pace| visit(Part::Expr(pace)));
@@ -219,6 +234,9 @@ fn in_pattern<'t>(pattern: &'t PatternKind, visit: &mut dyn FnMut(Part<'t>)) {
         PatternKind::Tuple(parts) | PatternKind::List(parts) => {
             parts.iter().for_each(|part| visit(Part::Pattern(part)));
         }
+        PatternKind::Record(fields) => {
+            fields.iter().for_each(|field| visit(Part::Pattern(&field.value)));
+        }
         PatternKind::Cons(head, tail) => {
             visit(Part::Pattern(head));
             visit(Part::Pattern(tail));
@@ -241,6 +259,7 @@ fn in_type<'t>(ty: &'t TypeKind, visit: &mut dyn FnMut(Part<'t>)) {
         TypeKind::Constructor(_, parts) | TypeKind::Product(parts) => {
             parts.iter().for_each(|part| visit(Part::Type(part)));
         }
+        TypeKind::Record(fields) => fields.iter().for_each(|field| visit(Part::Type(&field.value))),
         TypeKind::Sum(one, other)
         | TypeKind::Arrow(one, other)
         | TypeKind::DependentArrow(_, one, other) => {
@@ -271,7 +290,8 @@ fn in_expr<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
         | ExprKind::Set(parts)
         | ExprKind::Run(parts) => parts.iter().for_each(|part| visit(Part::Expr(part))),
         ExprKind::Map(entries) => entries.iter().for_each(|(key, value)| all(&[key, value])),
-        ExprKind::Negate(a)
+        ExprKind::Access(a, _)
+        | ExprKind::Negate(a)
         | ExprKind::ToBag(a)
         | ExprKind::ToInt(a)
         | ExprKind::Form(_, a)
@@ -285,13 +305,7 @@ fn in_expr<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
             visit(Part::Name(operator));
             visit(Part::Expr(b));
         }
-        ExprKind::Row(first, rest) => {
-            visit(Part::Expr(first));
-            for (operator, operand) in rest {
-                visit(Part::Name(operator));
-                visit(Part::Expr(operand));
-            }
-        }
+        ExprKind::Row(first, rest) => in_row(first, rest, visit),
         ExprKind::If(a, b, c) | ExprKind::Observes(a, b, c) | ExprKind::Local(a, b, c) => {
             all(&[a, b, c]);
         }
@@ -316,18 +330,72 @@ fn in_expr<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
             visit(Part::Expr(value));
             arms.iter().for_each(|arm| visit(Part::Arm(arm)));
         }
-        ExprKind::Compose { .. } | ExprKind::State { .. } => in_class(expr, visit),
+        ExprKind::Record(fields) => fields.iter().for_each(|field| all(&[&field.value])),
+        ExprKind::Update(record, fields) => {
+            all(&[record]);
+            fields.iter().for_each(|field| all(&[&field.value]));
+        }
+        ExprKind::Comprehension(..) | ExprKind::Bounded(..) => in_clauses(expr, visit),
+        ExprKind::Compose { .. } | ExprKind::State { .. } | ExprKind::Delegate(..) => {
+            in_class(expr, visit);
+        }
+    }
+}
+
+fn in_overloads<'t>(overloads: &'t Overloads, visit: &mut dyn FnMut(Part<'t>)) {
+    overloads.choices.iter().flat_map(|(_, types)| types).for_each(|ty| visit(Part::Type(ty)));
+}
+
+fn in_constructors<'t>(constructors: &'t [(Name, Type)], visit: &mut dyn FnMut(Part<'t>)) {
+    for (name, ty) in constructors {
+        visit(Part::Name(name));
+        visit(Part::Type(ty));
+    }
+}
+
+fn in_row<'t>(first: &'t Expr, rest: &'t [(Name, Expr)], visit: &mut dyn FnMut(Part<'t>)) {
+    visit(Part::Expr(first));
+    for (operator, operand) in rest {
+        visit(Part::Name(operator));
+        visit(Part::Expr(operand));
+    }
+}
+
+/// Visits the parts of a comprehension or bounded quantifier.
+fn in_clauses<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
+    let (ExprKind::Comprehension(_, clauses) | ExprKind::Bounded(_, clauses, _)) = expr else {
+        return;
+    };
+    for clause in clauses {
+        match clause {
+            Clause::Generator(pattern, source) => {
+                visit(Part::Expr(source));
+                visit(Part::Pattern(pattern));
+            }
+            Clause::Condition(condition) => visit(Part::Expr(condition)),
+        }
+    }
+    match expr {
+        ExprKind::Comprehension(collected, _) => match &**collected {
+            Collected::List(e) | Collected::Bag(e) | Collected::Set(e) => visit(Part::Expr(e)),
+            Collected::Map(key, value) => {
+                visit(Part::Expr(key));
+                visit(Part::Expr(value));
+            }
+        },
+        ExprKind::Bounded(.., body) => visit(Part::Expr(body)),
+        _ => {}
+    }
+}
+
+/// Visits the parts of a composition, state or delegation.
+fn in_class<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
+    match expr {
         ExprKind::Delegate(class, pattern, body) => {
             visit(Part::Expr(class));
             visit(Part::Pattern(pattern));
             visit(Part::Expr(body));
         }
-    }
-}
-
-/// Visits the parts of a composition or state class.
-fn in_class<'t>(expr: &'t ExprKind, visit: &mut dyn FnMut(Part<'t>)) {
-    match expr {
         ExprKind::Compose { function, inputs, prior, .. } => {
             visit(Part::Expr(function));
             inputs.iter().for_each(|input| visit(Part::Expr(input)));

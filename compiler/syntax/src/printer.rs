@@ -8,11 +8,13 @@
 //!
 //! Parsing the printed text gives the same tree, and formatting a formatted text changes nothing.
 
+mod clauses;
 mod doc;
 mod exprs;
 mod fragments;
 mod items;
 mod layout;
+mod records;
 mod source;
 mod terms;
 #[cfg(test)]
@@ -23,7 +25,8 @@ use evc_base::{Diagnostic, FileId};
 
 use crate::ast::{Item, Program};
 use crate::fixity::Scope;
-use crate::parse;
+use crate::parser::parse_including;
+use crate::reading::Fields;
 use doc::{Doc, concat, end, nest, token};
 pub use fragments::Fragments;
 
@@ -33,11 +36,24 @@ pub use fragments::Fragments;
 /// # Errors
 /// A text with errors is not formatted; its diagnostics are returned.
 pub fn format(file: FileId, text: &str) -> Result<String, Vec<Diagnostic>> {
+    format_including(&Fields::default(), file, text)
+}
+
+/// Like [`format()`], for a text whose includes declare fields.
+///
+/// # Errors
+/// A text with errors is not formatted; its diagnostics are returned.
+pub fn format_including(
+    included: &Fields,
+    file: FileId,
+    text: &str,
+) -> Result<String, Vec<Diagnostic>> {
+    let format = |text: &str| format_lines(included, file, text);
     match line_end(text) {
-        "\n" => format_lines(file, text),
+        "\n" => format(text),
         // Both line ends have one byte, so the places in diagnostics remain correct.
-        "\r" => format_lines(file, &text.replace('\r', "\n")).map(|text| text.replace('\n', "\r")),
-        end => format_lines(file, text).map(|text| text.replace('\n', end)),
+        "\r" => format(&text.replace('\r', "\n")).map(|text| text.replace('\n', "\r")),
+        end => format(text).map(|text| text.replace('\n', end)),
     }
 }
 
@@ -51,8 +67,8 @@ fn line_end(text: &str) -> &'static str {
 }
 
 /// Formats a text. Its lines, and those of the result, end in line feeds.
-fn format_lines(file: FileId, text: &str) -> Result<String, Vec<Diagnostic>> {
-    let (program, diagnostics) = parse(file, text);
+fn format_lines(included: &Fields, file: FileId, text: &str) -> Result<String, Vec<Diagnostic>> {
+    let (program, diagnostics) = parse_including(included, file, text);
     if diagnostics.iter().any(Diagnostic::is_error) {
         return Err(diagnostics);
     }

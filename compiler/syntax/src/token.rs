@@ -103,6 +103,12 @@ pub enum Token<'s> {
     After,
     /// `from` in an `enable`, a `refines` or a `carry`.
     From,
+    /// `process` where a declaration begins.
+    Process,
+    /// `:=` after the name of a field.
+    Becomes,
+    /// The dot before the name of a field.
+    FieldDot,
     /// `abstype`
     #[token("abstype")]
     AbsType,
@@ -466,6 +472,7 @@ impl Token<'_> {
                 | Self::Enable
                 | Self::Refines
                 | Self::Carry
+                | Self::Process
                 | Self::Specification
                 | Self::Main
         ) || self.begins_property()

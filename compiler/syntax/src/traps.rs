@@ -3,11 +3,12 @@
 //! Besides the general message, there are messages for common mistakes (see "Mistakes everybody
 //! makes" in the tutorial). Most are valid syntax in another language, so the message says what to
 //! write in evml. `declarations` handles mistakes at the beginning of a declaration, `expressions`
-//! those inside. Mistakes that the grammar accepts, because they consist of names, are found by
-//! `habits` before parsing.
+//! those inside, and `forms` those in records, comprehensions and processes. Mistakes that the
+//! grammar accepts, because they consist of names, are found by `habits` before parsing.
 
 mod declarations;
 mod expressions;
+mod forms;
 pub(crate) mod habits;
 
 use evc_base::{Diagnostic, Edit, Span, codes};
@@ -34,6 +35,11 @@ impl Allowed<'_> {
 
     fn only(&self, terminal: &str) -> bool {
         self.0.len() == 1 && self.has(terminal)
+    }
+
+    /// Whether a pattern may begin here, and no expression.
+    fn begins_pattern(&self) -> bool {
+        self.has("_") && !self.has("Null")
     }
 
     /// Whether an operator of layer 2 may follow, that is, whether an expression has ended.
@@ -72,6 +78,7 @@ impl Trap {
 /// The common mistake at a failure, if it is a known one.
 fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     expressions::behind_composition(scene)
+        .or_else(|| forms::trap(scene, allowed))
         .or_else(|| declarations::trap(scene, allowed))
         .or_else(|| expressions::trap(scene, allowed))
 }

@@ -82,6 +82,7 @@ impl Size {
                 Value::Int(number) => size.number = size.number.max(number.unsigned_abs()),
                 Value::Str(text) => size.parts += text.len() as u64,
                 Value::Tuple(parts) => left.extend(parts.iter()),
+                Value::Record(record) => left.extend(record.values()),
                 Value::List(parts) | Value::Bag(parts) => {
                     size.repeats |= 4 * BTreeSet::from_iter(parts.iter()).len() < parts.len();
                     left.extend(parts.iter());

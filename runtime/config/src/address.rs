@@ -33,9 +33,17 @@ pub(crate) fn fault(address: &str) -> Option<Fault> {
         Some(_) => return None,
         None if is_port(address) => return None,
         None if address.starts_with("unix:") => ("not an absolute path", PATH),
+        None if is_port(address.trim()) => ("begins or ends with a blank", "remove the blank"),
+        None if is_bare_ipv6(address) => {
+            ("no brackets", "an IPv6 address stands in brackets, as in \"[::1]:7001\"")
+        }
         None => ("not `host:port`", "an address is a host and a port, as in \"127.0.0.1:7001\""),
     };
     Some(Fault { here, help })
+}
+
+fn is_bare_ipv6(address: &str) -> bool {
+    address.rsplit_once(':').is_some_and(|(host, _)| host.parse::<std::net::Ipv6Addr>().is_ok())
 }
 
 fn is_port(address: &str) -> bool {

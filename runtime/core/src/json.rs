@@ -2,11 +2,11 @@
 //!
 //! This takes a few pages, and a crate for it would be the only dependency of generated programs.
 //! An integer is a number, `()` is `null`, and tokens, locations and strings are strings. Tuples,
-//! lists and bags are arrays. An injection or a data constructor is an object with its name as the
-//! only key. A real number is a string, as it was written. A map is an array of pairs of a key and
-//! a value, ascending by key. A message is an object with `header`, `value` and, if it is signed,
-//! `"signed":true`. A signed value is an object with `signer` and `content`, and a digest is the
-//! string of its hexadecimal digits.
+//! lists and bags are arrays. A record is an object with its fields in order. An injection or a
+//! data constructor is an object with its name as the only key. A real number is a string, as it
+//! was written. A map is an array of pairs of a key and a value, ascending by key. A message is an
+//! object with `header`, `value` and, if it is signed, `"signed":true`. A signed value is an object
+//! with `signer` and `content`, and a digest is the string of its hexadecimal digits.
 
 use std::fmt::{self, Display, Write};
 
@@ -30,6 +30,15 @@ pub fn write_value(value: &Value, out: &mut String) {
         Value::Str(text) => write_str(text, out),
         Value::Tuple(elements) | Value::List(elements) | Value::Bag(elements) => {
             write_array(elements.iter(), out, write_value);
+        }
+        Value::Record(record) => {
+            for (at, (field, value)) in record.entries().enumerate() {
+                out.push(if at == 0 { '{' } else { ',' });
+                write_str(field, out);
+                out.push(':');
+                write_value(value, out);
+            }
+            out.push('}');
         }
         Value::Inl(inner) => write_tagged("inl", inner, out),
         Value::Inr(inner) => write_tagged("inr", inner, out),

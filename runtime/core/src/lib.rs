@@ -35,6 +35,7 @@ pub mod num;
 pub mod ordering;
 pub mod parameter;
 pub mod process;
+pub mod record;
 pub mod rng;
 pub mod saved;
 pub mod schema;

@@ -117,6 +117,19 @@ pub fn fingerprint<'a>(messages: impl IntoIterator<Item = (&'a Header, &'a str)>
     digest.value()
 }
 
+/// The parts of a text between the semicolons that are not in a record type.
+pub fn sections(text: &str) -> impl Iterator<Item = &str> {
+    let mut depth = 0_usize;
+    text.split(move |sign| {
+        match sign {
+            '{' => depth += 1,
+            '}' => depth = depth.saturating_sub(1),
+            _ => {}
+        }
+        sign == ';' && depth == 0
+    })
+}
+
 /// Whether values of a type, given as evml text, may contain signed ones.
 pub fn mentions_signed(ty: &str) -> bool {
     ty.contains(" Signed")

@@ -9,8 +9,11 @@ use crate::loc::Loc;
 use crate::map::Map;
 use crate::signed::Signed;
 
+pub(crate) mod record;
 #[cfg(test)]
 mod tests;
+
+use record::{Fields, Record};
 
 /// A value of any evml type.
 ///
@@ -54,6 +57,8 @@ pub enum Value {
     Signed(Signed<Value>),
     /// The digest of a value.
     Digest(Digest),
+    /// A record. It is one value, also as the last component of a tuple.
+    Record(Record),
 }
 
 /// A message as a value, in events and instructions.
@@ -74,6 +79,28 @@ impl Value {
         Self::Tuple(components.into_iter().collect())
     }
 
+    /// The record with these fields or, if there are none, the tuple of these components.
+    pub fn product(fields: Option<&Fields>, components: impl IntoIterator<Item = Value>) -> Self {
+        match fields {
+            Some(fields) => fields.with(components),
+            None => Self::tuple(components),
+        }
+    }
+
+    /// The components of a tuple, or the values of a record.
+    pub fn components(&self) -> Option<&[Value]> {
+        match self {
+            Self::Tuple(components) => Some(components),
+            Self::Record(record) => Some(record.values()),
+            _ => None,
+        }
+    }
+
+    /// The fields, if it is a record.
+    pub fn fields(&self) -> Option<Fields> {
+        if let Self::Record(record) = self { Some(record.fields()) } else { None }
+    }
+
     /// A list of those elements.
     pub fn list(elements: impl IntoIterator<Item = Value>) -> Self {
         Self::List(elements.into_iter().collect())
@@ -90,6 +117,7 @@ impl Value {
             Self::Tuple(parts) | Self::List(parts) | Self::Bag(parts) => {
                 parts.iter().for_each(visit);
             }
+            Self::Record(record) => record.values().iter().for_each(visit),
             Self::Inl(inner) | Self::Inr(inner) | Self::Data(_, inner) => visit(inner),
             Self::Map(entries) => entries.iter().for_each(|(key, value)| {
                 visit(key);
@@ -117,6 +145,9 @@ impl Value {
             (Self::Function(_), _) | (_, Self::Function(_)) => None,
             (Self::Tuple(these), Self::Tuple(those)) | (Self::List(these), Self::List(those)) => {
                 all_equal(these, those)
+            }
+            (Self::Record(this), Self::Record(that)) if this.is_like(that) => {
+                all_equal(this.values(), that.values())
             }
             (Self::Bag(these), Self::Bag(those)) => same_elements(these, those),
             (Self::Inl(this), Self::Inl(that)) | (Self::Inr(this), Self::Inr(that)) => {

@@ -93,7 +93,9 @@ impl Writer<'_> {
                 let otherwise = self.expr(ty, depth);
                 format!("(case map-find {key} {ages} of inl l => l of inr () => {otherwise})")
             }
-            Ty::Tuple(_) | Ty::Shape | Ty::Sum(..) | Ty::Signed(_) => self.accumulation(ty, depth),
+            Ty::Tuple(_) | Ty::Record(_) | Ty::Shape | Ty::Sum(..) | Ty::Signed(_) => {
+                self.accumulation(ty, depth)
+            }
             Ty::Unit | Ty::Tok | Ty::Locs | Ty::Digest => return None,
         })
     }

@@ -3,7 +3,8 @@
 use evc_runtime::rng::Rng;
 
 use crate::exprs::{Helper, Writer};
-use crate::types::{Ty, note_type, proof_type, q_type};
+use crate::records;
+use crate::types::{RECORDS, Ty, note_type, proof_type, q_type};
 
 const HEAD: &str = "specification random
 import length hd tl map filter bl-exists list_accum bag-size
@@ -32,7 +33,8 @@ pub fn specification(rng: &mut Rng) -> String {
     let env = env.map(|(name, ty)| (name.to_owned(), ty)).collect();
     let writer = Writer { rng, env, helpers: Vec::new(), sendable };
     let recursive = ("Again".to_owned(), Ty::random(writer.rng, 1), Ty::Int);
-    let (text, classes, memories) = (HEAD.to_owned(), Vec::new(), Vec::new());
+    let (text, classes, memories) =
+        (HEAD.to_owned() + &records::declarations(), Vec::new(), Vec::new());
     let mut maker = Maker { writer, messages, text, classes, memories, recursive };
     maker.write();
     maker.text
@@ -70,11 +72,44 @@ impl Maker<'_> {
         for n in 0..1 + self.writer.below(4) {
             self.definition(n);
         }
+        let has_process = self.writer.below(2) == 0;
+        if has_process {
+            self.process();
+        }
         if let Some(ty) = self.messages.get(4).cloned() {
             (0..1 + self.writer.below(2)).for_each(|_| self.enable(&ty));
         }
         let main = self.instructions(3);
-        self.text.push_str(&format!("main {main}\n"));
+        let process = if has_process { " || Server" } else { "" };
+        self.text.push_str(&format!("main {main}{process}\n"));
+    }
+
+    /// `process Server = … on a slf m s = …`, which sends messages.
+    fn process(&mut self) {
+        let state = match self.writer.below(4) {
+            0 => Ty::random(self.writer.rng, 1),
+            n => Ty::Record(RECORDS[n as usize]),
+        };
+        let init =
+            self.of_location(|writer| format!("({} : {})", writer.expr(&state, 1), state.text()));
+        self.text.push_str(&format!("process Server = {init}\n"));
+        for (name, ty) in BASES.iter().zip(&self.messages).filter(|(name, _)| **name != "out") {
+            let handler = self.writer.scoped(|writer| {
+                writer.env.push(("slf".to_owned(), Ty::Loc));
+                let message = writer.pat(ty);
+                let old = writer.pat(&state);
+                let body = match writer.below(4) {
+                    0 => format!("({} : {})", writer.expr(&state, 3), state.text()),
+                    1 => format!("({} : Interface Bag)", writer.sends(2)),
+                    _ => writer.step(&state, 2),
+                };
+                format!("  on {name} slf {message} {old} = {body}\n")
+            });
+            self.text.push_str(&handler);
+        }
+        self.text.push_str(";;\n");
+        self.classes.push(("Server'state".to_owned(), None, state.clone()));
+        self.memories.push(("Server'memory".to_owned(), state));
     }
 
     /// `enable act from X`
@@ -411,6 +446,21 @@ impl Writer<'_> {
         self.written_bag(depth, &mut |this, depth| this.expr(ty, depth))
     }
 
+    /// A pair of a next state and a bag of instructions.
+    fn step(&mut self, state: &Ty, depth: u32) -> String {
+        let less = depth.saturating_sub(1);
+        match self.below(if depth == 0 { 1 } else { 5 }) {
+            0 | 1 => format!("({}, {})", self.expr(state, 2), self.sends(1)),
+            2 => self.definition(depth, |this, _| this.step(state, less)),
+            3 => self.application(depth, |this, _| this.step(state, less)),
+            _ => {
+                let condition = self.expr(&Ty::Bool, depth);
+                let yes = self.step(state, less);
+                format!("(if {condition} then {yes} else {})", self.step(state, less))
+            }
+        }
+    }
+
     /// A bag of instructions.
     fn sends(&mut self, depth: u32) -> String {
         if depth > 0 && self.below(4) == 0 {
@@ -430,7 +480,11 @@ impl Writer<'_> {
             return format!("{{{}}}", element(self, 1));
         }
         let less = depth - 1;
-        match self.below(6) {
+        match self.below(7) {
+            6 => self.scoped(|this| {
+                let clauses = this.clauses(false, less);
+                format!("{{{} | {clauses}}}", element(this, less))
+            }),
             0 | 1 => {
                 let condition = self.expr(&Ty::Bool, depth);
                 let yes = self.written_bag(less, element);

@@ -2,7 +2,7 @@
 
 use evc_runtime::rng::Rng;
 
-use crate::types::{Ty, constructors, note_type, q_type};
+use crate::types::{Ty, constructors, fields, note_type, q_type};
 
 /// A function of the specification.
 #[derive(Clone, Debug)]
@@ -70,6 +70,17 @@ impl Writer<'_> {
                 texts.push(self.pat_within(&Ty::product(parts[count - 1..].to_vec()), bound));
                 return format!("({})", texts.join(", "));
             }
+            Ty::Record(record) if choice < 4 => {
+                let skipped = self.below(2) as usize;
+                let all = fields(record);
+                let some = all.iter().skip(skipped.min(all.len() - 1));
+                let field =
+                    |(name, ty): &(&str, Ty)| format!("{name} := {}", self.pat_within(ty, bound));
+                return format!(
+                    "({{{}}} : {record})",
+                    some.map(field).collect::<Vec<_>>().join("; ")
+                );
+            }
             _ => {}
         }
         let name = NAMES[self.below(NAMES.len() as u64) as usize];
@@ -94,7 +105,9 @@ impl Writer<'_> {
             return self.variable(ty).unwrap_or_else(|| self.constant(ty));
         }
         let depth = depth - 1;
-        match self.below(15) {
+        match self.below(19) {
+            15 | 16 => self.field(ty, depth).unwrap_or_else(|| self.operator(ty, depth)),
+            17 | 18 => self.comprehension(ty, depth).unwrap_or_else(|| self.operator(ty, depth)),
             12 => self.case(ty, depth),
             13 | 14 => self.library(ty, depth).unwrap_or_else(|| self.operator(ty, depth)),
             0 => self.conditional(ty, depth),
@@ -128,6 +141,7 @@ impl Writer<'_> {
             }
             Ty::Ages => format!("(map-empty : {})", ty.text()),
             Ty::Signed(content) => self.signed(ty, content, 0),
+            Ty::Record(record) => self.literal(record, &Self::constant),
             Ty::Digest => ["(digest 1)", "(digest {2; 1})"][self.below(2) as usize].to_owned(),
             Ty::Votes => format!("(set-empty : {})", ty.text()),
             Ty::Tuple(parts) => {
@@ -299,6 +313,7 @@ impl Writer<'_> {
                 format!("({name} {})", self.expr(of, depth))
             }
             Ty::Signed(content) => self.signed(ty, content, depth),
+            Ty::Record(record) => self.record(record, depth),
             Ty::Digest => {
                 let of = Ty::random(self.rng, 1);
                 let of = if of.is_comparable() { of } else { Ty::Locs };

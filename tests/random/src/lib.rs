@@ -7,8 +7,10 @@
 mod choices;
 mod claims;
 mod classes;
+mod comprehensions;
 mod exprs;
 mod protocols;
+mod records;
 mod types;
 mod values;
 

@@ -23,10 +23,15 @@ pub enum Ty {
     Digest,
     /// A set of signed numbers.
     Votes,
+    /// One of the record types that every specification declares.
+    Record(&'static str),
 }
 
 impl Ty {
     pub fn random(rng: &mut Rng, depth: u32) -> Self {
+        if rng.below(5) == 0 {
+            return Self::Record(RECORDS[rng.below(RECORDS.len() as u64) as usize]);
+        }
         match rng.below(if depth == 0 { 15 } else { 20 }) {
             0..=3 => Self::Int,
             4 => Self::Bool,
@@ -63,6 +68,7 @@ impl Ty {
         match self {
             Self::Shape | Self::Ages => false,
             Self::Signed(content) => content.is_comparable(),
+            Self::Record(name) => fields(name).iter().all(|(_, ty)| ty.is_comparable()),
             Self::Tuple(parts) => parts.iter().all(Self::is_comparable),
             _ => true,
         }
@@ -90,6 +96,7 @@ impl Ty {
             Self::Shape => "Shape".to_owned(),
             Self::Ages => "((Int, Loc) Map)".to_owned(),
             Self::Signed(content) => format!("({} Signed)", content.text()),
+            Self::Record(name) => (*name).to_owned(),
             Self::Digest => "Digest".to_owned(),
             Self::Votes => "(Int Signed Set)".to_owned(),
             Self::Tuple(parts) => {
@@ -119,4 +126,23 @@ pub fn constructors() -> [(&'static str, Ty); 3] {
 /// The type of the parameter `q`.
 pub fn q_type() -> Ty {
     Ty::Tuple(vec![Ty::Int, Ty::Bool])
+}
+
+/// The record types that every specification declares. Each may contain those before it.
+pub const RECORDS: [&str; 4] = ["Count", "Entry", "Ballot", "Account"];
+
+/// The fields of one of them.
+pub fn fields(record: &str) -> Vec<(&'static str, Ty)> {
+    let option = Ty::Sum(Ty::Int.into(), Ty::Unit.into());
+    match record {
+        "Count" => vec![("count", Ty::Int)],
+        "Entry" => vec![("epoch", Ty::Int), ("owner", Ty::Loc)],
+        "Ballot" => vec![("epoch", Ty::Int), ("log", Ty::Ints), ("next-one", option)],
+        "Account" => {
+            let nested = [("entry", Ty::Record("Entry")), ("ballot", Ty::Record("Ballot"))];
+            let own = [("ages", Ty::Ages), ("votes", Ty::Votes), ("span", q_type())];
+            nested.into_iter().chain(own).collect()
+        }
+        other => panic!("`{other}` is no record type"),
+    }
 }

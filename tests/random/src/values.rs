@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use evc_ir::{System, Ty, TypeKind};
 use evc_runtime::dynamic::Message;
+use evc_runtime::record::Fields;
 use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
 use evc_runtime::{Digest, Fault, FaultKind, Function, Header, Loc, Signed, Site, Tok, Value};
@@ -60,6 +61,9 @@ fn value(system: &System, ty: &Ty, rng: &mut Rng, depth: u32) -> Value {
         Ty::Loc => Value::Loc(Loc::new(one_of(["n", "m", "c", "d"], rng))),
         Ty::Msg => carried(system, rng, depth),
         Ty::Tuple(parts) => Value::tuple(parts.iter().map(|ty| part(ty, rng))),
+        Ty::Record(fields, parts) => {
+            Value::product(Some(&Fields::new(fields.iter())), parts.iter().map(|ty| part(ty, rng)))
+        }
         Ty::List(element) => Value::list(several(element, rng)),
         Ty::Bag(element) => Value::bag(several(element, rng)),
         Ty::Map(key, element) => {

@@ -1,7 +1,7 @@
 //! Translates values, equations and observations.
 
 use evc_hir::ty::{Con, View};
-use evc_hir::{Builtin, Expr, ExprKind, LocalId, ParamId};
+use evc_hir::{Builtin, Expr, ExprKind, Hir, LocalId, ParamId};
 use evc_reference::datum::{Datum, NoDatum};
 
 use super::{ARGUMENTS, Built, Scope, Translation, resolved};
@@ -22,7 +22,8 @@ impl Translation<'_> {
         event: LocalId,
         truth: bool,
     ) -> Built {
-        let class = &self.with_locations(class)?;
+        let class = &mut self.with_locations(class)?;
+        select_fields(self.hir, class);
         self.note_arguments(class);
         if let Some(variable) = self.free(class).first().filter(|_| self.arguments.is_none()) {
             // The variable has one of few values, and the class for this value decides.
@@ -119,9 +120,18 @@ impl Translation<'_> {
         }))
     }
 
+    /// Whether a value is an element of a list.
+    pub(super) fn member(&mut self, value: &Expr, list: &Expr, truth: bool) -> Built {
+        Ok(match (self.term(value)?, self.term(list)?) {
+            (Ok(value), Ok(list)) => self.formulas.literal(Atom::Member { value, list }, truth),
+            (Err(reason), _) | (_, Err(reason)) => self.formulas.unknown(reason),
+        })
+    }
+
     /// The term of an expression whose variables are those of quantifiers, or why it has no value.
     pub(crate) fn term(&mut self, expr: &Expr) -> Built<Result<Term, NoDatum>> {
-        let expr = self.with_locations(expr)?;
+        let mut expr = self.with_locations(expr)?;
+        select_fields(self.hir, &mut expr);
         Ok(self.value(&expr))
     }
 
@@ -134,6 +144,10 @@ impl Translation<'_> {
             ExprKind::Tuple(parts) => {
                 let parts = parts.iter().map(|part| self.value(part)).collect::<Result<_, _>>()?;
                 self.formulas.values.tuple(parts)
+            }
+            ExprKind::Record(parts) => {
+                let parts = parts.iter().map(|part| self.value(part)).collect::<Result<_, _>>()?;
+                self.formulas.values.record(self.formulas.reference.fields(expr.ty), parts)
             }
             ExprKind::Apply(function, inner)
                 if let ExprKind::Builtin(side @ (Builtin::Inl | Builtin::Inr)) = function.kind =>
@@ -181,6 +195,33 @@ impl Translation<'_> {
             }
         });
         expr
+    }
+}
+
+/// Replaces each field of a record of variables by its own value, so that an expression depends
+/// only on the fields that it mentions.
+fn select_fields(hir: &Hir, expr: &mut Expr) {
+    expr.each_mut(&mut |part| {
+        if let Some(value) = selected(hir, part) {
+            *part = value.clone();
+        }
+    });
+}
+
+/// The value of a field, or of a field of a field, of a record of variables.
+fn selected<'e>(hir: &Hir, expr: &'e Expr) -> Option<&'e Expr> {
+    let ExprKind::Access(record, field) = &expr.kind else { return None };
+    let ExprKind::Record(values) = &selected(hir, record).unwrap_or(record).kind else {
+        return None;
+    };
+    // Any other field might fault.
+    values.iter().all(is_of_variables).then(|| &values[hir.position(record.ty, field)])
+}
+
+fn is_of_variables(expr: &Expr) -> bool {
+    match &expr.kind {
+        ExprKind::Record(parts) | ExprKind::Tuple(parts) => parts.iter().all(is_of_variables),
+        kind => matches!(kind, ExprKind::Local(..) | ExprKind::Unit),
     }
 }
 

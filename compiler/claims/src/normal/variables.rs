@@ -29,7 +29,7 @@ impl Translation<'_> {
     }
 
     /// New variables for a value with the type and the place of `like`. Each component of a tuple
-    /// gets one of its own, so that patterns can take the tuple apart.
+    /// or record gets one of its own, so that patterns can take it apart.
     pub(crate) fn variable(
         &mut self,
         like: &Expr,
@@ -52,6 +52,11 @@ impl Translation<'_> {
                 let parts = parts
                     .map(|ty| self.variable(&Expr { ty, ..like.clone() }, is_existential, made));
                 return Ok(expr(ExprKind::Tuple(parts.collect::<Built<_>>()?)));
+            }
+            View::Con(Con::Record(_), fields) => {
+                let parts = fields.iter().map(|ty| Expr { ty: *ty, ..like.clone() });
+                let parts = parts.map(|like| self.variable(&like, is_existential, made));
+                return Ok(expr(ExprKind::Record(parts.collect::<Built<_>>()?)));
             }
             View::Con(Con::Event, _) => self.new_event(made),
             _ if types.any(like.ty, &has_no_values) => {

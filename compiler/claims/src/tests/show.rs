@@ -59,6 +59,7 @@ impl Formulas {
             Atom::Same(a, b) => format!("e{}=e{}", self.number(*a), self.number(*b)),
             Atom::At(event, here) => format!("e{}@{}", self.number(*event), self.term(here)),
             Atom::Equal(a, b) => format!("{}={}", self.term(a), self.term(b)),
+            Atom::Member { value, list } => format!("{} in {}", self.term(value), self.term(list)),
             Atom::Holds(term) => self.term(term),
         }
     }
@@ -68,7 +69,7 @@ impl Formulas {
         match term {
             Term::Constant(own) => self.values.datum(*own).structure().to_string(),
             Term::Variable(own) => format!("v{}", self.number(*own)),
-            Term::Tuple(parts) => {
+            Term::Tuple(parts) | Term::Record(_, parts) => {
                 format!("({})", all(parts.iter().map(|own| self.term(own)).collect()))
             }
             Term::Injected(is_left, inner) => {

@@ -4,8 +4,9 @@ pub mod upgrade;
 
 use std::path::PathBuf;
 
-use evc_base::Diagnostic;
+use evc_base::{Diagnostic, counted};
 use evc_driver::Analysis;
+use evc_hir::DefKind;
 
 use crate::failure::{Failure, Outcome, environment};
 use crate::output::{Output, print};
@@ -39,9 +40,12 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         if arguments.types {
             print(&evc_driver::dump::types(&analysis))?;
         } else if arguments.from.is_none() && !found.iter().any(Diagnostic::is_error) {
-            let (messages, defs) =
-                (analysis.hir.messages.len(), analysis.hir.defs.len() - analysis.hir.library);
-            print(&format!("{path}: ok, {messages} messages, {defs} definitions\n"))?;
+            let hir = &analysis.hir;
+            let messages = counted(hir.messages.len() as u64, "message");
+            let defs = hir.defs.iter().skip(hir.library);
+            let defs = defs.filter(|def| def.kind != DefKind::ProcessState).count();
+            let defs = counted(defs as u64, "definition");
+            print(&format!("{path}: ok, {messages}, {defs}\n"))?;
         }
         if let Some(old) = &arguments.from
             && !found.iter().any(Diagnostic::is_error)

@@ -8,7 +8,7 @@ use crate::output::print;
 /// List the functions of the standard library with types and descriptions
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// The names to list [default: all]
+    /// The names to list, or parts of them [default: all]
     #[arg(value_name = "NAME")]
     names: Vec<String>,
     /// Write Markdown

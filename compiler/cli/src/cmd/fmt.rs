@@ -29,7 +29,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         let input = path == "-";
         let name = if input { "<stdin>" } else { path };
         let file = sources.add(name, text.as_str());
-        let formatted = match evc_syntax::format(file, &text) {
+        let formatted = match evc_driver::format(&Disk, &sources, file) {
             Ok(formatted) => formatted,
             Err(found) => {
                 failed |= output.report(&sources, &found).is_err();

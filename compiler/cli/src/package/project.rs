@@ -24,9 +24,12 @@ pub fn fit<'a>(rust: Rust<'a>, system: &System, out: &Path) -> Outcome<Rust<'a>>
     let rust = if is_oldest { rust.without_storage() } else { rust };
     let rust = if has("upgrade") { rust } else { rust.without_upgrades() };
     let has_actions = system.messages.iter().any(|message| message.direction == Direction::Action);
-    let missing = match imports(&rust.module()).find(|item| !has(item)) {
+    let module = rust.module();
+    let has_records = module.contains("\nevc_runtime::record!");
+    let missing = match imports(&module).find(|item| !has(item)) {
         _ if !has("upgrade") && !system.carries.is_empty() => "`carry`".to_owned(),
         Some(item) => format!("`{item}`"),
+        None if has_records && !runtime.contains("pub mod record;") => "records".to_owned(),
         None if is_oldest && has_actions => "actions".to_owned(),
         None => return Ok(rust),
     };

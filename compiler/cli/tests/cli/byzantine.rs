@@ -38,31 +38,16 @@ const MISTAKES: [Mistake; 6] = [
         seed: "45",
     },
     // Acceptors ignore what they have promised, and that they have relayed another value.
+    Mistake { right: "b >= max-bal s a, forall", wrong: "forall", changes: &[], seed: "65" },
     Mistake {
-        right: "ballot >= promised all acceptor\n",
-        wrong: "ballot >= 0\n",
-        changes: &[],
-        seed: "170",
-    },
-    Mistake {
-        right: "!(bl-exists (map-values (relayed own acceptor)) (\\its. its >= ballot))",
-        wrong: "(case map-find v (relayed own acceptor) of inl its => its < ballot of inr () => true)",
+        right: "forall (_, c) in relayed s a",
+        wrong: "forall c in map-find v (relayed s a)",
         changes: &[],
         seed: "4",
     },
     // They relay a value although another one may be chosen, and a value that nothing justifies.
-    Mistake {
-        right: "voted = earlier & w = v",
-        wrong: "voted = earlier",
-        changes: &[],
-        seed: "347",
-    },
-    Mistake {
-        right: "(bag-filter all-proposals (knows-safe liars sent1b))",
-        wrong: "all-proposals",
-        changes: &[],
-        seed: "17",
-    },
+    Mistake { right: "d = c & w = v", wrong: "d = c", changes: &[], seed: "347" },
+    Mistake { right: "knows-safe liars s b v,", wrong: "", changes: &[], seed: "17" },
 ];
 
 /// Mistakes of the processes that only a liar reveals: the right text, the wrong one, and the liar.
@@ -146,7 +131,7 @@ fn mistakes_are_found_in_every_state_and_in_random_runs() {
         let spec = path(&folder, "byzantine.evml");
         let ended = run(&["verify", &spec, "--config", &config]);
         let step = lines(&ended.out, &["Here"]);
-        found.push_str(step.split_once(", `Sent1a`").map_or(&step, |(step, _)| step));
+        found.push_str(step.split_once(" and `PCon'memory`").map_or(&step, |(step, _)| step));
         let random = ["--schedule", "random", "--seed", seed];
         let ended = run(&[&["sim", &spec, "--config", &config][..], &random].concat());
         found.push_str(&format!("; seed {seed}: {}", lines(&ended.out, &["refines"])));
@@ -154,9 +139,9 @@ fn mistakes_are_found_in_every_state_and_in_random_runs() {
     expect![[r#"
         Here `phase1c` is (1, 1) in event 1 at system; seed 14: refines pcon: violated
         Here `phase1c` is (2, 1) in event 4 at system; seed 45: refines pcon: violated
-        Here `phase1b` is (a2, 1) in event 4 at system; seed 170: refines pcon: violated
-        Here `phase2a` is (0, 2) in event 5 at system; seed 4: refines pcon: violated
-        Here `phase1c` is (1, 2) in event 8 at system; seed 347: refines pcon: violated
+        Here `phase1b` is (a1, 1) in event 4 at system; seed 65: refines pcon: violated
+        Here `phase2a` is (0, 1) in event 5 at system; seed 4: refines pcon: violated
+        Here `phase1c` is (1, 1) in event 8 at system; seed 347: refines pcon: violated
         Here `phase1c` is (0, 1) in event 0 at system; seed 17: refines pcon: violated
     "#]]
     .assert_eq(&found);

@@ -51,9 +51,9 @@ fn a_mistake_is_a_step_that_the_refined_specification_does_not_allow() {
     let mistakes = [
         ("voting", "2 * bag-size some > bag-size acceptors", "2 * bag-size some >= 2"),
         ("pcon", "2 * bag-size some > bag-size acceptors", "2 * bag-size some >= 2"),
-        ("pcon", "ballot >= promised all acceptor & ", ""),
-        ("pcon", "voted < earlier or voted = earlier & w = v", "true"),
-        ("pcon", "!(is-asked ballot)", "true"),
+        ("pcon", "b >= max-bal s a,", ""),
+        ("pcon", "d < c or d = c & w = v", "true"),
+        ("pcon", "c <> b", "true"),
     ];
     let mut found = String::new();
     for (at, (name, right, wrong)) in mistakes.into_iter().enumerate() {
@@ -71,16 +71,16 @@ fn a_mistake_is_a_step_that_the_refined_specification_does_not_allow() {
         Here `choose` is 2 in event 2 at system and `Chosen` is {1}.
         refines voting: violated
         This run is not one of `voting`; all runs with fewer than 5 steps are.
-        Here `vote` is (a1, 1, 2) in event 4 at system, `MaxBal` is {a2 -> 1} and `Votes` is {->}.
+        Here `vote` is (a1, 1, 2) in event 4 at system and `Voting'memory` is {votes := {->}; max-bal := {a2 -> 1}}.
         refines voting: violated
         This run is not one of `voting`; all runs with fewer than 8 steps are.
-        Here `vote` is (a3, 0, 2) in event 7 at system, `MaxBal` is {a1 -> 0; a2 -> 0; a3 -> 1} and `Votes` is {->}.
+        Here `vote` is (a3, 0, 2) in event 7 at system and `Voting'memory` is {votes := {->}; max-bal := {a1 -> 0; a2 -> 0; a3 -> 1}}.
         refines voting: violated
         This run is not one of `voting`; all runs with fewer than 13 steps are.
-        Here `vote` is (a1, 1, 1) in event 12 at system, `MaxBal` is {a1 -> 1; a2 -> 1} and `Votes` is {| (a1, 0, 2) |}.
+        Here `vote` is (a1, 1, 1) in event 12 at system and `Voting'memory` is {votes := {| (a1, 0, 2) |}; max-bal := {a1 -> 1; a2 -> 1}}.
         refines voting: violated
         This run is not one of `voting`; all runs with fewer than 9 steps are.
-        Here `vote` is (a1, 1, 1) in event 8 at system, `MaxBal` is {a1 -> 1; a3 -> 1} and `Votes` is {| (a3, 1, 2) |}.
+        Here `vote` is (a1, 1, 1) in event 8 at system and `Voting'memory` is {votes := {| (a3, 1, 2) |}; max-bal := {a1 -> 1; a3 -> 1}}.
     "#]]
     .assert_eq(&found);
 }

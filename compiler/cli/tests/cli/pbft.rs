@@ -33,26 +33,26 @@ static MISTAKES: [Mistake; 10] = [
     },
     Mistake {
         what: "a new view drops what was prepared",
-        right: "snd (list_accum later (~1, []) changes) ;;",
-        wrong: "[] ;;",
+        right: "of it . _ => it.batch",
+        wrong: "of it . _ => []",
         config: CHANGE,
     },
     Mistake {
         what: "a new view begins one number too late",
-        right: "(from-upto (stable + 1) (list_accum last",
-        wrong: "(from-upto (stable + 2) (list_accum last",
+        right: "(from-upto (stable + 1) (last + 1))",
+        wrong: "(from-upto (stable + 2) (last + 1))",
         config: CHANGE,
     },
     Mistake {
         what: "a view change does not tell what was prepared",
-        right: "map-fold add map-empty slots)",
-        wrong: "map-empty)",
+        right: "in s.slots, it in slot.prepared}",
+        wrong: "in s.slots, it in slot.prepared, false}",
         config: CHANGE,
     },
     Mistake {
         what: "a view change comes without its proof",
-        right: "inl (view, batch, set_of those)",
-        wrong: "inl (view, batch, set-empty)",
+        right: "votes := {| q | q in those |}",
+        wrong: "votes := {| |}",
         config: CHANGE,
     },
     Mistake {
@@ -63,26 +63,26 @@ static MISTAKES: [Mistake; 10] = [
     },
     Mistake {
         what: "a request counts again with the same timestamp",
-        right: "fst (content signed) <= last",
-        wrong: "fst (content signed) < last",
+        right: "m.time <= last",
+        wrong: "m.time < last",
         config: CHANGE,
     },
     Mistake {
         what: "a checkpoint is taken too early",
-        right: "sign slf (number, digest now)",
-        wrong: "sign slf (number + interval, digest now)",
+        right: "{number := s.service.last; digest",
+        wrong: "{number := s.service.last + interval; digest",
         config: CLIENTS,
     },
     Mistake {
         what: "a checkpoint leaves out the last replies",
-        right: "sign slf (number, digest now)",
-        wrong: "sign slf (number, digest (fst (snd now)))",
+        right: "digest := digest s.service}",
+        wrong: "digest := digest s.service.value}",
         config: CLIENTS,
     },
     Mistake {
         what: "a replica forgets what others do not have yet",
-        right: "number <= stable or length those < quorum",
-        wrong: "number <= stable or length those < 1",
+        right: "s.stable or set-size those < quorum",
+        wrong: "s.stable or set-size those < 1",
         config: CLIENTS,
     },
 ];
@@ -196,15 +196,15 @@ fn a_proxy_asks_the_primary_and_then_all() {
         requests.map(told).collect::<String>()
     });
     expect![[r#"
-        0 "r1" {"content":[1,5],"signer":"proxy"}
-        0 "r1" {"content":[2,7],"signer":"proxy"}
-        500 "r1" {"content":[2,7],"signer":"proxy"}
-        500 "r2" {"content":[2,7],"signer":"proxy"}
-        500 "r3" {"content":[2,7],"signer":"proxy"}
-        500 "r4" {"content":[2,7],"signer":"proxy"}
-        509 "r1" {"content":[2,7],"signer":"proxy"}
-        515 "r1" {"content":[2,7],"signer":"proxy"}
-        520 "r1" {"content":[2,7],"signer":"proxy"}
+        0 "r1" {"content":{"time":1,"wish":5},"signer":"proxy"}
+        0 "r1" {"content":{"time":2,"wish":7},"signer":"proxy"}
+        500 "r1" {"content":{"time":2,"wish":7},"signer":"proxy"}
+        500 "r2" {"content":{"time":2,"wish":7},"signer":"proxy"}
+        500 "r3" {"content":{"time":2,"wish":7},"signer":"proxy"}
+        500 "r4" {"content":{"time":2,"wish":7},"signer":"proxy"}
+        509 "r1" {"content":{"time":2,"wish":7},"signer":"proxy"}
+        515 "r1" {"content":{"time":2,"wish":7},"signer":"proxy"}
+        520 "r1" {"content":{"time":2,"wish":7},"signer":"proxy"}
     "#]]
     .assert_eq(&events.collect::<String>());
 }

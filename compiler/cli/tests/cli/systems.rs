@@ -104,8 +104,8 @@ fn mistakes_are_found_in_every_order_of_messages() {
     let mistakes = [
         ("leader-ring", "three", "vote = uid slf & !elected", "vote >= uid slf & !elected"),
         ("two-thirds", "crashed", "quorum = 2 * faults + 1", "quorum = 2 * faults"),
-        ("paxos", "duel", "if ballot below promised then (", "if false then ("),
-        ("aneris", "swap", "map-put (its_protocol, its_slot)", "map-put (turn_of slots order)"),
+        ("paxos", "duel", "if m.ballot below a.ballot_num then a", "if false then a"),
+        ("aneris", "swap", "map-put (protocol, slot) batch", "map-put (turn_of order) batch"),
     ];
     for (name, config, right, wrong) in mistakes {
         let copies = mistaken(name, right, wrong);
@@ -140,13 +140,13 @@ fn a_quorum_that_is_one_too_small_is_found() {
 
 #[test]
 fn a_vote_that_counts_twice_is_found() {
-    let found = broken(&TWO_THIRDS, "map-values votes", "its_cmd . map-values votes", 20);
+    let found = broken(&TWO_THIRDS, "map-values votes", "v.cmd . map-values votes", 20);
     assert_eq!(found, "guarantee agreement");
 }
 
 #[test]
 fn an_acceptor_that_does_not_look_at_ballots_is_found() {
-    let found = broken(&PAXOS, "if ballot below promised then (", "if false then (", 20);
+    let found = broken(&PAXOS, "if m.ballot below a.ballot_num then a", "if false then a", 20);
     assert!(found.contains("ordering ballots_grow"), "{found}");
 }
 
@@ -158,13 +158,13 @@ fn a_majority_that_is_one_too_small_is_found() {
 
 #[test]
 fn a_leader_that_decides_again_what_acceptors_have_forgotten_is_found() {
-    let found = broken(&PAXOS_AWAY, "if slot < from then commands", "if false then commands", 5);
+    let found = broken(&PAXOS_AWAY, ", slot >= m.first}", "}", 5);
     assert_eq!(found, "guarantee agreement");
 }
 
 #[test]
 fn decisions_that_are_applied_out_of_order_are_found() {
-    let (right, wrong) = ("map-put (its_protocol, its_slot)", "map-put (turn_of slots order)");
+    let (right, wrong) = ("map-put (protocol, slot) batch", "map-put (turn_of order) batch");
     let found = broken(&ANERIS, right, wrong, 30);
     assert!(found.contains("guarantee agreement"), "{found}");
 }

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use evc_ir::{Action, Expr, ExprKind, Pat, Stmt, StmtKind, Trigger, Ty, VarId, visit};
+use evc_ir::{Action, Expr, ExprKind, Pat, Stmt, StmtKind, Trigger, Ty, Unary, VarId, visit};
 use proc_macro2::{Ident, Literal, TokenStream};
 use quote::{format_ident, quote};
 
@@ -85,7 +85,7 @@ impl MachineContext<'_> {
         let takes = messages.any(|(ty, pattern)| match pattern {
             Pat::Wild => false,
             Pat::Local(_) => self.context.is_complex(ty),
-            Pat::Tuple(_) => types::components(ty).iter().any(|ty| self.context.is_complex(ty)),
+            Pat::Tuple(_) => types::parts(ty).iter().any(|ty| self.context.is_complex(ty)),
         });
         let given =
             self.vars().any(|(_, var)| var.init.is_none() && self.context.is_complex(&var.ty));
@@ -397,7 +397,7 @@ impl MachineContext<'_> {
         }
     }
 
-    /// The variable that an expression reads, if it has its own struct.
+    /// The variable that an expression reads, if it is a struct.
     fn structure(self, value: &Expr) -> Option<VarId> {
         match value.kind {
             ExprKind::When(id) | ExprKind::After(id) => Some(id).filter(|id| self.has_struct(*id)),
@@ -408,7 +408,8 @@ impl MachineContext<'_> {
     /// `let Ring { epoch, .. } = self.ring;`
     fn take_apart(self, scope: &Scope<'_>, id: VarId, pats: &[Pat], value: &Expr) -> TokenStream {
         let place = scope.var(id, matches!(value.kind, ExprKind::After(_)));
-        let (name, fields) = (self.names.structs.get(id.index()), self.fields(id));
+        let name = self.struct_name(id);
+        let fields = self.fields(id);
         if types::is_copy(&value.ty) {
             let named: Vec<_> = pats
                 .iter()
@@ -427,7 +428,7 @@ impl MachineContext<'_> {
             return quote!(let #name { #(#named,)* #rest } = #place;);
         }
         // Components that do not become locals are read in place.
-        let parts = pats.iter().zip(fields).zip(types::components(&value.ty));
+        let parts = pats.iter().zip(fields).zip(types::parts(&value.ty));
         let parts = parts.filter(|((pat, _), _)| scope.reads_any(pat) && !scope.names_part(pat));
         let parts = parts.map(|((pat, field), ty)| {
             let (pat, clone) = (scope.pat(pat), (!types::is_copy(ty)).then(|| quote!(.clone())));
@@ -458,6 +459,9 @@ impl Parts {
 
     /// Whether a value is the old value of a component of a variable.
     pub fn is(&self, var: VarId, index: usize, value: &Expr) -> bool {
+        if let ExprKind::Unary(Unary::Field(at), record) = &value.kind {
+            return *at as usize == index && record.kind == ExprKind::When(var);
+        }
         let ExprKind::Local(local) = value.kind else { return false };
         let mut known = self.0.iter().filter(|(id, _)| *id == var);
         known.any(|(_, pats)| pats.get(index) == Some(&Pat::Local(local)))

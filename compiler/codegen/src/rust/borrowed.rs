@@ -1,22 +1,28 @@
-//! Parameters that functions take by reference: maps that they only search, and so need neither
-//! share nor copy.
+//! Parameters that functions take by reference: maps that they only search and records whose fields
+//! they only read, and so need neither share nor copy.
 
 use std::collections::BTreeSet;
 
-use evc_ir::{Expr, ExprKind, Function, FunctionId, LocalId, Primitive, Ty, visit};
+use evc_ir::{Expr, ExprKind, Function, FunctionId, LocalId, Primitive, Ty, Unary, visit};
+
+use super::types;
 
 /// The parameters that each function takes by reference.
 #[derive(Default)]
 pub struct Borrowed(Vec<BTreeSet<LocalId>>);
 
 impl Borrowed {
-    /// Computes the greatest solution: each function takes the maps by reference that it only
-    /// searches or passes to functions that do. `loops` says which functions become loops; such a
-    /// function cannot replace the map.
+    /// Computes the greatest solution: each function takes by reference what it only looks at or
+    /// passes to functions that do. `loops` says which functions become loops; such a function
+    /// cannot replace the value.
     pub fn new(functions: &[Function], loops: impl Fn(FunctionId) -> bool) -> Self {
         let maps = |function: &Function| {
             let own = function.locals.iter().take(function.params).zip(0..);
-            let maps = own.filter(|(local, _)| matches!(local.ty, Ty::Map(..)));
+            let maps = own.filter(|(local, _)| match &local.ty {
+                // A function that makes a record of the same type moves the fields.
+                ty @ Ty::Record(..) => !types::is_copy(ty) && !makes(&function.body, ty),
+                ty => matches!(ty, Ty::Map(..)),
+            });
             maps.map(|(_, index)| LocalId(index)).collect()
         };
         let mut borrowed = Self(functions.iter().map(maps).collect());
@@ -47,6 +53,7 @@ impl Borrowed {
         let is_it = |expr: &Expr| expr.kind == ExprKind::Local(map);
         match &expr.kind {
             ExprKind::Local(id) => *id != map,
+            ExprKind::Unary(Unary::Field(_), record) if is_it(record) => true,
             ExprKind::Primitive(Primitive::MapFind | Primitive::MapSize, args) => {
                 let (last, others) = args.split_last().expect("they take a map");
                 others
@@ -76,4 +83,13 @@ fn turns(own: FunctionId, map: LocalId, body: &Expr) -> bool {
         }
         _ => false,
     })
+}
+
+/// Whether an expression writes out a record of a type.
+fn makes(body: &Expr, ty: &Ty) -> bool {
+    let mut is_made = false;
+    visit::each(body, &mut |part| {
+        is_made |= matches!(part.kind, ExprKind::Tuple(_)) && part.ty == *ty
+    });
+    is_made
 }

@@ -42,7 +42,7 @@ impl Changes {
                 && own.has_struct(*id)
             {
                 let after = matches!(kind, ExprKind::After(_));
-                for (index, (pat, ty)) in pats.iter().zip(types::components(ty)).enumerate() {
+                for (index, (pat, ty)) in pats.iter().zip(types::parts(ty)).enumerate() {
                     if let Pat::Local(local) = pat
                         && !types::is_copy(ty)
                     {

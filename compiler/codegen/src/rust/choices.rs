@@ -262,7 +262,7 @@ impl Scope<'_> {
             Pat::Local(id) if self.reads(*id) => vec![(*id, ty)],
             Pat::Local(_) | Pat::Wild => Vec::new(),
             Pat::Tuple(pats) => {
-                let parts = pats.iter().zip(types::components(ty));
+                let parts = pats.iter().zip(types::parts(ty));
                 parts.flat_map(|(pat, ty)| self.read_parts(pat, ty)).collect()
             }
         }

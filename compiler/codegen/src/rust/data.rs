@@ -2,7 +2,7 @@
 
 use evc_ir::{Expr, ExprKind, MessageId, Ty, TypeKind};
 use proc_macro2::{Ident, TokenStream};
-use quote::{format_ident, quote};
+use quote::{ToTokens, format_ident, quote};
 use smol_str::SmolStr;
 
 use super::scope::Scope;
@@ -74,6 +74,7 @@ impl Context<'_> {
             Ty::Tok => quote!(Tok),
             Ty::Loc => quote!(Loc),
             Ty::Msg => quote!(Msg),
+            Ty::Record(..) => self.names.record(ty).ty.to_token_stream(),
             Ty::Tuple(_) => {
                 let parts = parts();
                 quote!((#(#parts),*))
@@ -125,7 +126,7 @@ impl Context<'_> {
                 return true;
             }
             match ty {
-                Ty::Tuple(_) | Ty::Sum(..) => left.extend(ty.parts()),
+                Ty::Tuple(_) | Ty::Record(..) | Ty::Sum(..) => left.extend(ty.parts()),
                 Ty::Msg => left.extend(self.system.messages.iter().map(|message| &message.ty)),
                 Ty::Named(name) if !seen.contains(&name) => {
                     seen.push(name);

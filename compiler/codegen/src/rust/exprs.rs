@@ -64,7 +64,7 @@ impl<'a> Scope<'a> {
         {
             return definition;
         }
-        let pat = self.pat(pat);
+        let pat = self.pat_of(pat, &value.ty);
         let ty = literals::needs_type(value).then(|| self.ty(&value.ty));
         let ty = ty.map(|ty| quote!(: #ty));
         let value = self.value(value);
@@ -157,7 +157,10 @@ impl<'a> Scope<'a> {
         match &expr.kind {
             ExprKind::Local(_) | ExprKind::Param(_) | ExprKind::SelfLoc => true,
             ExprKind::Lazy(id) => !self.is_lazy(*id),
-            ExprKind::When(id) | ExprKind::After(id) => !self.machine().has_struct(*id),
+            ExprKind::When(id) | ExprKind::After(id) => !self.machine().has_own_struct(*id),
+            ExprKind::Unary(Unary::Field(_), record) => {
+                self.is_place(record) || signed(record).is_some()
+            }
             _ => false,
         }
     }
@@ -299,6 +302,7 @@ impl<'a> Scope<'a> {
     fn unary(&self, op: Unary, a: &Expr, expr: &Expr) -> (TokenStream, Level) {
         match op {
             Unary::Not => self.negation(a),
+            Unary::Field(at) => tight(self.field(a, at)),
             Unary::Negate => {
                 let (a, site) = (self.value(a), self.context.site(expr.span));
                 tight(quote!(num::negate(#a, #site)?))
@@ -358,6 +362,7 @@ impl<'a> Scope<'a> {
                 let text = text.as_str();
                 tight(quote!(Tok::new(#text)))
             }
+            ExprKind::Tuple(parts) if expr.ty.fields().is_some() => tight(self.record(expr, parts)),
             ExprKind::Tuple(parts) => {
                 let parts = parts.iter().map(|part| self.value(part));
                 tight(quote!((#(#parts),*)))
@@ -401,7 +406,7 @@ impl<'a> Scope<'a> {
     /// A state variable: a place, or a tuple of its fields.
     fn variable(&self, id: VarId, after: bool, ty: &Ty) -> TokenStream {
         let place = self.var(id, after);
-        if !self.machine().has_struct(id) {
+        if !self.machine().has_own_struct(id) {
             return place;
         }
         let parts =
@@ -414,9 +419,9 @@ impl<'a> Scope<'a> {
 
     /// A reference to a value.
     pub fn looked_at(&self, expr: &Expr) -> TokenStream {
-        if let ExprKind::Primitive(Primitive::Content, signed) = &expr.kind {
-            let signed = signed.iter().map(|signed| self.typed(signed, Level::Postfix, true));
-            return quote!(#(#signed)*.content());
+        if let Some(signed) = signed(expr) {
+            let signed = self.typed(signed, Level::Postfix, true);
+            return quote!(#signed.content());
         }
         let value = self.typed(expr, Level::Unary, true);
         let is_one = matches!(expr.kind, ExprKind::Local(id) if self.borrowed.contains(&id));
@@ -578,6 +583,11 @@ pub fn bare(expr: &Expr) -> &Expr {
         ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => bare(inner),
         _ => expr,
     }
+}
+
+/// The signed value whose content an expression is.
+pub fn signed(expr: &Expr) -> Option<&Expr> {
+    if let ExprKind::Primitive(Primitive::Content, args) = &expr.kind { args.first() } else { None }
 }
 
 /// Whether a list contains the results of a loop.

@@ -1,7 +1,7 @@
 //! Analyses a system before code is generated: which functions are used, which of them may fault,
 //! and which types are needed.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::{SourceMap, Span};
 use evc_ir::ranges::Ranges;
@@ -51,6 +51,8 @@ pub struct Facts {
     types: BTreeSet<SmolStr>,
     /// The declared types of which a configuration sets values.
     given: BTreeSet<SmolStr>,
+    /// The record types that are needed, each with whether a configuration sets values of it.
+    records: BTreeMap<Ty, bool>,
 }
 
 impl Facts {
@@ -66,6 +68,7 @@ impl Facts {
             params: BTreeSet::new(),
             types: BTreeSet::new(),
             given: BTreeSet::new(),
+            records: BTreeMap::new(),
         };
         let recursion = Recursion::of(&system.functions);
         for (index, function) in system.functions.iter().enumerate() {
@@ -134,6 +137,13 @@ impl Facts {
             named(ty, &mut self.types);
         }
         system.params.iter().for_each(|param| named(&param.ty, &mut self.given));
+        let needed = types.iter().collect::<BTreeSet<_>>().into_iter().map(|ty| (ty, false));
+        for (ty, is_given) in needed.chain(system.params.iter().map(|param| (&param.ty, true))) {
+            each_type(system, ty, &mut |part| {
+                self.records.extend(part.fields().map(|_| (part.clone(), is_given)));
+                false
+            });
+        }
         self.params = params;
     }
 
@@ -150,6 +160,16 @@ impl Facts {
     /// Whether a configuration sets values of a declared type.
     pub fn is_given(&self, name: &str) -> bool {
         self.given.contains(name)
+    }
+
+    /// The record types that are needed.
+    pub fn records(&self) -> impl Iterator<Item = &Ty> {
+        self.records.keys()
+    }
+
+    /// Whether a configuration sets values of a record type.
+    pub fn is_given_record(&self, ty: &Ty) -> bool {
+        self.records.get(ty) == Some(&true)
     }
 
     /// Analyses all functions again. Returns whether the results have changed.

@@ -40,8 +40,9 @@ impl Context<'_> {
         let params = known.reads_params.then(|| quote!(params: &Fixed<Params>));
         let own = function.locals.iter().take(function.params).enumerate().map(|(index, local)| {
             let id = LocalId(index as u32);
-            let pat =
-                opened.get(&id).map_or_else(|| scope.pat(&Pat::Local(id)), |it| scope.pat(it));
+            let pat = opened
+                .get(&id)
+                .map_or_else(|| scope.pat(&Pat::Local(id)), |it| scope.pat_of(it, &local.ty));
             let (name, ty) = (pat, self.ty(&local.ty));
             let changes = changed.contains(&index).then(|| quote!(mut));
             let borrows = scope.borrowed.contains(&id).then(|| quote!(&));

@@ -134,7 +134,7 @@ impl Found {
 }
 
 /// Whether a token is that punctuation character.
-fn is(token: Option<&TokenTree>, sign: char) -> bool {
+pub fn is(token: Option<&TokenTree>, sign: char) -> bool {
     match token {
         Some(TokenTree::Punct(found)) => found.as_char() == sign,
         _ => false,

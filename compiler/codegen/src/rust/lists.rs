@@ -213,7 +213,7 @@ impl Scope<'_> {
                     let map = self.value(&fold.start);
                     return tight(quote!(map::retained(#map, #keeps)));
                 }
-                let known = if plain { self.any(fold) } else { None };
+                let known = if plain { self.quantified(fold) } else { None };
                 known.or_else(|| self.changing(fold)).unwrap_or_else(|| match plain {
                     true => {
                         let step = self.value(&fold.step);
@@ -307,21 +307,22 @@ impl Scope<'_> {
         Some(quote!(for #element in #source { #step }))
     }
 
-    /// A fold that tests whether any element satisfies a condition:
+    /// A fold that tests whether any element satisfies a condition, or whether all do:
     /// `list_accum (\found. \x. found or p x) false xs`
-    fn any(&self, fold: &Fold) -> Option<(TokenStream, Level)> {
-        let (ExprKind::Or(found, test), Pat::Local(state)) = (&fold.step.kind, &fold.state) else {
-            return None;
+    fn quantified(&self, fold: &Fold) -> Option<(TokenStream, Level)> {
+        let Pat::Local(state) = fold.state else { return None };
+        let (so_far, test, method) = match (&fold.step.kind, &fold.start.kind) {
+            (ExprKind::Or(found, test), ExprKind::Bool(false)) => (found, test, quote!(any)),
+            (ExprKind::And(holds, test), ExprKind::Bool(true)) => (holds, test, quote!(all)),
+            _ => return None,
         };
-        if found.kind != ExprKind::Local(*state) || fold.start.kind != ExprKind::Bool(false) {
+        let is_state = |kind: &ExprKind| *kind == ExprKind::Local(state);
+        if !is_state(&so_far.kind) || visit::any(test, &is_state) {
             return None;
         }
         let test = self.value(test);
-        if self.reads(*state) {
-            return None;
-        }
         let (element, items) = self.through_items(&fold.element, &fold.list);
-        Some(tight(quote!(#items.any(|#element| #test))))
+        Some(tight(quote!(#items.#method(|#element| #test))))
     }
 
     /// A fold that cannot fault, over the elements of an iterator.

@@ -12,6 +12,8 @@ pub fn is_open(expr: &Expr) -> bool {
     match &expr.kind {
         // The least integer is written as a constant, which has a type.
         ExprKind::Int(value) => *value != i64::MIN,
+        // A struct states the types of its fields, unless it has type parameters.
+        ExprKind::Tuple(_) if expr.ty.fields().is_some() && !has_name(&expr.ty) => false,
         ExprKind::Tuple(parts) => parts.iter().any(is_open),
         ExprKind::List(parts) | ExprKind::Bag(parts) => are_open(parts.iter()),
         ExprKind::Let(Pat::Local(id), value, body) if body.kind == ExprKind::Local(*id) => {
@@ -76,4 +78,9 @@ fn are_open<'e>(mut exprs: impl Iterator<Item = &'e Expr> + Clone) -> bool {
     let integers = exprs.clone().all(|expr| expr.ty == Ty::Int);
     let some = exprs.clone().next().is_some();
     if integers { some && exprs.all(is_open) } else { exprs.any(is_open) }
+}
+
+/// Whether a type contains a declared one, which may be a type parameter.
+fn has_name(ty: &Ty) -> bool {
+    matches!(ty, Ty::Named(_)) || ty.parts().into_iter().any(has_name)
 }

@@ -13,7 +13,7 @@ use super::{docs, documentation, exprs, printable, shapes, types};
 impl MachineContext<'_> {
     /// The type of a variable: its own struct if its components have names.
     fn var_type(self, id: VarId, var: &StateVar) -> TokenStream {
-        match self.names.structs.get(id.index()).filter(|_| self.has_struct(id)) {
+        match self.names.structs.get(id.index()).filter(|_| self.has_own_struct(id)) {
             Some(name) => quote!(#name),
             None => self.context.ty(&var.ty),
         }
@@ -22,7 +22,7 @@ impl MachineContext<'_> {
     /// A struct for each variable whose components have names, except those in `known`.
     pub fn state_types(self, known: &mut BTreeSet<Ident>) -> TokenStream {
         let context = self.context;
-        let structs = self.vars().filter(|(id, _)| self.has_struct(*id));
+        let structs = self.vars().filter(|(id, _)| self.has_own_struct(*id));
         let structs =
             structs.filter_map(|(id, var)| Some((id, var, self.names.structs.get(id.index())?)));
         let structs = structs.filter(|(_, _, name)| known.insert((*name).clone()));
@@ -241,9 +241,10 @@ impl MachineContext<'_> {
 
     /// The complete value of a state variable, in its own type.
     pub fn state_value(self, id: VarId, scope: &Scope<'_>, value: &Expr) -> TokenStream {
-        let (Some(name), true) = (self.names.structs.get(id.index()), self.has_struct(id)) else {
+        if !self.has_own_struct(id) {
             return scope.fitted(value);
-        };
+        }
+        let name = self.struct_name(id);
         let fields = self.fields(id);
         match &value.kind {
             ExprKind::Tuple(parts) => {

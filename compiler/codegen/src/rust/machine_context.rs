@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use evc_ir::{
     Action, Binary, ExprKind, GroupId, Machine, MachineId, ParamId, StateVar, Stmt, StmtKind,
-    Trigger, VarId, visit,
+    Trigger, Ty, VarId, visit,
 };
 use proc_macro2::Ident;
 
@@ -70,15 +70,31 @@ impl<'a> MachineContext<'a> {
         self.machine.vars.iter().enumerate().map(|(index, var)| (VarId(index as u32), var))
     }
 
-    /// Whether a variable has its own struct, because its components have names.
+    /// Whether a variable is a struct: a record, or a tuple whose components have names.
     pub fn has_struct(self, id: VarId) -> bool {
-        let var = self.machine.vars.get(id.index());
-        var.is_some_and(|var| !var.fields.is_empty() && var.init.is_some())
+        self.machine[id].ty.fields().is_some() || self.has_own_struct(id)
     }
 
-    /// The fields of this struct.
+    /// Whether a variable has a struct that stands for a tuple.
+    pub fn has_own_struct(self, id: VarId) -> bool {
+        let var = &self.machine[id];
+        !var.fields.is_empty() && var.init.is_some()
+    }
+
+    /// The name of its struct.
+    pub fn struct_name(self, id: VarId) -> &'a Ident {
+        match &self.machine[id].ty {
+            ty @ Ty::Record(..) => &self.context.names.record(ty).ty,
+            _ => self.names.structs.get(id.index()).expect("every variable has a name"),
+        }
+    }
+
+    /// The fields of its struct.
     pub fn fields(self, id: VarId) -> &'a [Ident] {
-        self.names.fields.get(id.index()).map(Vec::as_slice).unwrap_or_default()
+        match &self.machine[id].ty {
+            ty @ Ty::Record(..) => &self.context.names.record(ty).fields,
+            _ => self.names.fields.get(id.index()).expect("every variable has a name"),
+        }
     }
 
     /// The field of a group; `None` if the group never has a machine.

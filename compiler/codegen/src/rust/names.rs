@@ -1,6 +1,6 @@
 //! Converts names from evml, where `-` and `'` may occur in names, to Rust.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::{Machine, Param, StateVar, System, Ty, TypeKind};
 use proc_macro2::{Ident, Span};
@@ -102,10 +102,44 @@ pub struct Names {
     pub methods: Vec<Ident>,
     /// For each declared type, a type with a variant for each constructor.
     pub data: Vec<(Ident, Vec<Ident>)>,
+    /// For each record type, a struct.
+    pub records: BTreeMap<Ty, RecordNames>,
     /// The functions.
     pub functions: Vec<Ident>,
     /// The machines.
     pub machines: Vec<MachineNames>,
+}
+
+/// The Rust names of a record type.
+pub struct RecordNames {
+    /// Its struct.
+    pub ty: Ident,
+    /// Its fields.
+    pub fields: Vec<Ident>,
+}
+
+impl RecordNames {
+    /// The field at a place.
+    pub fn field(&self, at: usize) -> &Ident {
+        self.fields.get(at).expect("verified IR reads fields that exist")
+    }
+
+    /// Names a record after its declaration, after a variable that holds it, or after its fields.
+    fn new(system: &System, ty: &Ty, types: &mut Set) -> Self {
+        let own = ty.fields().expect("it is a record");
+        let mut vars = system.machines.iter().flat_map(|machine| &machine.vars);
+        let held = || vars.find(|var| var.ty == *ty).map(|var| &var.name);
+        let name = match system.records.get(ty).or_else(held) {
+            Some(name) => name.to_string(),
+            None => own.get(..2).unwrap_or(own).join("_"),
+        };
+        // A machine keeps its name.
+        let is_machine = system.machines.iter().any(|machine| machine.name == name);
+        let name = if is_machine { format!("{name}_state") } else { name };
+        let mut fields = Set::new(&[]);
+        let fields = own.iter().map(|field| fields.snake(field)).collect();
+        Self { ty: types.unimported(&name), fields }
+    }
 }
 
 /// The Rust names of a machine.
@@ -126,7 +160,7 @@ pub struct MachineNames {
 }
 
 impl Names {
-    pub fn new(system: &System) -> Self {
+    pub fn new<'t>(system: &System, records: impl Iterator<Item = &'t Ty>) -> Self {
         let mut params = Set::new(&[]);
         let mut variants = Set::new(&["Boot", "Foreign", "Self", "Signed"]);
         let mut members = Set::new(TAKEN_MEMBERS);
@@ -136,6 +170,8 @@ impl Names {
         let messages = system.messages.iter();
         let variants = messages.map(|m| variants.variant(&m.name, &m.ty)).collect();
         let methods = system.messages.iter().map(|m| members.method(&m.name)).collect();
+        let records = records.map(|ty| (ty.clone(), RecordNames::new(system, ty, &mut types)));
+        let records = records.collect();
         let mut states = Vec::new();
         let mut named = |machine, ty, types: &mut Set| {
             let mut members = members.clone();
@@ -174,9 +210,15 @@ impl Names {
             variants,
             methods,
             data,
+            records,
             functions: system.functions.iter().map(|f| functions.snake(&f.name)).collect(),
             machines,
         }
+    }
+
+    /// The names of a record type.
+    pub fn record(&self, ty: &Ty) -> &RecordNames {
+        self.records.get(ty).expect("every record of the system has a struct")
     }
 
     /// A scope for local variables, without names that expressions refer to.
@@ -293,9 +335,11 @@ impl Set {
     /// A unique name for a variant with an argument of that type. A variant without an argument
     /// looks like a type name in code, so it avoids the names of imported types.
     pub fn variant(&mut self, name: &str, ty: &Ty) -> Ident {
-        if *ty != Ty::Unit {
-            return self.camel(name);
-        }
+        if *ty == Ty::Unit { self.unimported(name) } else { self.camel(name) }
+    }
+
+    /// A unique type or variant name that no imported type has.
+    fn unimported(&mut self, name: &str) -> Ident {
         let mut others = self.clone();
         others.take(imports::TYPES.iter().map(|name| (*name).to_owned()));
         let name = others.camel(name);

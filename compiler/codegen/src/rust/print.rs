@@ -235,7 +235,10 @@ fn tabled(lines: Vec<String>, tables: &[(&str, Vec<String>)]) -> Vec<String> {
 /// Removes spaces that the formatter inserts around types in macros, and before a block that is an
 /// argument.
 fn mended(line: &str) -> String {
-    match (line.starts_with("evc_runtime::tuple!("), line.strip_suffix("( {")) {
+    match (
+        line.starts_with("evc_runtime::tuple!(") || line.starts_with("evc_runtime::record!("),
+        line.strip_suffix("( {"),
+    ) {
         (true, _) => line.replace(" < ", "<").replace(" > ", "> "),
         (false, Some(call)) => format!("{call}({{"),
         (false, None) => line.to_owned(),

@@ -71,7 +71,7 @@ impl Found<'_> {
     fn is_given(&self, ty: &Ty) -> bool {
         match ty {
             Ty::Function(from, to) => self.is_given(from) && self.is_given(to),
-            Ty::Tuple(parts) => parts.iter().all(|part| self.is_given(part)),
+            Ty::Tuple(parts) | Ty::Record(_, parts) => parts.iter().all(|part| self.is_given(part)),
             ty => !self.has(ty, &|part| matches!(part, Ty::Function(..))),
         }
     }

@@ -6,9 +6,11 @@
 
 pub mod risk;
 
-use evc_ir::{Action, Binary, Expr, ExprKind, LocalId, Pat, Primitive, StmtKind, VarId, visit};
-use proc_macro2::{Ident, Literal, TokenStream};
-use quote::quote;
+use evc_ir::{
+    Action, Binary, Expr, ExprKind, LocalId, Pat, Primitive, StmtKind, Trigger, Ty, VarId, visit,
+};
+use proc_macro2::{Literal, TokenStream};
+use quote::{ToTokens, quote};
 
 use super::actions::Parts;
 use super::changes::HALTED;
@@ -62,7 +64,7 @@ struct Kept {
     before: TokenStream,
     /// The function that restores the place, if an assignment is not enough. The optional argument
     /// comes between the place and the saved value.
-    restore: Option<(TokenStream, Option<Ident>)>,
+    restore: Option<(TokenStream, Option<TokenStream>)>,
 }
 
 impl MachineContext<'_> {
@@ -115,7 +117,7 @@ impl MachineContext<'_> {
             return Some(kept.into_iter().collect());
         }
         let mut all = Vec::new();
-        for (index, (field, ty)) in self.fields(var).iter().zip(types::components(ty)).enumerate() {
+        for (index, (field, ty)) in self.fields(var).iter().zip(types::parts(ty)).enumerate() {
             let is_old = |part: &Expr| known.is(var, index, part);
             let change = values.iter().map(|value| match &value.kind {
                 ExprKind::Tuple(parts) => {
@@ -149,12 +151,21 @@ impl MachineContext<'_> {
             Change::Entry(key) => {
                 let Pat::Tuple(pats) = &action.pattern else { return None };
                 let part = pats.iter().position(|pat| *pat == Pat::Local(key))?;
-                let key = letters(pats.len()).get(part)?.clone();
+                let Trigger::Receive(message) = action.trigger else { return None };
+                let key = self.part_of_message(&self.context.system[message].ty, part);
                 (quote!(#place.get(#key).cloned()), Some((quote!(map::restore), Some(key))))
             }
             Change::Front => (quote!(#place.len()), Some((quote!(list::restore), None))),
             Change::Any => return None,
         };
         Some(Some(Kept { place, before, restore }))
+    }
+
+    /// A reference to a part of a borrowed message with a body of that type.
+    fn part_of_message(self, ty: &Ty, part: usize) -> TokenStream {
+        let names = letters(types::components(ty).len());
+        let Ty::Record(..) = ty else { return names.get(part).to_token_stream() };
+        let field = self.context.names.record(ty).field(part);
+        quote!(&#(#names)*.#field)
     }
 }

@@ -4,7 +4,8 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::{
-    Binary, Expr, ExprKind, Local, LocalId, ParamId, Pat, Stmt, StmtKind, Trigger, VarId, visit,
+    Binary, Expr, ExprKind, Local, LocalId, ParamId, Pat, Stmt, StmtKind, Trigger, Unary, VarId,
+    visit,
 };
 use proc_macro2::{Ident, TokenStream};
 use quote::quote;
@@ -235,11 +236,17 @@ impl<'a> Scope<'a> {
         })
     }
 
-    /// Whether an expression is the last read of a local, which can move its value.
+    /// Whether an expression is the last read of a local or of a field, which can move its value.
     pub fn is_last(&self, expr: &Expr) -> bool {
-        let is_part =
-            matches!(expr.kind, ExprKind::Local(id) if self.parts.borrow().contains_key(&id));
-        !is_part && self.moves.is_last(expr)
+        let owns = |id| !self.parts.borrow().contains_key(id) && !self.borrowed.contains(id);
+        match &expr.kind {
+            ExprKind::Local(id) => owns(id) && self.moves.is_last(expr),
+            ExprKind::Unary(Unary::Field(_), record) => match &record.kind {
+                ExprKind::Local(id) => owns(id) && self.moves.is_last(expr),
+                _ => self.is_last(record),
+            },
+            _ => false,
+        }
     }
 
     /// A pattern that binds only the locals that are read. The code that reads them must be

@@ -7,6 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::imports::is;
 use proc_macro2::{Delimiter, Ident, TokenStream, TokenTree};
 use quote::{ToTokens, format_ident, quote};
 use syn::visit_mut::{self, VisitMut};
@@ -134,8 +135,10 @@ impl Words {
                 TokenTree::Group(group) => self.look(group.stream()),
                 TokenTree::Ident(word) => {
                     let word = word.to_string();
-                    let follows = matches!(before, Some(TokenTree::Punct(sign))
-                        if matches!(sign.as_char(), '.' | ':'));
+                    let earlier = index.checked_sub(2).and_then(|index| tokens.get(index));
+                    // A variable may follow `..` and the `:` of a field.
+                    let follows =
+                        is(before, '.') && !is(earlier, '.') || is(before, ':') && is(earlier, ':');
                     let called = matches!(tokens.get(index + 1), Some(TokenTree::Group(group))
                         if group.delimiter() == Delimiter::Parenthesis);
                     let path = matches!(tokens.get(index + 1), Some(TokenTree::Punct(sign))

@@ -202,17 +202,22 @@ impl MachineContext<'_> {
         let mut taken = self.context.names.locals(&[]);
         let scope = Scope::method(self, &action.locals, &mut taken, &[]);
         let risk = self.risk(action.trigger).name();
+        let is_boxed = message.ty.fields().is_some() && self.context.holds(&message.ty, &Ty::Msg);
         let plain = |(_, value): &(VarId, Expr)| match value.kind {
             ExprKind::Local(id) if types::is_copy(&value.ty) => Some(id),
             _ => None,
         };
         if let (Pat::Tuple(pats), Some(keys)) =
             (&action.pattern, action.key.iter().map(plain).collect::<Option<Vec<_>>>())
+            && !is_boxed
         {
             // The keys are parts of the message and read in place.
             keys.iter().for_each(|id| scope.note(*id, true));
             let keys = keys.iter().map(|id| scope.local(*id));
-            let pats = pats.iter().map(|pat| scope.pat(pat));
+            let pats = match message.ty {
+                Ty::Record(..) => vec![scope.pat_of(&action.pattern, &message.ty)],
+                _ => pats.iter().map(|pat| scope.pat(pat)).collect(),
+            };
             return quote!(Msg::#variant(#(#pats),*) => Concerned::Key((#(*#keys,)*), #risk),);
         }
         let keys: Vec<_> = action.key.iter().map(|(_, value)| scope.told(value)).collect();
@@ -255,6 +260,13 @@ impl MachineContext<'_> {
 fn lent(scope: &Scope<'_>, pattern: &Pat, ty: &Ty) -> (Vec<TokenStream>, TokenStream) {
     let parts = types::components(ty);
     match pattern {
+        Pat::Tuple(_) if let Ty::Record(..) = ty => {
+            let fields = scope.pat_of(pattern, ty);
+            let copies = scope.copies(pattern, ty);
+            // The record may be in a box.
+            let record = scope.ty(ty);
+            (vec![quote!(boxed)], quote!(let #fields: &#record = boxed; #copies))
+        }
         Pat::Tuple(pats) => {
             let copies = pats.iter().zip(parts).map(|(pat, ty)| scope.copies(pat, ty));
             (pats.iter().map(|pat| scope.pat(pat)).collect(), quote!(#(#copies)*))

@@ -309,6 +309,15 @@ impl MachineContext<'_> {
         let all = names.iter().zip(parts);
         match pattern {
             Pat::Wild => (vec![quote!(..)], Vec::new()),
+            Pat::Tuple(pats) if let Ty::Record(_, types) = &message.ty => {
+                let fields = self.context.names.record(&message.ty).fields.iter().zip(types.iter());
+                let read = fields.zip(pats).filter(|(_, pat)| **pat != Pat::Wild);
+                let values = read.map(|((field, ty), _)| {
+                    let clone = (by_ref && !types::is_copy(ty)).then(|| quote!(.clone()));
+                    quote!(#(#names)*.#field #clone)
+                });
+                (vec![quote!(#(#names)*)], values.collect())
+            }
             Pat::Tuple(pats) => {
                 // Clippy rejects passing on a unit variable.
                 let is_unit = |ty: &Ty| by_ref && *ty == Ty::Unit;
@@ -424,7 +433,7 @@ pub fn arguments(scope: &Scope<'_>, pattern: &Pat, message: &Message) -> Vec<Tok
     match pattern {
         Pat::Wild => Vec::new(),
         Pat::Tuple(pats) => {
-            let parts = pats.iter().zip(types::components(&message.ty));
+            let parts = pats.iter().zip(types::parts(&message.ty));
             let named = parts.filter(|(pat, _)| **pat != Pat::Wild);
             named
                 .map(|(pat, ty)| {

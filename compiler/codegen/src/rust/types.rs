@@ -8,7 +8,7 @@ use quote::quote;
 pub fn is_copy(ty: &Ty) -> bool {
     match ty {
         Ty::Unit | Ty::Bool | Ty::Int | Ty::Loc => true,
-        Ty::Tuple(components) => components.iter().all(is_copy),
+        Ty::Tuple(components) | Ty::Record(_, components) => components.iter().all(is_copy),
         Ty::Sum(left, right) => is_copy(left) && is_copy(right),
         Ty::Str | Ty::Tok | Ty::List(_) | Ty::Bag(_) | Ty::Function(..) => false,
         Ty::Real | Ty::Msg | Ty::Map(..) | Ty::Named(_) => false,
@@ -23,6 +23,11 @@ pub fn components(ty: &Ty) -> &[Ty] {
         Ty::Unit => &[],
         single => std::slice::from_ref(single),
     }
+}
+
+/// The types of what a pattern takes apart: like [`components`], and those of a record's fields.
+pub fn parts(ty: &Ty) -> &[Ty] {
+    ty.components().unwrap_or_else(|| components(ty))
 }
 
 /// The number of types in a tuple or sum, including nested ones.
@@ -47,10 +52,11 @@ pub fn is_complex(ty: &Ty, has_name: &dyn Fn(&Ty) -> bool) -> bool {
                 Ty::Sum(left, right) | Ty::Function(left, right) => inner(left) + inner(right),
                 Ty::Map(key, value) => inner(key) + inner(value),
                 Ty::Unit | Ty::Bool | Ty::Int | Ty::Str | Ty::Tok | Ty::Loc => 0,
-                Ty::Real | Ty::Msg | Ty::Digest | Ty::Named(_) => 0,
+                Ty::Real | Ty::Msg | Ty::Digest | Ty::Named(_) | Ty::Record(..) => 0,
             }
     }
-    score(ty, has_name, 1) > 250
+    // The limit is 250, and a reference adds 1.
+    score(ty, has_name, 1) >= 250
 }
 
 /// The attribute of an item with a complex type.
@@ -68,7 +74,7 @@ pub fn layout(ty: &Ty) -> (usize, usize) {
         Ty::Str | Ty::List(_) | Ty::Bag(_) | Ty::Map(..) => (24, 8),
         Ty::Real | Ty::Msg | Ty::Named(_) => (32, 8),
         Ty::Tok | Ty::Function(..) => (16, 8),
-        Ty::Tuple(parts) => {
+        Ty::Tuple(parts) | Ty::Record(_, parts) => {
             let sizes = parts.iter().map(layout);
             let align = sizes.clone().map(|(_, align)| align).max().unwrap_or(1);
             let size: usize = sizes.map(|(size, _)| size).sum();

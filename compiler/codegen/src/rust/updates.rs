@@ -31,6 +31,10 @@ impl MachineContext<'_> {
                 });
             }
             ExprKind::Tuple(values) => values,
+            _ if !self.has_own_struct(id) => {
+                let value = scope.value(value);
+                return quote!(#target = #value;);
+            }
             _ => {
                 let value = scope.value(value);
                 return quote!((#(#target.#fields),*) = #value;);

@@ -229,6 +229,13 @@ impl Checker {
             self.found.push(found.help("remove the message: the run itself chooses actions"));
             return None;
         }
+        if message.direction == Direction::Output && !self.is_received(&header.tokens) {
+            let title = format!("`{}` is an output: no process receives it", message.name);
+            let found = Diagnostic::error(codes::UNKNOWN_MESSAGE, header.span, title);
+            let found = found.here("would be ignored").label(declared, "declared here");
+            self.found.push(found.help("send an `input`"));
+            return None;
+        }
         if self.is_open(body) {
             return None;
         }
@@ -260,6 +267,21 @@ impl Checker {
         };
         let at = self.hir().messages.iter().position(same)?;
         Some(MessageId(at as u32))
+    }
+
+    /// Whether some class receives the messages with a header.
+    fn is_received(&self, tokens: &[String]) -> bool {
+        let hir = self.hir();
+        let mut is_received = false;
+        for body in hir.defs.iter().map(|def| &def.body).chain(&hir.main) {
+            body.each(&mut |part| {
+                if let ExprKind::Component(id, Component::Base | Component::Verify) = part.kind {
+                    let own = self.configuration.tokens_of(&hir[id]);
+                    is_received |= own.is_none_or(|own| own == tokens);
+                }
+            });
+        }
+        is_received
     }
 
     /// Reports that no message has a header, and lists the existing ones; `what` names their kind:

@@ -11,6 +11,7 @@ const NOT_SHOWN: &[(Code, &str)] = &[
     (codes::FIRST_EVENT_PAST, "it takes two versions"),
     (codes::UPGRADE_REFUSED, "it takes two versions"),
     (codes::PARAMETER_FAULT, "values are computed when a run starts"),
+    (codes::NO_CLIENT, "processes are placed when a run starts"),
     (codes::NEEDS_COMPILER, "it depends on what computes the value"),
 ];
 

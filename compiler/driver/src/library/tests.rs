@@ -85,7 +85,7 @@ fn what_nobody_imports_is_not_read() {
     let read: Vec<_> = types(&analysis).into_keys().collect();
     assert_eq!(
         read,
-        ["list_accum", "map-empty", "map-of", "map-put", "mk-deq"],
+        ["flat-map", "list-walk", "list_accum", "map-empty", "map-of", "map-put", "mk-deq"],
         "the language uses it by itself"
     );
 }

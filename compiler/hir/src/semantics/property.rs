@@ -242,6 +242,11 @@ impl<'a> Writer<'a> {
                 let parts: Vec<_> = parts.iter().map(|part| self.expr(part)).collect();
                 format!("({})", parts.join(", "))
             }
+            ExprKind::Record(parts) if let Some(record) = self.hir.types.record(head.ty) => {
+                let field = |(field, part)| format!("{field} := {}", self.expr(part));
+                let fields: Vec<_> = record.fields.iter().zip(parts).map(field).collect();
+                format!("{{{}}}", fields.join("; "))
+            }
             // A property refers to its classes by name, and an assumption to its proposition.
             _ => "_".to_owned(),
         };

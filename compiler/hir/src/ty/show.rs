@@ -101,6 +101,9 @@ impl Printer<'_> {
                     .collect();
                 (texts.join(" * "), Precedence::Product)
             }
+            View::Con(Con::Record(fields), types) => {
+                (self.record(ty, fields, types), Precedence::Atom)
+            }
             View::Con(con, args) => {
                 let mut text = String::new();
                 let several = args.len() > 1;
@@ -127,6 +130,18 @@ impl Printer<'_> {
             }
         };
         if own < at { format!("({text})") } else { text }
+    }
+
+    /// The alias of a record type, or its fields.
+    fn record(&mut self, ty: TyId, fields: &[SmolStr], types: &[TyId]) -> String {
+        if let Some(alias) = self.types.alias(ty) {
+            return alias.to_string();
+        }
+        let shown = fields.iter().zip(types).take(self.left + 1);
+        let shown: Vec<_> = shown
+            .map(|(field, ty)| format!("{field} : {}", self.text(*ty, Precedence::Arrow)))
+            .collect();
+        format!("{{{}}}", shown.join("; "))
     }
 
     /// Prints explicit variables of a type with their own names, unless two have the same name.

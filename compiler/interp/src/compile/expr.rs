@@ -4,6 +4,7 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 
 use evc_ir::{Binary, Expr, ExprKind, Reason, Ty, Unary};
+use evc_runtime::record::Fields;
 use evc_runtime::{Fault, FaultKind, Loc, Tok, Value};
 
 use super::{Code, Compiler};
@@ -65,7 +66,8 @@ impl Compiler<'_> {
                 let id = *id;
                 Box::new(move |frame| frame.lazy(id))
             }
-            ExprKind::Tuple(parts) => self.tuple(parts),
+            ExprKind::Tuple(parts) => self.product(expr.ty.fields().map(Fields::new), parts),
+            ExprKind::Unary(Unary::Field(at), record) => self.field(record, *at as usize),
             ExprKind::List(parts) | ExprKind::Bag(parts) if parts.is_empty() => {
                 let is_list = matches!(expr.ty, Ty::List(_));
                 constant(if is_list { Value::list([]) } else { Value::bag([]) })
@@ -114,15 +116,33 @@ impl Compiler<'_> {
         }
     }
 
-    fn tuple(&self, parts: &[Expr]) -> Code<Value> {
+    /// A tuple, or a record with these fields.
+    fn product(&self, fields: Option<Fields>, parts: &[Expr]) -> Code<Value> {
         let parts: Vec<_> = parts.iter().map(|part| self.expr(part)).collect();
         Box::new(move |frame| {
             let mut values = Vec::with_capacity(parts.len());
             for part in &parts {
                 values.push(part(frame)?);
             }
-            Ok(Value::Tuple(values.into()))
+            Ok(match &fields {
+                Some(fields) => fields.with(values),
+                None => Value::Tuple(values.into()),
+            })
         })
+    }
+
+    /// The field of a record at a place.
+    fn field(&self, record: &Expr, at: usize) -> Code<Value> {
+        let field = move |record: &Value| match record.components().and_then(|own| own.get(at)) {
+            Some(field) => Ok(field.clone()),
+            None => Err(open::instead_of("a record", record)),
+        };
+        if let ExprKind::Local(_) | ExprKind::When(_) | ExprKind::After(_) = record.kind {
+            let place = Place::of(record);
+            return Box::new(move |frame| field(place.read(frame)));
+        }
+        let record = self.expr(record);
+        Box::new(move |frame| field(&record(frame)?))
     }
 
     fn message(&self, index: usize, body: &Expr, authentic: bool) -> Code<Value> {

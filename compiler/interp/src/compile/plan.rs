@@ -14,11 +14,18 @@ impl Compiler<'_> {
         let root = &system[system.root];
         root.action(Trigger::Offer).filter(|_| root.groups.is_empty())?;
         let actions = system.messages.iter().map(|_| None).collect();
-        let layout = Layout::new(root.vars.iter().map(|var| &var.ty));
-        let mut plan = Plan { actions, other: None, offers: None, layout, opens: false };
+        let scattered = slices::scattered(system, root);
+        let mut plan = Plan {
+            actions,
+            other: None,
+            offers: None,
+            stored: Layout::new(root.vars.iter().map(|var| &var.ty)),
+            layout: Layout::new(&scattered.vars),
+            opens: false,
+        };
         let mut count = 0;
-        for action in &root.actions {
-            let sliced = Some(self.sliced(action, (root.vars.len(), &plan.layout), &mut count)?);
+        for action in &scattered.actions {
+            let sliced = Some(self.sliced(action, &plan.layout, &mut count)?);
             match action.trigger {
                 Trigger::Receive(id) => {
                     let own = plan.actions.get_mut(id.index());
@@ -31,12 +38,7 @@ impl Compiler<'_> {
         Some(plan)
     }
 
-    fn sliced(
-        &self,
-        action: &Action,
-        (vars, layout): (usize, &Layout),
-        count: &mut u32,
-    ) -> Option<Sliced> {
+    fn sliced(&self, action: &Action, layout: &Layout, count: &mut u32) -> Option<Sliced> {
         let mut part = |reads: Vec<VarId>, code| {
             *count += 1;
             let reads: Vec<_> = reads.into_iter().map(VarId::index).collect();
@@ -63,7 +65,7 @@ impl Compiler<'_> {
                 parts: vec![whole],
             });
         }
-        let factors = slices::factors(action, vars, &mut slices);
+        let factors = slices::factors(action, layout.vars(), &mut slices);
         let mut parts = |slices: Vec<Slice>| -> Vec<Part> {
             let slices = slices.into_iter();
             let part = |Slice { effect, body, reads }| {

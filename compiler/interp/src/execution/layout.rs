@@ -7,6 +7,7 @@ use std::ops::Range;
 
 use evc_ir::Ty;
 use evc_runtime::Value;
+use evc_runtime::record::Fields;
 
 /// How a state is divided into parts.
 pub(crate) struct Layout {
@@ -19,44 +20,47 @@ pub(crate) struct Layout {
 /// How a value is divided.
 enum Shape {
     Part,
-    Tuple(Vec<Shape>),
+    /// A tuple, or a record with these fields.
+    Tuple(Option<Fields>, Vec<Shape>),
 }
 
 impl Shape {
     /// How values of a type are divided. Those of abstract types may be tuples, but not all of them
     /// have to be.
     fn of(ty: &Ty) -> Self {
-        match ty {
-            Ty::Tuple(parts) => Self::Tuple(parts.iter().map(Self::of).collect()),
-            _ => Self::Part,
+        match ty.components() {
+            Some(parts) => {
+                Self::Tuple(ty.fields().map(Fields::new), parts.iter().map(Self::of).collect())
+            }
+            None => Self::Part,
         }
     }
 
     fn count(&self) -> usize {
         match self {
             Self::Part => 1,
-            Self::Tuple(components) => components.iter().map(Self::count).sum(),
+            Self::Tuple(_, components) => components.iter().map(Self::count).sum(),
         }
     }
 
     fn split<'v>(&self, value: &'v Value, parts: &mut Vec<&'v Value>) {
-        match (self, value) {
-            (Self::Part, value) => parts.push(value),
-            (Self::Tuple(shapes), Value::Tuple(values)) if shapes.len() == values.len() => {
+        match (self, value.components()) {
+            (Self::Part, _) => parts.push(value),
+            (Self::Tuple(_, shapes), Some(values)) if shapes.len() == values.len() => {
                 shapes.iter().zip(values.iter()).for_each(|(shape, value)| {
                     shape.split(value, parts);
                 });
             }
-            (Self::Tuple(_), value) => panic!("verified IR computes a tuple here, not {value}"),
+            (Self::Tuple(..), _) => panic!("verified IR computes a tuple here, not {value}"),
         }
     }
 
     fn join<E>(&self, next: &mut dyn FnMut() -> Result<Value, E>) -> Result<Value, E> {
         match self {
             Self::Part => next(),
-            Self::Tuple(shapes) => {
+            Self::Tuple(fields, shapes) => {
                 let parts = shapes.iter().map(|shape| shape.join(next));
-                parts.collect::<Result<Vec<_>, _>>().map(Value::tuple)
+                Ok(Value::product(fields.as_ref(), parts.collect::<Result<Vec<_>, _>>()?))
             }
         }
     }
@@ -73,6 +77,11 @@ impl Layout {
         };
         let vars = vars.into_iter().map(place).collect();
         Self { vars, count }
+    }
+
+    /// The number of variables.
+    pub fn vars(&self) -> usize {
+        self.vars.len()
     }
 
     /// The parts of a variable. The variables behind those of the process have one each.
@@ -109,7 +118,7 @@ impl Layout {
 
     /// Whether the value of a variable is a single part.
     pub fn is_whole(&self, var: usize) -> bool {
-        !matches!(self.vars.get(var), Some((_, Shape::Tuple(_))))
+        !matches!(self.vars.get(var), Some((_, Shape::Tuple(..))))
     }
 
     /// Whether a variable is none of the process, but a factor.

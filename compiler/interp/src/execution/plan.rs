@@ -17,7 +17,9 @@ pub(crate) struct Plan {
     pub other: Option<Sliced>,
     /// What offers actions between events.
     pub offers: Option<Sliced>,
-    /// The parts of its state.
+    /// The parts of the variables of the machine.
+    pub stored: Layout,
+    /// The same parts, as those of the [variables](evc_ir::slices::Scattered) of the actions.
     pub layout: Layout,
     /// Whether its code can run with [open](super::open) parts of the state.
     pub opens: bool,

@@ -105,20 +105,17 @@ pub(super) fn outline(map: &Map<Value, Value>) -> Value {
     Value::Map(outline)
 }
 
-/// The same tuple with other parts.
+/// The same tuple or record with other parts.
 fn filled(value: &Value, next: &mut dyn FnMut() -> Value) -> Value {
-    match value {
-        Value::Tuple(parts) => {
-            Value::tuple(parts.iter().map(|part| filled(part, next)).collect::<Vec<_>>())
-        }
-        _ => next(),
-    }
+    let Some(parts) = value.components() else { return next() };
+    let parts: Vec<Value> = parts.iter().map(|part| filled(part, next)).collect();
+    Value::product(value.fields().as_ref(), parts)
 }
 
 /// Calls `f` on the parts of an entry.
 pub(super) fn each_part<'v>(value: &'v Value, f: &mut dyn FnMut(&'v Value)) {
-    match value {
-        Value::Tuple(parts) => parts.iter().for_each(|part| each_part(part, f)),
-        part => f(part),
+    match value.components() {
+        Some(parts) => parts.iter().for_each(|part| each_part(part, f)),
+        None => f(value),
     }
 }

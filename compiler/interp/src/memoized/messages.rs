@@ -46,6 +46,7 @@ fn place(value: &Value) -> Option<usize> {
         Value::Tuple(parts) | Value::List(parts) | Value::Bag(parts) => {
             Some(Arc::as_ptr(parts).addr())
         }
+        Value::Record(record) => Some(record.values().as_ptr().addr()),
         Value::Signed(signed) => Some(std::ptr::from_ref(signed.content()).addr()),
         Value::Inl(inner) | Value::Inr(inner) | Value::Data(_, inner) => {
             Some(Arc::as_ptr(inner).addr())

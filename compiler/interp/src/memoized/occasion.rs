@@ -139,7 +139,7 @@ impl Occasion<'_> {
             return Err(Needed(Place::part(place)));
         }
         // A factor sets one more variable.
-        let vars = self.shared.first.instance.vars.len() + action.factors.len() + 1;
+        let vars = layout.vars() + action.factors.len() + 1;
         let (mut when, mut opened) = (vec![Value::Unit; vars], Opened::default());
         for var in &part.reads {
             let value = layout.join(*var, |part| self.value(part, seen, &mut opened))?;

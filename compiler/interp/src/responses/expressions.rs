@@ -104,6 +104,11 @@ impl<'a> Residue<'a> {
                 }),
                 other => self.note(expr_at(expr, 0), &[other]),
             },
+            ExprKind::Unary(Unary::Field(at), record) => match self.eval(record, env) {
+                Part::Tuple(parts) => field(&parts, *at).clone(),
+                Part::Known(Value::Record(own)) => Part::Known(field(own.values(), *at).clone()),
+                whole => self.component(&whole, *at as usize),
+            },
             ExprKind::When(var) => {
                 self.once((None, var.index()), |own| own.note(expr_at(expr, 0), &[]))
             }
@@ -222,4 +227,9 @@ impl<'a> Residue<'a> {
         }
         state
     }
+}
+
+/// The value of the field of a record at a place.
+fn field<T>(values: &[T], at: u32) -> &T {
+    values.get(at as usize).expect("verified IR reads fields that exist")
 }

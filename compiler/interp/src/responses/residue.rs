@@ -142,8 +142,8 @@ impl<'a> Residue<'a> {
             (Pat::Local(local), part) => {
                 env.insert(*local, part);
             }
-            (Pat::Tuple(pats), Part::Known(Value::Tuple(values))) => {
-                for (pat, value) in pats.iter().zip(values.iter()) {
+            (Pat::Tuple(pats), Part::Known(value)) if value.components().is_some() => {
+                for (pat, value) in pats.iter().zip(value.components().into_iter().flatten()) {
                     self.bind(pat, Part::Known(value.clone()), env);
                 }
             }
@@ -162,7 +162,7 @@ impl<'a> Residue<'a> {
     }
 
     /// A component of a tuple that the state determines.
-    fn component(&mut self, whole: &Part<'a>, at: usize) -> Part<'a> {
+    pub fn component(&mut self, whole: &Part<'a>, at: usize) -> Part<'a> {
         let read = |own: &mut Self| own.note(Place::Component(at), std::slice::from_ref(whole));
         match whole {
             Part::Open(number) => self.once((Some(*number), at), read),

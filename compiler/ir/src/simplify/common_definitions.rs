@@ -129,7 +129,7 @@ impl Definitions {
     /// later.
     fn completed(&mut self, pat: Pat, ty: &Ty) -> Pat {
         match (pat, ty) {
-            (Pat::Tuple(parts), Ty::Tuple(types)) => {
+            (Pat::Tuple(parts), Ty::Tuple(types) | Ty::Record(_, types)) => {
                 let parts = parts.into_iter().zip(types.iter()).map(|(part, ty)| match part {
                     Pat::Wild => {
                         let name = SmolStr::new_static(ANONYMOUS);
@@ -159,7 +159,7 @@ impl Definitions {
                 Some(vec![(pat.clone(), Expr::new(local, value.ty.clone(), value.span))])
             }
             (Pat::Tuple(owns), Pat::Tuple(pats)) => {
-                let Ty::Tuple(types) = &value.ty else { return None };
+                let types = value.ty.components()?;
                 // Check everything first: nothing may be renamed if a part does not fit.
                 let fits = |(own, pat): (&Pat, &Pat)| {
                     matches!((own, pat), (_, Pat::Wild) | (Pat::Local(_), _))

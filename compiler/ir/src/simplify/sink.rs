@@ -2,17 +2,19 @@
 //!
 //! A specification computes the new state before it decides whether to use it. An engine can change
 //! a list or map in place only if the expression is the new value of the state, so this pass moves
-//! it there.
+//! it there. A definition that chooses several values at once is first divided into one for each.
 //!
 //! *After this* no local holds a list or map that differs from another in one step, if constructing
 //! it cannot fault and no path reads the local twice.
 
 use crate::expr::{Binary, Expr, ExprKind, Pat, Primitive};
-use crate::system::{Action, LocalId, Stmt, StmtKind};
+use crate::system::{Action, Local, LocalId, Stmt, StmtKind};
+use crate::ty::Ty;
 use crate::visit;
 
 /// Runs the pass on the body of an action.
 pub fn run(action: &mut Action) {
+    divide(&mut action.body, &mut action.locals);
     let mut place = 0;
     while let Some((id, value)) = next(&action.body, &mut place) {
         for stmt in &mut action.body {
@@ -22,6 +24,64 @@ pub fn run(action: &mut Action) {
                 }
             });
         }
+    }
+}
+
+/// Divides each `let (a, b) = if c then (x, y) else …` in which a component is a changed list or
+/// map.
+fn divide(block: &mut Vec<Stmt>, locals: &mut Vec<Local>) {
+    for mut stmt in std::mem::take(block) {
+        visit::blocks_mut(&mut stmt).into_iter().for_each(|inner| divide(inner, locals));
+        let span = stmt.span;
+        let definition = |pat, value| Stmt { kind: StmtKind::Let(pat, value), span };
+        let StmtKind::Let(Pat::Tuple(pats), value) = &stmt.kind else {
+            block.push(stmt);
+            continue;
+        };
+        // The first condition may fault, because it is evaluated once, before all.
+        let id = LocalId(locals.len() as u32);
+        let mut choice = value.clone();
+        let first = match &mut choice.kind {
+            ExprKind::If(condition, ..) => {
+                let known = Expr::new(ExprKind::Local(id), Ty::Bool, condition.span);
+                Some(std::mem::replace(&mut **condition, known))
+            }
+            _ => None,
+        };
+        let parts: Option<Vec<_>> = (0..pats.len()).map(|at| component(&choice, at)).collect();
+        let (Some(first), Some(parts)) = (first, parts.filter(|all| all.iter().any(is_change)))
+        else {
+            block.push(stmt);
+            continue;
+        };
+        locals.push(Local { name: "holds".into(), ty: Ty::Bool });
+        block.push(definition(Pat::Local(id), first));
+        block.extend(pats.iter().cloned().zip(parts).map(|(pat, part)| definition(pat, part)));
+    }
+}
+
+/// The component at a place of a choice between tuples that cannot fault and binds nothing.
+fn component(choice: &Expr, at: usize) -> Option<Expr> {
+    match &choice.kind {
+        ExprKind::Tuple(parts) => parts.get(at).filter(|part| !part.may_fault()).cloned(),
+        ExprKind::If(condition, yes, no) if is_plain(condition) => {
+            let yes = component(yes, at)?;
+            let no = component(no, at)?;
+            if yes.is_atomic() && yes.is_same(&no) {
+                return Some(yes);
+            }
+            let ty = yes.ty.clone();
+            Some(Expr::new(ExprKind::If(condition.clone(), yes.into(), no.into()), ty, choice.span))
+        }
+        _ => None,
+    }
+}
+
+/// Whether a condition is a simple value, or compares two.
+fn is_plain(condition: &Expr) -> bool {
+    match &condition.kind {
+        ExprKind::Binary(op, a, b) => op.compares() && is_simple(a) && is_simple(b),
+        _ => is_simple(condition),
     }
 }
 
@@ -40,12 +100,17 @@ fn next(body: &[Stmt], place: &mut usize) -> Option<(LocalId, Expr)> {
     definitions.get(*place - 1).map(|(id, value)| (*id, (*value).clone()))
 }
 
-/// Whether an expression adds elements to another collection, or removes one.
+/// Whether an expression adds elements to another collection or removes one, in some branch.
 fn is_change(expr: &Expr) -> bool {
     let parts = match &expr.kind {
         ExprKind::Primitive(Primitive::MapPut | Primitive::MapRemove, parts) => parts.iter(),
         ExprKind::Binary(Binary::Cons | Binary::Append, ..) => {
             return visit::parts(expr).into_iter().all(is_simple);
+        }
+        ExprKind::If(condition, yes, no) => {
+            let is_kept = |branch: &Expr| is_change(branch) || is_simple(branch);
+            let changes = is_change(yes) || is_change(no);
+            return is_plain(condition) && changes && is_kept(yes) && is_kept(no);
         }
         _ => return false,
     };

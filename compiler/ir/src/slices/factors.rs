@@ -80,7 +80,10 @@ impl Factoring {
     /// Whether an expression becomes a factor. If it is not certainly evaluated, it must not fault.
     fn is_factor(&self, own: &Reads, expr: &Expr, is_certain: bool) -> bool {
         let reads: BTreeSet<VarId> = reads_of(expr).into_iter().collect();
+        // A record of variables has as many values as they have.
+        let is_record = matches!(expr.kind, ExprKind::Tuple(_)) && expr.ty.fields().is_some();
         !matches!(expr.kind, ExprKind::When(_))
+            && !is_record
             && reads.len() < own.all.len()
             && !reads.is_subset(&own.direct)
             && expr.ty.is_data()

@@ -197,6 +197,11 @@ fn literal(expr: &Expr) -> Option<String> {
         ExprKind::Int(number @ 0..) => number.to_string(),
         ExprKind::Int(number) => format!("(~{})", number.checked_neg()?),
         ExprKind::Str(text) if text.is_empty() => "\"\"".to_owned(),
+        ExprKind::Tuple(parts) if let Some(fields) = expr.ty.fields() => {
+            let field = |(field, part)| Some(format!("{field} := {}", literal(part)?));
+            let fields: Option<Vec<String>> = fields.iter().zip(parts).map(field).collect();
+            format!("{{{}}}", fields?.join("; "))
+        }
         // The text of a value has no tuple as the last component of another.
         ExprKind::Tuple(parts) if !parts.last().is_some_and(is_tuple) => {
             format!("({})", all(parts, ", ")?)

@@ -19,6 +19,7 @@ use crate::visit;
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Form {
     Tuple,
+    Record(Arc<[SmolStr]>),
     List,
     Bag,
     Inl,
@@ -52,6 +53,11 @@ fn var(name: &'static str) -> Ty {
     Ty::Named(SmolStr::new_static(name))
 }
 
+/// A variable for each of so many components.
+fn components(count: usize) -> Vec<Ty> {
+    (0..count).map(|place| Ty::Named(format_smolstr!("'{place}"))).collect()
+}
+
 fn list(element: Ty) -> Ty {
     Ty::List(element.into())
 }
@@ -70,10 +76,9 @@ impl Form {
         let (a, b) = (|| var("'a"), || var("'b"));
         let same = |element: Ty| vec![element; count];
         let (parts, result) = match self {
-            Self::Tuple => {
-                let parts: Vec<_> =
-                    (0..count).map(|place| Ty::Named(format_smolstr!("'{place}"))).collect();
-                (parts.clone(), Ty::Tuple(parts.into()))
+            Self::Tuple => (components(count), Ty::Tuple(components(count).into())),
+            Self::Record(fields) => {
+                (components(count), Ty::Record(fields.clone(), components(count).into()))
             }
             Self::List => (same(a()), list(a())),
             Self::Bag => (same(a()), bag(a())),
@@ -101,6 +106,7 @@ fn unary(op: Unary) -> (Vec<Ty>, Ty) {
         Unary::IsEmpty => (vec![a()], Ty::Bool),
         Unary::ToBag => (vec![list(a())], bag(a())),
         Unary::ToList => (vec![bag(a())], list(a())),
+        Unary::Field(_) => panic!("the type of a field follows from that of its record"),
     }
 }
 
@@ -227,6 +233,9 @@ pub(super) fn fill(ty: &Ty, known: &Known) -> Option<Ty> {
         }
         Ty::Named(name) if is_var(name) => known.get(name)?.clone(),
         Ty::Tuple(parts) => Ty::Tuple(parts.iter().map(part).collect::<Option<_>>()?),
+        Ty::Record(fields, parts) => {
+            Ty::Record(fields.clone(), parts.iter().map(part).collect::<Option<_>>()?)
+        }
         Ty::List(a) => Ty::List(shared(a)?),
         Ty::Bag(a) => Ty::Bag(shared(a)?),
         Ty::Signed(a) => Ty::Signed(shared(a)?),
@@ -249,6 +258,7 @@ pub(super) fn learn(wanted: &Ty, found: &Ty, known: &mut Known) -> bool {
         _ => {
             let (mine, theirs) = (wanted.parts(), found.parts());
             std::mem::discriminant(wanted) == std::mem::discriminant(found)
+                && wanted.fields() == found.fields()
                 && mine.len() == theirs.len()
                 && mine.into_iter().zip(theirs).all(|(a, b)| learn(a, b, known))
         }
@@ -272,7 +282,9 @@ pub(super) fn type_of_constructor<'a>(
 /// no variables.
 fn signature(system: &System, expr: &Expr) -> Option<Signature> {
     let form = match &expr.kind {
+        ExprKind::Tuple(_) if let Ty::Record(fields, _) = &expr.ty => Form::Record(fields.clone()),
         ExprKind::Tuple(_) => Form::Tuple,
+        ExprKind::Unary(Unary::Field(_), _) => return None,
         ExprKind::List(_) => Form::List,
         ExprKind::Bag(_) => Form::Bag,
         ExprKind::Inl(_) => Form::Inl,
@@ -359,6 +371,7 @@ impl<'a> Typed<'a> {
                 self.expr(&fold.step, checked || fold.kind != FoldKind::Writing);
             }
             ExprKind::Lambda(_, body) => self.expr(body, true),
+            ExprKind::Unary(Unary::Field(_), record) => self.expr(record, false),
             _ => self.parts(expr, checked),
         }
     }

@@ -38,7 +38,7 @@ impl Printer<'_> {
     fn at(&self, expr: &Expr, level: Level) -> String {
         let (text, own) = self.text(expr);
         if self.typed.contains(&context::place(expr)) {
-            return format!("({text} : {})", ty(self.system, &expr.ty));
+            return format!("({text} : {})", ty(&expr.ty));
         }
         if own < level { format!("({text})") } else { text }
     }
@@ -53,6 +53,16 @@ impl Printer<'_> {
         let applied =
             |name: &str, part: &Expr| (format!("{name} {}", self.atom(part)), Level::Apply);
         match &expr.kind {
+            ExprKind::Tuple(parts) if let Some(fields) = expr.ty.fields() => {
+                let field = |(own, part)| format!("{} := {}", name(own), self.expr(part));
+                let fields: Vec<_> =
+                    fields.iter().map(|own| own.as_str()).zip(parts).map(field).collect();
+                atom(format!("{{{}}}", fields.join("; ")))
+            }
+            ExprKind::Unary(Unary::Field(at), record) => {
+                let field = record.ty.fields().and_then(|fields| fields.get(*at as usize));
+                atom(format!("{}.{}", self.atom(record), field.map_or("?".into(), |it| name(it))))
+            }
             ExprKind::Tuple(parts) => atom(format!("({})", self.list(parts, ", "))),
             ExprKind::List(parts) => atom(format!("[{}]", self.list(parts, "; "))),
             ExprKind::Bag(parts) => atom(format!("{{{}}}", self.list(parts, "; "))),

@@ -16,6 +16,7 @@ pub fn kept(mut system: System) -> System {
     locals::number(&mut system);
     system.carries.clear();
     system.firsts.clear();
+    system.records.clear();
     system.version = 0;
     for param in &mut system.params {
         (param.span, param.doc) = (NOWHERE, None);

@@ -8,7 +8,6 @@ use std::sync::Arc;
 use smol_str::SmolStr;
 
 use crate::expr::Primitive;
-use crate::system::System;
 use crate::ty::Ty;
 
 /// The reserved words, which names must quote.
@@ -102,10 +101,7 @@ pub(super) fn type_name(own: &str) -> String {
 }
 
 /// A type, with names quoted if necessary.
-pub(super) fn ty(system: &System, own: &Ty) -> String {
-    if system.types.iter().all(|def| type_name(&def.name) == def.name) {
-        return own.to_string();
-    }
+pub(super) fn ty(own: &Ty) -> String {
     let mut own = own.clone();
     quote(&mut own);
     own.to_string()
@@ -115,6 +111,10 @@ fn quote(ty: &mut Ty) {
     match ty {
         Ty::Named(name) => *name = SmolStr::new(type_name(name)),
         Ty::Tuple(parts) => Arc::make_mut(parts).iter_mut().for_each(quote),
+        Ty::Record(fields, parts) => {
+            Arc::make_mut(fields).iter_mut().for_each(|field| *field = name(field).into());
+            Arc::make_mut(parts).iter_mut().for_each(quote);
+        }
         Ty::List(a) | Ty::Bag(a) | Ty::Signed(a) => quote(Arc::make_mut(a)),
         Ty::Map(a, b) | Ty::Sum(a, b) | Ty::Function(a, b) => {
             quote(Arc::make_mut(a));

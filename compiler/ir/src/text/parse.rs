@@ -301,6 +301,11 @@ impl<'t> Parser<'t> {
                 }
                 _ => return self.expected("`Map`"),
             }
+        } else if self.eat("{") {
+            let fields = self.bracket("}", |own| own.several(";", |own| own.typed("a field")))?;
+            let (names, types): (Vec<_>, Vec<_>) =
+                fields.into_iter().map(|(name, ty)| (name.text, ty)).unzip();
+            Ty::Record(names.into(), types.into())
         } else {
             self.type_name()?
         };

@@ -82,6 +82,7 @@ pub(super) fn resolve(file: &File, place: Span) -> Result<System, Vec<Problem>> 
     let mut system = System {
         carries: Vec::new(),
         firsts: Vec::new(),
+        records: BTreeMap::new(),
         version: 0,
         name: file.name.clone(),
         file: file.file.clone(),

@@ -75,6 +75,8 @@ pub(super) enum Kind {
     Each(Pat, Box<Node>, Box<Node>),
     Fold(Box<Fold>),
     Lambda(Pat, Box<Node>),
+    /// A field of a record.
+    Field(Box<Node>, Name),
     /// An expression with its type.
     Typed(Box<Node>, Ty),
 }
@@ -105,6 +107,7 @@ impl Kind {
             Self::Applied(_, part)
             | Self::Message(_, part, _)
             | Self::Lambda(_, part)
+            | Self::Field(part, _)
             | Self::Typed(part, _) => vec![part],
             Self::Let(_, a, b) | Self::Each(_, a, b) => vec![a, b],
             Self::Case(value, arms) => {

@@ -15,7 +15,7 @@ impl Checker<'_> {
         }
         match &expr.kind {
             ExprKind::Tuple(parts) => match ty {
-                Ty::Tuple(types) if types.len() == parts.len() => parts
+                Ty::Tuple(types) | Ty::Record(_, types) if types.len() == parts.len() => parts
                     .iter()
                     .zip(types.iter())
                     .try_for_each(|(part, ty)| self.expr(part, ty, path)),
@@ -209,6 +209,9 @@ impl Checker<'_> {
             (Unary::Negate, Ty::Int) => Ty::Int,
             (Unary::ToBag, Ty::List(element)) => Ty::Bag(element.clone()),
             (Unary::ToList, Ty::Bag(element)) => Ty::List(element.clone()),
+            (Unary::Field(at), Ty::Record(_, types)) if let Some(ty) = types.get(at as usize) => {
+                ty.clone()
+            }
             (op, other) => return Err(format!("{op:?} of a value of type {other}")),
         };
         is(ty, &result)?;

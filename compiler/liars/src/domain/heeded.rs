@@ -9,6 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use evc_interp::{Heed, unknown};
+use evc_runtime::record::Fields;
 use evc_runtime::{Loc, Map, Signed, Tok, Value};
 
 use super::{Common, Domain, extended};
@@ -30,7 +31,8 @@ enum Sketch<'d> {
 
 /// What a value with parts is.
 enum Form {
-    Tuple,
+    /// A tuple, or a record with these fields.
+    Tuple(Option<Fields>),
     List,
     Bag,
     /// A set. Its elements are chosen in ascending order.
@@ -127,8 +129,8 @@ impl Domain {
         let (whole, mut is_all) = self.whole(common, KEYS_MAX, true);
         let mut choices: Vec<Sketch<'d>> = whole.into_iter().map(Sketch::Whole).collect();
         let mut add = |form, parts| choices.push(Sketch::Parts(Rc::new(form), parts));
-        for places in self.tuples.values() {
-            add(Form::Tuple, places.iter().map(Sketch::of).collect());
+        for ((_, fields), places) in &self.tuples {
+            add(Form::Tuple(fields.clone()), places.iter().map(Sketch::of).collect());
         }
         let many = |domain: &'d Self, count| vec![Sketch::of(domain); count];
         if let Some((domain, length)) = &self.lists {
@@ -164,8 +166,9 @@ impl Domain {
 impl<'d> Sketch<'d> {
     /// Any value of a domain. Tuples have no other form, and code takes them apart without looking.
     fn of(domain: &'d Domain) -> Self {
-        if let Some(parts) = domain.tuples.values().next() {
-            return Self::Parts(Rc::new(Form::Tuple), parts.iter().map(Self::of).collect());
+        if let Some(((_, fields), parts)) = domain.tuples.first_key_value() {
+            let form = Rc::new(Form::Tuple(fields.clone()));
+            return Self::Parts(form, parts.iter().map(Self::of).collect());
         }
         if domain.is_unit() { Self::Whole(Value::Unit) } else { Self::Open(domain) }
     }
@@ -176,7 +179,7 @@ impl<'d> Sketch<'d> {
             Self::Open(domain) => {
                 *count += 1;
                 // Nothing can stand for a tuple, which may be a value of an abstract type.
-                let is_tuple = |atom: &Value| matches!(atom, Value::Tuple(_));
+                let is_tuple = |atom: &Value| atom.components().is_some();
                 let is_any = domain.atoms.iter().any(is_tuple);
                 return unknown(*count - 1).filter(|_| !is_any);
             }
@@ -278,7 +281,7 @@ impl Form {
     fn with(&self, parts: Vec<Value>) -> Value {
         let only = || parts.first().cloned().expect("it has one part");
         match self {
-            Self::Tuple => Value::tuple(parts),
+            Self::Tuple(fields) => Value::product(fields.as_ref(), parts),
             Self::List => Value::list(parts),
             Self::Bag => Value::bag(parts),
             Self::Set => {

@@ -342,7 +342,7 @@ impl<'a> Lowering<'a> {
             this.apply(init, here, span, out)
         })?;
         let def = env.owner.map(|def| &self.hir[def]);
-        let name = def.map_or_else(|| "State".into(), |def| def.name.clone());
+        let name = def.map_or_else(|| "State".into(), |def| def.declared_name().into());
         let doc = def.and_then(|def| def.doc.clone());
         let slot = Slot::state(name, ty.clone(), init, doc, span);
         let slot = Slot { is_bag: !self.passes.cardinality, ..slot };

@@ -102,8 +102,8 @@ impl<'a> Lowering<'a> {
     fn def_name(&self, id: hir::DefId) -> String {
         let def = &self.hir[id];
         match def.include.filter(|_| def.kind != hir::DefKind::Main) {
-            Some(include) => self.qualified(include, &def.name),
-            None => def.name.to_string(),
+            Some(include) => self.qualified(include, def.declared_name()),
+            None => def.declared_name().to_owned(),
         }
     }
 
@@ -162,7 +162,7 @@ impl<'a> Lowering<'a> {
                 ir::ExprKind::Str(text) => Some(format!("\"{}\"", word(text))),
                 _ => None,
             },
-            Value::Tuple(_) | Value::List(_) | Value::Operator(..) => None,
+            Value::Tuple(_) | Value::Record(..) | Value::List(_) | Value::Operator(..) => None,
         }
     }
 

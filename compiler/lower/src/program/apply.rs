@@ -44,7 +44,7 @@ impl<'a> Lowering<'a> {
                 let kind = ExprKind::Call(function.into(), argument.into());
                 Ok(Value::Dynamic(Expr::new(kind, to, span)))
             }
-            Value::Tuple(_) | Value::List(_) | Value::Class(_) => {
+            Value::Tuple(_) | Value::Record(..) | Value::List(_) | Value::Class(_) => {
                 Err(self.mistaken(span, "this application"))
             }
         }
@@ -350,6 +350,10 @@ impl<'a> Lowering<'a> {
                 }
                 let ty = Ty::Tuple(exprs.iter().map(|expr| expr.ty.clone()).collect());
                 Ok(Expr::new(ExprKind::Tuple(exprs), ty, span))
+            }
+            Value::Record(ty, parts) => {
+                let exprs = parts.into_iter().map(|part| self.reify(part, span));
+                Ok(Expr::new(ExprKind::Tuple(exprs.collect::<Lowered<_>>()?), ty, span))
             }
             Value::Closure(closure) => {
                 let hir::ExprKind::Lambda(pat, _) = &closure.code.kind else {

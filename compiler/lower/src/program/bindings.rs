@@ -19,13 +19,26 @@ impl<'a> Lowering<'a> {
         match value {
             Value::Dynamic(expr) => self.bind_expr_once(name, expr, out),
             Value::Tuple(parts) => Value::Tuple(each(self, parts, out)),
+            Value::Record(ty, parts) => self.bind_fields(ty, parts, out),
             Value::List(parts) => Value::List(each(self, parts, out)),
             Value::Operator(operator, args) => Value::Operator(operator, each(self, args, out)),
             value @ (Value::Closure(_) | Value::Class(_)) => value,
         }
     }
 
+    /// The same for a record, whose locals have the names of its fields.
+    fn bind_fields(&mut self, ty: Ty, parts: Vec<Value<'a>>, out: &mut Block) -> Value<'a> {
+        let fields = ty.fields().expect("it is the type of a record");
+        let parts = fields.iter().zip(parts).map(|(field, part)| self.bind_once(field, part, out));
+        let parts = parts.collect();
+        Value::Record(ty, parts)
+    }
+
     fn bind_expr_once(&mut self, name: &str, expr: Expr, out: &mut Block) -> Value<'a> {
+        let expr = match self.bind_differences(name, expr, out) {
+            Ok(value) => return value,
+            Err(expr) => *expr,
+        };
         let Expr { kind, ty, span, origin } = expr;
         let mut inside =
             |this: &mut Self, part: Box<Expr>| match this.bind_expr_once(name, *part, out) {
@@ -36,6 +49,9 @@ impl<'a> Lowering<'a> {
             ExprKind::Local(id) => {
                 self.action.rename(id, name);
                 ExprKind::Local(id)
+            }
+            ExprKind::Tuple(parts) if ty.fields().is_some() => {
+                return self.bind_fields(ty, parts.into_iter().map(Value::Dynamic).collect(), out);
             }
             ExprKind::Tuple(parts) => {
                 let parts = parts.into_iter().map(|part| self.bind_expr_once(name, part, out));
@@ -55,7 +71,7 @@ impl<'a> Lowering<'a> {
             }
             kind => {
                 let expr = Expr { kind, ty, span, origin };
-                let bound = if expr.is_atomic() { expr } else { self.bound(name, expr, out) };
+                let bound = if expr.is_path() { expr } else { self.bound(name, expr, out) };
                 return Value::Dynamic(bound);
             }
         };
@@ -72,6 +88,10 @@ impl<'a> Lowering<'a> {
                 let ty = Ty::Tuple(parts.iter().map(|part| part.ty.clone()).collect());
                 Expr::new(ExprKind::Tuple(parts), ty, span)
             }
+            Value::Record(ty, parts) => {
+                let parts = parts.into_iter().map(|part| self.tuple_of(part, span));
+                Expr::new(ExprKind::Tuple(parts.collect()), ty, span)
+            }
             _ => panic!("the parts of data are data"),
         }
     }
@@ -80,7 +100,10 @@ impl<'a> Lowering<'a> {
     pub(crate) fn evaluate_for_faults(&mut self, value: Value<'a>, out: &mut Block) {
         match value {
             Value::Dynamic(expr) if expr.may_fault() => self.evaluate_expr_for_faults(expr, out),
-            Value::Tuple(parts) | Value::List(parts) | Value::Operator(_, parts) => {
+            Value::Tuple(parts)
+            | Value::Record(_, parts)
+            | Value::List(parts)
+            | Value::Operator(_, parts) => {
                 parts.into_iter().for_each(|part| self.evaluate_for_faults(part, out));
             }
             Value::Dynamic(_) | Value::Closure(_) | Value::Class(_) => {}

@@ -151,6 +151,28 @@ impl<'a> Lowering<'a> {
             values.into_iter().enumerate().map(each).collect::<Vec<_>>()
         };
         match value {
+            // A record becomes its fields, so that one kind of machine serves all places that spawn
+            // it, and a message can find a machine by a field.
+            Value::Dynamic(record)
+                if record.ty.fields().is_some()
+                    && (matches!(record.kind, ExprKind::Tuple(_))
+                        || record.is_path() && capture.target != Target::Function) =>
+            {
+                let ty = record.ty.clone();
+                let parts = self.fields_of_path(record);
+                self.capture_value(name, Value::Record(ty, parts), capture)
+            }
+            Value::Record(ty, parts) => {
+                let fields = ty.fields().expect("it is the type of a record");
+                let field = |(index, (field, part))| {
+                    capture.place.1.push(index);
+                    let part = self.capture_value(field, part, capture);
+                    capture.place.1.pop();
+                    part
+                };
+                let parts = fields.iter().zip(parts).enumerate().map(field).collect();
+                Value::Record(ty, parts)
+            }
             Value::Dynamic(Expr { kind: ExprKind::Tuple(parts), .. }) => {
                 let parts = parts.into_iter().map(Value::Dynamic).collect();
                 Value::Tuple(all(self, parts, capture))
@@ -260,7 +282,10 @@ impl<'a> Lowering<'a> {
     fn value_text(&mut self, value: &Value<'a>, out: &mut String) {
         match value {
             Value::Dynamic(expr) => expr_text(expr, out),
-            Value::Tuple(parts) | Value::List(parts) => {
+            Value::Tuple(parts) | Value::Record(_, parts) | Value::List(parts) => {
+                if let Value::Record(ty, _) = value {
+                    let _ = write!(out, "{ty}");
+                }
                 out.push('(');
                 parts.iter().for_each(|part| self.value_text(part, out));
                 out.push(')');
@@ -426,7 +451,17 @@ impl<'a> Texts<'_, 'a> {
                 let ty: Ty = self.lowering.ty(expr.ty, self.env);
                 let _ = write!(out, "{:?}:{ty}", expr.kind);
             }
-            hir::ExprKind::List(_) | hir::ExprKind::Bag(_) | hir::ExprKind::State(..) => {
+            hir::ExprKind::Access(_, field) => {
+                let _ = write!(out, "{field} ");
+            }
+            hir::ExprKind::Update(_, fields) => {
+                out.extend(fields.iter().flat_map(|(field, _)| [field, " "]));
+            }
+            hir::ExprKind::Record(_)
+            | hir::ExprKind::Elements(_)
+            | hir::ExprKind::List(_)
+            | hir::ExprKind::Bag(_)
+            | hir::ExprKind::State(..) => {
                 let ty: Ty = self.lowering.ty(expr.ty, self.env);
                 let _ = write!(out, "{ty}");
                 if let hir::ExprKind::State(kind, ..) = &expr.kind {
@@ -463,6 +498,13 @@ impl<'a> Texts<'_, 'a> {
                 out.push('(');
                 parts.iter().for_each(|part| self.pat(part, out));
                 out.push(')');
+            }
+            PatKind::Record(fields) => {
+                for (field, part) in fields {
+                    let _ = write!(out, "{{{field} ");
+                    self.pat(part, out);
+                    out.push('}');
+                }
             }
             PatKind::Inl(inner) | PatKind::Inr(inner) | PatKind::Constructor(_, _, inner) => {
                 out.push(variant(&pat.kind));

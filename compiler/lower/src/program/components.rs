@@ -18,6 +18,9 @@ impl<'a> Lowering<'a> {
         pats: &[hir::Pat],
         out: &mut Block,
     ) -> Vec<Value<'a>> {
+        if self.types.revealed(&expr.ty).fields().is_some() {
+            return self.fields_of(Value::Dynamic(expr), out);
+        }
         let Ty::Tuple(types) = self.types.revealed(&expr.ty) else {
             return vec![Value::Dynamic(expr)];
         };

@@ -2,7 +2,7 @@
 //! parameters have their own deciders, which also apply inside other types.
 
 use evc_base::Span;
-use evc_ir::{Binary, Expr, ExprKind, ParamId, Pat, Primitive, Shape, Ty};
+use evc_ir::{Binary, Expr, ExprKind, ParamId, Pat, Primitive, Shape, Ty, Unary};
 
 use crate::program::value::Value;
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
@@ -26,8 +26,8 @@ impl<'a> Lowering<'a> {
                 let one = Expr::new(ExprKind::Call(decider.into(), a.into()), with_one, span);
                 Expr::new(ExprKind::Call(one.into(), b.into()), Ty::Bool, span)
             }
-            Ty::Tuple(types) => {
-                let (a, b) = (self.split(a, &[], out), self.split(b, &[], out));
+            Ty::Tuple(types) | Ty::Record(_, types) => {
+                let [a, b] = [a, b].map(|operand| self.split(operand, &[], out));
                 let mut all: Option<Expr> = None;
                 for ((ty, a), b) in types.iter().zip(a).zip(b).rev() {
                     let (Value::Dynamic(a), Value::Dynamic(b)) = (a, b) else { continue };
@@ -53,21 +53,11 @@ impl<'a> Lowering<'a> {
                 let (a, b) = (entries(a), entries(b));
                 self.same_elements(Primitive::SameLists, &entry, a, b, span)
             }
-            Ty::Signed(content) => {
-                let parts = [a, b].map(|signed| {
-                    let signed = self.bound(ANONYMOUS, signed, out);
-                    let part = |own, ty| {
-                        let kind = ExprKind::Primitive(own, vec![signed.clone()]);
-                        Expr::new(kind, ty, span)
-                    };
-                    let signer = part(Primitive::Signer, Ty::Loc);
-                    (signer, part(Primitive::Content, (**content).clone()))
-                });
-                let [(signer, a), (other, b)] = parts;
-                let kind = ExprKind::Binary(Binary::Equal, signer.into(), other.into());
-                let signer = Expr::new(kind, Ty::Bool, span);
-                let content = self.closed_equal(content, a, b, span);
-                Expr::new(ExprKind::And(signer.into(), content.into()), Ty::Bool, span)
+            Ty::Signed(content) => self.same_signed(content, a, b, span, out),
+            // `a = none`
+            Ty::Sum(..) if matches!(&b.kind, ExprKind::Inr(v) if v.kind == ExprKind::Unit) => {
+                let is_left = Expr::new(ExprKind::Unary(Unary::IsLeft, a.into()), Ty::Bool, span);
+                Expr::new(ExprKind::Unary(Unary::Not, is_left.into()), Ty::Bool, span)
             }
             Ty::Sum(left, right) => self.same_sides(left, right, a, b, span),
             _ => {
@@ -75,6 +65,23 @@ impl<'a> Lowering<'a> {
                 Expr::new(kind, Ty::Bool, span)
             }
         }
+    }
+
+    fn same_signed(&mut self, content: &Ty, a: Expr, b: Expr, span: Span, out: &mut Block) -> Expr {
+        let parts = [a, b].map(|signed| {
+            let signed = self.bound(ANONYMOUS, signed, out);
+            let part = |own, ty| {
+                let kind = ExprKind::Primitive(own, vec![signed.clone()]);
+                Expr::new(kind, ty, span)
+            };
+            let signer = part(Primitive::Signer, Ty::Loc);
+            (signer, part(Primitive::Content, content.clone()))
+        });
+        let [(signer, a), (other, b)] = parts;
+        let kind = ExprKind::Binary(Binary::Equal, signer.into(), other.into());
+        let signer = Expr::new(kind, Ty::Bool, span);
+        let content = self.closed_equal(content, a, b, span);
+        Expr::new(ExprKind::And(signer.into(), content.into()), Ty::Bool, span)
     }
 
     fn has_decider(&self, ty: &Ty) -> bool {

@@ -55,6 +55,10 @@ impl<'a> Lowering<'a> {
             hir::ExprKind::Local(id, args) => self.local(*id, args, env, self.at(expr.span), out),
             hir::ExprKind::Global(id, args) => self.global(*id, args, env, out),
             hir::ExprKind::Tuple(parts) => self.tuple(parts, expr, env, out),
+            hir::ExprKind::Record(fields) => self.record(expr, fields, env, out),
+            hir::ExprKind::Update(record, fields) => self.updated(record, fields, env, out),
+            hir::ExprKind::Access(record, field) => self.access(expr, record, field, env, out),
+            hir::ExprKind::Elements(collection) => self.generated(expr, collection, env, out),
             hir::ExprKind::List(elements) | hir::ExprKind::Bag(elements) => {
                 self.collection(elements, expr, env, out)
             }
@@ -565,6 +569,14 @@ impl<'a> Lowering<'a> {
                 parts.push(whole(rest));
                 for (pat, part) in pats.iter().zip(parts) {
                     self.bind(pat, part, env, out)?;
+                }
+            }
+            hir::PatKind::Record(fields) => {
+                let value = self.bind_once(ANONYMOUS, value, out);
+                let parts = self.fields_of(value, out);
+                for (field, own) in fields {
+                    let part = self.hir.field(pat.ty, field, &parts).clone();
+                    self.bind(own, part, env, out)?;
                 }
             }
             _ => return Err(self.mistaken(pat.span, "this pattern")),

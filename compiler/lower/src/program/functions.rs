@@ -4,7 +4,7 @@
 //! functions cannot be inlined, and large ones would make the system grow without bounds. So these
 //! become functions of the system, one for each combination of their types and fixed values.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::Span;
 use evc_hir::ty::{Con, View};
@@ -21,6 +21,10 @@ use crate::{Block, Lowered, Lowering};
 /// The maximum size of an inlined function, in expressions, including the functions that it
 /// applies.
 const WRITTEN_OUT_MAX: u32 = 120;
+
+/// The same for a function that gives a record with lists or maps: only where it is inlined can it
+/// change some fields in place, and leave the others alone.
+const UPDATE_MAX: u32 = 600;
 
 /// The maximum size of an inlined function that several places apply and whose argument and result
 /// types are plain data: otherwise the same code would be repeated at each place. Functions with
@@ -117,7 +121,16 @@ impl<'a> Lowering<'a> {
     fn uses(&mut self, id: DefId) -> u32 {
         if self.functions.uses.is_empty() {
             let all = self.hir.defs.iter().map(|def| &def.body).chain(&self.hir.main);
-            all.for_each(|expr| count_uses(expr, &mut self.functions.uses));
+            // The classes of a process have copies of its handlers, at the same places.
+            let mut places = BTreeSet::new();
+            let mut count = |part: &hir::Expr| {
+                if let ExprKind::Global(id, _) = part.kind
+                    && places.insert((id, part.span, part.ty))
+                {
+                    *self.functions.uses.entry(id).or_default() += 1;
+                }
+            };
+            all.for_each(|expr| expr.each(&mut count));
         }
         self.functions.uses.get(&id).copied().unwrap_or_default()
     }
@@ -131,7 +144,11 @@ impl<'a> Lowering<'a> {
             data &= from.is_data() && !holds_elements(&from);
             ty = (*to).clone();
         }
-        if repeated && data && ty.is_data() { REPEATED_MAX } else { WRITTEN_OUT_MAX }
+        match ty {
+            Ty::Record(..) if holds_elements(&ty) => UPDATE_MAX,
+            _ if repeated && data && ty.is_data() => REPEATED_MAX,
+            _ => WRITTEN_OUT_MAX,
+        }
     }
 
     /// The size of a definition after inlining everything that it applies, up to a limit.
@@ -299,13 +316,4 @@ impl<'a> Lowering<'a> {
 fn holds_elements(ty: &Ty) -> bool {
     matches!(ty, Ty::List(_) | Ty::Bag(_) | Ty::Map(..))
         || ty.parts().into_iter().any(holds_elements)
-}
-
-/// Counts the references to each definition in an expression.
-fn count_uses(expr: &hir::Expr, uses: &mut BTreeMap<DefId, u32>) {
-    expr.each(&mut |part| {
-        if let ExprKind::Global(id, _) = part.kind {
-            *uses.entry(id).or_default() += 1;
-        }
-    });
 }

@@ -107,6 +107,10 @@ impl<'a> Lowering<'a> {
                 self.expand(&mut matrix, column, (pats, value), first)?;
                 continue;
             }
+            if let PatKind::Record(_) = &pat.kind {
+                self.expand_record(&mut matrix, column, value, first);
+                continue;
+            }
             let shaped = self.pat_form(&pat.kind).is_some();
             let value = match known(value) {
                 Ok((form, parts)) if shaped => {
@@ -225,6 +229,29 @@ impl<'a> Lowering<'a> {
         }
         matrix.columns = replaced(&matrix.columns, column, parts);
         Ok(())
+    }
+
+    /// Replaces a column by one for each field of a record.
+    fn expand_record(
+        &mut self,
+        matrix: &mut Matrix<'a>,
+        column: usize,
+        value: Value<'a>,
+        first: &mut Block,
+    ) {
+        let parts = self.fields_of(value.clone(), first);
+        for row in &mut matrix.rows {
+            let mut pat = *row.pats.get(column).expect("each row has a pattern for each column");
+            self.bind_whole(&mut pat, &value, &mut row.env, first);
+            let mut spread = vec![None; parts.len()];
+            if let Some(hir::Pat { kind: PatKind::Record(fields), ty, .. }) = pat {
+                for (field, own) in fields {
+                    *self.hir.field_mut(*ty, field, &mut spread) = Some(own);
+                }
+            }
+            row.pats = replaced(&row.pats, column, spread);
+        }
+        matrix.columns = replaced(&matrix.columns, column, parts);
     }
 
     /// Splits the pattern for a tuple into one for each component.

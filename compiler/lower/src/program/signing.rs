@@ -121,7 +121,7 @@ impl<'a> Lowering<'a> {
     fn value_signs(&mut self, value: &Value<'a>) -> bool {
         match value {
             Value::Dynamic(_) => false,
-            Value::Tuple(parts) | Value::List(parts) => {
+            Value::Tuple(parts) | Value::Record(_, parts) | Value::List(parts) => {
                 parts.iter().any(|part| self.value_signs(part))
             }
             Value::Closure(closure) => self.signs(closure.code, &closure.env),

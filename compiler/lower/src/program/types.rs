@@ -19,6 +19,8 @@ const CLASS: &str = "Class";
 pub(crate) struct Types {
     names: BTreeMap<TypeDefId, SmolStr>,
     pub defs: Vec<TypeDef>,
+    /// The names of record types.
+    pub records: BTreeMap<Ty, SmolStr>,
     /// For each type parameter, the parameter that decides its equality.
     pub deciders: BTreeMap<SmolStr, hir::ParamId>,
 }
@@ -77,8 +79,27 @@ impl<'a> Lowering<'a> {
         match hir.types.view(ty) {
             View::Generic(generic) => env.generic(generic).unwrap_or(Ty::Unit),
             View::Var => Ty::Unit,
+            View::Con(Con::Record(fields), args) => {
+                let types = args.iter().map(|arg| self.ty(*arg, env)).collect();
+                let record = Ty::Record(fields.clone(), types);
+                self.name_record(&record, ty);
+                record
+            }
             View::Con(con, args) => self.constructor(con, args, env),
         }
+    }
+
+    /// Names the closed type of a record after the first declaration of this type or, if there is
+    /// none, after the first with these fields.
+    fn name_record(&mut self, record: &Ty, inferred: TyId) {
+        if self.types.records.contains_key(record) {
+            return;
+        }
+        let types = &self.hir.types;
+        let named = || types.named_records().iter();
+        let exact = named().find(|named| types.is_same(named.ty, inferred));
+        let found = exact.or_else(|| named().find(|named| types.is_alike(named.ty, inferred)));
+        self.types.records.extend(found.map(|named| (record.clone(), named.name.clone())));
     }
 
     fn constructor(&mut self, con: &Con, args: &[TyId], env: &Env<'a>) -> Ty {

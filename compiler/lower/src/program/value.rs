@@ -17,6 +17,8 @@ pub(crate) enum Value<'a> {
     Dynamic(Expr),
     /// A flat tuple of two or more components.
     Tuple(Vec<Value<'a>>),
+    /// A record of this type, with the values of its fields.
+    Record(Ty, Vec<Value<'a>>),
     /// A list whose elements have no run-time form: classes.
     List(Vec<Value<'a>>),
     /// A function of the program.
@@ -147,7 +149,7 @@ impl Value<'_> {
     pub fn is_cheap(&self) -> bool {
         match self {
             Self::Dynamic(expr) => is_cheap(expr),
-            Self::Tuple(parts) => parts.iter().all(Self::is_cheap),
+            Self::Tuple(parts) | Self::Record(_, parts) => parts.iter().all(Self::is_cheap),
             _ => false,
         }
     }
@@ -156,9 +158,10 @@ impl Value<'_> {
     pub fn may_fault(&self) -> bool {
         match self {
             Self::Dynamic(expr) => expr.may_fault(),
-            Self::Tuple(parts) | Self::List(parts) | Self::Operator(_, parts) => {
-                parts.iter().any(Self::may_fault)
-            }
+            Self::Tuple(parts)
+            | Self::Record(_, parts)
+            | Self::List(parts)
+            | Self::Operator(_, parts) => parts.iter().any(Self::may_fault),
             Self::Closure(_) | Self::Class(_) => false,
         }
     }
@@ -176,7 +179,7 @@ pub(crate) fn whole(parts: Vec<Value<'_>>) -> Value<'_> {
 pub(crate) fn is_cheap(expr: &Expr) -> bool {
     let cheap = match &expr.kind {
         ExprKind::Tuple(_) | ExprKind::And(..) | ExprKind::Or(..) => true,
-        ExprKind::Unary(op, _) => *op == Unary::Not,
+        ExprKind::Unary(op, _) => matches!(op, Unary::Not | Unary::Field(_)),
         ExprKind::Binary(op, a, _) => op.compares() && is_small(&a.ty),
         _ => expr.is_atomic(),
     };
@@ -186,7 +189,7 @@ pub(crate) fn is_cheap(expr: &Expr) -> bool {
 /// Whether comparing values of a type takes constant time.
 fn is_small(ty: &Ty) -> bool {
     match ty {
-        Ty::Tuple(parts) => parts.iter().all(is_small),
+        Ty::Tuple(parts) | Ty::Record(_, parts) => parts.iter().all(is_small),
         ty => matches!(ty, Ty::Unit | Ty::Bool | Ty::Int | Ty::Loc | Ty::Tok),
     }
 }

@@ -42,6 +42,8 @@ pub(super) enum Step {
     /// A component of a tuple, and whether it is the last one, which contains all remaining
     /// components.
     Component(usize, bool),
+    /// A field of a record, by its place.
+    Field(usize),
     Left,
     Right,
 }
@@ -188,6 +190,9 @@ impl Judge<'_> {
             let found = self.equated(a, unbound, env);
             return found.or_else(|| self.equated(b, unbound, env));
         }
+        if let ExprKind::Member(value, list) = &expr.kind {
+            return self.members(value, list, unbound, env);
+        }
         let ExprKind::Apply(function, b) = &expr.kind else { return None };
         let ExprKind::Apply(function, a) = &function.kind else { return None };
         let types = &self.reference.program.hir.types;
@@ -210,6 +215,24 @@ impl Judge<'_> {
             }
         }
         None
+    }
+
+    /// The same where a value is an element of a list without unbound variables.
+    fn members(
+        &mut self,
+        value: &Expr,
+        list: &Expr,
+        unbound: &[LocalId],
+        env: &Env,
+    ) -> Option<BTreeMap<Value, Meaning>> {
+        let mut steps = Vec::new();
+        let is_known = !locals(list).iter().any(|local| unbound.contains(local));
+        if !is_known || !leads(value, *unbound.first()?, &mut steps) {
+            return None;
+        }
+        let Meaning::List(list) = self.reference.eval(list, env).ok()? else { return None };
+        let parts = list.elements().iter().filter_map(|element| taken(element, &steps));
+        parts.map(|part| Some((structure(&part)?, part))).collect()
     }
 
     /// The events at which a class produces anything.
@@ -320,6 +343,11 @@ impl Occurring {
                     self.add(reference, &others, *rest);
                 }
             }
+            (Con::Record(_), types, Meaning::Record(_, parts)) => {
+                for (part, ty) in parts.iter().zip(types) {
+                    self.add(reference, part, *ty);
+                }
+            }
             (Con::List, [ty], Meaning::List(list)) => {
                 list.elements().iter().for_each(|part| {
                     self.add(reference, part, *ty);
@@ -383,6 +411,17 @@ impl Reference {
                 };
                 ones.iter().flat_map(with).collect()
             }
+            (Con::Record(_), types) => {
+                let mut rows = vec![Vec::new()];
+                for ty in types {
+                    let values = self.few(*ty).filter(|own| rows.len() * own.len() <= SMALL_MAX)?;
+                    let longer = |row: &Vec<Meaning>| -> Vec<Vec<Meaning>> {
+                        values.iter().map(|own| [row, std::slice::from_ref(own)].concat()).collect()
+                    };
+                    rows = rows.iter().flat_map(longer).collect();
+                }
+                rows.into_iter().map(|row| Meaning::Record(self.fields(ty), row.into())).collect()
+            }
             _ => return None,
         };
         (values.len() <= SMALL_MAX).then_some(values)
@@ -439,6 +478,9 @@ pub(super) fn leads(expr: &Expr, variable: LocalId, steps: &mut Vec<Step>) -> bo
             let mut parts = parts.iter().enumerate();
             parts.any(|(at, part)| into(part, Step::Component(at, at == last)))
         }
+        ExprKind::Record(parts) => {
+            parts.iter().enumerate().any(|(at, part)| into(part, Step::Field(at)))
+        }
         ExprKind::Apply(function, part) => match function.kind {
             ExprKind::Builtin(Builtin::Inl) => into(part, Step::Left),
             ExprKind::Builtin(Builtin::Inr) => into(part, Step::Right),
@@ -455,7 +497,8 @@ pub(super) fn taken(value: &Meaning, steps: &[Step]) -> Option<Meaning> {
     for step in steps {
         value = match (step, &value) {
             (Step::Component(at, true), Meaning::Tuple(parts)) => Meaning::rest(parts.get(*at..)?),
-            (Step::Component(at, false), Meaning::Tuple(parts)) => parts.get(*at)?.clone(),
+            (Step::Component(at, false), Meaning::Tuple(parts))
+            | (Step::Field(at), Meaning::Record(_, parts)) => parts.get(*at)?.clone(),
             (Step::Left, Meaning::Inl(part)) | (Step::Right, Meaning::Inr(part)) => {
                 (**part).clone()
             }

@@ -332,6 +332,10 @@ impl Judge<'_> {
                 let mut parts = parts.iter().enumerate();
                 return parts.try_for_each(|(at, own)| into(own, Step::Component(at, at == last)));
             }
+            ExprKind::Record(parts) => {
+                let mut parts = parts.iter().enumerate();
+                return parts.try_for_each(|(at, own)| into(own, Step::Field(at)));
+            }
             ExprKind::Apply(function, part) => match function.kind {
                 ExprKind::Builtin(Builtin::Inl) => return into(part, Step::Left),
                 ExprKind::Builtin(Builtin::Inr) => return into(part, Step::Right),

@@ -3,9 +3,12 @@
 use evc_syntax::ast;
 
 use super::Infer;
-use crate::hir::{Direction, Enable, Expr, ExprKind, MessageId, Pat, PatKind, Referent};
+use crate::hir::{Direction, Enable, Expr, ExprKind, MessageId, Referent};
 use crate::ty::Con;
 use crate::{past, problems};
+
+/// How many names of classes are followed in search of `Null`: the search is recursive.
+const NAMES_MAX: usize = 200;
 
 impl Infer {
     /// `enable a after t from X`
@@ -83,6 +86,7 @@ impl Infer {
         let names: Vec<_> = actions.map(|(_, message)| message.name.clone()).collect();
         crate::names::similar(name, names.iter()).map(ToString::to_string)
     }
+
     /// Replaces `Null` in a main class by a class that produces nothing either, but does not halt.
     /// `main Null @ ls` then means processes at `ls` that only act: where the main class has
     /// halted, there is no process.
@@ -93,18 +97,38 @@ impl Infer {
                 self.keep_running(one);
                 self.keep_running(other);
             }
-            ExprKind::Null => {
-                let span = main.span;
-                let (loc, instruction) = (self.atom(Con::Loc), self.hir.types.interface());
-                let bag = self.hir.types.con(Con::Bag, vec![instruction]);
-                let nothing = Expr { kind: ExprKind::Bag(Vec::new()), ty: bag, span };
-                let slf = Pat { kind: PatKind::Wild, ty: loc, span };
-                let ty = self.hir.types.arrow(loc, bag);
-                let function =
-                    Expr { kind: ExprKind::Lambda(slf.into(), nothing.into()), ty, span };
-                main.kind = ExprKind::ComposeBags(function.into(), Vec::new());
+            ExprKind::Null | ExprKind::Global(..) => {
+                let Some(idle) = self.idle_like(&main.clone(), &mut { NAMES_MAX }) else { return };
+                main.kind = match main.kind {
+                    ExprKind::Null => idle.kind,
+                    _ => ExprKind::Parallel(main.clone().into(), idle.into()),
+                };
             }
             _ => {}
         }
+    }
+
+    /// A class of instructions that produces nothing and does not halt, wherever a class is `Null`.
+    /// `left` more names may be followed.
+    fn idle_like(&mut self, class: &Expr, left: &mut usize) -> Option<Expr> {
+        let instruction = self.hir.types.interface();
+        let kind = match &class.kind {
+            ExprKind::Null => return Some(self.idle(class.span, instruction)),
+            ExprKind::At(inner, locations) => {
+                ExprKind::At(self.idle_like(inner, left)?.into(), locations.clone())
+            }
+            ExprKind::Parallel(one, other) => {
+                match (self.idle_like(one, left), self.idle_like(other, left)) {
+                    (Some(one), Some(other)) => ExprKind::Parallel(one.into(), other.into()),
+                    (one, other) => return one.or(other),
+                }
+            }
+            ExprKind::Global(id, _) if *left > 0 => {
+                *left -= 1;
+                return self.idle_like(&self.hir[*id].body.clone(), left);
+            }
+            _ => return None,
+        };
+        Some(Expr { kind, ty: self.hir.types.con(Con::Class, [instruction]), span: class.span })
     }
 }

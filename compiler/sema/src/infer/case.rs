@@ -93,7 +93,7 @@ impl Infer {
         arms: &[(Pat, Expr)],
         swallows: Option<Span>,
     ) {
-        let patterns: Vec<_> = arms.iter().map(|(pat, _)| Pattern::of(pat)).collect();
+        let patterns = Pattern::all(&arms.iter().map(|(pat, _)| pat).collect::<Vec<_>>());
         match exhaust::missing(&self.hir, &patterns) {
             Ok(None) => {}
             Ok(Some(missing)) => {

@@ -33,6 +33,16 @@ impl Infer {
             ast::ExprKind::Map(_) | ast::ExprKind::Set(_) => {
                 return self.map(expr, expected, reason);
             }
+            ast::ExprKind::Bag(elements) if self.is_mistaken_record(elements, expected) => {
+                return Expr { ty: expected, ..self.error(span) };
+            }
+            ast::ExprKind::Record(fields) => return self.record(span, fields, expected, reason),
+            ast::ExprKind::Update(record, fields) => {
+                return self.update(span, record, fields, expected, reason);
+            }
+            ast::ExprKind::Comprehension(collected, clauses) => {
+                return self.comprehension(span, collected, clauses, expected, reason);
+            }
             ast::ExprKind::Wait(seconds, value) => {
                 return self.wait(span, (seconds, value), (expected, reason));
             }
@@ -57,6 +67,9 @@ impl Infer {
     ) -> Expr {
         let span = expr.span;
         match (&expr.kind, con, args) {
+            (ast::ExprKind::Bounded(quantifier, clauses, body), Con::Prop | Con::Bool, _) => {
+                self.bounded_quantifier(span, *quantifier, clauses, body, Some(con.clone()))
+            }
             (_, Con::Prop, _) => {
                 let found = self.infer(expr);
                 self.as_proposition(found)

@@ -149,7 +149,7 @@ impl Infer {
     }
 
     /// A function to which a form passes only the location.
-    fn function_of_location(
+    pub(super) fn function_of_location(
         &mut self,
         function: &ast::Expr,
         (form, result): (Span, TyId),
@@ -199,18 +199,6 @@ impl Infer {
         let body = Expr { kind: build(left.into(), right.into()), ty: result, span };
         let inner = self.wrap_lambda(right_pat, body);
         self.wrap_lambda(left_pat, inner)
-    }
-
-    /// A new local variable without a name in the text: its pattern and its value.
-    fn fresh_argument(&mut self, span: Span, name: &'static str, ty: TyId) -> (Pat, Expr) {
-        let id = self.local(name.into(), ty, span);
-        let value = Expr { kind: ExprKind::Local(id, Vec::new()), ty, span };
-        (Pat { kind: PatKind::Var(id), ty, span }, value)
-    }
-
-    fn wrap_lambda(&mut self, pat: Pat, body: Expr) -> Expr {
-        let (ty, span) = (self.hir.types.arrow(pat.ty, body.ty), body.span);
-        Expr { kind: ExprKind::Lambda(pat.into(), body.into()), ty, span }
     }
 
     /// The class forms (`classes.md` of the manual), where a class of a type is expected.

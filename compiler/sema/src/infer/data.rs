@@ -58,8 +58,9 @@ impl Infer {
         let (id, scheme) = self.add_type(item, name, &[]);
         self.declare_type(name, Alias::Known(scheme));
         let mut constructors: Vec<Constructor> = Vec::new();
-        for (case, ty) in cases {
-            let ty = self.with_variables(&[], |infer| infer.ty(ty)).1;
+        for (case, written) in cases {
+            let ty = self.with_variables(&[], |infer| infer.ty(written)).1;
+            self.name_record(case, written, ty);
             if let Some(first) = constructors.iter().find(|other| other.name == case.text) {
                 self.report(problems::already_declared(case.span, &case.text, first.span));
                 continue;

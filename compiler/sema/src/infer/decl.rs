@@ -61,6 +61,7 @@ impl Infer {
             | ItemKind::AbsType { .. } => self.type_declaration(item),
             ItemKind::LetRec(binding) => self.define_recursive(item, binding),
             ItemKind::ClassRec(binding) => self.define_recursive_class(item, binding),
+            ItemKind::Process(process) => self.process(item, process),
             ItemKind::Property(property) => self.property(item, property),
             ItemKind::Assume(names) => self.assume(item, names),
             ItemKind::Guarantee(names) => self.guarantee(item, names),
@@ -70,6 +71,7 @@ impl Infer {
             ItemKind::Fixity(_) | ItemKind::Export(_) | ItemKind::Options(_) => {}
             ItemKind::Error => self.unread = true,
         }
+        self.settle_waiting();
     }
 
     /// Registers the variables of a pattern whose declaration has an error.
@@ -160,6 +162,7 @@ impl Infer {
         let body = self.function(&binding.args, binding, let_kind(kind));
         self.defining = None;
         self.constrain(name, body.ty);
+        self.settle_waiting();
         let ty = self.bounded(name.span, body.ty);
         self.leave();
         self.settle_overloads();
@@ -240,6 +243,7 @@ impl Infer {
 pub(super) fn let_kind(kind: DefKind) -> LetKind {
     match kind {
         DefKind::Class | DefKind::Single | DefKind::ClassRec | DefKind::Main => LetKind::Class,
+        DefKind::Process | DefKind::ProcessState => LetKind::Class,
         DefKind::LetRec => LetKind::LetRec,
         DefKind::Let | DefKind::Whole | DefKind::Argument => LetKind::Let,
     }
@@ -249,7 +253,9 @@ pub(super) fn let_kind(kind: DefKind) -> LetKind {
 pub(super) fn each_value_name<'a>(kind: &'a ItemKind, visit: &mut dyn FnMut(&'a ast::Name)) {
     match kind {
         ItemKind::Parameter { name, ty, .. } if !is_type(ty) => visit(name),
-        ItemKind::Constant { name, .. } => visit(name),
+        ItemKind::Constant { name, .. } | ItemKind::Process(ast::Process { name, .. }) => {
+            visit(name);
+        }
         ItemKind::TypeParameter { decider, .. } | ItemKind::TypeConstant { decider, .. } => {
             decider.iter().for_each(visit);
         }
@@ -272,6 +278,9 @@ pub(super) fn each_variable<'a>(pat: &'a ast::Pattern, visit: &mut dyn FnMut(&'a
     match &pat.kind {
         PatternKind::Var(name) => visit(name),
         PatternKind::Tuple(parts) => parts.iter().for_each(|part| each_variable(part, visit)),
+        PatternKind::Record(fields) => {
+            fields.iter().for_each(|field| each_variable(&field.value, visit));
+        }
         PatternKind::Ascribe(inner, _) => each_variable(inner, visit),
         _ => {}
     }

@@ -42,6 +42,7 @@ impl Infer {
 
     /// Checks the comparisons of the current declaration after its generalisation.
     pub(super) fn settle_comparisons(&mut self) {
+        self.settle_waiting();
         // An existing error may be the reason why a type is unknown.
         let sound = self.is_sound();
         let mut comparisons = std::mem::take(&mut self.comparisons);
@@ -173,7 +174,8 @@ impl Infer {
         }
     }
 
-    fn variables_of(&self, ty: TyId, found: &mut Vec<crate::ty::GenericId>) {
+    /// Adds the generic variables of a type.
+    pub(super) fn variables_of(&self, ty: TyId, found: &mut Vec<crate::ty::GenericId>) {
         match self.hir.types.view(ty) {
             View::Generic(generic) => found.push(generic),
             View::Con(_, args) => args.iter().for_each(|arg| self.variables_of(*arg, found)),
@@ -191,7 +193,7 @@ impl Infer {
     }
 
     /// Whether a type has variables.
-    fn is_open(&self, ty: TyId) -> bool {
+    pub(super) fn is_open(&self, ty: TyId) -> bool {
         self.hir.types.any(ty, &|view| matches!(view, View::Var | View::Generic(_)))
     }
 

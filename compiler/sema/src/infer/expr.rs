@@ -30,27 +30,22 @@ impl Infer {
             ast::ExprKind::Op(name) => self.operator_value(span, name),
             ast::ExprKind::Lit(literal) => self.literal(span, literal),
             ast::ExprKind::Unit => self.constant(span, ExprKind::Unit, Con::Unit),
-            ast::ExprKind::Tuple(parts) => {
-                let parts: Vec<_> = parts.iter().map(|part| self.infer(part)).collect();
-                let types: Vec<_> = parts.iter().map(|part| part.ty).collect();
-                let ty = self.hir.types.product(&types);
-                Expr { kind: ExprKind::Tuple(parts), ty, span }
-            }
+            ast::ExprKind::Tuple(parts) => self.inferred_tuple(span, parts),
             ast::ExprKind::List(elements) => self.collection(span, elements, Con::List),
-            ast::ExprKind::Bag(elements) => self.collection(span, elements, Con::Bag),
+            ast::ExprKind::Bag(elements) => self.bag(span, elements),
             ast::ExprKind::Negate(operand) => self.negate(span, operand),
             ast::ExprKind::Apply(function, argument) => self.application(span, function, argument),
             ast::ExprKind::Infix(left, op, right) => self.infix(span, left, op, right),
             ast::ExprKind::Row(first, rest) => self.row(span, (first, rest), None),
+            ast::ExprKind::Connective(Connective::Implies, left, _)
+                if self.is_arrow_function(left) =>
+            {
+                self.error(span)
+            }
             ast::ExprKind::Connective(connective, left, right) => {
                 self.connective(span, *connective, left, right)
             }
-            ast::ExprKind::Ascribe(inner, ty) => {
-                let reason = Some((ty.span, "annotated with this type".into()));
-                let ty = self.ty(ty);
-                // The context uses the annotated type even if the expression has another one.
-                Expr { ty, ..self.check(inner, ty, &reason) }
-            }
+            ast::ExprKind::Ascribe(inner, ty) => self.ascribed(inner, ty),
             ast::ExprKind::Lambda(pat, body) => {
                 let from = self.fresh();
                 self.lambda(span, pat, (from, &None), |infer| infer.infer(body))
@@ -60,14 +55,18 @@ impl Infer {
             | ast::ExprKind::Case(..)
             | ast::ExprKind::Map(_)
             | ast::ExprKind::Set(_)
+            | ast::ExprKind::Record(_)
+            | ast::ExprKind::Update(..)
+            | ast::ExprKind::Comprehension(..)
             | ast::ExprKind::Wait(..) => {
                 let ty = self.fresh();
                 self.check(expr, ty, &None)
             }
-            ast::ExprKind::TypeArg(ty) => {
-                let ty = self.ty(ty);
-                self.constant(span, ExprKind::Type(ty), Con::Type)
+            ast::ExprKind::Access(record, field) => self.access(span, record, field),
+            ast::ExprKind::Bounded(quantifier, clauses, body) => {
+                self.bounded_quantifier(span, *quantifier, clauses, body, None)
             }
+            ast::ExprKind::TypeArg(ty) => self.type_literal(span, ty),
             ast::ExprKind::ToBag(list) => self.list_as_bag(span, list),
             ast::ExprKind::ToInt(number) => self.natural_as_int(span, number),
             ast::ExprKind::Quantified { quantifier, names, ty, body } => {
@@ -93,6 +92,25 @@ impl Infer {
         }
     }
 
+    fn ascribed(&mut self, inner: &ast::Expr, ty: &ast::Type) -> Expr {
+        let reason = Some((ty.span, "annotated with this type".into()));
+        let ty = self.ty(ty);
+        // The context uses the annotated type even if the expression has another one.
+        Expr { ty, ..self.check(inner, ty, &reason) }
+    }
+
+    fn type_literal(&mut self, span: Span, ty: &ast::Type) -> Expr {
+        let ty = self.ty(ty);
+        self.constant(span, ExprKind::Type(ty), Con::Type)
+    }
+
+    fn inferred_tuple(&mut self, span: Span, parts: &[ast::Expr]) -> Expr {
+        let parts: Vec<_> = parts.iter().map(|part| self.infer(part)).collect();
+        let types: Vec<_> = parts.iter().map(|part| part.ty).collect();
+        let ty = self.hir.types.product(&types);
+        Expr { kind: ExprKind::Tuple(parts), ty, span }
+    }
+
     /// `~ e`
     fn negate(&mut self, span: Span, operand: &ast::Expr) -> Expr {
         let function = self.builtin(span, Builtin::Negate);
@@ -108,6 +126,9 @@ impl Infer {
             self.infer(function);
             self.report(problems::cons_as_type(argument.span));
             return self.error(span);
+        }
+        if self.is_named_record(function, argument) {
+            return self.infer(argument);
         }
         let function = self.infer(function);
         if let ast::ExprKind::Name(name) = &argument.kind
@@ -140,6 +161,14 @@ impl Infer {
             }
             Literal::Real(text) => self.constant(span, ExprKind::Real(text.clone()), Con::Real),
         }
+    }
+
+    fn bag(&mut self, span: Span, elements: &[ast::Expr]) -> Expr {
+        let unknown = self.fresh();
+        if self.is_mistaken_record(elements, unknown) {
+            return self.error(span);
+        }
+        self.collection(span, elements, Con::Bag)
     }
 
     fn collection(&mut self, span: Span, elements: &[ast::Expr], con: Con) -> Expr {
@@ -215,6 +244,9 @@ impl Infer {
             let found = self.type_as_value(span, name).or_else(|| self.included_value(span, name));
             return found.unwrap_or_else(|| self.undeclared(span, name));
         };
+        if let Some(constructor) = self.option_constructor(name) {
+            return self.option_value(span, constructor);
+        }
         self.trace(span, name, entry);
         match entry {
             Entry::Local(id) => {
@@ -429,6 +461,7 @@ impl Infer {
             return Expr { ty: self.atom(Con::Bool), ..self.error(span) };
         }
         let before = self.diagnostics.len();
+        let written = right;
         let reason = if equal {
             Some((left_span, Why::Compared(first, self.hir.types.now())))
         } else {
@@ -437,6 +470,9 @@ impl Infer {
         let right = self.check(right, second, &reason);
         if let Some(joined) = self.bags_joined(&function, before, &right, None) {
             return Expr { span, ..joined };
+        }
+        if self.explain_cons(before, &left, op, written) {
+            return self.error(span);
         }
         if equal && self.diagnostics.len() > before {
             self.comparisons.retain(|(_, place)| *place != op.span);

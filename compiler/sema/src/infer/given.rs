@@ -268,7 +268,12 @@ impl Infer {
         let help = if swapped { Some(role.order) } else { None };
         let place = arg.from.unwrap_or((role.form, role.gives));
         let (whole, parts) = ((&*wanted, &*whole), (&*given, &*taken));
-        self.report(problems::wrong_parameter(found.span, at, whole, parts, place, help));
+        let error = problems::wrong_parameter(found.span, at, whole, parts, place, help);
+        let has_location = taken.contains("Loc") || given.contains("Loc");
+        self.report(match self.send_of_variables(found).filter(|_| has_location) {
+            Some(send) => error.label(send, "`'send` takes the location first, then the body"),
+            None => error,
+        });
     }
 }
 
@@ -292,6 +297,9 @@ fn writes_result(expr: &ast::Expr) -> bool {
         | ast::ExprKind::Map(_)
         | ast::ExprKind::Set(_)
         | ast::ExprKind::List(_)
+        | ast::ExprKind::Record(_)
+        | ast::ExprKind::Update(..)
+        | ast::ExprKind::Comprehension(..)
         | ast::ExprKind::ToBag(_)
         | ast::ExprKind::Tuple(_)
         | ast::ExprKind::Lit(_)

@@ -117,6 +117,7 @@ impl Infer {
                 def.include == Some(id) && !matches!(def.kind, DefKind::Argument | DefKind::Main)
             });
             let definitions = own.map(|(name, def)| (name.clone(), def)).collect();
+            self.unit.records.extend_from_slice(outer.records());
             let prefix = format_smolstr!("{}_", self.hir[id].name);
             let (file_name, given) = (file.text.clone(), outer.take_given());
             self.fix_main(item, (id, file, name), main, (&given, is_readable));

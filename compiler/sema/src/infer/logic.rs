@@ -25,6 +25,12 @@ impl Infer {
         if matches!(found.kind, ExprKind::Error) {
             return Expr { ty: prop, ..found };
         }
+        if matches!(found.kind, ExprKind::Access(..)) && self.hir.types.view(found.ty) == View::Var
+        {
+            // The field of a record whose type is not known yet.
+            let bool = self.atom(Con::Bool);
+            self.unify(span, bool, found.ty, &None);
+        }
         let help = match self.hir.types.view(found.ty) {
             View::Con(Con::Bool, _) => {
                 return Expr { kind: ExprKind::Holds(found.into()), ty: prop, span };
@@ -151,7 +157,7 @@ impl Infer {
             ast::ExprKind::Connective(Connective::Implies, ..) => "write `!(a) or b`",
             ast::ExprKind::Connective(Connective::Iff, ..) => "compare the two with `=`",
             ast::ExprKind::Quantified { .. } => {
-                "only a property can quantify over all values: ask the elements of a list instead"
+                "only a property can quantify over a type: write `forall x in xs : …` instead"
             }
             ast::ExprKind::Observes(..) => "only a property can mention events",
             ast::ExprKind::Infix(_, op, _) if matches!(&*op.text, "before" | "l-before") => {

@@ -7,7 +7,7 @@ use evc_syntax::ast::{self, Literal};
 
 use super::Infer;
 use super::reason::Reason;
-use crate::hir::{ConstantId, DefId, Expr, ExprKind};
+use crate::hir::{ConstantId, Expr, ExprKind};
 use crate::prelude::MAKE_MAP;
 use crate::problems;
 use crate::ty::{Con, TyId, View};
@@ -102,12 +102,8 @@ impl Infer {
 
     /// The function that makes a map of a list, and the list of some entries.
     fn of_list(&mut self, span: Span, entries: Vec<(Expr, Expr)>, map: TyId) -> (Expr, Expr) {
-        let mut definitions = self.hir.defs.iter().take(self.hir.library);
-        let place = definitions.position(|def| def.name == MAKE_MAP);
-        let id = DefId(place.expect("it is read with the constants that it uses") as u32);
-        let scheme = self.hir[id].scheme.clone();
-        let (ty, args) = self.instance(span, &scheme);
-        let (list, made) = self.ends(ty);
+        let function = self.library_value(span, MAKE_MAP);
+        let (list, made) = self.ends(function.ty);
         self.unify(span, map, made, &None);
         let View::Con(Con::List, &[pair]) = self.hir.types.view(list) else {
             unreachable!("the library declares that it takes a list")
@@ -117,7 +113,7 @@ impl Infer {
             Expr { kind: ExprKind::Tuple(vec![key, value]), ty: pair, span }
         });
         let pairs = Expr { kind: ExprKind::List(pairs.collect()), ty: list, span };
-        (Expr { kind: ExprKind::Global(id, args), ty, span }, pairs)
+        (function, pairs)
     }
 
     /// Reports the keys of a map that are written twice: one of their values would be lost.

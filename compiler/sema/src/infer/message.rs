@@ -21,7 +21,9 @@ impl Infer {
         ty: &ast::Type,
     ) {
         let header = self.header(direction, name, header);
-        let ty = self.ty(ty);
+        let written = ty;
+        let ty = self.ty(written);
+        self.name_record(name, written, ty);
         let sound = self.diagnostics.len();
         self.settle_comparisons();
         if header.literal().is_some_and(|tokens| tokens == ["evc", "boot"]) {

@@ -4,6 +4,7 @@ use evc_base::Diagnostic;
 use evc_syntax::ast;
 use smol_str::SmolStr;
 
+use super::record::Written;
 use super::{Alias, Infer};
 use crate::hir::{
     Constant, ConstantId, DataFunction, DefId, Expr, Hir, LibraryType, LocalId, ParamId, TypeDefId,
@@ -11,7 +12,7 @@ use crate::hir::{
 };
 use crate::names::Entry;
 use crate::prelude;
-use crate::ty::{Con, Scheme, TyId};
+use crate::ty::{Con, Scheme, TyId, View};
 
 /// The names that an expression from outside may use, besides library definitions in the
 /// specification's tree and constructors of data types.
@@ -84,6 +85,10 @@ impl Infer {
     fn outside(hir: &Hir) -> Self {
         let mut infer = Self { hir: hir.clone(), outer: true, ..Self::default() };
         prelude::populate(&mut infer.scope);
+        for record in hir.types.named_records() {
+            let View::Con(Con::Record(fields), _) = hir.types.view(record.ty) else { continue };
+            infer.unit.records.push(Written::known(fields.clone(), record.ty));
+        }
         infer
     }
 
@@ -145,6 +150,9 @@ impl Infer {
 
     /// Adds the declared types to the scope that a configuration may use.
     fn declare_types(&mut self) {
+        for record in self.hir.types.named_records().iter().filter(|record| record.is_alias) {
+            self.aliases.insert(record.name.clone(), Alias::Known(prelude::monomorphic(record.ty)));
+        }
         for index in 0..self.hir.type_defs.len() {
             let id = TypeDefId(index as u32);
             let def = &self.hir[id];

@@ -314,8 +314,10 @@ impl Infer {
 
     /// `type ('a, 'b) T = U`
     pub(super) fn abbreviation(&mut self, vars: &[ast::Name], name: &ast::Name, ty: &ast::Type) {
-        let (generics, ty) = self.with_variables(vars, |infer| infer.ty(ty));
+        let written = ty;
+        let (generics, ty) = self.with_variables(vars, |infer| infer.ty(written));
         let scheme = if generics.is_empty() { monomorphic(ty) } else { Scheme { generics, ty } };
         self.declare_type(name, Alias::Known(scheme));
+        self.name_record(name, written, ty);
     }
 }

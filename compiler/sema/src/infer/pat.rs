@@ -2,6 +2,7 @@
 
 use evc_syntax::ast::{self, Literal};
 
+use super::option::OptionConstructor;
 use super::{Infer, Reason};
 use crate::hir::{DataFunction, LocalId, Pat, PatKind, TypeDefId, TypeDefKind};
 use crate::names::Entry;
@@ -25,6 +26,8 @@ enum Place {
 enum Named {
     Left,
     Right,
+    /// `some` of the library.
+    Some,
     Data(TypeDefId, u32),
 }
 
@@ -50,6 +53,12 @@ impl Infer {
                     self.literal_pat(pat, ty, (reason, place), (Con::Bool, PatKind::Bool(false)))
                 }
                 "nil" => self.list_pat(pat, &[], ty, reason, place),
+                text if self.option_constructor(text) == Some(OptionConstructor::None) => {
+                    self.note_constructor(name);
+                    self.option_pat(pat, ty, reason, place);
+                    let unit = self.atom(Con::Unit);
+                    PatKind::Inr(Pat { kind: PatKind::Unit, ty: unit, span: pat.span }.into())
+                }
                 _ => PatKind::Var(self.bind_variable(name, ty)),
             },
             ast::PatternKind::Var(name) => PatKind::Var(self.bind_variable(name, ty)),
@@ -57,6 +66,13 @@ impl Infer {
                 self.literal_pat(pat, ty, (reason, place), (Con::Unit, PatKind::Unit))
             }
             ast::PatternKind::Tuple(parts) => self.tuple_pat(pat, parts, ty, reason, place),
+            ast::PatternKind::Record(fields) => {
+                let field = |field: &ast::Field<ast::Pattern>| {
+                    let own = self.field_of(ty, pat.span, &field.name, false);
+                    (field.name.text.clone(), self.pattern(&field.value, own, reason, place))
+                };
+                PatKind::Record(fields.iter().map(field).collect())
+            }
             ast::PatternKind::Ascribe(inner, written) => {
                 let why = Some((written.span, "annotated with this type".into()));
                 let written = self.ty(written);
@@ -113,6 +129,9 @@ impl Infer {
             View::Con(Con::Product, _) => {
                 let components = self.hir.types.components(ty).len();
                 format!("match a tuple of {components} components, as in `(x, y)`")
+            }
+            View::Con(Con::Record(fields), _) => {
+                format!("match its fields by name, as in `{{{}}}`", fields.join("; "))
             }
             View::Con(Con::Unit, _) => "match with `()`".to_owned(),
             View::Con(Con::Sum | Con::List | Con::Named(..), _) if place == Place::Binding => {
@@ -204,6 +223,14 @@ impl Infer {
         )
     }
 
+    /// The type of the value in the option that a pattern takes apart.
+    fn option_pat(&mut self, pat: &ast::Pattern, ty: TyId, reason: &Reason, place: Place) -> TyId {
+        let value = self.fresh();
+        let option = self.option_of(value);
+        self.unify_pat(pat, (ty, option), reason, place);
+        value
+    }
+
     /// The type of the elements of the list that a pattern takes apart.
     fn list_element(
         &mut self,
@@ -259,6 +286,10 @@ impl Infer {
             return PatKind::Wild;
         };
         match named {
+            Named::Some => {
+                let value = self.option_pat(pat, ty, reason, place);
+                PatKind::Inl(self.pattern(inner, value, reason, place).into())
+            }
             Named::Left | Named::Right => {
                 let (left, right) = (self.fresh(), self.fresh());
                 let sum = self.hir.types.con(Con::Sum, vec![left, right]);
@@ -302,6 +333,13 @@ impl Infer {
             Some(Entry::Data(id, index, DataFunction::Build)) => {
                 return Some(Named::Data(id, index));
             }
+            _ if self.option_constructor(&name.text) == Some(OptionConstructor::Some) => {
+                return Some(Named::Some);
+            }
+            None if name.text == "some" && place == Place::Arm => {
+                self.report(problems::not_imported(name.span, &name.text));
+                return None;
+            }
             Some(Entry::Unread) => return None,
             _ if place == Place::Binding || self.unread => return None,
             _ => {}
@@ -343,6 +381,9 @@ impl Infer {
                 }
             }
             PatKind::Tuple(parts) => parts.iter().for_each(|part| self.generalise_pat(part)),
+            PatKind::Record(fields) => {
+                fields.iter().for_each(|(_, part)| self.generalise_pat(part))
+            }
             // The other forms are for `case`, whose variables are not generalised.
             _ => {}
         }

@@ -102,6 +102,7 @@ impl Infer {
             let surplus = !matches!(self.hir.types.view(class.ty), View::Con(Con::Arrow, _));
             let because = Some((name.span, format!("`{}` takes this type", name.text).into()));
             let pat = self.pat(arg, from, &because);
+            self.settle_waiting();
             let argument = self.pattern_value(&pat, &mut variables);
             let span = class.span.to(arg.span);
             if surplus {
@@ -117,7 +118,7 @@ impl Infer {
 
     /// The value that a pattern matches, as an expression; each `_` becomes a variable with an
     /// internal name.
-    fn pattern_value(&mut self, pat: &Pat, variables: &mut Vec<LocalId>) -> Expr {
+    pub(super) fn pattern_value(&mut self, pat: &Pat, variables: &mut Vec<LocalId>) -> Expr {
         let kind = match &pat.kind {
             PatKind::Var(id) => {
                 variables.push(*id);
@@ -126,6 +127,15 @@ impl Infer {
             PatKind::Unit => ExprKind::Unit,
             PatKind::Tuple(parts) => {
                 ExprKind::Tuple(parts.iter().map(|p| self.pattern_value(p, variables)).collect())
+            }
+            PatKind::Record(fields) if let Some(record) = self.hir.types.record(pat.ty) => {
+                let all = record.fields.iter().zip(record.types).map(|(field, ty)| {
+                    let own = fields.iter().find(|(name, _)| name == field);
+                    let omitted = Pat { kind: PatKind::Wild, ty: *ty, span: pat.span };
+                    own.map_or(omitted, |(_, own)| own.clone())
+                });
+                let all: Vec<Pat> = all.collect();
+                ExprKind::Record(all.iter().map(|p| self.pattern_value(p, variables)).collect())
             }
             // The parser reports other patterns, and treats them like `_`.
             _ => {

@@ -34,6 +34,7 @@ impl Infer {
         let why = "its definition uses it with this type".into();
         self.unify(name.span, own, body.ty, &Some((name.span, why)));
         self.constrain(name, body.ty);
+        self.settle_waiting();
         let ty = self.bounded(name.span, body.ty);
         self.leave();
         self.settle_overloads();
@@ -147,6 +148,7 @@ impl Infer {
         let mark = self.scope.mark();
         let pat = self.pat(&binding.target, value.ty, &None);
         self.scope.leave(mark);
+        self.settle_waiting();
         let ty = self.bounded(binding.target.span, value.ty);
         self.leave();
         self.settle_overloads();
@@ -196,6 +198,10 @@ impl Infer {
             PatKind::Var(own) if *own == id => PatKind::Var(id),
             PatKind::Tuple(parts) => {
                 PatKind::Tuple(parts.iter().map(|part| self.only(part, id, by)).collect())
+            }
+            PatKind::Record(fields) => {
+                let only = |(name, part): &(SmolStr, Pat)| (name.clone(), self.only(part, id, by));
+                PatKind::Record(fields.iter().map(only).collect())
             }
             _ => PatKind::Wild,
         };

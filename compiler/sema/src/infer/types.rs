@@ -29,6 +29,10 @@ impl Infer {
                 let components: Vec<_> = components.iter().map(|c| self.part(c)).collect();
                 self.hir.types.product(&components)
             }
+            ast::TypeKind::Record(fields) => {
+                let types = fields.iter().map(|field| self.part(&field.value)).collect();
+                self.record_type(fields, types)
+            }
             ast::TypeKind::Sum(left, right) => {
                 let args = vec![self.part(left), self.part(right)];
                 self.hir.types.con(Con::Sum, args)

@@ -11,6 +11,7 @@ use evc_syntax::ast;
 use smol_str::SmolStr;
 
 use super::argument::Given;
+use super::record::Written;
 use super::{Alias, Infer, decl, property};
 use crate::hir::{DefId, IncludeId, MessageId};
 use crate::names::{Entry, Scope};
@@ -34,6 +35,8 @@ pub(super) struct Unit {
     imported_types: BTreeMap<SmolStr, Span>,
     /// The definitions of the specifications that it includes.
     pub(super) visible: Vec<Visible>,
+    /// Its record types so far, with those of its includes.
+    pub(super) records: Vec<Written>,
 }
 
 /// The definitions of an included text, as the including text sees them.
@@ -58,6 +61,11 @@ impl Unit {
     /// Its message of that name.
     pub(super) fn message(&self, name: &str) -> Option<MessageId> {
         self.messages.get(name).map(|(id, _)| *id)
+    }
+
+    /// The names of its messages.
+    pub(super) fn message_names(&self) -> impl Iterator<Item = &SmolStr> {
+        self.messages.keys()
     }
 
     /// Where it declares a message of that name.
@@ -116,6 +124,11 @@ impl Aside {
     /// The arguments of the text's parameters.
     pub(super) fn given(&self) -> &Given {
         &self.unit.given
+    }
+
+    /// Its record types, with those of its includes.
+    pub(super) fn records(&self) -> &[Written] {
+        &self.unit.records
     }
 
     /// The top-level definitions in its scope.

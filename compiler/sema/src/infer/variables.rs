@@ -45,8 +45,13 @@ impl Infer {
 
     /// The same for a binding with a text, whose variables are also known in inner bindings.
     pub(super) fn enter_binding(&mut self, binding: &ast::Binding) {
+        self.enter_text(Part::Binding(binding));
+    }
+
+    /// The same for any part of a text.
+    pub(super) fn enter_text(&mut self, text: Part<'_>) {
         self.enter();
-        each_own_variable(Part::Binding(binding), &mut |name| {
+        each_own_variable(text, &mut |name| {
             self.explicit_variable(name);
         });
     }
@@ -54,6 +59,7 @@ impl Infer {
     /// Ends a binding: the next generalisation is over the variables introduced inside it.
     pub(super) fn leave(&mut self) {
         self.level -= 1;
+        self.hold_waiting();
         self.hold_overloads();
         let inside = (self.level + 1, SmolStr::default());
         self.explicit.bound.split_off(&inside);
@@ -171,6 +177,7 @@ impl Infer {
     /// Checks what only the whole program determines: unknown types of declarations, and
     /// comparisons that involve them.
     pub(super) fn settle_program(&mut self) {
+        self.settle_waiting();
         let is_error = |found: &evc_base::Diagnostic| found.severity == Severity::Error;
         let sound = !self.diagnostics.iter().any(is_error);
         for (ty, name) in std::mem::take(&mut self.explicit.unknown) {

@@ -2,6 +2,8 @@
 
 use evc_base::{Diagnostic, Edit, Span, codes};
 
+use evc_syntax::ast::Name;
+
 use crate::hir::{Direction, Message};
 
 /// A value name that nothing declares.
@@ -17,14 +19,28 @@ pub fn unknown_name(span: Span, name: &str, similar: Option<&str>) -> Diagnostic
     }
 }
 
+/// How to write a remainder.
+const REMAINDER: &str = "write `mod a b`, after `import mod`";
+
+/// A name before `=>`, as if that began a function.
+pub fn arrow_function(name: &Name) -> Diagnostic {
+    Diagnostic::error(codes::UNKNOWN_NAME, name.span, format!("unknown name `{}`", name.text))
+        .here("not declared in this scope")
+        .note("`=>` is the implication of propositions")
+        .help(format!("write `\\{}. …` for a function", name.text))
+}
+
 /// Suggestions for names of other languages.
 fn foreign_name(name: &str) -> Option<&'static str> {
     Some(match name {
-        "mod" | "rem" | "modulo" => "there is no remainder operator: write `a - a / b * b`",
+        "rem" | "modulo" => REMAINDER,
         "div" | "quot" => "write `a / b`",
         "Some" | "Just" | "None" | "Nothing" => {
-            "an optional value is written `inl value`, and `inr ()` where there is none"
+            "an optional value is `some value` or `none`, after `import some none`"
         }
+        "return" => "a function gives the value of its expression: write that, without braces",
+        "EXCEPT" => "write `{r with field := value}`, or `map-put key value map`",
+        "len" | "size" | "Len" => "write the function before the value: `length xs`, `map-size m`",
         "begin" | "end" => "an expression is put together by parentheses: `(…)`",
         "this" | "me" => "the location is what a composition gives its function first: `\\slf. …`",
         "IF" | "THEN" | "ELSE" | "LET" | "IN" | "CASE" => {
@@ -39,7 +55,10 @@ fn foreign_name(name: &str) -> Option<&'static str> {
 pub fn not_imported(span: Span, name: &str) -> Diagnostic {
     Diagnostic::error(codes::UNKNOWN_NAME, span, format!("unknown name `{name}`"))
         .here("the library has it, but it is not imported")
-        .help(format!("write `import {name}` above"))
+        .help(match name {
+            "mod" => REMAINDER.to_owned(),
+            _ => format!("write `import {name}` above"),
+        })
         .edit(Edit::Declare(format!("import {name}")))
 }
 
@@ -75,12 +94,12 @@ pub fn unknown_operator(span: Span, name: &str) -> Diagnostic {
         return found.help(format!("write `{known}`")).instead(known);
     }
     match name {
-        "%" => found.help("there is no remainder operator: write `a - a / b * b`"),
+        "%" => found.help(REMAINDER),
         "^" => found.help("lists are joined by `++`; strings are compared and sent, not joined"),
         "**" => found.help("write a product, as in `x * x`"),
         ":=" | "+=" | "-=" => found.help(
-            "there is no assignment: write `let x = e in …` for a value; what changes is kept by \
-             `State`",
+            "there is no assignment: write `let x = e in …` for a value, and `{s with field := e}` \
+             for the next state of a `process`",
         ),
         "|>" | "$" | "<|" => found.help("write the function before its argument, as in `f x`"),
         _ => found.help(format!("declare it above, as in `let infix 5 {name} x y = …`")),
@@ -197,6 +216,8 @@ fn foreign_type(name: &str) -> Option<&'static str> {
             "an optional value has a type such as `Int + Unit`"
         }
         "Integer" | "integer" | "int64" | "i64" | "Long" | "long" => "write `Int`",
+        "i32" | "u32" | "u64" | "usize" | "int" | "number" => "write `Int`",
+        "<" | ">" => "the types that a type takes stand before its name, as in `Int List`",
         "Boolean" | "boolean" => "write `Bool`",
         "Float" | "float" | "Double" | "double" => "write `Real`",
         "Char" | "char" => "there are no characters: write `String` or `Tok`",

@@ -157,12 +157,12 @@ fn propositions_where_booleans_are_needed_2() {
     check_errors(
         &above("let f x = if forall y : Int. x = y then 1 else 2 ;;"),
         expect![[r#"
-        error[EV0201]: type mismatch
-          2:14 `forall y : Int. x = y` a proposition has no value at run time
-          = expected `Bool`
-          =    found `Prop`
-          help: only a property can quantify over all values: ask the elements of a list instead
-    "#]],
+            error[EV0201]: type mismatch
+              2:14 `forall y : Int. x = y` a proposition has no value at run time
+              = expected `Bool`
+              =    found `Prop`
+              help: only a property can quantify over a type: write `forall x in xs : …` instead
+        "#]],
     );
     check_errors(
         &above("let f (p : Prop) = if not p then 1 else 2 ;;"),

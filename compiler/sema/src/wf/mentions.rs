@@ -8,7 +8,7 @@ use smol_str::SmolStr;
 use super::own_defs;
 use crate::hir::{
     Component, DataFunction, DefId, Expr, ExprKind, Hir, LocalId, MessageId, Param, ParamId,
-    Property, TypeDefId, TypeDefKind,
+    Property, Referent, TypeDefId, TypeDefKind,
 };
 use crate::ty::{Con, TyId, View};
 
@@ -60,6 +60,7 @@ impl Mentions {
         hir.properties.iter().for_each(|property| found.property(hir, property));
         program.items.iter().chain(&program.properties).for_each(|item| found.item(&item.kind));
         found.declared_types(hir);
+        found.options(hir);
         let listed = own_defs(hir).filter(|(_, def)| found.listed.contains(&def.name));
         let listed: Vec<_> = listed.map(|(id, _)| id).collect();
         found.defs.extend(listed);
@@ -70,6 +71,20 @@ impl Mentions {
     pub(super) fn message(&self, id: MessageId) -> bool {
         let mut components = self.components.range((id, Component::Base)..);
         components.next().is_some_and(|(next, _)| *next == id) || self.made.contains(&id)
+    }
+
+    /// Adds `some` and `none` if the text names them after their import: they leave only injections
+    /// in the tree.
+    fn options(&mut self, hir: &Hir) {
+        let mut imported = BTreeSet::new();
+        for used in &hir.uses {
+            if let Referent::Def(id) = used.referent
+                && matches!(&*hir[id].name, "some" | "none")
+                && !imported.insert((id, used.span.file))
+            {
+                self.library.insert(hir[id].name.clone());
+            }
+        }
     }
 
     fn property(&mut self, hir: &Hir, property: &Property) {

@@ -107,12 +107,17 @@ fn definitions(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
         let what = match def.kind {
             DefKind::Let | DefKind::LetRec => "definition",
             DefKind::Class | DefKind::Single | DefKind::ClassRec => "class",
+            DefKind::Process => "process",
+            DefKind::ProcessState => continue,
             DefKind::Whole | DefKind::Argument | DefKind::Main => continue,
         };
+        // The classes of a process have its place.
+        let is_used = used.defs.contains(&id)
+            || def.kind == DefKind::Process && used.defs.iter().any(|id| hir[*id].span == def.span);
         let hidden = later.get(def.name.as_str());
         // A proposition can be checked by name, unless it cannot be named.
         let is_claim = matches!(hir.types.view(def.scheme.ty), View::Con(Con::Prop, _));
-        if !used.defs.contains(&id) && (hidden.is_some() || !is_claim) {
+        if !is_used && (hidden.is_some() || !is_claim) {
             found.push(match hidden {
                 Some(by) => problems::unused_and_hidden(def.span, what, &def.name, *by),
                 None => {

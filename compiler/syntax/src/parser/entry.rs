@@ -11,6 +11,7 @@ use crate::contextual;
 use crate::fixity;
 use crate::lexer;
 use crate::parts::Part;
+use crate::reading::{Fields, Names, Reading, settle};
 use crate::token::Token;
 use evc_base::{Diagnostic, FileId, Span, codes};
 
@@ -24,11 +25,27 @@ pub enum Entry {
 }
 
 /// Parses all entries of a text that follows the declarations `before`, whose operators are in
-/// scope. `;;` ends each entry, and is optional after the last. Returns each entry with its
-/// diagnostics.
-pub fn parse_entries(before: &[Item], file: FileId, text: &str) -> Vec<(Entry, Vec<Diagnostic>)> {
-    let pieces = pieces(file, text).into_iter();
-    pieces.map(|piece| read(before, file, text, piece)).collect()
+/// scope, and whose includes declare the fields `included`. `;;` ends each entry, and is optional
+/// after the last. Returns each entry with its diagnostics.
+pub fn parse_entries(
+    before: &[Item],
+    included: &Fields,
+    file: FileId,
+    text: &str,
+) -> Vec<(Entry, Vec<Diagnostic>)> {
+    let add = |entry: &Entry, names: &mut Names| match entry {
+        Entry::Expr(expr) => names.add(Part::Expr(expr)),
+        Entry::Program(program) => program.parts().for_each(|part| names.add(part)),
+    };
+    let mut names = Names::before(before, included);
+    let mut entries = Vec::new();
+    for piece in pieces(file, text) {
+        let parse = |reading: Reading<'_>| read(before, reading, file, text, &piece);
+        let (entry, found) = settle(text, &names, parse, add);
+        add(&entry, &mut names);
+        entries.push((entry, found));
+    }
+    entries
 }
 
 /// Whether a text that follows the declarations `before` ends inside an entry, so that more input
@@ -41,10 +58,8 @@ pub fn is_unfinished(before: &[Item], text: &str) -> bool {
     }
     let last = pieces(file, text).pop().filter(|piece| !piece.terminated);
     let Some(text) = last.and_then(|piece| text.get(piece.bytes)) else { return false };
-    let Ok(Attempt { expr, program, count }) = Attempt::all(kind_after(before), file, text, 0)
-    else {
-        return false;
-    };
+    let attempt = Attempt::all(kind_after(before), Reading::ASSUMED, file, text, 0);
+    let Ok(Attempt { expr, program, count }) = attempt else { return false };
     match (expr, program) {
         (Some(expr), Some(program)) => expr.max(program) >= count,
         _ => ends_with_operator(before, text),
@@ -115,11 +130,17 @@ struct Attempt {
 }
 
 impl Attempt {
-    fn all(kind: Kind, file: FileId, text: &str, offset: u32) -> Result<Self, Box<Diagnostic>> {
-        let mut session = Session::open(Kind::Fragment, file, text, offset)?;
+    fn all(
+        kind: Kind,
+        reading: Reading<'_>,
+        file: FileId,
+        text: &str,
+        offset: u32,
+    ) -> Result<Self, Box<Diagnostic>> {
+        let mut session = Session::open(Kind::Fragment, reading, file, text, offset)?;
         let all = 0..session.tokens.len();
         let expr = session.read(Token::StartExpr, all.clone(), false).err();
-        let mut session = Session::open(kind, file, text, offset)?;
+        let mut session = Session::open(kind, reading, file, text, offset)?;
         let program = session.read(Token::StartProgram, all.clone(), true).err();
         let at = |failure: Option<super::Failure>| failure.map(|failure| failure.at);
         Ok(Self { expr: at(expr), program: at(program), count: all.end })
@@ -136,17 +157,23 @@ impl Attempt {
     }
 }
 
-fn read(before: &[Item], file: FileId, all: &str, piece: Piece) -> (Entry, Vec<Diagnostic>) {
+fn read(
+    before: &[Item],
+    reading: Reading<'_>,
+    file: FileId,
+    all: &str,
+    piece: &Piece,
+) -> (Entry, Vec<Diagnostic>) {
     let offset = piece.bytes.start as u32;
-    let text = all.get(piece.bytes).unwrap_or_default();
+    let text = all.get(piece.bytes.clone()).unwrap_or_default();
     let nothing = || Expr { kind: ExprKind::Error, span: Span::new(file, offset, offset) };
     let kind = kind_after(before);
-    let attempt = Attempt::all(kind, file, text, offset);
+    let attempt = Attempt::all(kind, reading, file, text, offset);
     // The parser needs a terminator, even if the user omitted it.
     let terminated = format!("{text};;");
     let sessions = attempt.and_then(|attempt| {
-        let expr = Session::open(Kind::Fragment, file, text, offset)?;
-        let program = Session::open(kind, file, &terminated, offset)?;
+        let expr = Session::open(Kind::Fragment, reading, file, text, offset)?;
+        let program = Session::open(kind, reading, file, &terminated, offset)?;
         Ok((attempt, (expr, program)))
     });
     let (attempt, (mut expr, mut program)) = match sessions {

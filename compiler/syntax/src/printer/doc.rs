@@ -40,6 +40,8 @@ pub(super) struct Leaf {
     pub(super) first: bool,
     /// Whether a line break after it is preserved, as after the `=` before a body.
     pub(super) opens: bool,
+    /// Whether it must touch the token before it, as the dot and the name of a field do.
+    pub(super) is_glued: bool,
     /// Whether an empty line precedes it in the source.
     pub(super) blank: bool,
     /// Whether a line break follows it in the source.
@@ -79,6 +81,7 @@ fn leaf(text: SmolStr, role: Role) -> Doc {
         role,
         first: false,
         opens: false,
+        is_glued: false,
         blank: false,
         broken: false,
         before: Vec::new(),
@@ -106,6 +109,15 @@ pub(super) fn opening(text: &str) -> Doc {
         }
         other => other,
     }
+}
+
+/// A token that must touch the one before it.
+pub(super) fn glued(text: &str) -> Doc {
+    let mut doc = token(text);
+    if let Doc::Leaf(leaf) = &mut doc {
+        leaf.is_glued = true;
+    }
+    doc
 }
 
 /// The end of the text, to which the last comments are attached.

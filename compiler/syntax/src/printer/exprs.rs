@@ -5,7 +5,7 @@ use crate::ast::*;
 
 use super::Printer;
 use super::doc::{Doc, align, concat, group, nest, opening, token};
-use super::terms::{Tightness, brackets, is_sort, literal, name, parens, spaced};
+use super::terms::{Tightness, brackets, is_sort, literal, name, parens, quantifier_word, spaced};
 
 /// How tightly the context of an expression binds: from 0, which accepts everything, through the
 /// levels of layers 2 and 1, to [`ATOM`]. Expressions that bind less tightly get parentheses.
@@ -56,9 +56,10 @@ impl Place {
         match e {
             ExprKind::If(..) => least > IFF || follow == Follow::Strong,
             ExprKind::Case(..) => least > IFF || follow != Follow::End,
-            ExprKind::Lambda(..) | ExprKind::Quantified { .. } | ExprKind::Let(..) => {
-                least > IFF || !matches!(follow, Follow::End | Follow::Arm)
-            }
+            ExprKind::Lambda(..)
+            | ExprKind::Quantified { .. }
+            | ExprKind::Bounded(..)
+            | ExprKind::Let(..) => least > IFF || !matches!(follow, Follow::End | Follow::Arm),
             _ => level < least,
         }
     }
@@ -86,7 +87,7 @@ fn class_form(form: ClassForm) -> &'static str {
 }
 
 /// Whether an element is short enough to share a line with others.
-fn is_small(e: &Expr) -> bool {
+pub(super) fn is_small(e: &Expr) -> bool {
     matches!(
         e.kind,
         ExprKind::Name(_) | ExprKind::Lit(_) | ExprKind::Unit | ExprKind::Null | ExprKind::Op(_)
@@ -99,7 +100,7 @@ fn line(needed: bool) -> Doc {
 }
 
 /// Whether an expression begins with a local definition.
-fn is_local(e: &Expr) -> bool {
+pub(super) fn is_local(e: &Expr) -> bool {
     matches!(&e.kind, ExprKind::Let(kind, ..) if *kind != LetKind::Where)
 }
 
@@ -112,6 +113,17 @@ impl Printer {
     /// An expression in a place that accepts only names and bracketed expressions.
     pub(super) fn atom(&mut self, e: &Expr) -> Doc {
         self.expr(e, Place::new(ATOM, Follow::Strong))
+    }
+
+    /// An expression in a place that accepts only operands and operators of layer 1.
+    pub(super) fn run(&mut self, e: &Expr) -> Doc {
+        self.expr(e, Place::new(RUN, Follow::Strong))
+    }
+
+    /// The body of a declaration or handler, after its `=`. Local definitions get their own lines.
+    pub(super) fn body(&mut self, e: &Expr) -> Doc {
+        let doc = if is_local(e) { self.locals(e, true, Follow::End) } else { self.whole(e) };
+        concat([line(is_local(e)), doc])
     }
 
     fn level(&self, e: &ExprKind) -> Level {
@@ -152,6 +164,11 @@ impl Printer {
             ExprKind::Apply(..) => self.apply(e),
             ExprKind::Connective(c, ..) => self.connectives(*c, e, follow),
             ExprKind::Quantified { .. } => self.quantified(e, follow),
+            ExprKind::Bounded(quantifier, clauses, body) => {
+                let head = self.bounds(*quantifier, clauses);
+                let body = self.expr(body, Place::new(WHOLE, follow));
+                group([align([head, nest(2, [Doc::Line, body])])])
+            }
             ExprKind::Observes(c, v, e) => {
                 let parts = [self.atom(c), self.atom(v), self.atom(e)];
                 let [c, v, e] = parts;
@@ -197,6 +214,10 @@ impl Printer {
             ExprKind::Bag(parts) => self.elements("{", parts.iter(), ";", "}"),
             ExprKind::Set(parts) => self.set(parts),
             ExprKind::Map(entries) => self.entries(entries),
+            ExprKind::Record(fields) => self.record(fields),
+            ExprKind::Update(record, fields) => self.update(record, fields),
+            ExprKind::Access(record, field) => self.access(record, field),
+            ExprKind::Comprehension(collected, clauses) => self.comprehension(collected, clauses),
             ExprKind::List(parts) => {
                 let word = match parts.as_slice() {
                     [Expr { kind: ExprKind::Name(n), .. }] => is_sort(n),
@@ -209,7 +230,7 @@ impl Printer {
                 concat(parts.into_iter().flat_map(|part| [part, Doc::Space]))
             }
             ExprKind::Negate(inner) => {
-                let named = matches!(inner.kind, ExprKind::Name(_));
+                let named = matches!(inner.kind, ExprKind::Name(_) | ExprKind::Access(..));
                 concat([token("~"), parens(named, self.atom(inner))])
             }
             ExprKind::ToBag(inner) => concat([self.atom(inner), token("/~")]),
@@ -226,6 +247,7 @@ impl Printer {
             | ExprKind::Apply(..)
             | ExprKind::Connective(..)
             | ExprKind::Quantified { .. }
+            | ExprKind::Bounded(..)
             | ExprKind::Observes(..)
             | ExprKind::Ascribe(..)
             | ExprKind::Lambda(..)
@@ -273,7 +295,7 @@ impl Printer {
         let small = entries.iter().all(|(key, value)| is_small(key) && is_small(value));
         let mut docs = Vec::new();
         for (key, value) in entries {
-            let key = self.expr(key, Place::new(RUN, Follow::Strong));
+            let key = self.run(key);
             docs.push(group([key, Doc::Space, token("->"), Doc::Space, self.whole(value)]));
         }
         brackets("{", docs, ";", "}", small)
@@ -399,10 +421,7 @@ impl Printer {
             if !docs.is_empty() {
                 docs.push(Doc::Fill);
             }
-            docs.push(token(match quantifier {
-                Quantifier::Forall => "forall",
-                Quantifier::Exists => "exists",
-            }));
+            docs.push(quantifier_word(*quantifier));
             docs.extend(names.iter().flat_map(|n| [Doc::Space, name(n)]));
             docs.extend([Doc::Space, token(":"), Doc::Space, self.ty(ty, Tightness::Whole)]);
             docs.push(token("."));

@@ -4,7 +4,7 @@ use crate::ast::*;
 
 use super::Printer;
 use super::doc::{Doc, align, concat, extra, group, nest, opening, token};
-use super::terms::{Tightness, brackets, name, names};
+use super::terms::{Tightness, brackets, name, names, parens};
 
 /// A keyword, a blank, and the documents after it.
 fn after(word: &str, docs: impl IntoIterator<Item = Doc>) -> Doc {
@@ -30,6 +30,7 @@ impl Printer {
             | ItemKind::Class { .. }
             | ItemKind::ClassRec(_)
             | ItemKind::AbsType { .. }
+            | ItemKind::Process(_)
             | ItemKind::Enable { .. }
             | ItemKind::Carry { .. }
             | ItemKind::Refines { .. }
@@ -113,6 +114,7 @@ impl Printer {
             ItemKind::Class { single: true, binding } => self.definition("class*", binding),
             ItemKind::ClassRec(b) => self.definition("classrec", b),
             ItemKind::AbsType { name, ty, bindings } => self.abstype(name, ty, bindings),
+            ItemKind::Process(process) => self.process(process),
             ItemKind::Property(property) => self.property(property),
             ItemKind::Error => concat([]),
         }
@@ -156,6 +158,26 @@ impl Printer {
         }
         let class = self.whole(class);
         group([concat(head), opening("from"), nest(2, [Doc::Line, class])])
+    }
+
+    /// Each handler begins a line, after an empty one if the source has one.
+    fn process(&mut self, process: &Process) -> Doc {
+        let head = self.head("process", name(&process.name), &process.args);
+        let mut docs = vec![group([head, nest(4, [self.body(&process.init)])])];
+        for handler in &process.handlers {
+            let is_named = matches!(handler.class.kind, ExprKind::Name(_));
+            let class = parens(!is_named, self.whole(&handler.class));
+            let head = self.head("on", class, &handler.args);
+            let handler = group([head, nest(2, [self.body(&handler.body)])]);
+            docs.push(nest(2, [Doc::Hard, handler.begin()]));
+        }
+        concat(docs)
+    }
+
+    /// `word target args =`
+    fn head(&mut self, word: &str, target: Doc, args: &[Pattern]) -> Doc {
+        let args: Vec<_> = args.iter().flat_map(|arg| [Doc::Fill, self.argument(arg)]).collect();
+        concat([token(word), Doc::Space, target, nest(4, args), Doc::Space, opening("=")])
     }
 
     fn carry(&mut self, part: &Expr, from: &Expr, by: Option<&Expr>) -> Doc {

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use crate::ast::{Literal, Name, Pattern, PatternKind, Type, TypeKind};
+use crate::ast::{Literal, Name, Pattern, PatternKind, Quantifier, Type, TypeKind};
 
 use super::Printer;
 use super::doc::{Doc, align, concat, group, token};
@@ -28,6 +28,14 @@ pub(super) enum Tightness {
 /// A name.
 pub(super) fn name(name: &Name) -> Doc {
     token(&name.text)
+}
+
+/// `forall` or `exists`
+pub(super) fn quantifier_word(quantifier: Quantifier) -> Doc {
+    token(match quantifier {
+        Quantifier::Forall => "forall",
+        Quantifier::Exists => "exists",
+    })
 }
 
 /// A list of names, with line breaks where necessary.
@@ -129,6 +137,7 @@ impl Printer {
             PatternKind::Unit => (Tightness::Atom, concat([token("("), token(")")])),
             PatternKind::Tuple(parts) => (Tightness::Atom, self.patterns("(", parts, ",", ")")),
             PatternKind::List(parts) => (Tightness::Atom, self.patterns("[", parts, ";", "]")),
+            PatternKind::Record(fields) => (Tightness::Atom, self.record_pattern(fields)),
             PatternKind::Cons(head, tail) => {
                 let head = self.pattern(head, Tightness::Product);
                 let tail = self.pattern(tail, Tightness::Plain);
@@ -173,6 +182,7 @@ impl Printer {
                     parts.iter().map(|part| self.ty(part, Tightness::Applied)).collect();
                 (Tightness::Product, row(parts, "*"))
             }
+            TypeKind::Record(fields) => (Tightness::Atom, self.record_type(fields)),
             // `A + B -> C` means `A + (B -> C)`, which surprises many readers, so the arrow keeps
             // its parentheses.
             TypeKind::Sum(a, b) => {

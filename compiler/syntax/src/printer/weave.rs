@@ -27,7 +27,10 @@ pub(super) fn weave(doc: &mut Doc, text: &str) {
 fn put(leaves: &mut [&mut Leaf], remarks: Vec<Remark<'_>>, places: &[Place]) {
     let mut earlier = 0;
     for remark in remarks {
-        let (at, behind) = place(&remark, places, earlier);
+        let (mut at, behind) = place(&remark, places, earlier);
+        while leaves.get(at + usize::from(behind)).is_some_and(|leaf| leaf.is_glued) {
+            at += 1;
+        }
         earlier = 2 * at + usize::from(behind);
         if let Some(leaf) = leaves.get_mut(at) {
             let own_line = matches!(remark.position, Position::OwnLine | Position::Documentation)

@@ -4,11 +4,11 @@ use expect_test::expect;
 
 use super::{FILE, render};
 use crate::ast::{ExprKind, ItemKind};
-use crate::{Entry, is_unfinished, parse, parse_entries};
+use crate::{Entry, Fields, is_unfinished, parse, parse_entries};
 
 /// The kinds of the entries of a text, and their errors.
 fn read(text: &str) -> String {
-    let entries = parse_entries(&[], FILE, text);
+    let entries = parse_entries(&[], &Fields::default(), FILE, text);
     let shown = entries.iter().map(|(entry, found)| {
         let kind = match entry {
             Entry::Expr(_) => "expression".to_owned(),
@@ -108,7 +108,8 @@ fn an_entry_is_unfinished_if_something_must_follow() {
 fn the_operators_of_earlier_declarations_are_known() {
     let (program, found) = parse(FILE, "infix 6 minus ;; let minus a b = a - b ;;");
     assert_eq!(found, []);
-    let Some((Entry::Expr(expr), found)) = parse_entries(&program.items, FILE, "3 minus 2").pop()
+    let Some((Entry::Expr(expr), found)) =
+        parse_entries(&program.items, &Fields::default(), FILE, "3 minus 2").pop()
     else {
         panic!("an expression is read");
     };
@@ -123,7 +124,8 @@ fn the_operators_of_earlier_declarations_are_known() {
 fn a_name_that_was_declared_begins_no_declaration() {
     let kinds = |before: &str| {
         let before = parse(FILE, before).0.items;
-        let entries = parse_entries(&before, FILE, "action x : Int ;; enable x from y");
+        let entries =
+            parse_entries(&before, &Fields::default(), FILE, "action x : Int ;; enable x from y");
         entries.iter().map(|(entry, _)| matches!(entry, Entry::Expr(_))).collect::<Vec<_>>()
     };
     assert_eq!(kinds("let other x = x ;;"), [false, false]);

@@ -70,7 +70,7 @@ fn completed_declarations_stay() {
               1:1 it begins here
               help: write `;;` here
             EV0013 1:18 `0`: a literal cannot be matched here
-              expected a variable, `_`, `()` or a tuple of these
+              expected a variable, `_`, `()`, or a tuple or record of these
                  found a literal
               help: bind a variable and take it apart with `case`
             EV0011 1:24 ``: the declaration is not ended by `;;`

@@ -115,29 +115,20 @@ fn argument_counts() {
     check_expr_error(
         "State(i, f)",
         expect![[r#"
-        EV0010 1:1 `State(i, f)`: `State` cannot take 2 arguments
-          expected 3, 5, 7, 9 or 11 arguments
-             found 2
-          help: write `State (initial, transition, class, …)`
-    "#]],
-    );
-    check_expr_error(
-        "Memory(i, f, X, f, X, f, X, f, X, f, X)",
-        expect![[r#"
-        EV0010 1:1 `…`: `Memory` cannot take 11 arguments
-          expected 3, 5, 7 or 9 arguments
-             found 11
-          help: write `Memory (initial, transition, class, …)`
-    "#]],
+            EV0010 1:1 `State(i, f)`: `State` cannot take 2 arguments
+              expected 3, 5, 7 or more arguments: an odd number
+                 found 2
+              help: write `State (initial, transition, class, …)`
+        "#]],
     );
     check_expr_error(
         "State()",
         expect![[r#"
-        EV0010 1:1 `State()`: `State` cannot take 0 arguments
-          expected 3, 5, 7, 9 or 11 arguments
-             found 0
-          help: write `State (initial, transition, class, …)`
-    "#]],
+            EV0010 1:1 `State()`: `State` cannot take 0 arguments
+              expected 3, 5, 7 or more arguments: an odd number
+                 found 0
+              help: write `State (initial, transition, class, …)`
+        "#]],
     );
 }
 
@@ -146,32 +137,32 @@ fn patterns() {
     check_expr_error(
         "\\0. x",
         expect![[r#"
-        EV0013 1:2 `0`: a literal cannot be matched here
-          expected a variable, `_`, `()` or a tuple of these
-             found a literal
-          help: bind a variable and take it apart with `case`
-    "#]],
+            EV0013 1:2 `0`: a literal cannot be matched here
+              expected a variable, `_`, `()`, or a tuple or record of these
+                 found a literal
+              help: bind a variable and take it apart with `case`
+        "#]],
     );
     check_expr_error(
         "let f (inl (x)) [a] (b.c) = 1 in X >> `t` >> Y",
         expect![[r#"
-        EV0013 1:8 `inl (x)`: a constructor cannot be matched here
-          expected a variable, `_`, `()` or a tuple of these
-             found a constructor
-          help: bind a variable and take it apart with `case`
-        EV0013 1:17 `[a]`: a list cannot be matched here
-          expected a variable, `_`, `()` or a tuple of these
-             found a list
-          help: bind a variable and take it apart with `case`
-        EV0013 1:22 `b.c`: a list cannot be matched here
-          expected a variable, `_`, `()` or a tuple of these
-             found a list
-          help: bind a variable and take it apart with `case`
-        EV0013 1:39 ``t``: a literal cannot be matched here
-          expected a variable, `_`, `()` or a tuple of these
-             found a literal
-          help: bind a variable and take it apart with `case`
-    "#]],
+            EV0013 1:8 `inl (x)`: a constructor cannot be matched here
+              expected a variable, `_`, `()`, or a tuple or record of these
+                 found a constructor
+              help: bind a variable and take it apart with `case`
+            EV0013 1:17 `[a]`: a list cannot be matched here
+              expected a variable, `_`, `()`, or a tuple or record of these
+                 found a list
+              help: bind a variable and take it apart with `case`
+            EV0013 1:22 `b.c`: a list cannot be matched here
+              expected a variable, `_`, `()`, or a tuple or record of these
+                 found a list
+              help: bind a variable and take it apart with `case`
+            EV0013 1:39 ``t``: a literal cannot be matched here
+              expected a variable, `_`, `()`, or a tuple or record of these
+                 found a literal
+              help: bind a variable and take it apart with `case`
+        "#]],
     );
     check_expr_error(
         "\\(x, (y, x)). x",
@@ -230,9 +221,9 @@ fn definitions() {
     check_error(
         "type T = {x} let y = 1 ;;",
         expect![[r#"
-        EV0010 1:10 `{x}`: an expression in braces is not a type
-          help: write `{x : T | P}`
-    "#]],
+            EV0010 1:10 `{x}`: an expression in braces is not a type
+              help: write `{f : T; g : U}` for a record, or `{x : T | P}` for a subset
+        "#]],
     );
 }
 

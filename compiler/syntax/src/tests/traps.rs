@@ -226,10 +226,8 @@ fn cases_and_conditions() {
                 EV0010 1:16 `==`: `==` is not an operator
                   help: write `=` for equality
             let f x = if x { 1 } else { 2 } ;;
-                EV0010 1:22 `else`: unexpected `else`
-                  expected `then`
-                     found `else`
-                  help: write `then` before `else`
+                EV0010 1:22 `else`: braces do not enclose the branches of an `if`
+                  help: write `if c then a else b`
         "#]],
     );
 }
@@ -258,7 +256,7 @@ fn assignments() {
                   help: write `=` instead of `:=`
             let f y = y <- 1 ;;
                 EV0010 1:13 `<-`: `<-` has no meaning
-                  help: write `let x = e in …` for a value; keep state in a `State`
+                  help: write `let x = e in …` for a value; keep state in a `process`
             invariant i on x in X := x ;;
                 EV0010 1:28 `;`: the language has no `:=`
                   help: write `=` instead of `:=`
@@ -468,10 +466,10 @@ let t = ) ;;"#,
                   help: write `::'a` for a type as an argument
             let x = _y ;;
                 EV0010 1:9 `_`: `_` is not a value, and no name begins with it
-                  help: write a name that begins with a letter
+                  help: write a name that begins with a letter; in a claim, one that a quantifier binds
             let x = _ ;;
                 EV0010 1:9 `_`: `_` is not a value, and no name begins with it
-                  help: write a name that begins with a letter
+                  help: write a name that begins with a letter; in a claim, one that a quantifier binds
             let x = 1_000 ;;
                 EV0010 1:10 `_`: the digits of a number stand together
                   help: write them without `_`
@@ -621,13 +619,13 @@ main good ;",
             EV0010 10:1 `let rec`: `let rec` is two words
               help: write `letrec` for a function that calls itself
             EV0013 11:5 `[h]`: a list cannot be matched here
-              expected a variable, `_`, `()` or a tuple of these
+              expected a variable, `_`, `()`, or a tuple or record of these
                  found a list
               help: bind a variable and take it apart with `case`
             EV0010 11:11 `'c'`: there are no characters
               help: write a string, `"c"`, or a token, `` `c` ``
             EV0010 12:10 `{e}`: an expression in braces is not a type
-              help: write `{x : T | P}`
+              help: write `{f : T; g : U}` for a record, or `{x : T | P}` for a subset
             EV0011 13:11 `;`: one `;` does not end a declaration
               help: write `;;`
             --

@@ -52,11 +52,11 @@ const FOREIGN: &[(&[&str], &str)] = &[
         "write `let f x = … ;;` for a function",
     ),
     (&["val", "value", "const", "static"], "write `let x = … ;;` for a value"),
-    (&["var", "mut", "state", "ref"], "keep state in a class: `class S = State (…) ;;`"),
-    (&["machine", "process", "actor", "proc", "algorithm"], "write `class C = … ;;` for a process"),
+    (&["var", "mut", "state", "ref"], STATE),
+    (&["machine", "process", "actor", "proc", "algorithm"], STATE),
     (&["event", "message", "receive", "send", "signal"], "write `input`, `internal` or `output`"),
     (&["CONSTANT", "CONSTANTS", "param"], "write `parameter x : T`"),
-    (&["VARIABLE", "VARIABLES"], "keep state in a class: `class S = State (…) ;;`"),
+    (&["VARIABLE", "VARIABLES"], STATE),
     (&["module", "MODULE", "package", "spec"], "write `specification s` in the first line"),
     (
         &["open", "use", "using", "EXTENDS", "from", "require"],
@@ -67,8 +67,15 @@ const FOREIGN: &[(&[&str], &str)] = &[
         &["while", "for", "return", "do", "begin", "end", "match", "print", "assert"],
         "an expression follows `=`: `let x = … ;;`",
     ),
-    (&["enum", "datatype", "struct", "record"], "write `data D = A of T | B of U`"),
+    (&["enum", "datatype"], "write `data Kind = Add of Unit | Take of Int`"),
+    (&["record"], RECORD),
 ];
+
+/// How to declare a record type.
+const RECORD: &str = "write `type R = {client : Loc; amount : Int}`";
+
+/// How to declare a state.
+const STATE: &str = "keep state in a process: `process P = \\slf. first`, then `on m slf x s = …`";
 
 /// Mistakes at the beginning of a declaration, or directly after its first word.
 pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
@@ -106,6 +113,18 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
         }
         (_, Some(Token::DoubleColon)) if allowed.has(":") => {
             Trap::new("a type follows one `:`", "write `:`").map(|trap| trap.instead(":"))
+        }
+        (Token::Guarantee, Some(Token::Forall | Token::Exists)) => Trap::new(
+            "`guarantee` is followed by the names of propositions",
+            "write `let p : Prop = … ;;` above, and then `guarantee p`",
+        ),
+        (Token::Invariant, Some(Token::DoubleEqual | Token::Equal | Token::Colon))
+            if allowed.has("on") =>
+        {
+            Trap::new(
+                "an invariant is about the values of a class",
+                "write `invariant name on x in Class == condition ;;`",
+            )
         }
         (Token::Main, Some(Token::Equal)) if scene.before.len() == 1 => {
             Trap::new("no `=` follows `main`", "remove `=`")
@@ -159,7 +178,7 @@ fn first_word(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     let message = format!("`{word}` does not begin {place}");
     match found.1 {
         Token::Fn => Trap::new(message, "write `let f x = … ;;` for a function"),
-        Token::Struct => Trap::new(message, "write `data D = A of T | B of U`"),
+        Token::Struct | Token::Interface => Trap::new(message, RECORD),
         Token::State | Token::Memory | Token::Once | Token::OutputForm | Token::Simple => {
             Trap::new(message, "write `class X = … ;;` to give a class a name")
         }

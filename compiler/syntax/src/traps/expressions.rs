@@ -1,5 +1,6 @@
 //! Mistakes inside expressions, patterns and types.
 
+use super::forms::MEMBERSHIP;
 use super::{Allowed, Scene, Trap};
 use crate::lexer::Spanned;
 use crate::token::Token;
@@ -141,10 +142,7 @@ fn bullets(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
             )
         }
         Token::Backslash if scene.next == Some(Token::In) && allowed.ends_expression() => {
-            Trap::new(
-                "`\\in` is no operator",
-                "write `bag-deq-member d x b` for a bag, `deq-member d x xs` for a list",
-            )
+            Trap::new("`\\in` is not an operator", MEMBERSHIP)
         }
         Token::Where
             if scene.has_before(|token| *token == Token::Equal)
@@ -200,8 +198,6 @@ fn arms(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     let found = scene.found.as_ref()?;
     let in_case = scene.has_before(|token| *token == Token::Case);
     let follows_of = scene.previous(0).is_some_and(|token| token.1 == Token::Of);
-    let in_arm = scene.has_before(|token| *token == Token::Of)
-        && scene.previous(0).is_some_and(|token| token.1 != Token::FatArrow);
     match found.1 {
         Token::With if scene.has_before(|token| *token == Token::Ident("match")) => {
             Trap::new("the language has no `match`", "write `case x of p => e of q => f`")
@@ -210,29 +206,14 @@ fn arms(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
             Trap::new("no `|` stands before the pattern of an arm", "remove `|`")
         }
         Token::Bar if in_case => Trap::sign("each arm of a `case` begins with `of`", "of", "|"),
-        Token::With if allowed.has("of") && !allowed.has("_") => {
+        Token::With if allowed.has("of") && !allowed.begins_pattern() => {
             Trap::sign("each arm of a `case` begins with `of`", "of", "with")
-        }
-        Token::Underscore if in_arm && allowed.has("Null") && !begins_name(scene, found) => {
-            let pattern = if scene.previous(0).is_some_and(|token| ends_operand(&token.1)) {
-                "`_`"
-            } else {
-                "the pattern that it is a part of"
-            };
-            let help = format!("write `of` before {pattern}");
-            Trap::new("each arm of a `case` begins with `of`", help)
         }
         Token::Arrow if allowed.has("=>") && !allowed.ends_expression() => {
             Trap::sign("`->` does not end the pattern of an arm", "=>", "->")
         }
         _ => None,
     }
-}
-
-/// Whether a letter or digit follows a token directly.
-fn begins_name(scene: &Scene<'_, '_>, token: &Spanned<'_>) -> bool {
-    let behind = scene.text.get(token.2 as usize..).unwrap_or("");
-    behind.starts_with(|c: char| c.is_ascii_alphanumeric())
 }
 
 /// `{a, b}`, `[a, b]`, `(a; b)`
@@ -286,8 +267,14 @@ fn endings(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
         return Trap::new("one `if` has one `then`", "write `else if` for another condition");
     }
     let closed = scene.open_brackets().is_empty();
+    let follows = |wanted: Token<'_>| scene.previous(0).is_some_and(|token| token.1 == wanted);
     match found {
-        Some(Token::Semicolon) if allowed.has("in") && !allowed.has("_") => Trap::new(
+        Some(Token::Else | Token::Semicolon)
+            if allowed.has("then") && follows(Token::CloseBrace) =>
+        {
+            Trap::new("braces do not enclose the branches of an `if`", "write `if c then a else b`")
+        }
+        Some(Token::Semicolon) if allowed.has("in") && !allowed.begins_pattern() => Trap::new(
             "the expression after a local definition is missing",
             format!("write `in` instead of {}", scene.found_name()),
         ),
@@ -310,9 +297,13 @@ fn endings(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
 fn operators(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     let found = scene.found.as_ref()?;
     match found.1 {
+        Token::Bar if allowed.has("Null") && !allowed.ends_expression() => {
+            let Some(Token::Ident(name)) = scene.next else { return None };
+            Trap::new("`|` does not begin a function", format!("write `\\{name}. …`"))
+        }
         Token::BackArrow => Trap::new(
             "`<-` has no meaning",
-            "write `let x = e in …` for a value; keep state in a `State`",
+            "write `let x = e in …` for a value; keep state in a `process`",
         ),
         Token::DoubleEqual if !allowed.has("with") => {
             Trap::new("`==` is not an operator", "write `=` for equality")
@@ -329,7 +320,7 @@ fn operators(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     }
 }
 
-/// Texts that are no values: `'a'`, `_x`, `1_000`.
+/// Texts that are no values: `'a'`, `'a`, `x :: xs`.
 fn operands(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     let found = scene.found.as_ref()?;
     let text = scene.slice(found);
@@ -339,9 +330,6 @@ fn operands(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
             "`::` gives a type as an argument; it does not add an element to a list",
             "write `x . xs` for a list that begins with `x`",
         );
-    }
-    if found.1 == Token::Underscore && before.2 == found.0 && matches!(before.1, Token::Int(_)) {
-        return Trap::new("the digits of a number stand together", "write them without `_`");
     }
     if !(allowed.has("Null") && allowed.has("NAME")) {
         return None;
@@ -354,10 +342,6 @@ fn operands(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
         Token::TyVar(_) => Trap::new(
             "a type is not a value",
             format!("write `::{text}` for a type as an argument"),
-        ),
-        Token::Underscore => Trap::new(
-            "`_` is not a value, and no name begins with it",
-            "write a name that begins with a letter",
         ),
         _ => None,
     }

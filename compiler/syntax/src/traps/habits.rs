@@ -4,6 +4,7 @@
 //! searched. The constructs are reported and removed, so that they hide no later errors.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 use evc_base::{Diagnostic, Edit, FileId, Span, codes};
 
@@ -62,6 +63,32 @@ pub(crate) fn break_off<'s>(
             (*stop, *from) = (*start, *start);
         }
     }
+    for group in digit_groups(tokens) {
+        let Some(tokens) = tokens.get_mut(group) else { continue };
+        let Some(&(start, _, end)) = tokens.first() else { continue };
+        let message = "the digits of a number stand together".into();
+        diagnostics.push(finding(start, end, message, "write them without `_`"));
+        tokens.iter_mut().for_each(|(_, token, _)| *token = Token::Comment);
+    }
+    correct_words(file, offset, text, tokens, diagnostics);
+    for at in recursions(tokens) {
+        if let Some([(start, word, _), (_, rec, end)]) = tokens.get_mut(at..at + 2) {
+            let help = "write `letrec` for a function that calls itself";
+            let found = finding(*start, *end, "`let rec` is two words".into(), help);
+            diagnostics.push(found.instead("letrec"));
+            (*word, *rec) = (Token::LetRec, Token::Comment);
+        }
+    }
+}
+
+/// Reports and corrects misspelt keywords of declarations.
+fn correct_words(
+    file: FileId,
+    offset: u32,
+    text: &str,
+    tokens: &mut [Spanned<'_>],
+    diagnostics: &mut Vec<Diagnostic>,
+) {
     for (at, word) in misspelt_words(text, tokens) {
         let Some(&(start, Token::Ident(name), end)) = tokens.get(at) else { continue };
         let message = format!("`{name}` does not begin a declaration");
@@ -73,14 +100,24 @@ pub(crate) fn break_off<'s>(
             *token = right;
         }
     }
-    for at in recursions(tokens) {
-        if let Some([(start, word, _), (_, rec, end)]) = tokens.get_mut(at..at + 2) {
-            let help = "write `letrec` for a function that calls itself";
-            let found = finding(*start, *end, "`let rec` is two words".into(), help);
-            diagnostics.push(found.instead("letrec"));
-            (*word, *rec) = (Token::LetRec, Token::Comment);
+}
+
+/// The tokens that follow the first digits in a number such as `1_000_000`.
+fn digit_groups(tokens: &[Spanned<'_>]) -> Vec<Range<usize>> {
+    let mut found: Vec<Range<usize>> = Vec::new();
+    for (at, row) in tokens.windows(3).enumerate() {
+        if let [(_, Token::Int(_), end), (from, Token::Underscore, to), (start, Token::Int(_), _)] =
+            row
+            && end == from
+            && to == start
+        {
+            match found.last_mut() {
+                Some(last) if last.end == at + 1 => last.end = at + 3,
+                _ => found.push(at + 1..at + 3),
+            }
         }
     }
+    found
 }
 
 /// Comments in the syntax of other languages: start, end of the delimiter, end.

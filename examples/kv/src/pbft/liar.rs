@@ -9,7 +9,8 @@ use evc_runtime::saved::Storage;
 use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{Effects, Fault, Loc, Process, Signed, Value};
 
-use crate::pbft::service::{Node, spec::Msg};
+use crate::pbft::service::Node;
+use crate::pbft::service::spec::{Checkpoint, Msg, Propose, Reply, Vote};
 
 /// The process at a location.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -31,22 +32,21 @@ impl Server {
     fn lie(&self, to: Loc, msg: Message, is_told: bool) -> Message {
         let other = Digest::of(&to);
         match msg {
-            Msg::Reply(signed) => {
-                let (number, reads, replies) = signed.content();
-                Msg::Reply(Signed::new(self.at, (*number, *reads, replies.wrong())))
+            Msg::Reply(reply) => {
+                let reply = reply.content();
+                Msg::Reply(Signed::new(self.at, Reply { result: reply.result.wrong(), ..*reply }))
             }
-            Msg::Vote(signed) => {
-                let (kind, view, number, _) = signed.content().clone();
-                Msg::Vote(Signed::new(self.at, (kind, view, number, other)))
+            Msg::Vote(vote) => {
+                Msg::Vote(Signed::new(self.at, Vote { digest: other, ..vote.content().clone() }))
             }
-            Msg::Checkpoint(signed) => {
-                Msg::Checkpoint(Signed::new(self.at, (signed.content().0, other)))
+            Msg::Checkpoint(mark) => {
+                let number = mark.content().number;
+                Msg::Checkpoint(Signed::new(self.at, Checkpoint { number, digest: other }))
             }
-            Msg::Propose(first, _) if !is_told => {
-                let (kind, view, number, _) = first.content().clone();
+            Msg::Propose(Propose { first, .. }) if !is_told => {
                 let batch = Vec::new();
-                let vote = (kind, view, number, Digest::of(&batch));
-                Msg::Propose(Signed::new(self.at, vote), batch)
+                let vote = Vote { digest: Digest::of(&batch), ..first.content().clone() };
+                Msg::Propose(Propose { first: Signed::new(self.at, vote), batch })
             }
             msg => msg,
         }

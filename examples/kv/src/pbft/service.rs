@@ -13,10 +13,10 @@ pub mod spec {
 }
 
 /// The process at a location.
-pub type Node = spec::Node<Orders, Replies, Data>;
+pub type Node = spec::Node<Orders, Data, Replies>;
 
 /// The messages of the specification.
-pub type Messages = spec::Messages<Orders, Replies, Data>;
+pub type Messages = spec::Messages<Orders, Data, Replies>;
 
 /// The parameters that a configuration sets. The others are the types and functions of this
 /// program.
@@ -46,7 +46,7 @@ evc_runtime::params! {
 }
 
 /// The service as one configuration has it.
-pub struct Service(Fixed<spec::Params<Orders, Replies, Data>>);
+pub struct Service(Fixed<spec::Params<Orders, Data, Replies>>);
 
 impl Service {
     /// Reads the parameters of a configuration.
@@ -89,7 +89,7 @@ impl Service {
     }
 }
 
-fn params(settings: Settings) -> spec::Params<Orders, Replies, Data> {
+fn params(settings: Settings) -> spec::Params<Orders, Data, Replies> {
     let Settings { replicas, faults, proxies, client, .. } = settings;
     let Settings { patience, views, requests, interval, window, .. } = settings;
     spec::Params {

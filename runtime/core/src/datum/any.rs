@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use crate::datum::Datum;
 use crate::header::{Header, Tok};
+use crate::record::Fields;
 use crate::value::{Msg, Value};
 use crate::wire::{self, Reader, WireError};
 
@@ -27,6 +28,7 @@ pub(crate) mod form {
     pub(crate) const MSG: u32 = 15;
     pub(crate) const SIGNED: u32 = 16;
     pub(crate) const DIGEST: u32 = 17;
+    pub(crate) const RECORD: u32 = 18;
 }
 
 /// A value of unknown type: a number for its form precedes each part. Functions have no wire form
@@ -53,6 +55,13 @@ impl Datum for Value {
             Self::Loc(loc) => put(form::LOC, &|out| loc.encode(out)),
             Self::Str(text) => put(form::STR, &|out| text.encode(out)),
             Self::Tuple(parts) => put(form::TUPLE, &|out| put_all(parts, out)),
+            Self::Record(record) => put(form::RECORD, &|out| {
+                wire::put_len(record.values().len(), out);
+                for (field, value) in record.entries() {
+                    wire::put_str(field, out);
+                    value.encode(out);
+                }
+            }),
             Self::List(parts) => put(form::LIST, &|out| put_all(parts, out)),
             Self::Bag(parts) => put(form::BAG, &|out| put_all(parts, out)),
             Self::Inl(inner) => put(form::INL, &|out| inner.encode(out)),
@@ -85,6 +94,7 @@ impl Datum for Value {
             form::LOC => Self::Loc(Datum::decode(input)?),
             form::STR => Self::Str(Datum::decode(input)?),
             form::TUPLE => Self::tuple(take_all(input)?),
+            form::RECORD => take_record(input)?,
             form::LIST => Self::list(take_all(input)?),
             form::BAG => Self::bag(take_all(input)?),
             form::INL => Self::Inl(Arc::new(input.nested(Self::decode)?)),
@@ -135,6 +145,20 @@ fn take_all(input: &mut Reader<'_>) -> Result<Vec<Value>, WireError> {
         parts.push(input.nested(Value::decode)?);
     }
     Ok(parts)
+}
+
+fn take_record(input: &mut Reader<'_>) -> Result<Value, WireError> {
+    let length = input.take_len()?;
+    if length == 0 {
+        return Err(WireError::UnknownVariant(form::RECORD));
+    }
+    let mut fields = Vec::with_capacity(input.capacity::<Tok>(length));
+    let mut values = Vec::with_capacity(input.capacity::<Value>(length));
+    for _ in 0..length {
+        fields.push(Tok::decode(input)?);
+        values.push(input.nested(Value::decode)?);
+    }
+    Ok(Fields::new(fields.iter().map(Tok::as_str)).with(values))
 }
 
 fn take_entries(input: &mut Reader<'_>) -> Result<Vec<(Value, Value)>, WireError> {

@@ -4,6 +4,7 @@
 //! each part precedes it, with two differences: a bag is the sorted digests of its elements,
 //! because bags are equal in any order, and a signed value is its signer with the digest of its
 //! content. So signatures are no part of it, and the time is linear however deep such values nest.
+//! A record is the tuple of its values, so signatures stay valid when a tuple becomes a record.
 
 use crate::datum::Datum;
 use crate::datum::any::form;
@@ -53,6 +54,7 @@ fn put(value: &Value, out: &mut Vec<u8>) {
     };
     match value {
         Value::Tuple(parts) => put_all(form::TUPLE, parts, out),
+        Value::Record(record) => put_all(form::TUPLE, record.values(), out),
         Value::List(parts) => put_all(form::LIST, parts, out),
         Value::Bag(parts) => {
             let mut elements: Vec<_> = parts.iter().map(Digest::of).collect();

@@ -2,7 +2,7 @@
 
 use crate::datum::Datum;
 use crate::header::Header;
-use crate::schema::SchemaError;
+use crate::schema::{SchemaError, sections};
 use crate::value::Value;
 
 /// Declares the schema of a specification's messages: a struct with the header of each, its
@@ -354,6 +354,6 @@ impl<'v> Parts<'v> {
 /// The error for a body that is not of the declared type.
 pub fn ill_typed(header: &Header, expected: &str) -> SchemaError {
     // The declaration of the data types that the type uses.
-    let expected = expected.split(';').next().unwrap_or(expected).to_owned();
+    let expected = sections(expected).next().unwrap_or(expected).to_owned();
     SchemaError::BodyType { header: header.clone(), expected }
 }

@@ -86,6 +86,9 @@ fn eval(expr: &Expr, variables: &mut Vec<Value>) -> Evaluated<Value> {
             Ok(value.clone())
         }
         Expr::Tuple(components, position) => eval_all(components, variables, *position).map(flat),
+        Expr::Record(fields, values, position) => {
+            eval_all(values, variables, *position).map(|values| fields.with(values))
+        }
         Expr::List(elements, position) => eval_all(elements, variables, *position).map(Value::list),
         Expr::Bag(elements, position) => eval_all(elements, variables, *position).map(Value::bag),
         Expr::Map(entries, position) => map(entries, variables, *position),

@@ -11,6 +11,7 @@ use super::lexer::{Word, words};
 use super::predefined::predefined;
 use super::{Position, TextError};
 use crate::header::Tok;
+use crate::record::Fields;
 use crate::stack;
 use crate::value::Value;
 
@@ -26,6 +27,8 @@ pub(super) enum Expr {
     Local(usize),
     /// `(a, b)`
     Tuple(Vec<Expr>, Position),
+    /// `{f := a; g := b}`, in the order of the text
+    Record(Fields, Vec<Expr>, Position),
     /// `[a; b]`
     List(Vec<Expr>, Position),
     /// `{a; b}`
@@ -427,7 +430,7 @@ impl<'a> Parser<'a, '_> {
         lambda(lambda(body))
     }
 
-    /// A bag, a map or a set.
+    /// A bag, a map, a set or a record.
     fn braces(&mut self) -> Result<Expr, TextError> {
         let position = self.position();
         let is = |parser: &Self, further: usize, text: &str| {
@@ -438,6 +441,9 @@ impl<'a> Parser<'a, '_> {
             self.next += 2;
             self.expect("}")?;
             return Ok(Expr::Map(Vec::new(), position));
+        }
+        if is(self, 2, ":=") {
+            return self.record();
         }
         if is(self, 1, "|") {
             self.next += 1;
@@ -464,6 +470,30 @@ impl<'a> Parser<'a, '_> {
             entries.push((key, self.expr()?));
         }
         Ok(Expr::Map(entries, position))
+    }
+
+    fn record(&mut self) -> Result<Expr, TextError> {
+        let position = self.position();
+        let mut fields = Vec::new();
+        let mut values = Vec::new();
+        self.next += 1;
+        loop {
+            let (Word::Name(field), place) = *self.peek() else {
+                return Err(self.expected("the name of a field"));
+            };
+            if fields.contains(&field) {
+                return Err(place.error(format!("the field `{field}` is written twice")));
+            }
+            fields.push(field);
+            self.next += 1;
+            values.push(if self.accept(":=") { self.expr()? } else { self.name(field, place)? });
+            if self.accept("}") {
+                return Ok(Expr::Record(Fields::new(fields), values, position));
+            }
+            if !self.accept(";") {
+                return Err(self.expected("`;` or `}`"));
+            }
+        }
     }
 
     fn elements(&mut self, close: &str) -> Result<Vec<Expr>, TextError> {

@@ -19,6 +19,8 @@ pub(crate) fn predefined(name: &str) -> Option<Value> {
         "nil" => Some(Value::list([])),
         "inl" => Some(inject(Value::Inl)),
         "inr" => Some(inject(Value::Inr)),
+        "some" => Some(inject(Value::Inl)),
+        "none" => Some(Value::Inr(Value::Unit.into())),
         "map-empty" => Some(Value::Map(Map::EMPTY)),
         "map-put" => Some(put()),
         "ordered-map" => Some(ordered_map()),

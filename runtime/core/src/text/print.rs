@@ -25,6 +25,13 @@ impl Display for Value {
             Self::Loc(loc) => write!(f, "{loc}"),
             Self::Str(text) => quoted('"', text, f),
             Self::Tuple(components) => enclosed("(", components, ", ", ")", f),
+            Self::Record(record) => {
+                for (at, (field, value)) in record.entries().enumerate() {
+                    write!(f, "{}{field} := ", if at == 0 { "{" } else { "; " })?;
+                    value.fmt(f)?;
+                }
+                f.write_char('}')
+            }
             Self::List(elements) => enclosed("[", elements, "; ", "]", f),
             Self::Bag(elements) => enclosed("{", elements, "; ", "}", f),
             Self::Inl(inner) => applied("inl", inner, f),

@@ -4,7 +4,7 @@ use std::fmt;
 
 use crate::datum::Datum;
 use crate::header::{Header, Tok};
-use crate::schema::{Schema, mentions_signed};
+use crate::schema::{Schema, mentions_signed, sections};
 use crate::wire::{self, Reader, WireError};
 
 /// A declared message.
@@ -19,7 +19,7 @@ pub struct Declaration {
 impl Declaration {
     /// The type of its body, without the declarations of data types.
     pub fn ty(&self) -> &str {
-        self.body.split(';').next().unwrap_or_default()
+        sections(&self.body).next().unwrap_or_default()
     }
 
     /// The body with bars between the constructors of its data types.

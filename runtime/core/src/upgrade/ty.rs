@@ -7,6 +7,7 @@ use std::sync::Arc;
 use crate::datum::Datum;
 use crate::digest::Digest;
 use crate::header::Tok;
+use crate::record::Fields;
 use crate::signed::Signed;
 use crate::value::Value;
 use crate::wire::{self, Reader, WireError};
@@ -18,6 +19,8 @@ pub enum Ty {
     Named(String),
     /// `A * B * C`
     Tuple(Vec<Ty>),
+    /// `{f : A; g : B}`: the names of the fields, and their types
+    Record(Vec<String>, Vec<Ty>),
     /// `T List`
     List(Box<Ty>),
     /// `T Bag`
@@ -33,7 +36,8 @@ pub enum Ty {
 impl Ty {
     /// Reads a type in evml syntax.
     pub fn parse(text: &str) -> Option<Self> {
-        let spaced = text.replace('(', " ( ").replace(')', " ) ").replace(',', " , ");
+        let space = |text: String, sign: char| text.replace(sign, &format!(" {sign} "));
+        let spaced = "(),{};:".chars().fold(text.to_owned(), space);
         let mut words = spaced.split_whitespace().peekable();
         sum(&mut words).filter(|_| words.next().is_none())
     }
@@ -60,6 +64,7 @@ fn product(words: &mut Words<'_>) -> Option<Ty> {
 fn application(words: &mut Words<'_>) -> Option<Ty> {
     let mut ty = match words.next()? {
         "(" => parenthesised(words)?,
+        "{" => record(words)?,
         name => Ty::Named(name.to_owned()),
     };
     loop {
@@ -69,6 +74,21 @@ fn application(words: &mut Words<'_>) -> Option<Ty> {
             Some(_) => Ty::Signed(ty.into()),
             None => return Some(ty),
         };
+    }
+}
+
+fn record(words: &mut Words<'_>) -> Option<Ty> {
+    let mut fields = Vec::new();
+    let mut types = Vec::new();
+    loop {
+        fields.push(words.next()?.to_owned());
+        words.next_if_eq(&":")?;
+        types.push(sum(words)?);
+        match words.next()? {
+            ";" => {}
+            "}" => return Some(Ty::Record(fields, types)),
+            _ => return None,
+        }
     }
 }
 
@@ -154,6 +174,10 @@ impl Types {
                 let components = types.iter().map(|ty| self.decode(ty, input));
                 Value::Tuple(components.collect::<Result<_, _>>()?)
             }
+            Ty::Record(fields, types) => {
+                let values = types.iter().map(|ty| self.decode(ty, input));
+                Fields::new(fields).with(values.collect::<Result<Vec<_>, _>>()?)
+            }
             Ty::List(ty) => Value::List(elements(ty, input)?),
             Ty::Bag(ty) => Value::Bag(elements(ty, input)?),
             Ty::Signed(ty) => Value::Signed(Signed::read(input, |input| self.decode(ty, input))?),
@@ -182,7 +206,8 @@ impl Types {
     /// Appends a value; `None` if it is not of the type.
     pub fn encode(&self, value: &Value, ty: &Ty, out: &mut Vec<u8>) -> Option<()> {
         match (value, ty) {
-            (Value::Tuple(components), Ty::Tuple(types)) if components.len() == types.len() => {
+            (_, Ty::Tuple(types) | Ty::Record(_, types)) => {
+                let components = value.components().filter(|own| own.len() == types.len())?;
                 components.iter().zip(types).try_for_each(|(own, ty)| self.encode(own, ty, out))
             }
             (Value::List(elements), Ty::List(ty)) | (Value::Bag(elements), Ty::Bag(ty)) => {
@@ -242,7 +267,9 @@ impl<'t> Widening<'t> {
 
     fn fits(&mut self, old: &'t Ty, new: &'t Ty) -> bool {
         match (old, new) {
-            (Ty::Tuple(old), Ty::Tuple(new)) => {
+            (Ty::Record(old, _), Ty::Record(new, _)) if is_reordered(old, new) => false,
+            // A record has the bytes of the tuple of its fields.
+            (Ty::Tuple(old) | Ty::Record(_, old), Ty::Tuple(new) | Ty::Record(_, new)) => {
                 old.len() == new.len() && old.iter().zip(new).all(|(old, new)| self.fits(old, new))
             }
             (Ty::List(old), Ty::List(new))
@@ -275,4 +302,9 @@ impl<'t> Widening<'t> {
         }
         shares
     }
+}
+
+/// Whether a field has another place among the new fields. One may get a new name in its place.
+fn is_reordered(old: &[String], new: &[String]) -> bool {
+    old.iter().enumerate().any(|(at, field)| new.get(at) != Some(field) && new.contains(field))
 }

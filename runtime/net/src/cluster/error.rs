@@ -35,7 +35,7 @@ pub enum RunError {
         source: std::io::Error,
     },
     /// Cannot listen at the address for metrics.
-    #[error("cannot serve metrics at {address}: {source}")]
+    #[error("cannot serve metrics at {address}: {source}{}", without_host(address))]
     Metrics {
         /// The address.
         address: String,
@@ -122,5 +122,13 @@ impl RunError {
             )
             | Self::NoNodes { .. } => 1,
         }
+    }
+}
+
+/// The hint for an address that is only a port.
+fn without_host(address: &str) -> String {
+    match address.trim_start_matches(':').parse::<u16>() {
+        Ok(port) => format!("; the host is missing: write `127.0.0.1:{port}`"),
+        Err(_) => String::new(),
     }
 }

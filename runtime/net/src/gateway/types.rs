@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use evc_runtime::Header;
+use evc_runtime::schema::sections;
 use evc_runtime::upgrade::{Table, Ty};
 
 /// A declared message.
@@ -36,7 +37,7 @@ impl Types {
             ty: parse(message.ty()),
             text: message.ty().to_owned(),
         });
-        let declarations = table.messages.iter().flat_map(|message| message.body.split(';'));
+        let declarations = table.messages.iter().flat_map(|message| sections(&message.body));
         Self {
             messages: messages.collect(),
             data: declarations.filter_map(data_type).collect(),

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use evc_base::{alternatives, listed};
 use evc_runtime::digest::DIGEST_BYTES;
 use evc_runtime::json::Json;
+use evc_runtime::record::Fields;
 use evc_runtime::upgrade::Ty;
 use evc_runtime::{Loc, Map, Signed, Tok, Value, text};
 
@@ -66,6 +67,7 @@ impl<'a> Reader<'a> {
         match ty {
             Ty::Named(name) => inner.named(json, name),
             Ty::Tuple(types) => inner.components(json, &flat(types)).map(Value::tuple),
+            Ty::Record(fields, types) => inner.record(json, fields, types),
             Ty::List(ty) => elements(json, |json| inner.read(json, ty)).map(Value::list),
             Ty::Bag(ty) => elements(json, |json| inner.read(json, ty)).map(Value::bag),
             Ty::Map(key, value) => inner.map(json, key, value),
@@ -117,6 +119,19 @@ impl<'a> Reader<'a> {
             }
             _ => Err(Mismatch::expected(&format!("an array of {} elements", types.len()), json)),
         }
+    }
+
+    fn record(self, json: &Json, fields: &[String], types: &[Ty]) -> Result<Value, Mismatch> {
+        let expected = || Mismatch::expected(&format!("an object with {}", listed(fields)), json);
+        if !matches!(json, Json::Object(members) if members.len() == fields.len()) {
+            return Err(expected());
+        }
+        let read = |(field, ty): (&String, &Ty)| {
+            let member = json.get(field).ok_or_else(expected)?;
+            self.read(member, ty).map_err(|mismatch| mismatch.in_member(field))
+        };
+        let values: Result<Vec<Value>, Mismatch> = fields.iter().zip(types).map(read).collect();
+        Ok(Fields::new(fields).with(values?))
     }
 
     fn map(self, json: &Json, key: &Ty, value: &Ty) -> Result<Value, Mismatch> {

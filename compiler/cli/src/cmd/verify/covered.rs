@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use evc_base::counted;
 use evc_check::{Coverage, Delays, Limit, Links, Network, Stops};
 use evc_deployment::Deployment;
 use evc_runtime::Loc;
@@ -177,14 +178,6 @@ pub fn clients(session: &Deployment) -> String {
 /// The names of nodes in a sentence.
 pub fn named(nodes: &[Loc]) -> String {
     listed(&nodes.iter().map(|node| format!("`{node}`")).collect::<Vec<_>>())
-}
-
-/// A number of things with a regular plural.
-pub fn counted(count: impl Into<u64>, thing: &str) -> String {
-    match count.into() {
-        1 => format!("1 {thing}"),
-        count => format!("{count} {thing}s"),
-    }
 }
 
 /// Describes a limit for the number of messages that are affected.

@@ -1,5 +1,6 @@
 //! Prints the results of a search.
 
+use evc_base::counted;
 use evc_chart::Palette;
 use evc_chart::history::{Deed, Incident, Journal};
 use evc_chart::sequence::{self, Chart, Scene, Violated};
@@ -14,7 +15,7 @@ use evc_verify::{
     Bounds, Conclusion, End, Environment, Findings, Found, Judgement, Length, Status, listed,
 };
 
-use super::covered::{clients, conditions, counted, environment, failures, incomplete, named};
+use super::covered::{clients, conditions, environment, failures, incomplete, named};
 use super::reach;
 use super::{Arguments, emitted};
 use crate::chart_file::ChartFile;

@@ -31,6 +31,11 @@ struct Build<'c> {
     visible: Vec<LocalId>,
 }
 
+/// A record type with a field whose name needs quotes.
+fn record(first: Ty, second: Ty) -> Ty {
+    Ty::Record(["max-bal".into(), "first".into()].into(), [first, second].into())
+}
+
 impl Build<'_> {
     /// One of `count` options; the first one when no numbers are left.
     fn choose(&mut self, count: usize) -> usize {
@@ -46,7 +51,7 @@ impl Build<'_> {
     fn ty(&mut self, depth: usize) -> Ty {
         let simple =
             [Ty::Int, Ty::Bool, Ty::Unit, Ty::Str, Ty::Tok, Ty::Loc, Ty::Msg, Ty::Real, Ty::Digest];
-        let choice = self.choose(if depth == 0 { 9 } else { 17 });
+        let choice = self.choose(if depth == 0 { 9 } else { 18 });
         if let Some(ty) = simple.get(choice) {
             return ty.clone();
         }
@@ -59,6 +64,7 @@ impl Build<'_> {
             13 => Ty::Tuple([part(), part()].into()),
             14 => Ty::Function(part().into(), part().into()),
             15 => Ty::Signed(part().into()),
+            16 => record(part(), part()),
             _ => Ty::Named("Shape".into()),
         }
     }
@@ -136,7 +142,7 @@ impl Build<'_> {
                 0 => ExprKind::Inl(self.boxed(left, 0)),
                 _ => ExprKind::Inr(self.boxed(right, 0)),
             },
-            Ty::Tuple(parts) => {
+            Ty::Tuple(parts) | Ty::Record(_, parts) => {
                 ExprKind::Tuple(parts.iter().map(|part| self.expr(part, 0)).collect())
             }
             Ty::Function(from, to) => self.inside(|own| {
@@ -175,6 +181,10 @@ impl Build<'_> {
                 _ => Reason::Raised(self.boxed(&Ty::Str, depth)),
             }),
             6 => self.fold(ty, depth),
+            7 => {
+                let record = record(self.ty(1), ty.clone());
+                self.expr(&record, depth).field(1).kind
+            }
             _ => self.own(ty, depth),
         }
     }

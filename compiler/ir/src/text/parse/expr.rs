@@ -267,6 +267,31 @@ impl Parser<'_> {
     /// An atom: an expression that needs no parentheses.
     pub(super) fn atom(&mut self) -> Parsed<Node> {
         let start = self.here();
+        let mut atom = self.whole_atom()?;
+        // The dot of a cons has blanks around it.
+        while self.is(".") && self.since(start).end == self.here().start {
+            self.advance();
+            let field = self.name("a field")?;
+            atom = self.node(Kind::Field(atom.into(), field), start)?;
+        }
+        Ok(atom)
+    }
+
+    /// The fields of a record, after its opening brace.
+    fn record(&mut self, start: Span) -> Parsed<Node> {
+        let field = |own: &mut Self| {
+            let name = own.name("a field")?;
+            own.expect(":=")?;
+            Ok((name.text, own.expr()?))
+        };
+        let fields = self.bracket("}", |own| own.several(";", field))?;
+        let (names, values): (Vec<_>, Vec<_>) = fields.into_iter().unzip();
+        self.node(Kind::Form(Form::Record(names.into()), values), start)
+    }
+
+    /// An atom that is no field of another.
+    fn whole_atom(&mut self) -> Parsed<Node> {
+        let start = self.here();
         let leaf = match self.peek() {
             Token::Int(digits) => {
                 let value = digits.strip_prefix('~').map(|digits| format!("-{digits}"));
@@ -293,6 +318,10 @@ impl Parser<'_> {
             }
             Token::Symbol(open @ ("[" | "{")) => {
                 self.advance();
+                let second = self.tokens.get(self.at + 1).and_then(|next| next.token);
+                if open == "{" && second == Some(Token::Symbol(":=")) {
+                    return self.record(start);
+                }
                 let (form, close) = if open == "[" { (Form::List, "]") } else { (Form::Bag, "}") };
                 let parts = self.separated(";", close)?;
                 return self.node(Kind::Form(form, parts), start);

@@ -97,6 +97,7 @@ impl Scope<'_, '_> {
                 let (id, ty) = self.message(name)?;
                 (ExprKind::Message(id, self.expr(body, Some(ty))?.into(), *signed), Ty::Msg)
             }
+            Kind::Field(record, field) => self.field(record, field)?,
             Kind::Typed(inner, ty) => {
                 let inner = self.expr(inner, Some(ty))?;
                 (inner.kind, inner.ty)
@@ -106,6 +107,16 @@ impl Scope<'_, '_> {
             }
         };
         self.done(kind, ty, wanted, span)
+    }
+
+    fn field(&mut self, record: &Node, field: &Name) -> Option<(ExprKind, Ty)> {
+        let record = self.infer(record)?;
+        let fields = record.ty.fields().unwrap_or_default();
+        let Some(at) = fields.iter().position(|own| *own == field.text) else {
+            return self.report(field.span, format!("{} has no field `{}`", record.ty, field.text));
+        };
+        let Expr { kind, ty, .. } = record.field(at);
+        Some((kind, ty))
     }
 
     /// An expression, if it has the wanted type.
@@ -355,7 +366,7 @@ fn build(form: &Form, parts: Vec<Expr>) -> Option<ExprKind> {
         Some((a.into(), b.into()))
     };
     Some(match form {
-        Form::Tuple => ExprKind::Tuple(parts),
+        Form::Tuple | Form::Record(_) => ExprKind::Tuple(parts),
         Form::List => ExprKind::List(parts),
         Form::Bag => ExprKind::Bag(parts),
         Form::Inl => ExprKind::Inl(one(parts)?),

@@ -128,7 +128,9 @@ impl<'a, 'p> Scope<'a, 'p> {
         match (pat, ty) {
             (tree::Pat::Wild, _) => Some(Pat::Wild),
             (tree::Pat::Local(name), ty) => self.bind_local(name, ty).map(Pat::Local),
-            (tree::Pat::Tuple(pats, _), Some(Ty::Tuple(types))) if pats.len() == types.len() => {
+            (tree::Pat::Tuple(pats, _), Some(Ty::Tuple(types) | Ty::Record(_, types)))
+                if pats.len() == types.len() =>
+            {
                 let pats: Vec<_> = pats
                     .iter()
                     .zip(types.iter())

@@ -24,12 +24,15 @@ pub(super) struct Generator<'c> {
     operators: Vec<String>,
     /// The number of generated names.
     fresh: usize,
+    /// The fields of the record types so far: only these may follow a dot.
+    fields: Vec<Name>,
 }
 
 impl<'c> Generator<'c> {
     /// Generates a program from a sequence of choices.
     pub(super) fn program(choices: &'c [u8]) -> Program {
-        let mut this = Self { choices: choices.iter(), operators: Vec::new(), fresh: 0 };
+        let mut this =
+            Self { choices: choices.iter(), operators: Vec::new(), fresh: 0, fields: Vec::new() };
         let name = this.maybe().then(|| this.named("spec"));
         let mut items = Vec::new();
         while this.choices.len() > 0 && items.len() < 12 {
@@ -181,6 +184,7 @@ impl<'c> Generator<'c> {
         match choice {
             19 | 20 => ItemKind::Let(self.binding(0, 5)),
             21 => ItemKind::LetRec(self.binding(1, 4)),
+            23 if self.maybe() => self.process(),
             22 | 23 => ItemKind::Class { single: self.maybe(), binding: self.binding(0, 5) },
             24 => self.classrec(),
             25 => ItemKind::AbsType {
@@ -205,6 +209,54 @@ impl<'c> Generator<'c> {
             },
             _ => ItemKind::Property(self.property()),
         }
+    }
+
+    fn process(&mut self) -> ItemKind {
+        let handler = |g: &mut Self| Handler {
+            class: g.expr(1),
+            args: g.some(0, |g| g.pattern(1, false)),
+            body: g.expr(3),
+            span: span(),
+        };
+        ItemKind::Process(Process {
+            name: self.new_name(),
+            args: self.some(0, |g| g.pattern(1, false)),
+            init: self.expr(3),
+            handlers: self.some(1, handler),
+        })
+    }
+
+    fn fields<T>(&mut self, value: impl Fn(&mut Self) -> T) -> Vec<Field<T>> {
+        self.some(1, |g| Field { name: g.new_name(), value: value(g) })
+    }
+
+    /// A record, an update or an access.
+    fn record(&mut self, depth: usize) -> ExprKind {
+        match (self.pick(3), self.fields.last().cloned()) {
+            (0, Some(field)) => ExprKind::Access(self.boxed(depth), field),
+            (1, _) => ExprKind::Update(self.boxed(depth), self.fields(|g| g.expr(depth))),
+            _ => ExprKind::Record(self.fields(|g| g.expr(depth))),
+        }
+    }
+
+    /// A comprehension or a bounded quantifier.
+    fn comprehension(&mut self, depth: usize) -> ExprKind {
+        let generator = |g: &mut Self| Clause::Generator(g.pattern(1, false), g.expr(depth));
+        let clause = |g: &mut Self| match g.maybe() {
+            true => generator(g),
+            false => Clause::Condition(g.expr(depth)),
+        };
+        let mut clauses = vec![generator(self)];
+        clauses.extend(self.some(0, clause));
+        let collected = match self.pick(6) {
+            0 => Collected::Bag(self.expr(depth)),
+            1 => Collected::List(self.expr(depth)),
+            2 => Collected::Set(self.expr(depth)),
+            3 => Collected::Map(self.expr(depth), self.expr(depth)),
+            4 => return ExprKind::Bounded(Quantifier::Forall, clauses, self.boxed(depth)),
+            _ => return ExprKind::Bounded(Quantifier::Exists, clauses, self.boxed(depth)),
+        };
+        ExprKind::Comprehension(Box::new(collected), clauses)
     }
 
     fn type_declaration(&mut self) -> (Vec<Name>, Name, Option<Name>, Type) {
@@ -321,6 +373,7 @@ impl<'c> Generator<'c> {
         let kind = match self.pick(if depth == 0 { 3 } else { 9 }) {
             1 => PatternKind::Wild,
             2 => PatternKind::Unit,
+            4 if self.maybe() => PatternKind::Record(self.fields(inner)),
             3 | 4 => PatternKind::Tuple(self.some(2, inner)),
             5 => PatternKind::Ascribe(Box::new(inner(self)), self.ty(2)),
             6 if refutable => PatternKind::List(self.some(0, inner)),
@@ -341,6 +394,11 @@ impl<'c> Generator<'c> {
             2 => {
                 let args = self.some(1, |g| g.ty(depth - 1));
                 TypeKind::Constructor(self.of(TYPES), args)
+            }
+            4 if self.maybe() => {
+                let fields = self.fields(|g| g.ty(depth - 1));
+                self.fields.extend(fields.iter().map(|field| field.name.clone()));
+                TypeKind::Record(fields)
             }
             3 | 4 => TypeKind::Product(self.some(2, |g| g.ty(depth - 1))),
             5 => TypeKind::Sum(inner(self), inner(self)),
@@ -380,13 +438,15 @@ impl<'c> Generator<'c> {
 
     /// An expression.
     pub(super) fn expr(&mut self, depth: usize) -> Expr {
-        let kind = match self.pick(if depth == 0 { 6 } else { 36 }) {
+        let kind = match self.pick(if depth == 0 { 6 } else { 40 }) {
             1 => ExprKind::Lit(self.literal()),
             2 => ExprKind::Op(self.of(OPERATORS)),
             3 => ExprKind::Unit,
             4 => ExprKind::Null,
             5 => ExprKind::TypeArg(self.ty(depth.min(1))),
             choice @ 6..=35 => self.compound(choice, depth - 1),
+            36 | 37 => self.record(depth - 1),
+            38 | 39 => self.comprehension(depth - 1),
             _ => ExprKind::Name(self.of(VALUES)),
         };
         made(kind)

@@ -328,3 +328,51 @@ fn what_looks_like_a_comment_of_another_language_begins_no_line() {
         assert!(formatted.contains(&format!("{long} ##")), "{formatted}");
     }
 }
+
+#[test]
+fn last_comments_before_a_terminator() {
+    check(
+        " (* a *) (* b *) ; ;",
+        expect![[r#"
+        (* a *)
+        (* b *)
+    "#]],
+    );
+}
+
+#[test]
+fn records_and_comprehensions() {
+    check(
+        "type Server={term:Int;voted_for:Loc+Unit;votes:Loc Set;log:(Int,Entry)Map;committed:Int;matched:(Loc,Int)Map}
+let next s={s with term:=s.term+1;votes} ;; let first {term:=t;log}=( f t ).term ;;
+let choices s={(a,b,v)|a in acceptors,b in all-ballots,v in values,max-bal s a<=b,did-not-vote-in s a b,safe-at s b v} ;;
+let some=[{|x|x in xs|};{k -> v|(k,v)in m}] ;; let all=forall x in xs,x>0:exists(_,y)in m:x=y ;;",
+        expect![[r#"
+            type Server =
+              {term : Int; voted_for : Loc + Unit; votes : Loc Set; log : (Int, Entry) Map; committed : Int;
+               matched : (Loc, Int) Map}
+            let next s = {s with term := s.term + 1; votes} ;;
+            let first {term := t; log} = (f t).term ;;
+            let choices s =
+              {(a, b, v) | a in acceptors, b in all-ballots, v in values, max-bal s a <= b,
+                           did-not-vote-in s a b, safe-at s b v} ;;
+            let some = [{| x | x in xs |}; {k -> v | (k, v) in m}] ;;
+            let all = forall x in xs, x > 0 : exists (_, y) in m : x = y ;;
+        "#]],
+    );
+}
+
+#[test]
+fn processes() {
+    check(
+        "process Sum start= \\slf.start on add slf n sum=sum+n (* both *)
+on (take'base||drop'base) slf who sum=if sum>limit then(0,{told'send who sum;told'send auditor sum})else(sum,{refused'send who ()}) ;;",
+        expect![[r#"
+            process Sum start = \slf. start
+              on add slf n sum = sum + n (* both *)
+              on (take'base || drop'base) slf who sum =
+                if sum > limit then (0, {told'send who sum; told'send auditor sum})
+                else (sum, {refused'send who ()}) ;;
+        "#]],
+    );
+}

@@ -66,15 +66,15 @@ fn the_rejected_examples() {
     check_all_errors(
         &["let f [a; b] = a ;;", "letrec loop = loop ;;"],
         expect![[r#"
-        let f [a; b] = a ;;
-            EV0013 1:7 `[a; b]`: a list cannot be matched here
-              expected a variable, `_`, `()` or a tuple of these
-                 found a list
-              help: bind a variable and take it apart with `case`
-        letrec loop = loop ;;
-            EV0010 1:8 `loop`: `letrec` defines a function, but there is no parameter
-              help: write `let` for a value
-    "#]],
+            let f [a; b] = a ;;
+                EV0013 1:7 `[a; b]`: a list cannot be matched here
+                  expected a variable, `_`, `()`, or a tuple or record of these
+                     found a list
+                  help: bind a variable and take it apart with `case`
+            letrec loop = loop ;;
+                EV0010 1:8 `loop`: `letrec` defines a function, but there is no parameter
+                  help: write `let` for a value
+        "#]],
     );
 }
 
@@ -185,7 +185,7 @@ fn choices_against() {
                   help: write a decimal or `0x` integer
             type T = {e}
                 EV0010 1:10 `{e}`: an expression in braces is not a type
-                  help: write `{x : T | P}`
+                  help: write `{f : T; g : U}` for a record, or `{x : T | P}` for a subset
             let f (struct : x) = 1 ;;
                 EV0013 1:8 `struct : x`: `struct` patterns are not part of the language
                   help: take the value apart with a tuple pattern, as in `(a, b)`

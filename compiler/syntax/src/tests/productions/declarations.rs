@@ -312,7 +312,7 @@ fn properties_that_are_wrong() {
                   help: `main` is a reserved word: choose another name
             invariant i on 0 in X == x ;;
                 EV0013 1:16 `0`: a literal cannot be matched here
-                  expected a variable, `_`, `()` or a tuple of these
+                  expected a variable, `_`, `()`, or a tuple or record of these
                      found a literal
                   help: bind a variable and take it apart with `case`
             ordering o1 on a and b in X == a ;;

@@ -139,37 +139,21 @@ fn compositions_that_are_wrong() {
 #[test]
 fn state_classes_that_are_wrong() {
     check_all_errors(
-        &[
-            "class X = State(a, b) ;;",
-            "class X = State(a, b, c, d) ;;",
-            "class X = State(a, b, c, d, e, f, g, h, i, j, k, l, m) ;;",
-            "class X = Memory(a, b, c, d, e, f, g, h, i, j, k) ;;",
-            "class X = Memory() ;;",
-        ],
+        &["class X = State(a, b) ;;", "class X = State(a, b, c, d) ;;", "class X = Memory() ;;"],
         expect![[r#"
             class X = State(a, b) ;;
                 EV0010 1:11 `State(a, b)`: `State` cannot take 2 arguments
-                  expected 3, 5, 7, 9 or 11 arguments
+                  expected 3, 5, 7 or more arguments: an odd number
                      found 2
                   help: write `State (initial, transition, class, …)`
             class X = State(a, b, c, d) ;;
                 EV0010 1:11 `State(a, b, c, d)`: `State` cannot take 4 arguments
-                  expected 3, 5, 7, 9 or 11 arguments
+                  expected 3, 5, 7 or more arguments: an odd number
                      found 4
                   help: write `State (initial, transition, class, …)`
-            class X = State(a, b, c, d, e, f, g, h, i, j, k, l, m) ;;
-                EV0010 1:11 `…`: `State` cannot take 13 arguments
-                  expected 3, 5, 7, 9 or 11 arguments
-                     found 13
-                  help: write `State (initial, transition, class, …)`
-            class X = Memory(a, b, c, d, e, f, g, h, i, j, k) ;;
-                EV0010 1:11 `…`: `Memory` cannot take 11 arguments
-                  expected 3, 5, 7 or 9 arguments
-                     found 11
-                  help: write `Memory (initial, transition, class, …)`
             class X = Memory() ;;
                 EV0010 1:11 `Memory()`: `Memory` cannot take 0 arguments
-                  expected 3, 5, 7 or 9 arguments
+                  expected 3, 5, 7 or more arguments: an odd number
                      found 0
                   help: write `Memory (initial, transition, class, …)`
         "#]],

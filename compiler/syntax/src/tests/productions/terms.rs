@@ -70,32 +70,32 @@ fn patterns_of_bindings_that_are_wrong() {
         expect![[r#"
             let 0 = x ;;
                 EV0013 1:5 `0`: a literal cannot be matched here
-                  expected a variable, `_`, `()` or a tuple of these
+                  expected a variable, `_`, `()`, or a tuple or record of these
                      found a literal
                   help: bind a variable and take it apart with `case`
             let [a; b] = x ;;
                 EV0013 1:5 `[a; b]`: a list cannot be matched here
-                  expected a variable, `_`, `()` or a tuple of these
+                  expected a variable, `_`, `()`, or a tuple or record of these
                      found a list
                   help: bind a variable and take it apart with `case`
             let (a . b) = x ;;
                 EV0013 1:6 `a . b`: a list cannot be matched here
-                  expected a variable, `_`, `()` or a tuple of these
+                  expected a variable, `_`, `()`, or a tuple or record of these
                      found a list
                   help: bind a variable and take it apart with `case`
             let f (inl (a)) = x ;;
                 EV0013 1:8 `inl (a)`: a constructor cannot be matched here
-                  expected a variable, `_`, `()` or a tuple of these
+                  expected a variable, `_`, `()`, or a tuple or record of these
                      found a constructor
                   help: bind a variable and take it apart with `case`
             letrec f 0 = x ;;
                 EV0013 1:10 `0`: a literal cannot be matched here
-                  expected a variable, `_`, `()` or a tuple of these
+                  expected a variable, `_`, `()`, or a tuple or record of these
                      found a literal
                   help: bind a variable and take it apart with `case`
             class C [a] = x ;;
                 EV0013 1:9 `[a]`: a list cannot be matched here
-                  expected a variable, `_`, `()` or a tuple of these
+                  expected a variable, `_`, `()`, or a tuple or record of these
                      found a list
                   help: bind a variable and take it apart with `case`
         "#]],
@@ -117,22 +117,22 @@ fn other_patterns_that_are_wrong() {
         expect![[r#"
             let f = \(0, x). x ;;
                 EV0013 1:11 `0`: a literal cannot be matched here
-                  expected a variable, `_`, `()` or a tuple of these
+                  expected a variable, `_`, `()`, or a tuple or record of these
                      found a literal
                   help: bind a variable and take it apart with `case`
             let f = \[x]. x ;;
                 EV0013 1:10 `[x]`: a list cannot be matched here
-                  expected a variable, `_`, `()` or a tuple of these
+                  expected a variable, `_`, `()`, or a tuple or record of these
                      found a list
                   help: bind a variable and take it apart with `case`
             let f x = X >> [y] >> Y ;;
                 EV0013 1:16 `[y]`: a list cannot be matched here
-                  expected a variable, `_`, `()` or a tuple of these
+                  expected a variable, `_`, `()`, or a tuple or record of these
                      found a list
                   help: bind a variable and take it apart with `case`
             let f x = y where [a] = x ;;
                 EV0013 1:19 `[a]`: a list cannot be matched here
-                  expected a variable, `_`, `()` or a tuple of these
+                  expected a variable, `_`, `()`, or a tuple or record of these
                      found a list
                   help: bind a variable and take it apart with `case`
             let f (struct : x) = x ;;
@@ -264,13 +264,13 @@ fn types_that_are_wrong() {
         expect![[r#"
             type T = {x}
                 EV0010 1:10 `{x}`: an expression in braces is not a type
-                  help: write `{x : T | P}`
+                  help: write `{f : T; g : U}` for a record, or `{x : T | P}` for a subset
             type T = {(f x)} List
                 EV0010 1:10 `{(f x)}`: an expression in braces is not a type
-                  help: write `{x : T | P}`
+                  help: write `{f : T; g : U}` for a record, or `{x : T | P}` for a subset
             let x : {1} = 2 ;;
                 EV0010 1:9 `{1}`: an expression in braces is not a type
-                  help: write `{x : T | P}`
+                  help: write `{f : T; g : U}` for a record, or `{x : T | P}` for a subset
             type T =
                 EV0010 1:9 ``: unexpected end of the text
                   expected a type

@@ -24,7 +24,7 @@ fn declarations_of_other_languages() {
         expect![[r#"
             var x : Int
                 EV0010 1:1 `var`: `var` does not begin a declaration
-                  help: keep state in a class: `class S = State (…) ;;`
+                  help: keep state in a process: `process P = \slf. first`, then `on m slf x s = …`
             const N = 3 ;;
                 EV0010 1:1 `const`: `const` does not begin a declaration
                   help: write `let x = … ;;` for a value
@@ -33,7 +33,7 @@ fn declarations_of_other_languages() {
                   help: write `let x = … ;;` for a value
             machine M { }
                 EV0010 1:1 `machine`: `machine` does not begin a declaration
-                  help: write `class C = … ;;` for a process
+                  help: keep state in a process: `process P = \slf. first`, then `on m slf x s = …`
             event e : Int
                 EV0010 1:1 `event`: `event` does not begin a declaration
                   help: write `input`, `internal` or `output`
@@ -45,16 +45,16 @@ fn declarations_of_other_languages() {
                   help: write `parameter x : T`
             VARIABLES x
                 EV0010 1:1 `VARIABLES`: `VARIABLES` does not begin a declaration
-                  help: keep state in a class: `class S = State (…) ;;`
+                  help: keep state in a process: `process P = \slf. first`, then `on m slf x s = …`
             open Foo
                 EV0010 1:1 `open`: `open` does not begin a declaration
                   help: write `import f` for a name of the library
             enum T = A
                 EV0010 1:1 `enum`: `enum` does not begin a declaration
-                  help: write `data D = A of T | B of U`
+                  help: write `data Kind = Add of Unit | Take of Int`
             struct T = A
                 EV0010 1:1 `struct`: `struct` does not begin a declaration
-                  help: write `data D = A of T | B of U`
+                  help: write `type R = {client : Loc; amount : Int}`
         "#]],
     );
 }

@@ -1,0 +1,154 @@
+//! Records: a struct for each type, and the expressions that make them and read their fields.
+
+use evc_ir::{Expr, ExprKind, Pat, Ty, Unary};
+use proc_macro2::{Ident, TokenStream};
+use quote::quote;
+use syn::visit_mut::{self, VisitMut};
+
+use super::exprs::{Level, signed};
+use super::params::{named, tokens};
+use super::scope::Scope;
+use super::{Context, docs, facts, literals, printable, types};
+
+impl Context<'_> {
+    /// The structs of all records that are needed.
+    pub(super) fn records(&self) -> TokenStream {
+        let structs = self.names.records.keys().map(|ty| self.record(ty));
+        quote!(#(#structs)*)
+    }
+
+    fn record(&self, ty: &Ty) -> TokenStream {
+        let Ty::Record(own, types) = ty else { panic!("`{ty}` is no record") };
+        let names = self.names.record(ty);
+        let name = &names.ty;
+        let fields = names.fields.iter().zip(types.iter()).map(|(name, ty)| {
+            let ty = self.ty(ty);
+            quote!(pub #name: #ty)
+        });
+        let has = |is_it: fn(&Ty) -> bool| facts::each_type(self.system, ty, &mut |it| is_it(it));
+        let has_functions = has(|part| matches!(part, Ty::Function(..)));
+        let is_datum = !has_functions && (self.facts.has_messages || !has(|it| *it == Ty::Msg));
+        let copy = types::is_copy(ty).then(|| quote!(Copy,));
+        let compared = (!has_functions).then(|| quote!(, PartialEq, Eq, PartialOrd, Ord, Hash));
+        let rows = names.fields.iter().zip(own.iter()).map(|(field, own)| named(field, own));
+        let rows = tokens(&[rows.collect::<Vec<_>>().join(", ")]);
+        let (unread, conversions) = match (is_datum, self.facts.is_given_record(ty)) {
+            (true, _) => (None, quote!(evc_runtime::record!(#name { #rows });)),
+            (false, true) => (None, quote!(evc_runtime::record!(parameter #name { #rows });)),
+            (false, false) => {
+                let reason = "a specification may declare more than it reads";
+                (Some(quote!(#[allow(dead_code, reason = #reason)])), TokenStream::new())
+            }
+        };
+        let complex = types.iter().any(|ty| self.is_complex(ty)).then(types::complex);
+        let doc = match self.system.records.get(ty) {
+            Some(own) => format!("The record `{}`.", printable(own)),
+            None => "A record.".to_owned(),
+        };
+        let doc = docs([doc.as_str()]);
+        quote! {
+            #doc
+            #[allow(missing_docs, reason = "the fields are those of the specification")]
+            #unread
+            #complex
+            #[derive(Clone, #copy Debug #compared)]
+            pub struct #name { #(#fields),* }
+
+            #conversions
+        }
+    }
+}
+
+impl Scope<'_> {
+    /// A record with these values. It stands in parentheses, which Rust needs in conditions;
+    /// [`unwrap`] removes the others.
+    pub fn record(&self, record: &Expr, values: &[Expr]) -> TokenStream {
+        let names = self.context.names.record(&record.ty);
+        let base = self.base(&record.ty, values);
+        let is_open = self.suffixed.get() && literals::is_open(record);
+        let outer = self.suffixed.replace(is_open);
+        let fields = names.fields.iter().zip(values).enumerate();
+        let fields = fields.filter(|(at, (_, value))| {
+            base.is_none_or(|base| !copied(*at, value).is_some_and(|from| from.is_same(base)))
+        });
+        let fields = fields.map(|(_, (field, value))| {
+            member(field, if is_open { self.value(value) } else { self.fitted(value) })
+        });
+        let fields: Vec<_> = fields.collect();
+        self.suffixed.set(outer);
+        let name = &names.ty;
+        match base.map(|base| self.place(base)) {
+            Some(base) => quote!((#name { #(#fields,)* ..#base })),
+            None => quote!((#name { #(#fields),* })),
+        }
+    }
+
+    /// The local of the same type from which a record takes several fields, if none is cloned.
+    fn base<'e>(&self, ty: &Ty, values: &'e [Expr]) -> Option<&'e Expr> {
+        let copies = || {
+            let all = values.iter().enumerate();
+            all.filter_map(|(at, value)| Some((copied(at, value)?, value)))
+        };
+        let (base, _) = copies().find(|(from, _)| from.ty == *ty)?;
+        let ExprKind::Local(id) = base.kind else { return None };
+        let own: Vec<_> = copies().filter(|(from, _)| from.is_same(base)).collect();
+        let is_free = |value: &Expr| types::is_copy(&value.ty) || self.is_last(value);
+        let is_base = own.len() > 1
+            && own.iter().all(|(_, value)| is_free(value))
+            && !self.borrowed.contains(&id)
+            && !self.is_lazy(id);
+        is_base.then_some(base)
+    }
+
+    /// The field of a record at a place.
+    pub fn field(&self, record: &Expr, at: u32) -> TokenStream {
+        let field = self.context.names.record(&record.ty).field(at as usize);
+        let record = match signed(record) {
+            Some(_) => self.looked_at(record),
+            None => self.typed(record, Level::Postfix, true),
+        };
+        quote!(#record.#field)
+    }
+
+    /// Like [`Self::pat`], for a value of a type that may be a record.
+    pub fn pat_of(&self, pat: &Pat, ty: &Ty) -> TokenStream {
+        let (Pat::Tuple(pats), Ty::Record(..)) = (pat, ty) else { return self.pat(pat) };
+        let names = self.context.names.record(ty);
+        let read = names.fields.iter().zip(pats).filter(|(_, pat)| self.reads_any(pat));
+        let read: Vec<_> = read.map(|(field, pat)| member(field, self.pat(pat))).collect();
+        let rest = (read.len() < pats.len()).then(|| quote!(..));
+        let name = &names.ty;
+        quote!(#name { #(#read,)* #rest })
+    }
+}
+
+/// The record whose field at a place a value is.
+fn copied(at: usize, value: &Expr) -> Option<&Expr> {
+    match &value.kind {
+        ExprKind::Unary(Unary::Field(own), record) if *own as usize == at => Some(record),
+        _ => None,
+    }
+}
+
+/// A field with its value or pattern, in the short form if that has the same name.
+fn member(field: &Ident, value: TokenStream) -> TokenStream {
+    if *field == value.to_string() { value } else { quote!(#field: #value) }
+}
+
+/// Removes the parentheses around records. Printing adds those that Rust needs.
+pub fn unwrap(file: &mut syn::File) {
+    struct Unwrap;
+
+    impl VisitMut for Unwrap {
+        fn visit_expr_mut(&mut self, expr: &mut syn::Expr) {
+            visit_mut::visit_expr_mut(self, expr);
+            if let syn::Expr::Paren(around) = expr
+                && let syn::Expr::Struct(_) = *around.expr
+            {
+                *expr = (*around.expr).clone();
+            }
+        }
+    }
+
+    Unwrap.visit_file_mut(file);
+}

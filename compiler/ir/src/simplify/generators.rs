@@ -1,0 +1,203 @@
+//! Lets loops go over maps and options themselves.
+//!
+//! A generator of a comprehension, like a function of the library, first makes a list of the
+//! elements of a set or of an option. A comprehension that only selects entries of a map builds a
+//! new map, where removing the others would do.
+//!
+//! *After this* no loop goes over a list that only repeats a part of each element of another, or
+//! the content of an option, and no fold copies a map with some of its entries.
+
+use crate::expr::{Expr, ExprKind, Fold, FoldKind, Pat, Primitive, Shape, Unary};
+use crate::system::{LocalId, Stmt, StmtKind, System};
+use crate::ty::Ty;
+use crate::visit;
+
+/// Runs the pass on a system.
+pub fn run(system: &mut System) {
+    for function in &mut system.functions {
+        simplify(&mut function.body);
+    }
+    for machine in &mut system.machines {
+        simplify(&mut machine.placement);
+        machine.vars.iter_mut().filter_map(|var| var.init.as_mut()).for_each(simplify);
+        for action in &mut machine.actions {
+            visit::each_stmt_mut(&mut action.body, &mut statement);
+        }
+    }
+}
+
+fn statement(stmt: &mut Stmt) {
+    visit::exprs_mut(stmt).into_iter().for_each(simplify);
+    let StmtKind::For(pat, source, body) = &mut stmt.kind else { return };
+    fuse(pat, source);
+    if let Some(option) = option(source) {
+        let some = (Shape::Inl(pat.clone()), std::mem::take(body));
+        stmt.kind = StmtKind::Case(option.clone(), vec![some, (Shape::Inr(Pat::Wild), Vec::new())]);
+    }
+}
+
+/// Simplifies an expression, starting with its parts.
+fn simplify(expr: &mut Expr) {
+    visit::parts_mut(expr).into_iter().for_each(simplify);
+    inline_source(expr);
+    match &mut expr.kind {
+        ExprKind::Each(pat, source, body) => {
+            fuse(pat, source);
+            if let Some(option) = option(source) {
+                let is_list = matches!(expr.ty, Ty::List(_));
+                let none = if is_list { ExprKind::List } else { ExprKind::Bag };
+                let none = Expr::new(none(Vec::new()), expr.ty.clone(), expr.span);
+                expr.kind = either(option, pat, (**body).clone(), none);
+            }
+        }
+        ExprKind::Fold(fold) if fold.kind == FoldKind::Forward => {
+            fuse(&mut fold.element, &mut fold.list);
+            if let (Some(option), Pat::Local(state)) = (option(&fold.list), &fold.state)
+                && fold.start.is_atomic()
+            {
+                let mut step = fold.step.clone();
+                replace(&mut step, *state, &fold.start);
+                expr.kind = either(option, &fold.element, step, fold.start.clone());
+            } else {
+                remove_others(fold);
+            }
+        }
+        _ => {}
+    }
+}
+
+/// Moves the value of a local into the loop that follows its definition, if only that reads it.
+fn inline_source(expr: &mut Expr) {
+    let ExprKind::Let(Pat::Local(id), value, body) = &mut expr.kind else { return };
+    let reads = |part: &Expr| visit::any(part, &|kind| *kind == ExprKind::Local(*id));
+    let source = match &body.kind {
+        ExprKind::Each(_, source, rest) if !reads(rest) => source,
+        ExprKind::Fold(fold) if !reads(&fold.step) && !reads(&fold.start) => {
+            if fold.start.may_fault() {
+                return;
+            }
+            &fold.list
+        }
+        _ => return,
+    };
+    if bare(source).kind == ExprKind::Local(*id) {
+        replace(body, *id, value);
+        *expr = (**body).clone();
+    }
+}
+
+/// If the source of a loop repeats a part of each element of another, goes over that instead.
+fn fuse(pat: &mut Pat, source: &mut Expr) {
+    while let ExprKind::Each(outer, first, body) = &bare(source).kind
+        && let Some(part) = only_local(body)
+        && let Some(fused) = substituted(outer, part, pat)
+        // A fold goes over a list.
+        && std::mem::discriminant(&first.ty) == std::mem::discriminant(&source.ty)
+    {
+        *pat = fused;
+        *source = (**first).clone();
+    }
+}
+
+/// A pattern with another in the place of a local; `None` if it does not bind the local.
+fn substituted(pat: &Pat, local: LocalId, by: &Pat) -> Option<Pat> {
+    match pat {
+        Pat::Local(id) if *id == local => Some(by.clone()),
+        Pat::Local(_) | Pat::Wild => None,
+        Pat::Tuple(parts) => parts.iter().enumerate().find_map(|(at, part)| {
+            let part = substituted(part, local, by)?;
+            let own = |place| if place == at { part.clone() } else { Pat::Wild };
+            Some(if part == Pat::Wild {
+                part
+            } else {
+                Pat::Tuple((0..parts.len()).map(own).collect())
+            })
+        }),
+    }
+}
+
+/// The option whose content is the only element of a list, which is otherwise empty.
+fn option(list: &Expr) -> Option<&Expr> {
+    let ExprKind::Case(option, arms) = &bare(list).kind else { return None };
+    let [(Shape::Inl(Pat::Local(content)), some), (Shape::Inr(_), none)] = &arms[..] else {
+        return None;
+    };
+    let is_empty = matches!(&none.kind, ExprKind::List(it) | ExprKind::Bag(it) if it.is_empty());
+    (is_empty && only_local(some) == Some(*content)).then_some(option)
+}
+
+/// `case option of inl pat => some of inr _ => none`
+fn either(option: &Expr, pat: &Pat, some: Expr, none: Expr) -> ExprKind {
+    let arms = vec![(Shape::Inl(pat.clone()), some), (Shape::Inr(Pat::Wild), none)];
+    ExprKind::Case(option.clone().into(), arms)
+}
+
+/// If a fold puts some entries of a map into an empty one, lets it remove the others instead.
+fn remove_others(fold: &mut Fold) {
+    let (Pat::Local(state), Pat::Tuple(entry)) = (&fold.state, &fold.element) else { return };
+    let ExprKind::If(condition, yes, no) = &mut fold.step.kind else { return };
+    let (
+        ExprKind::Primitive(Primitive::MapEntries, of),
+        ExprKind::Primitive(Primitive::MapPut, put),
+    ) = (&fold.list.kind, &yes.kind)
+    else {
+        return;
+    };
+    let ([map], [key, value, rest], [own_key, own_value @ ..]) = (&of[..], &put[..], &entry[..])
+    else {
+        return;
+    };
+    let is_state = |kind: &ExprKind| *kind == ExprKind::Local(*state);
+    let is_same_value = match own_value {
+        [only] => rebuilds(only, value),
+        parts => rebuilds(&Pat::Tuple(parts.to_vec()), value),
+    };
+    let is_selection = matches!(fold.start.kind, ExprKind::Primitive(Primitive::MapEmpty, _))
+        && map.ty == fold.start.ty
+        && map.is_path()
+        && rebuilds(own_key, key)
+        && is_same_value
+        && is_state(&rest.kind)
+        && is_state(&no.kind)
+        && !visit::any(condition, &is_state);
+    if is_selection {
+        let removed = ExprKind::Primitive(Primitive::MapRemove, vec![key.clone(), rest.clone()]);
+        fold.start = map.clone();
+        yes.kind = std::mem::replace(&mut no.kind, removed);
+    }
+}
+
+/// Whether an expression is the value that a pattern has matched.
+fn rebuilds(pat: &Pat, expr: &Expr) -> bool {
+    match (pat, &expr.kind) {
+        (_, ExprKind::Unit) => true,
+        (Pat::Local(id), ExprKind::Local(read)) => id == read,
+        (Pat::Tuple(pats), ExprKind::Tuple(parts)) => {
+            pats.len() == parts.len() && pats.iter().zip(parts).all(|(a, b)| rebuilds(a, b))
+        }
+        _ => false,
+    }
+}
+
+/// The local that is the only element of a collection.
+fn only_local(collection: &Expr) -> Option<LocalId> {
+    let (ExprKind::List(parts) | ExprKind::Bag(parts)) = &collection.kind else { return None };
+    if let [Expr { kind: ExprKind::Local(id), .. }] = parts[..] { Some(id) } else { None }
+}
+
+/// A collection without conversions between lists and bags.
+fn bare(expr: &Expr) -> &Expr {
+    match &expr.kind {
+        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => bare(inner),
+        _ => expr,
+    }
+}
+
+/// Replaces the reads of a local.
+fn replace(expr: &mut Expr, local: LocalId, by: &Expr) {
+    if expr.kind == ExprKind::Local(local) {
+        *expr = by.clone();
+    } else {
+        visit::parts_mut(expr).into_iter().for_each(|part| replace(part, local, by));
+    }
+}

@@ -1,0 +1,201 @@
+//! Moves the update and the sends of a handler into its branches.
+//!
+//! A handler computes a pair: the next state, and a bag of what it sends. One statement then stores
+//! the state, and a loop sends the elements. If each branch of the handler does both itself, no
+//! pair and no bag is built, and the state can be changed in place.
+//!
+//! *After this* no definition takes a pair apart whose components are only stored and sent.
+
+use crate::expr::{Binary, Expr, ExprKind, Pat, Unary};
+use crate::locals;
+use crate::system::{Action, LocalId, Stmt, StmtKind, VarId};
+use crate::visit;
+
+/// Runs the pass on an action. Returns whether it has changed anything.
+pub fn run(action: &mut Action) -> bool {
+    let is_changed = block(&mut action.body);
+    if is_changed {
+        // Several branches may bind the same locals.
+        locals::separate(action);
+    }
+    is_changed
+}
+
+fn block(block: &mut Vec<Stmt>) -> bool {
+    let mut is_changed = false;
+    let mut at = 0;
+    while at < block.len() {
+        if let Some((uses, last)) = Uses::find(block, at) {
+            let [definition, ..] = &uses.stmts;
+            let StmtKind::Let(_, pair) = &definition.kind else { panic!("it is a definition") };
+            let mut stmts = Vec::new();
+            uses.distribute(pair.clone(), &mut stmts);
+            block.splice(last..=last, stmts);
+            block.drain(at..at + 2);
+            is_changed = true;
+            continue;
+        }
+        for inner in block.get_mut(at).into_iter().flat_map(visit::blocks_mut) {
+            is_changed |= self::block(inner);
+        }
+        at += 1;
+    }
+    is_changed
+}
+
+/// What an action does with the components of a pair.
+struct Uses {
+    /// The variable that gets the first one.
+    var: VarId,
+    /// The definition, the update and the loop.
+    stmts: [Stmt; 3],
+    /// The variable of the loop, and the statement that sends or yields it.
+    element: LocalId,
+    produce: fn(Expr, &mut Vec<Stmt>),
+}
+
+impl Uses {
+    /// The uses of the pair that a block defines at a place, and the place of the loop. The update
+    /// follows the definition, and can wait until the loop.
+    fn find(block: &[Stmt], at: usize) -> Option<(Self, usize)> {
+        let [definition, update, rest @ ..] = block.get(at..)? else { return None };
+        let (StmtKind::Let(Pat::Tuple(pats), pair), StmtKind::Set(var, next)) =
+            (&definition.kind, &update.kind)
+        else {
+            return None;
+        };
+        let [Pat::Local(state), Pat::Local(bag)] = pats[..] else { return None };
+        let reads_bag = |stmt: &Stmt| visit::reads(std::slice::from_ref(stmt), bag);
+        let (between, [sends, later @ ..]) = rest.split_at(rest.iter().position(reads_bag)?) else {
+            return None;
+        };
+        let StmtKind::For(Pat::Local(element), source, body) = &sends.kind else { return None };
+        let (sent, produce): (_, fn(Expr, &mut Vec<Stmt>)) = match &body[..] {
+            [Stmt { kind: StmtKind::Perform(sent), .. }] => (sent, perform),
+            [Stmt { kind: StmtKind::Yield(sent), .. }] => (sent, yield_value),
+            _ => return None,
+        };
+        let mut is_awaited = false;
+        visit::each_expr(between, &mut |part| is_awaited |= part.kind == ExprKind::After(*var));
+        let is_found = next.kind == ExprKind::Local(state)
+            && source.kind == ExprKind::Local(bag)
+            && sent.kind == ExprKind::Local(*element)
+            && !visit::reads(rest, state)
+            && !visit::reads(later, bag)
+            && !is_awaited
+            && has_pair(pair);
+        let stmts = [definition, update, sends].map(Stmt::clone);
+        is_found.then_some((
+            Self { var: *var, stmts, element: *element, produce },
+            at + 2 + between.len(),
+        ))
+    }
+
+    /// Appends the statements that store and send the components of a pair.
+    fn distribute(&self, pair: Expr, out: &mut Vec<Stmt>) {
+        let span = pair.span;
+        let [definition, update, sends] = &self.stmts;
+        match branches(pair, out, &|part, out| self.distribute(part, out)) {
+            None => {}
+            Some(Expr { kind: ExprKind::Tuple(parts), .. }) => {
+                let [state, bag] = <[Expr; 2]>::try_from(parts).expect("a pair has two parts");
+                out.push(Stmt { kind: StmtKind::Set(self.var, state), span: update.span });
+                self.send(bag, out);
+            }
+            Some(pair) => {
+                let StmtKind::Let(pat, _) = &definition.kind else { panic!("it is a definition") };
+                out.push(Stmt { kind: StmtKind::Let(pat.clone(), pair), span });
+                out.extend([update.clone(), sends.clone()]);
+            }
+        }
+    }
+
+    /// Appends the statements that send or yield the elements of a bag.
+    fn send(&self, bag: Expr, out: &mut Vec<Stmt>) {
+        let Some(bag) = branches(bag, out, &|part, out| self.send(part, out)) else { return };
+        let span = bag.span;
+        match bag.kind {
+            ExprKind::Bag(elements) | ExprKind::List(elements) => {
+                elements.into_iter().for_each(|element| (self.produce)(element, out));
+            }
+            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => self.send(*inner, out),
+            ExprKind::Binary(Binary::Append, first, rest) => {
+                self.send(*first, out);
+                self.send(*rest, out);
+            }
+            ExprKind::Each(pat, source, inner) => {
+                let mut body = Vec::new();
+                self.send(*inner, &mut body);
+                out.push(Stmt { kind: StmtKind::For(pat, *source, body), span });
+            }
+            _ => {
+                let ty = bag.ty.element().expect("a loop goes over elements").clone();
+                let mut body = Vec::new();
+                (self.produce)(Expr::new(ExprKind::Local(self.element), ty, span), &mut body);
+                out.push(Stmt { kind: StmtKind::For(Pat::Local(self.element), bag, body), span });
+            }
+        }
+    }
+}
+
+/// Whether some branch of an expression writes its pair out.
+fn has_pair(expr: &Expr) -> bool {
+    match &expr.kind {
+        ExprKind::Let(_, _, body) => has_pair(body),
+        ExprKind::If(_, yes, no) => has_pair(yes) || has_pair(no),
+        ExprKind::Case(_, arms) => arms.iter().any(|(_, arm)| has_pair(arm)),
+        kind => matches!(kind, ExprKind::Tuple(_)),
+    }
+}
+
+/// Converts a definition, conditional or match to statements, with `each` for its results. Returns
+/// any other expression.
+fn branches(expr: Expr, out: &mut Vec<Stmt>, each: &dyn Fn(Expr, &mut Vec<Stmt>)) -> Option<Expr> {
+    let span = expr.span;
+    let block = |expr: Expr| {
+        let mut block = Vec::new();
+        each(expr, &mut block);
+        block
+    };
+    let kind = match expr.kind {
+        ExprKind::If(condition, yes, no) => StmtKind::If(*condition, block(*yes), block(*no)),
+        ExprKind::Case(value, arms) => {
+            let arms = arms.into_iter().map(|(shape, arm)| (shape, block(arm)));
+            StmtKind::Case(*value, arms.collect())
+        }
+        ExprKind::Let(pat, value, body) => {
+            out.push(Stmt { kind: StmtKind::Let(pat, *value), span });
+            each(*body, out);
+            return None;
+        }
+        _ => return Some(expr),
+    };
+    out.push(Stmt { kind, span });
+    None
+}
+
+fn yield_value(value: Expr, out: &mut Vec<Stmt>) {
+    out.push(Stmt { span: value.span, kind: StmtKind::Yield(value) });
+}
+
+/// Appends the statements that execute an instruction: they send its message.
+pub fn perform(instruction: Expr, out: &mut Vec<Stmt>) {
+    let Some(instruction) = branches(instruction, out, &perform) else { return };
+    let span = instruction.span;
+    let kind = match &instruction.kind {
+        ExprKind::Tuple(parts)
+            if let [delay, to, Expr { kind: ExprKind::Message(message, body, signed), .. }] =
+                &parts[..] =>
+        {
+            StmtKind::Send {
+                delay: Some(delay.clone()).filter(|delay| delay.kind != ExprKind::Int(0)),
+                to: to.clone(),
+                message: *message,
+                body: (**body).clone(),
+                signed: *signed,
+            }
+        }
+        _ => StmtKind::Perform(instruction),
+    };
+    out.push(Stmt { kind, span });
+}

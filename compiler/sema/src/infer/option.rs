@@ -1,0 +1,51 @@
+//! `some` and `none` of the library: names for the injections of `T + Unit`, in patterns too.
+
+use evc_base::Span;
+
+use super::Infer;
+use crate::hir::{Builtin, Expr, ExprKind};
+use crate::names::Entry;
+use crate::ty::{Con, TyId};
+
+/// The constructors of an option.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum OptionConstructor {
+    Some,
+    None,
+}
+
+impl Infer {
+    /// The constructor of the library that a name stands for, if it is one.
+    pub(super) fn option_constructor(&self, name: &str) -> Option<OptionConstructor> {
+        let constructor = match name {
+            "some" => OptionConstructor::Some,
+            "none" => OptionConstructor::None,
+            _ => return None,
+        };
+        let Entry::Global(id) = self.scope.get(name)? else { return None };
+        ((id.0 as usize) < self.hir.library).then_some(constructor)
+    }
+
+    /// `T + Unit`
+    pub(super) fn option_of(&mut self, value: TyId) -> TyId {
+        let unit = self.atom(Con::Unit);
+        self.hir.types.con(Con::Sum, [value, unit])
+    }
+
+    /// The constructor as an injection, which claims and lowering can see through.
+    pub(super) fn option_value(&mut self, span: Span, constructor: OptionConstructor) -> Expr {
+        let value = self.fresh();
+        let option = self.option_of(value);
+        let unit = self.constant(span, ExprKind::Unit, Con::Unit);
+        let (builtin, argument) = match constructor {
+            OptionConstructor::Some => (Builtin::Inl, value),
+            OptionConstructor::None => (Builtin::Inr, unit.ty),
+        };
+        let ty = self.hir.types.arrow(argument, option);
+        let injection = Expr { kind: ExprKind::Builtin(builtin), ty, span };
+        match constructor {
+            OptionConstructor::Some => injection,
+            OptionConstructor::None => self.call(span, injection, [unit]),
+        }
+    }
+}

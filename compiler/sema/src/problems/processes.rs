@@ -1,0 +1,52 @@
+//! Diagnostics about processes.
+
+use evc_base::{Diagnostic, Span, codes};
+use evc_syntax::ast::Name;
+
+/// The hint for branches of a handler of which one gives more than the other.
+pub const SAME_PARTS: &str = "all branches of a handler give the same parts: write `(s, {})` where \
+                              nothing is sent, and `(s, {…})` where the state stays";
+
+/// A name after `on` that is neither a message nor a class.
+pub fn unknown_handled(name: &Name, similar: Option<&str>) -> Diagnostic {
+    let title = format!("unknown message `{}`", name.text);
+    let found = Diagnostic::error(codes::UNKNOWN_NAME, name.span, title)
+        .here("no message, action or class above has this name");
+    match similar {
+        Some(similar) => found.did_you_mean(similar),
+        None => found.help(format!("declare it above, as in `input {} : Int`", name.text)),
+    }
+}
+
+/// A handler with more than three arguments.
+pub fn handler_arguments(span: Span, count: usize) -> Diagnostic {
+    Diagnostic::error(codes::TYPE_MISMATCH, span, "this handler has too many arguments")
+        .expected("3: the location, the message and the state", count.to_string())
+        .help("take the parts of a message with one pattern, as in `on ask slf (a, b) s = …`")
+}
+
+/// A handler that gives neither a state nor a bag nor both.
+pub fn handler_result(span: Span, state: &str, bag: &str, found: &str) -> Diagnostic {
+    let help = if found == "Interface" || found.ends_with("* Interface") {
+        "what a handler sends is a bag: write `{m'send l value}`, with braces"
+    } else if found.ends_with("Interface List") {
+        "what a handler sends is a bag: write braces instead of brackets"
+    } else if found.contains("->") {
+        "take the location, the message and the state, as in `on ask slf m s = …`"
+    } else {
+        "give the next state, a bag of what is sent, or the pair of both, in this order"
+    };
+    let title = "a handler gives the next state, what it sends, or both";
+    Diagnostic::error(codes::TYPE_MISMATCH, span, title)
+        .here(format!("this is `{found}`"))
+        .expected(format!("`{state}`, `{bag}`, or a pair of the two"), format!("`{found}`"))
+        .help(help)
+}
+
+/// A second handler of a message that gives a next state.
+pub fn handler_twice(span: Span, message: &str, first: Span) -> Diagnostic {
+    let title = format!("two handlers give the state after `{message}`");
+    Diagnostic::error(codes::DUPLICATE_HANDLER, span, title)
+        .label(first, "the first one")
+        .help("join them in one handler, and tell the cases apart with `if` or `case`")
+}

@@ -1,0 +1,149 @@
+//! Diagnostics about records and generators.
+
+use evc_base::{Diagnostic, Span, codes, listed};
+use evc_syntax::ast::Name;
+use smol_str::SmolStr;
+
+use super::either;
+
+/// A field that a record type lacks.
+pub fn unknown_field(
+    name: &Name,
+    record: &str,
+    fields: &[SmolStr],
+    similar: Option<&SmolStr>,
+) -> Diagnostic {
+    let title = format!("`{record}` has no field `{}`", name.text);
+    let found = Diagnostic::error(codes::UNKNOWN_FIELD, name.span, title).here("unknown field");
+    let difference = name.text.split_once('-').filter(|(left, _)| fields.iter().any(|f| f == left));
+    match (difference, similar) {
+        (Some((left, right)), _) => found
+            .note("`-` can be a part of a name")
+            .help(format!("write `{left} - {right}`, with blanks"))
+            .instead(format!("{left} - {right}")),
+        (None, Some(similar)) => found.did_you_mean(similar),
+        (None, None) => found.help(format!("its fields are {}", listed(fields))),
+    }
+}
+
+/// A field that no record type has.
+pub fn field_of_no_record(name: &Name, similar: Option<&SmolStr>) -> Diagnostic {
+    let title = format!("no record has a field `{}`", name.text);
+    let found = Diagnostic::error(codes::UNKNOWN_FIELD, name.span, title).here("unknown field");
+    match similar {
+        Some(similar) => found.did_you_mean(similar),
+        None => found.help(format!("declare it above, as in `type R = {{{} : Int}}`", name.text)),
+    }
+}
+
+/// The note for a dot that looks like the access to a field.
+pub fn dot_is_a_cons(name: &str) -> String {
+    format!("`.` puts an element before a list, unless a record type has the field `{name}`")
+}
+
+/// A record with fields that no written type has.
+pub fn no_record_type(span: Span, names: &[&str]) -> Diagnostic {
+    let fields: Vec<String> = names.iter().map(|name| format!("{name} : …")).collect();
+    Diagnostic::error(codes::UNKNOWN_FIELD, span, "no record type has these fields")
+        .here("a record needs a type that is written above it")
+        .help(format!("declare `type R = {{{}}}`", fields.join("; ")))
+}
+
+/// A record that lacks fields of its type.
+pub fn missing_fields(span: Span, record: &str, missing: &[&SmolStr]) -> Diagnostic {
+    let noun = if missing.len() == 1 { "field" } else { "fields" };
+    let title = format!("this `{record}` lacks the {noun} {}", listed(missing));
+    let added: Vec<String> = missing.iter().map(|field| format!("{field} := …")).collect();
+    Diagnostic::error(codes::MISSING_FIELD, span, title)
+        .here("a record has all fields of its type")
+        .help(format!("add `{}`, or copy them from another: `{{r with …}}`", added.join("; ")))
+}
+
+/// The fields of an earlier record type in another order.
+pub fn field_order(span: Span, first: Span, order: &[SmolStr]) -> Diagnostic {
+    Diagnostic::error(codes::FIELD_ORDER, span, "these fields are written in two orders")
+        .label(first, "first written here")
+        .note("the order of fields is a part of the type: it is their order in messages")
+        .help(format!("write them in the order `{}`", order.join("; ")))
+}
+
+/// A field of a value that is no record. The caller adds the hint.
+pub fn not_a_record(span: Span, found: &str, field: &Name) -> Diagnostic {
+    let title = format!("`{found}` is not a record, so it has no field `{}`", field.text);
+    Diagnostic::error(codes::UNKNOWN_FIELD, span, title)
+        .here(format!("this is `{found}`"))
+        .expected(format!("a record with a field `{}`", field.text), format!("`{found}`"))
+}
+
+/// A field of a value whose type is unknown, where these record types have the field.
+pub fn unknown_record(span: Span, field: &str, having: &[String]) -> Diagnostic {
+    let first = having.first().map_or("R", String::as_str);
+    let note = match having {
+        [_] => format!("`{first}` has the field `{field}`, but not all others that are used"),
+        _ => format!("the field `{field}` may be that of {}", either(having)),
+    };
+    Diagnostic::error(codes::UNSOLVED_TYPE, span, "the type of this record is not known")
+        .here("nothing in its declaration says which record it is")
+        .note(note)
+        .help(format!("write the type where its variable is bound, as in `(r : {first})`"))
+}
+
+/// A generator whose collection has an unknown type.
+pub fn unknown_collection(span: Span) -> Diagnostic {
+    Diagnostic::error(codes::UNSOLVED_TYPE, span, "the type of this collection is not known")
+        .here("it may be a list, a bag, a set, a map or an option")
+        .help("write the type where its variable is bound, as in `(xs : Int List)`")
+}
+
+/// A generator without a collection.
+pub fn not_a_collection(span: Span, found: &str) -> Diagnostic {
+    let help = match found {
+        "Int" => "write `from-upto 0 n` for the numbers from 0 to n - 1",
+        "Type" => "a proposition can speak of all values of a type: `forall x : T. …`",
+        _ => "write a collection after `in`; for one value, write `[value]`",
+    };
+    Diagnostic::error(codes::NOT_A_COLLECTION, span, "this is not a collection")
+        .here(format!("this is `{found}`"))
+        .expected("a list, bag, set, map or `T + Unit`", format!("`{found}`"))
+        .help(help)
+}
+
+/// A generator of a list that takes its values from a bag.
+pub fn list_from_bag(span: Span) -> Diagnostic {
+    Diagnostic::error(codes::NOT_A_COLLECTION, span, "a list cannot be made from a bag")
+        .here("a bag has no order")
+        .help("collect a bag, `{e | …}`, or a set, `{| e | … |}`")
+}
+
+/// The first field of a record with another sign than `:=`, or with none.
+pub fn field_without_becomes(name: &Name, sign: Option<&str>) -> Diagnostic {
+    let field = &name.text;
+    let (here, help) = match sign {
+        Some(sign) => (
+            format!("with `{sign}`, this is an element of a bag"),
+            format!("write `{{{field} := …; …}}`"),
+        ),
+        None => (
+            "the first field has no short form: this is a bag".to_owned(),
+            format!("write `{{{field} := {field}; …}}`"),
+        ),
+    };
+    Diagnostic::error(codes::SYNTAX, name.span, "a field of a record gets its value with `:=`")
+        .here(here)
+        .help(help)
+}
+
+/// The name of a type before a record.
+pub fn record_with_name(name: &Name) -> Diagnostic {
+    Diagnostic::error(codes::SYNTAX, name.span, "a record is written without the name of its type")
+        .here("its fields say which type it has")
+        .help(format!("remove `{}`", name.text))
+        .instead("")
+}
+
+/// A number after a dot, as if it selected a component of a tuple.
+pub fn numbered_part(span: Span) -> Diagnostic {
+    Diagnostic::error(codes::TYPE_MISMATCH, span, "the components of a tuple have no numbers")
+        .here("`.` puts an element before a list")
+        .help("write `fst p` or `snd p`, or take the tuple apart: `let (a, b) = p in …`")
+}

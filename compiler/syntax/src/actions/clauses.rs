@@ -1,0 +1,153 @@
+//! The actions for comprehensions and bounded quantifiers.
+
+use evc_base::{Diagnostic, codes};
+
+use super::{Builder, Element};
+use crate::ast::{
+    Clause, Collected, Expr, ExprKind, Field, Name, Pattern, PatternKind, Quantifier,
+};
+use crate::parts::Part;
+
+impl Builder {
+    /// `p in xs`
+    pub(crate) fn generator(&mut self, pattern: Pattern, source: Box<Expr>) -> Box<Clause> {
+        self.irrefutable(&pattern);
+        Box::new(Clause::Generator(pattern, *source))
+    }
+
+    /// The pattern that was read as an expression, before its operators were grouped.
+    pub(crate) fn as_pattern(&mut self, expr: Expr) -> Pattern {
+        let span = expr.span;
+        let kind = match expr.kind {
+            ExprKind::Run(mut operands) if operands.len() == 1 => {
+                self.as_pattern(operands.remove(0)).kind
+            }
+            ExprKind::Name(name) if name.text == "_" => PatternKind::Wild,
+            ExprKind::Name(name) if name.text.starts_with(char::is_alphabetic) => {
+                PatternKind::Var(name)
+            }
+            ExprKind::Unit => PatternKind::Unit,
+            ExprKind::Tuple(parts) => {
+                PatternKind::Tuple(parts.into_iter().map(|part| self.as_pattern(part)).collect())
+            }
+            ExprKind::Ascribe(inner, ty) => {
+                PatternKind::Ascribe(self.as_pattern(*inner).into(), ty)
+            }
+            ExprKind::Record(fields) => {
+                let field = |Field { name, value }| Field { name, value: self.as_pattern(value) };
+                PatternKind::Record(fields.into_iter().map(field).collect())
+            }
+            ExprKind::Bag(parts) if let Some(fields) = short_fields(&parts) => {
+                PatternKind::Record(self.distinct_fields(fields))
+            }
+            _ => {
+                let message = "this cannot stand before `in`";
+                let error = Diagnostic::error(codes::ILLEGAL_PATTERN, span, message)
+                    .expected("a variable, `_`, or a tuple or record of these", "an expression")
+                    .help("bind a variable, and test it in a condition: `x in xs, x > 0`");
+                self.diagnostics.push(error);
+                PatternKind::Wild
+            }
+        };
+        Pattern { kind, span }
+    }
+
+    /// `[e | c, …]`, or the same for another collection.
+    pub(crate) fn comprehension(
+        &mut self,
+        l: u32,
+        collected: Collected,
+        clauses: Vec<Clause>,
+        r: u32,
+    ) -> Box<Expr> {
+        self.bound_once(&clauses);
+        self.expr(l, ExprKind::Comprehension(collected.into(), clauses), r)
+    }
+
+    /// `{e | c, …}` or `{k -> e | c, …}`
+    pub(crate) fn braced_comprehension(
+        &mut self,
+        l: u32,
+        element: Element,
+        clauses: Vec<Clause>,
+        r: u32,
+    ) -> Box<Expr> {
+        let collected = match element {
+            (key, Some(value)) => Collected::Map(key, value),
+            (element, None) => Collected::Bag(element),
+        };
+        self.comprehension(l, collected, clauses, r)
+    }
+
+    /// `{| e | c, … |}`. The grammar accepts several elements, as in `{| a; b |}`.
+    pub(crate) fn set_comprehension(
+        &mut self,
+        l: u32,
+        mut elements: Vec<Expr>,
+        clauses: Vec<Clause>,
+        r: u32,
+    ) -> Box<Expr> {
+        if let Some(second) = elements.get(1) {
+            let message = "a comprehension has one element before its `|`";
+            self.syntax(second.span, message, "remove it, or join two sets with `set-union`");
+        }
+        self.comprehension(l, Collected::Set(elements.remove(0)), clauses, r)
+    }
+
+    /// `forall p in xs, c, … : e`
+    pub(crate) fn bounded(
+        &mut self,
+        l: u32,
+        quantifier: Quantifier,
+        first: Box<Clause>,
+        mut clauses: Vec<Clause>,
+        body: Box<Expr>,
+        r: u32,
+    ) -> Box<Expr> {
+        clauses.insert(0, *first);
+        self.bound_once(&clauses);
+        self.expr(l, ExprKind::Bounded(quantifier, clauses, body), r)
+    }
+
+    /// Reports a variable that two generators bind: the second looks like a test of membership.
+    fn bound_once(&mut self, clauses: &[Clause]) {
+        let mut bound: Vec<&Name> = Vec::new();
+        for clause in clauses {
+            let Clause::Generator(pattern, _) = clause else { continue };
+            let mut own = Vec::new();
+            variables(Part::Pattern(pattern), &mut own);
+            for name in &own {
+                let Some(first) = bound.iter().find(|first| first.text == name.text) else {
+                    continue;
+                };
+                let message = format!("`{}` is bound by two generators", name.text);
+                let error = Diagnostic::error(codes::DUPLICATE_VARIABLE, name.span, message)
+                    .label(first.span, "first bound here")
+                    .note("`in` binds a new variable: it does not test whether a value is there")
+                    .help(format!("to test for it, write `y in …, y = {}`", name.text));
+                self.diagnostics.push(error);
+            }
+            bound.extend(own);
+        }
+    }
+}
+
+/// The fields of the pattern `{f; g}`, which looks like a bag of names.
+fn short_fields(parts: &[Expr]) -> Option<Vec<Field<Pattern>>> {
+    let field = |part: &Expr| {
+        let ExprKind::Run(operands) = &part.kind else { return None };
+        let [Expr { kind: ExprKind::Name(name), .. }] = &operands[..] else { return None };
+        let value = Pattern { kind: PatternKind::Var(name.clone()), span: name.span };
+        name.text.starts_with(char::is_alphabetic).then(|| Field { name: name.clone(), value })
+    };
+    if parts.is_empty() { None } else { parts.iter().map(field).collect() }
+}
+
+/// Adds the variables of a pattern.
+fn variables<'t>(part: Part<'t>, found: &mut Vec<&'t Name>) {
+    match part {
+        Part::Pattern(Pattern { kind: PatternKind::Var(name), .. }) => found.push(name),
+        Part::Pattern(_) => part.each_child(&mut |child| variables(child, found)),
+        _ => {}
+    }
+}

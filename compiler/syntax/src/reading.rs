@@ -1,0 +1,234 @@
+//! The two signs of records, whose meaning depends on the declarations of a text.
+//!
+//! In EventML `x.xs` is a cons and `:=` is a name. So `e.f` is an access only if a record type has
+//! the field `f`, and `:=` is reserved only if the text does not define it. The parser needs both
+//! facts before it has read the declarations: it first assumes that the signs are those of records,
+//! and reads the text again if the tree contradicts that.
+
+use std::collections::BTreeSet;
+
+use evc_base::{Diagnostic, Span};
+use smol_str::SmolStr;
+
+use crate::ast::{Expr, ExprKind, Item, Pattern, PatternKind, Program, Type, TypeKind};
+use crate::lexer::Spanned;
+use crate::parts::Part;
+use crate::token::Token;
+
+/// The predefined names that can begin a list.
+const PREDEFINED: &[&str] = &["nil", "fst", "snd"];
+
+/// The names of the fields that other texts declare, such as those that a text includes.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Fields(BTreeSet<SmolStr>);
+
+impl Fields {
+    /// The fields of all record types in some texts.
+    pub fn of<'p>(programs: impl IntoIterator<Item = &'p Program>) -> Self {
+        let mut names = Names::default();
+        programs.into_iter().flat_map(Program::parts).for_each(|part| names.add(part));
+        Self(names.fields)
+    }
+
+    /// Whether there are none.
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+}
+
+/// The names in a text.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Names {
+    /// The fields of record types.
+    fields: BTreeSet<SmolStr>,
+    /// The names that it binds or imports.
+    bound: BTreeSet<SmolStr>,
+    /// The names that were read as fields after a dot.
+    accessed: BTreeSet<SmolStr>,
+}
+
+impl Names {
+    /// The names that are known before a text begins.
+    pub(crate) fn before(items: &[Item], included: &Fields) -> Self {
+        let mut names = Self { fields: included.0.clone(), ..Self::default() };
+        items.iter().for_each(|item| names.add(Part::Item(item)));
+        names.accessed.clear();
+        names
+    }
+
+    /// Adds the names in a part of a tree.
+    pub(crate) fn add(&mut self, part: Part<'_>) {
+        match part {
+            Part::Type(Type { kind: TypeKind::Record(fields), .. }) => {
+                self.fields.extend(fields.iter().map(|field| field.name.text.clone()));
+            }
+            Part::Expr(Expr { kind: ExprKind::Access(_, name), .. }) => {
+                self.accessed.insert(name.text.clone());
+            }
+            Part::Pattern(Pattern { kind: PatternKind::Var(name), .. }) => {
+                self.bound.insert(name.text.clone());
+            }
+            _ => {}
+        }
+        part.each_child(&mut |child| match child {
+            // The name of an operator is a use.
+            Part::Name(_) if matches!(part, Part::Expr(expr) if is_operation(expr)) => {}
+            Part::Name(name) => {
+                self.bound.insert(name.text.clone());
+            }
+            _ => self.add(child),
+        });
+    }
+
+    /// Whether a name directly after a dot is that of a field. In a text with records, a name that
+    /// is not bound either is a misspelt field.
+    fn is_field(&self, name: &str) -> bool {
+        let is_value = self.bound.contains(name)
+            || PREDEFINED.contains(&name)
+            || name.contains('\'')
+            || name.strip_prefix("get_").is_some_and(|name| self.bound.contains(name));
+        self.fields.contains(name) || !self.fields.is_empty() && !is_value
+    }
+}
+
+fn is_operation(expr: &Expr) -> bool {
+    matches!(expr.kind, ExprKind::Infix(..) | ExprKind::Row(..))
+}
+
+/// One way to read the signs of records.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Reading<'n> {
+    is_becomes_reserved: bool,
+    /// The names that decide which dots begin an access; without them, all do that can.
+    names: Option<&'n Names>,
+}
+
+impl<'n> Reading<'n> {
+    /// The reading that is tried first.
+    pub(crate) const ASSUMED: Self = Self { is_becomes_reserved: true, names: None };
+
+    /// The reading of a text that adds nothing to these names.
+    pub(crate) fn of(names: &'n Names) -> Self {
+        Self { is_becomes_reserved: !names.bound.contains(":="), names: Some(names) }
+    }
+
+    /// Replaces each `:=` that follows the name of a field in braces.
+    pub(crate) fn reserve_becomes(self, tokens: &mut [Spanned<'_>]) {
+        if !self.is_becomes_reserved {
+            return;
+        }
+        let mut open: Vec<Token<'_>> = Vec::new();
+        let mut before_last = Token::Comment;
+        let mut last = Token::Comment;
+        for (_, token, _) in tokens {
+            match token {
+                Token::OpenParen | Token::OpenBracket | Token::OpenBrace => open.push(*token),
+                Token::CloseParen | Token::CloseBracket | Token::CloseBrace => {
+                    open.pop();
+                }
+                Token::Ident(":=")
+                    if open.last() == Some(&Token::OpenBrace)
+                        && matches!(
+                            before_last,
+                            Token::OpenBrace | Token::Semicolon | Token::With
+                        ) =>
+                {
+                    *token = Token::Becomes;
+                }
+                _ => {}
+            }
+            before_last = last;
+            last = *token;
+        }
+    }
+
+    /// The offsets of the dots that begin an access if an expression precedes them, ascending.
+    pub(crate) fn field_dots(self, text: &str, tokens: &[Spanned<'_>]) -> Vec<u32> {
+        let word = |(start, token, end): &Spanned<'_>| {
+            let is_name = matches!(
+                token,
+                Token::Ident(_)
+                    | Token::InputMessage
+                    | Token::OutputMessage
+                    | Token::InternalMessage
+            );
+            let written = text.get(*start as usize..*end as usize)?;
+            (is_name && written.starts_with(char::is_alphabetic)).then_some(written)
+        };
+        let dot = |window: &[Spanned<'_>]| {
+            let [record, (start, Token::Dot, end), field] = window else { return None };
+            let is_closed =
+                matches!(record.1, Token::CloseParen | Token::CloseBracket | Token::CloseBrace);
+            let is_tight = record.2 == *start && field.0 == *end;
+            let name = word(field).filter(|_| is_tight && (is_closed || word(record).is_some()))?;
+            self.names.is_none_or(|names| names.is_field(name)).then_some(*start)
+        };
+        tokens.windows(3).filter_map(dot).collect()
+    }
+}
+
+/// Parses a text with the reading that its declarations, and those `before` it, ask for. `add`
+/// adds the names of a tree.
+pub(crate) fn settle<Tree>(
+    text: &str,
+    before: &Names,
+    parse: impl Fn(Reading<'_>) -> (Tree, Vec<Diagnostic>),
+    add: impl Fn(&Tree, &mut Names),
+) -> (Tree, Vec<Diagnostic>) {
+    let names_of = |tree: &Tree| {
+        let mut names = before.clone();
+        add(tree, &mut names);
+        names
+    };
+    let has_errors = |found: &[Diagnostic]| found.iter().any(Diagnostic::is_error);
+    let mut reading = Reading::ASSUMED;
+    let mut parsed = parse(reading);
+    let has_becomes = text.contains(":=");
+    if !has_becomes && !has_tight_dot(text) {
+        return parsed;
+    }
+    let mut names = names_of(&parsed.0);
+    if has_becomes && (names.bound.contains(":=") || has_errors(&parsed.1)) {
+        let as_name = Reading { is_becomes_reserved: false, ..reading };
+        let other = parse(as_name);
+        let other_names = names_of(&other.0);
+        if other_names.bound.contains(":=") {
+            reading = as_name;
+            parsed = other;
+            names = other_names;
+        }
+    }
+    let is_settled = match has_errors(&parsed.1) {
+        // A declaration with an error may have had the fields.
+        true => has_becomes && reading.is_becomes_reserved,
+        false => names.accessed.iter().all(|name| names.is_field(name)),
+    };
+    if is_settled { parsed } else { parse(Reading { names: Some(&names), ..reading }) }
+}
+
+/// The first cons without blanks before a name: it would be an access if a record had that field.
+pub fn tight_cons(program: &Program) -> Option<Span> {
+    fn first(part: Part<'_>) -> Option<Span> {
+        if let Part::Expr(Expr { kind: ExprKind::Infix(left, dot, right), .. }) = part
+            && dot.text == "."
+            && left.span.end == dot.span.start
+            && dot.span.end == right.span.start
+            && !matches!(right.kind, ExprKind::List(_))
+        {
+            return Some(dot.span);
+        }
+        let mut found = None;
+        part.each_child(&mut |child| found = found.or_else(|| first(child)));
+        found
+    }
+    program.parts().find_map(first)
+}
+
+/// Whether a text has a dot between a visible character and a letter.
+fn has_tight_dot(text: &str) -> bool {
+    let is_tight = |window: &[u8]| match window {
+        [before, b'.', after] => before.is_ascii_graphic() && after.is_ascii_alphabetic(),
+        _ => false,
+    };
+    text.as_bytes().windows(3).any(is_tight)
+}

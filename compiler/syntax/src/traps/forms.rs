@@ -1,0 +1,144 @@
+//! Records, comprehensions, quantifiers and processes, as other languages write them.
+
+use super::{Allowed, Scene, Trap};
+use crate::lexer::Spanned;
+use crate::token::Token;
+
+const COMPREHENSION: &str = "write `[e | x in xs, condition]`, with braces for a bag";
+const QUANTIFIER: &str = "write `forall x in xs : …` or `exists x in xs : …`";
+const UPDATE: &str = "write `{r with field := …}`";
+const HANDLER: &str = "write `process P = \\slf. first`, then `on message slf m s = …` for each";
+
+/// How to test whether a collection contains a value.
+pub(super) const MEMBERSHIP: &str = "write `exists y in xs : y = x` for a test, and \
+                                     `{x | x in xs, condition}` to select";
+
+/// The mistake in one of these forms, if any.
+pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
+    [records, generators, quantifiers, processes].iter().find_map(|trap| trap(scene, allowed))
+}
+
+/// The tokens in the innermost open bracket, which comes first.
+fn enclosed<'s>(scene: &Scene<'_, 's>) -> Vec<Token<'s>> {
+    let Some(&&(start, ..)) = scene.open_brackets().last() else { return Vec::new() };
+    let inside = scene.before.iter().filter(|token| token.0 >= start && token.1 != Token::Comment);
+    inside.map(|token| token.1).collect()
+}
+
+/// `{a: 1}`, `{a := 1, b := 2}`, `{r with a = 1}`, `{a := 1; ..r}`, `[a |-> 1]`
+fn records(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
+    let found = scene.found.as_ref()?;
+    let inside = enclosed(scene);
+    let becomes = "a field of a record gets its value with `:=`";
+    let has_fields = inside.iter().any(|token| matches!(token, Token::Becomes | Token::With));
+    let first = scene.before.iter().find(|token| token.1 != Token::Comment)?;
+    let may_be_value = !matches!(
+        first.1,
+        Token::Type | Token::InputMessage | Token::InternalMessage | Token::OutputMessage
+    );
+    match (&inside[..], found.1) {
+        ([Token::OpenBracket, Token::Ident(name), Token::Ident("|->"), ..], _)
+        | ([Token::OpenBrace, Token::Ident(name), Token::Colon], _)
+            if may_be_value =>
+        {
+            Trap::new(becomes, format!("write `{{{name} := …; …}}`"))
+        }
+        ([Token::OpenBrace, Token::Ident(name), Token::Colon, ..], _) if allowed.has("with") => {
+            let is_field = found.1 != Token::Comma || begins_field(scene, found);
+            Trap::new(becomes, format!("write `{{{name} := …; …}}`")).filter(|_| is_field)
+        }
+        (
+            [Token::OpenBrace, .., Token::With | Token::Semicolon, _],
+            Token::Equal | Token::Colon,
+        ) if allowed.has(":=") => Trap::sign(becomes, ":=", scene.slice(found)),
+        ([Token::OpenBrace, ..], Token::Dot) if scene.next == Some(Token::Dot) => {
+            if has_fields || allowed.has("Null") {
+                Trap::new("`..` does not copy the fields of a record", UPDATE)
+            } else {
+                Trap::new("a pattern names only the fields that it needs", "remove `; ..`")
+            }
+        }
+        ([Token::OpenBrace, .., Token::Semicolon], Token::CloseBrace) if !allowed.has("Null") => {
+            Trap::new("`;` stands between fields, not after the last", "remove the last `;`")
+        }
+        ([Token::OpenBrace, ..], Token::Comma) if allowed.has(";") => {
+            let is_record = has_fields
+                || allowed.has(":=") && !allowed.has("with")
+                || matches!(inside[..], [_, Token::Ident(_), Token::Colon, ..])
+                    && begins_field(scene, found);
+            Trap::sign("`;` separates the fields of a record", ";", ",").filter(|_| is_record)
+        }
+        _ => None,
+    }
+}
+
+/// Whether a name and a colon follow a token.
+fn begins_field(scene: &Scene<'_, '_>, token: &Spanned<'_>) -> bool {
+    let Some(Token::Ident(name)) = scene.next else { return false };
+    let behind = scene.text.get(token.2 as usize..).unwrap_or("").trim_start();
+    behind.strip_prefix(name).is_some_and(|rest| rest.trim_start().starts_with(':'))
+}
+
+/// `[e for x in xs]`, `{x in xs | c}`, `[e | x <- xs]`, `if x in xs then`
+fn generators(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
+    let inside = enclosed(scene);
+    let is_collection = matches!(inside.first(), Some(Token::OpenBrace | Token::OpenBracket));
+    match scene.found?.1 {
+        Token::BackArrow if is_collection && inside.contains(&Token::Bar) => {
+            Trap::sign("a generator takes its values with `in`", "in", "<-")
+        }
+        Token::In if scene.previous(1).is_some_and(|token| token.1 == Token::Ident("for")) => {
+            Trap::new("the language has no `for`", COMPREHENSION)
+        }
+        Token::In if is_collection && inside.len() == 2 => {
+            Trap::new("a comprehension begins with what it collects", COMPREHENSION)
+        }
+        Token::In if allowed.has("then") => Trap::new("`in` is not an operator", MEMBERSHIP),
+        _ => None,
+    }
+}
+
+/// `\A x \in xs : e`, `forall x in xs. e`
+fn quantifiers(scene: &Scene<'_, '_>, _: &Allowed<'_>) -> Option<Trap> {
+    let last = (scene.previous(1)?.1, scene.previous(0)?);
+    if let (Token::Backslash, (_, Token::Ident(letter @ ("A" | "E")), _)) = last {
+        return Trap::new(format!("`\\{letter}` is not a quantifier"), QUANTIFIER);
+    }
+    let is_quantifier = |token: &Spanned<'_>| matches!(token.1, Token::Forall | Token::Exists);
+    let head = scene.before.iter().rposition(is_quantifier)?;
+    let clauses = scene.before.get(head..)?;
+    let has = |wanted: Token<'_>| clauses.iter().any(|token| token.1 == wanted);
+    let is_ended = matches!(scene.found?.1, Token::Semicolon | Token::FatArrow | Token::Arrow);
+    Trap::new("the clauses of a quantifier end with `:`", QUANTIFIER)
+        .filter(|_| is_ended && has(Token::In) && !has(Token::Colon))
+}
+
+/// `process P { … }`, `on m(x) => e`, and a handler after the end of its process.
+fn processes(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
+    let found = scene.found?.1;
+    if found == Token::On && allowed.has("parameter") {
+        return Trap::new(
+            "a handler is a part of its process",
+            "remove the `;;` before `on`: it follows only the last handler",
+        );
+    }
+    let first = scene.before.iter().find(|token| token.1 != Token::Comment)?;
+    if first.1 != Token::Process {
+        return None;
+    }
+    let is_head =
+        |token: &&Spanned<'_>| matches!(token.1, Token::Process | Token::On | Token::Equal);
+    match scene.before.iter().rfind(is_head)?.1 {
+        Token::Process => {
+            Trap::new("`=` and its first state follow the name of a process", HANDLER)
+        }
+        Token::On => Trap::new(
+            "a handler is a function of the location, the message and the state",
+            "write `on message slf m s = …`",
+        ),
+        _ if found == Token::Semicolon && allowed.has("on") && !allowed.has(";") => {
+            Trap::new("a process has at least one handler", HANDLER)
+        }
+        _ => None,
+    }
+}

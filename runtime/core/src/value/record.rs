@@ -1,0 +1,126 @@
+//! Records whose type is only known at run time.
+
+use std::cmp::Ordering;
+use std::fmt::{self, Debug};
+use std::hash::{Hash, Hasher};
+use std::sync::Arc;
+
+use super::Value;
+use crate::header::Tok;
+
+/// The names of the fields of a record type, in order. Clones share them.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Fields(Arc<[Value]>);
+
+impl Fields {
+    /// The fields with these names.
+    pub fn new<S: AsRef<str>>(names: impl IntoIterator<Item = S>) -> Self {
+        Self(names.into_iter().map(|name| Value::Tok(Tok::new(name.as_ref()))).collect())
+    }
+
+    /// The names, in order.
+    pub fn names(&self) -> impl ExactSizeIterator<Item = &str> {
+        self.0.iter().map(name)
+    }
+
+    /// The record with these values.
+    ///
+    /// # Panics
+    /// If there is not one value for each field.
+    pub fn with(&self, values: impl IntoIterator<Item = Value>) -> Value {
+        let all: Arc<[Value]> = values.into_iter().chain([Value::List(self.0.clone())]).collect();
+        assert_eq!(all.len(), self.0.len() + 1, "a record has one value for each field");
+        Value::Record(Record(all))
+    }
+}
+
+/// A value for each of some [`Fields`]. Records with the same fields are ordered like tuples.
+///
+/// The list of the names follows the values in one allocation, so that a record costs as much as a
+/// tuple and does not make a [`Value`] larger.
+#[derive(Clone)]
+pub struct Record(Arc<[Value]>);
+
+impl Record {
+    /// The values, in the order of the fields.
+    pub fn values(&self) -> &[Value] {
+        self.0.split_last().map_or(&[], |(_, values)| values)
+    }
+
+    /// Its fields.
+    pub fn fields(&self) -> Fields {
+        Fields(self.names().clone())
+    }
+
+    /// The names of the fields with their values, in order.
+    pub fn entries(&self) -> impl Iterator<Item = (&str, &Value)> {
+        self.names().iter().map(name).zip(self.values())
+    }
+
+    /// The value of a field.
+    pub fn get(&self, field: &str) -> Option<&Value> {
+        self.entries().find(|(own, _)| *own == field).map(|(_, value)| value)
+    }
+
+    /// The values of exactly these fields, in their order, whatever its own order is.
+    pub fn in_order<'r>(&'r self, fields: &[impl AsRef<str>]) -> Option<Vec<&'r Value>> {
+        let values = fields.iter().map(|field| self.get(field.as_ref()));
+        if fields.len() == self.values().len() { values.collect() } else { None }
+    }
+
+    /// Whether it has these fields in this order.
+    pub fn has_fields(&self, fields: &[impl AsRef<str>]) -> bool {
+        self.names().iter().map(name).eq(fields.iter().map(AsRef::as_ref))
+    }
+
+    /// Whether another record has the same fields in the same order.
+    pub fn is_like(&self, other: &Self) -> bool {
+        Arc::ptr_eq(self.names(), other.names()) || self.names() == other.names()
+    }
+
+    fn names(&self) -> &Arc<[Value]> {
+        let Some(Value::List(names)) = self.0.last() else { panic!("a record ends in its names") };
+        names
+    }
+}
+
+fn name(field: &Value) -> &str {
+    let Value::Tok(name) = field else { panic!("the name of a field is a token") };
+    name.as_str()
+}
+
+impl PartialEq for Record {
+    fn eq(&self, other: &Self) -> bool {
+        Arc::ptr_eq(&self.0, &other.0) || self.values() == other.values() && self.is_like(other)
+    }
+}
+
+impl Eq for Record {}
+
+impl Ord for Record {
+    fn cmp(&self, other: &Self) -> Ordering {
+        let names = || match self.is_like(other) {
+            true => Ordering::Equal,
+            false => self.names().cmp(other.names()),
+        };
+        self.values().cmp(other.values()).then_with(names)
+    }
+}
+
+impl PartialOrd for Record {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
+    }
+}
+
+impl Hash for Record {
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        self.values().hash(state);
+    }
+}
+
+impl Debug for Record {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_map().entries(self.entries()).finish()
+    }
+}
