@@ -1,5 +1,6 @@
 /**
- * The shape of evml for editors: declarations with their names, brackets, local definitions.
+ * The shape of evml for editors: declarations with their names, brackets, records, and the forms
+ * that bind names.
  *
  * It is looser than the language on purpose: inside a declaration it tells words, names, literals
  * and operators apart and leaves their grouping to evc. So a text that is being written keeps its
@@ -12,16 +13,28 @@
 // @ts-check
 
 const COMPONENT = /'?'(base|verify|send|broadcast|sign|bsign)/;
+const SYMBOL = /[:+@!%&$#\/<=?\\~^|>*\-]+/;
+
+/**
+ * Items between separators. Any of them may be missing, as in a text that is being written.
+ *
+ * @param {RuleOrLiteral} separator
+ * @param {RuleOrLiteral} item
+ */
+const separated = (separator, item) => seq(optional(item), repeat(seq(separator, optional(item))));
 
 module.exports = grammar({
   name: "evml",
 
   word: ($) => $.name,
 
-  // Comments nest, which no regular expression can say.
-  externals: ($) => [$.comment, $.documentation],
+  // Comments nest, and the dot before a field depends on what follows it. No token can say that.
+  externals: ($) => [$.comment, $.documentation, $._field_dot],
 
   extras: ($) => [/[\s\uFEFF]+/, $.comment, $.documentation],
+
+  // Behind a type or a list of names, only the rest tells whether `process` begins a declaration.
+  conflicts: ($) => [[$._type], [$.import], [$.list]],
 
   rules: {
     source_file: ($) => repeat(choice($._declaration, ";;")),
@@ -42,7 +55,9 @@ module.exports = grammar({
         $.list,
         $.include,
         $.fixity,
+        $.type_query,
         $.definition,
+        $.process,
         $.property,
         $.main,
       ),
@@ -119,13 +134,19 @@ module.exports = grammar({
 
     variable: ($) => seq("variable", repeat1($.name), ":", $._type),
 
-    import: ($) => seq("import", optional("type"), repeat1($._bound)),
+    import: ($) => seq("import", optional("type"), repeat1($._listed)),
 
-    list: ($) => seq(choice("export", "assume", "guarantee", "options"), repeat1($._bound)),
+    list: ($) => seq(choice("export", "assume", "guarantee", "options"), repeat1($._listed)),
+
+    _listed: ($) => choice($._bound, alias("process", $.name)),
 
     include: ($) =>
       prec.right(
-        seq("include", field("name", $.name), optional(seq("where", $.argument, repeat(seq("and", $.argument))))),
+        seq(
+          "include",
+          field("name", $.name),
+          optional(seq("where", $.argument, repeat(seq("and", $.argument)))),
+        ),
       ),
 
     argument: ($) =>
@@ -137,13 +158,38 @@ module.exports = grammar({
 
     fixity: ($) => prec(1, seq(choice("infix", "infixr"), optional($.integer), $._bound)),
 
+    type_query: ($) => seq("typeof", "(", field("name", $._bound), ")"),
+
     definition: ($) => seq(choice("let", "letrec", "class", "class*", "classrec"), $.binding, ";;"),
+
+    process: ($) =>
+      prec.dynamic(
+        1,
+        seq(
+          "process",
+          field("name", $._bound),
+          repeat($._pattern),
+          "=",
+          $._expression,
+          repeat1($.handler),
+          ";;",
+        ),
+      ),
+
+    handler: ($) =>
+      seq(
+        "on",
+        field("event", choice($.name, $.component, $.group)),
+        repeat($._pattern),
+        "=",
+        $._expression,
+      ),
 
     binding: ($) =>
       seq(
         choice(
           seq(field("name", $._bound), repeat($._pattern)),
-          seq(choice($._group, $.bag), repeat($._pattern)),
+          seq(choice($._group, $.record_pattern), repeat($._pattern)),
           seq($.fixity, $._pattern, $._pattern),
         ),
         optional(seq(":", $._type)),
@@ -158,7 +204,7 @@ module.exports = grammar({
           field("name", $.name),
           "on",
           $._expression,
-          repeat(seq("in", $._expression)),
+          repeat(seq(choice("in", "with", seq("condition", $.group, ".")), $._expression)),
         ),
       ),
 
@@ -166,64 +212,153 @@ module.exports = grammar({
 
     // ---- expressions and patterns: words, operands and operators in a row
 
-    _expression: ($) => prec.right(repeat1(choice($._operand, $.operator, $.keyword, $.local, $.type_argument))),
+    _expression: ($) =>
+      prec.right(
+        repeat1(choice($._part, alias(":", $.operator), $.local, $.lambda, $.quantifier)),
+      ),
+
+    // What can stand before the colon of a quantifier.
+    _run: ($) => repeat1($._part),
+
+    _part: ($) => choice($._operand, $.operator, $.keyword, $.type_argument),
 
     local: ($) =>
       prec.right(seq(choice("let", "letrec", "class"), $.binding, "in", $._expression)),
 
+    // This and a quantifier end where their bodies begin. Their dots select no field.
+    lambda: ($) => seq("\\", $._pattern, optional(seq(":", $._type)), "."),
+
+    quantifier: ($) =>
+      seq(
+        choice("forall", "exists"),
+        choice(
+          seq(repeat1($.name), ":", $._type, "."),
+          seq(
+            alias($._first_range, $.generator),
+            repeat(seq(",", choice(alias($._range, $.generator), alias($._run, $.condition)))),
+            ":",
+          ),
+        ),
+      ),
+
+    _first_range: ($) => seq($._pattern, "in", $._run),
+    _range: ($) => seq($._run, "in", $._run),
+
     type_argument: ($) =>
-      seq("::", choice($.name, $.type_variable, $.arguments, $.subset)),
+      seq("::", choice($.name, $.type_variable, $.arguments, $.subset, $.record_type)),
 
     keyword: () =>
       choice(
-        "if", "then", "else", "case", "of", "where", "with", "and", "on", "or", "op",
-        "forall", "exists", "observes", "condition", "fn", "o", "O", "oo", "typeof", "struct", "overload",
+        "if", "then", "else", "case", "of", "where", "and", "or", "op",
+        "observes", "fn", "o", "O", "oo", "struct", "overload",
         "State", "Memory", "Once", "Prior", "Output", "OnLoc", "Skip", "Local", "Null", "self",
         "any", "wait", "MSG",
       ),
 
-    operator: () =>
-      choice(
-        ".", ":", "=", "==", "*", "+", "|", "\\", ",",
-        /[:+@!%&$#\/<=?\\~^|>*\-]+/,
-      ),
+    // A text may define `:=` as an operator.
+    operator: () => choice(".", "=", "==", "*", "+", ":=", SYMBOL),
 
     _operand: ($) =>
       choice(
-        $.name, $.component, $.type_variable, $.integer, $.real, $.string, $.token, $.token_list,
+        $._selectable, $.component, $.type_variable,
+        $.integer, $.real, $.string, $.token, $.token_list,
         "input", "output", "internal", "action", "fair", "enable", "refines", "carry",
-        $.bag, $.sequence, $.group, "_",
+        $.bag, $.set, $.sequence, $.comprehension, "_",
       ),
 
-    _pattern: ($) => choice($.name, $.integer, $.string, $.token, $.token_list, $.sequence, $.group, "_"),
+    _selectable: ($) =>
+      choice($.name, alias("process", $.name), $.group, $.record, $.record_update, $.field_access),
+
+    _pattern: ($) =>
+      choice(
+        $.name, $.integer, $.real, $.string, $.token, $.token_list,
+        $.sequence, $.group, $.record_pattern, "_",
+      ),
 
     _group: ($) => $.group,
 
-    group: ($) => seq("(", repeat(choice($._expression, ";")), ")"),
-    sequence: ($) => seq("[", repeat(choice($._expression, ";")), "]"),
-    bag: ($) => seq("{", repeat(choice($._expression, ";")), "}"),
+    group: ($) => seq("(", separated(choice(",", ";"), $._expression), ")"),
+    sequence: ($) => seq("[", separated(choice(",", ";"), $._expression), "]"),
+    bag: ($) => seq("{", repeat($._element), optional($._expression), "}"),
+    set: ($) => seq("{", "|", repeat($._element), optional($._expression), "|", "}"),
+
+    _element: ($) => seq(optional($._expression), choice(",", ";")),
+
+    // ---- comprehensions
+
+    comprehension: ($) =>
+      choice(
+        seq("[", $._expression, "|", separated(",", $._clause), "]"),
+        seq("{", $._expression, "|", separated(",", $._clause), "}"),
+        seq("{", "|", $._expression, "|", $._clause, repeat(seq(",", $._clause)), "|", "}"),
+      ),
+
+    _clause: ($) => choice($.generator, $.condition),
+    generator: ($) => seq($._expression, "in", $._expression),
+    condition: ($) => $._expression,
+
+    // ---- records
+
+    // The first `:=` tells a record from a bag. Only a pattern has names before it.
+    record: ($) =>
+      seq(
+        "{",
+        repeat($._element),
+        alias($._assignment, $.field),
+        repeat(seq(";", optional(choice($.field, $._expression)))),
+        "}",
+      ),
+
+    record_update: ($) => seq("{", $._expression, "with", separated(";", $.field), "}"),
+
+    record_pattern: ($) => seq("{", separated(";", $.field), "}"),
+
+    field: ($) => prec(1, seq($._field_name, optional(seq(":=", $._expression)))),
+    _assignment: ($) => seq($._field_name, ":=", $._expression),
+
+    // `x.xs` is a cons if no field has that name, which only evc knows.
+    field_access: ($) => seq($._selectable, alias($._field_dot, "."), $._field_name),
+
+    _field_name: ($) => prec(1, field("name", alias(choice($.name, "process"), $.field_name))),
 
     // ---- types
 
-    _type: ($) =>
-      prec.right(
-        repeat1(choice($.name, $.type_variable, $.arguments, $.subset, alias(choice("*", "+", "->", ":"), $.operator))),
+    _type: ($) => seq($._type_part, optional($._type)),
+
+    _type_part: ($) =>
+      choice(
+        $.name, alias("process", $.name), $.type_variable, $.arguments, $.subset, $.record_type,
+        alias(choice("*", "+", "->", ":"), $.operator),
       ),
 
-    arguments: ($) => seq("(", repeat(choice($._type, $.arguments_of_argument, ",", ";")), ")"),
+    arguments: ($) =>
+      seq("(", repeat(choice($._type_part, $.arguments_of_argument, ",", ";")), ")"),
 
-    arguments_of_argument: ($) => seq("[", repeat(choice($._type, ";")), "]"),
+    arguments_of_argument: ($) => seq("[", repeat(choice($._type_part, ";")), "]"),
 
-    subset: ($) => seq("{", repeat(choice($._expression, ";")), "}"),
+    subset: ($) => seq("{", $.name, ":", $._type, "|", $._expression, "}"),
+
+    record_type: ($) => seq("{", separated(";", $.field_declaration), "}"),
+
+    field_declaration: ($) => seq(field("name", alias($.name, $.field_name)), ":", $._type),
 
     // ---- tokens
 
     _bound: ($) => choice($.name, alias($._symbol, $.operator)),
 
-    _symbol: () => choice("=", "*", "+", ".", /[:+@!%&$#\/<=?\\~^|>*\-]+/),
+    _symbol: () => choice("=", "*", "+", ".", SYMBOL),
 
     name: () => /[a-zA-Z][a-zA-Z0-9_'\-]*/,
-    component: () => token(prec(1, seq(/[a-zA-Z][a-zA-Z0-9_\-]*/, choice(COMPONENT, /::(base|verify|send|broadcast|sign|bsign)/)))),
+    component: () =>
+      token(
+        prec(
+          1,
+          seq(
+            /[a-zA-Z][a-zA-Z0-9_\-]*/,
+            choice(COMPONENT, /::(base|verify|send|broadcast|sign|bsign)/),
+          ),
+        ),
+      ),
     type_variable: () => /'[a-zA-Z0-9_'\-]+/,
     integer: () => token(prec(1, /~?(0x[0-9a-fA-F]+|[0-9]+)/)),
     real: () => token(prec(1, /~?[0-9]+\.[0-9]+([eE][~+\-]?[0-9]+)?/)),

@@ -6,15 +6,22 @@
   "specification" "parameter" "constant" "[set]" "[map]" "input" "internal" "output" "type" "data"
   "abstype" "variable" "import" "export" "assume" "guarantee" "options" "include" "infix" "infixr"
   "let" "letrec" "class" "class*" "classrec" "main" "where" "and" "with" "in" "of" "on" "interface"
-  "action" "fair" "enable" "after" "from" "refines" "carry"
+  "action" "fair" "enable" "after" "from" "refines" "carry" "process"
   "invariant" "ordering" "consistency" "convergence" "progress" "memory"
+  "condition" "forall" "exists" "typeof"
 ] @keyword
 
 (keyword) @keyword
 (operator) @operator
-["=" ":" "|" "::"] @operator
+["=" ":" "|" "::" ":="] @operator
+(lambda ["\\" "."] @operator)
+(quantifier "." @operator)
+(property "." @operator)
 ["(" ")" "[" "]" "{" "}"] @punctuation.bracket
 ["," ";" ";;"] @punctuation.delimiter
+(field_access "." @punctuation.delimiter)
+(set "|" @punctuation.bracket)
+(comprehension "{" . "|" @punctuation.bracket "|" @punctuation.bracket . "}")
 
 (type_variable) @type
 ((name) @type.builtin
@@ -33,6 +40,9 @@
 (constructor name: (name) @constructor)
 (property name: (name) @property)
 (binding name: (name) @function)
+(process name: (name) @function)
+(handler event: (name) @function)
+(field_name) @property
 
 (component) @function.method
 (integer) @number

@@ -1,8 +1,9 @@
 // Comments of evml: `(* … *)`, which nest, and `(** … *)`, which document what follows.
+// And the dot of `e.f`, which has no blank on either side.
 
 #include "tree_sitter/parser.h"
 
-enum Kind { COMMENT, DOCUMENTATION };
+enum Kind { COMMENT, DOCUMENTATION, FIELD_DOT };
 
 void *tree_sitter_evml_external_scanner_create(void) { return 0; }
 void tree_sitter_evml_external_scanner_destroy(void *payload) { (void)payload; }
@@ -11,7 +12,8 @@ unsigned tree_sitter_evml_external_scanner_serialize(void *payload, char *buffer
   (void)buffer;
   return 0;
 }
-void tree_sitter_evml_external_scanner_deserialize(void *payload, const char *buffer, unsigned length) {
+void tree_sitter_evml_external_scanner_deserialize(void *payload, const char *buffer,
+                                                   unsigned length) {
   (void)payload;
   (void)buffer;
   (void)length;
@@ -21,8 +23,15 @@ static bool is_blank(int32_t c) {
   return c == ' ' || c == '\t' || c == '\r' || c == '\n' || c == 0xfeff;
 }
 
+static bool is_letter(int32_t c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z'); }
+
 bool tree_sitter_evml_external_scanner_scan(void *payload, TSLexer *lexer, const bool *valid) {
   (void)payload;
+  if (valid[FIELD_DOT] && lexer->lookahead == '.') {
+    lexer->advance(lexer, false);
+    lexer->result_symbol = FIELD_DOT;
+    return is_letter(lexer->lookahead);
+  }
   while (is_blank(lexer->lookahead)) lexer->advance(lexer, true);
   if (lexer->lookahead != '(') return false;
   lexer->advance(lexer, false);

@@ -30,6 +30,7 @@ const letters = [
   ["constant", "n"],
   ["support.function.message", "m"],
   ["variable.other.message", "M"],
+  ["variable.other.property", "p"],
   ["support.class", "f"],
   ["support.type", "T"],
   ["entity.name.type.parameter", "a"],
@@ -73,6 +74,11 @@ function specifications(folder) {
 /** The programs of the examples, then those in which people go wrong. */
 function programs() {
   const found = [["corners.evml", readFileSync(join(here, "corners.evml"), "utf8")]];
+  // Single forms, which need not be whole programs. Each begins with its title.
+  for (const each of readFileSync(join(here, "forms.txt"), "utf8").split(/^==== /m).slice(1)) {
+    const [title, ...lines] = each.split("\n");
+    found.push([title, lines.join("\n")]);
+  }
   for (const path of specifications(join(root, "examples"))) {
     found.push([relative(root, path), readFileSync(path, "utf8")]);
   }
