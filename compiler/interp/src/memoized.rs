@@ -116,7 +116,8 @@ impl Memoized {
     /// The same process, without what it remembers.
     pub fn machine(&self) -> Machine {
         let Shared { first, contents, .. } = &*self.shared;
-        let (mut machine, layout) = (first.clone(), &self.shared.plan().stored);
+        let mut machine = first.clone();
+        let layout = &self.shared.plan().stored;
         let part = |part: usize| -> Result<Value, Infallible> {
             Ok(contents.get(*self.parts.get(part).expect("a state has all its parts")))
         };

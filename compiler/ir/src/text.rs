@@ -183,7 +183,8 @@ fn whole(system: &System) -> String {
     }
     out.push('\n');
     for message in &system.messages {
-        let (header, body) = (header(system, message), ty(&message.ty));
+        let header = header(system, message);
+        let body = ty(&message.ty);
         let _ = writeln!(out, "{} {} {header} : {body}", direction(message), name(&message.name));
     }
     for function in &system.functions {
@@ -250,7 +251,8 @@ fn function_text(system: &System, function: &Function, out: &mut String) {
     let params = function.locals.iter().take(function.params).zip(&printer.names);
     let params: Vec<_> =
         params.map(|(local, name)| format!("{name} : {}", ty(&local.ty))).collect();
-    let (own, result) = (names::function(&function.name), ty(&function.body.ty));
+    let own = names::function(&function.name);
+    let result = ty(&function.body.ty);
     let _ = writeln!(out, "function {own}({}) : {result} =", params.join(", "));
     let _ = writeln!(out, "  {}", printer.expr(&function.body));
 }

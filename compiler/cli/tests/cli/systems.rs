@@ -164,7 +164,8 @@ fn a_leader_that_decides_again_what_acceptors_have_forgotten_is_found() {
 
 #[test]
 fn decisions_that_are_applied_out_of_order_are_found() {
-    let (right, wrong) = ("map-put (protocol, slot) batch", "map-put (turn_of order) batch");
+    let right = "map-put (protocol, slot) batch";
+    let wrong = "map-put (turn_of order) batch";
     let found = broken(&ANERIS, right, wrong, 30);
     assert!(found.contains("guarantee agreement"), "{found}");
 }

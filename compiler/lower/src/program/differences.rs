@@ -108,7 +108,7 @@ impl<'a> Lowering<'a> {
         comparison: &mut Comparison,
     ) -> Value<'a> {
         let ty = parts.first().expect("a choice has a branch").ty.clone();
-        let count = ty.components().map_or(0, <[Ty]>::len);
+        let count = ty.components().expect("a branch writes the components out").len();
         let mut columns = vec![Vec::new(); count];
         for part in parts {
             let components = match part.kind {

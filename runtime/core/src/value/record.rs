@@ -44,7 +44,8 @@ pub struct Record(Arc<[Value]>);
 impl Record {
     /// The values, in the order of the fields.
     pub fn values(&self) -> &[Value] {
-        self.0.split_last().map_or(&[], |(_, values)| values)
+        let (_, values) = self.0.split_last().expect("a record ends in its names");
+        values
     }
 
     /// Its fields.
