@@ -3,7 +3,7 @@
 use expect_test::expect;
 
 use super::kit::*;
-use crate::slices::{Effect, Slice, factors, slices, with_effects};
+use crate::slices::{Effect, Slice, factors, scattered, slices, with_effects};
 use crate::system::{StateVar, Stmt, StmtKind, System};
 use crate::text::print;
 use crate::ty::Ty;
@@ -226,4 +226,23 @@ fn statements_stay_with_what_they_need() {
               count := other
     "#]]
     .assert_eq(&sets);
+}
+
+#[test]
+fn a_slice_reads_the_fields_that_its_functions_read() {
+    let system = machines(
+        "function inner(s : {a : Int; b : Int; c : Int}) : Int = s.a
+function outer(s : {a : Int; b : Int; c : Int}) : Int = if s.c < 0 then 0 else inner(s)
+
+machine fields where true
+  variable parts : {a : Int; b : Int; c : Int} = {a := 0; b := 0; c := 0}
+  variable result : Int = 0
+  on ask _
+    result := outer(parts)",
+    );
+    let divided = scattered(&system, &system.machines[0]);
+    let found = slices(&divided.actions[0]).unwrap();
+    let reads = |slice: &Slice| slice.reads.iter().map(|var| var.index()).collect::<Vec<_>>();
+    // The fields are the variables 0, 1 and 2.
+    assert_eq!(found.iter().map(reads).collect::<Vec<_>>(), [[0, 2]]);
 }
