@@ -56,6 +56,13 @@ pub enum Status {
     Violated,
 }
 
+impl Status {
+    /// Whether it holds only for the values that were tried of some type.
+    pub fn is_sampled(&self) -> bool {
+        matches!(self, Self::Held(samples) | Self::Vacuous(samples) if !samples.is_empty())
+    }
+}
+
 /// What a verification has shown in all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Conclusion {

@@ -86,10 +86,7 @@ pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
                         continue;
                     };
                     findings.found = Some(found);
-                    findings.is_contradicted = match status {
-                        Status::Held(samples) | Status::Vacuous(samples) => samples.is_empty(),
-                        status => matches!(status, Status::Unsupposed(_)),
-                    };
+                    findings.is_contradicted = *status < Status::Covered && !status.is_sampled();
                     own.status = Status::Violated;
                     return Ok(());
                 }

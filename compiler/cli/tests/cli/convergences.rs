@@ -66,7 +66,7 @@ main Copy @ nodes"
         convergence same: held
         convergence two: held
         convergence none: held for the 2 values of type `Int` that occur
-        verified: in every state, with messages delayed or lost; liveness properties hold if no message is lost and no node stops
+        verified: in every state, with messages delayed or lost; liveness properties hold if no message is lost and no node stops; quantifiers range over the values that occur
     "#]].assert_eq(&said(&out));
     let out = verify(&folder, &claims, &[("a", 1), ("b", 2)], &["--drop", "1"]);
     expect![[r#"

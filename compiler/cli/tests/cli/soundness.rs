@@ -559,3 +559,30 @@ fn a_claim_that_is_given_up_after_its_violation_still_gets_its_counterexample() 
     let (status, _, last) = protocol.verify("--byzantine b --links fifo --lies 1");
     assert_eq!((status, last.as_str()), (Some(1), "violated"));
 }
+
+#[test]
+fn processes_count_as_one_only_if_a_claim_applies_to_the_same_steps_of_them() {
+    let text = r"input go : Int
+        internal x : Int
+        internal y : Int
+        class Seen = Memory (\slf. 0, \slf. \n. \s. 1, x'base) ;;
+        class Early = (\slf. \n. \s. if s = 0 then {n} else {}) o (y'base, Seen) ;;
+        let positive : Prop = forall e : Event. forall n : Int. Early observes n @ e => n > 0 ;;
+        main ((\slf. \n. {x'send a n; y'send a n; x'send b n; y'send b n}) o go'base) @ {a; b}";
+    let protocol = Protocol::new("application", text, &["a go 1"]);
+    expect![[r#"
+        let positive: vacuous: it applies to no event
+        let positive: held
+    "#]]
+    .assert_eq(&protocol.check("positive", "--links fifo").check("positive", "").said);
+}
+
+#[test]
+fn the_last_line_says_that_only_some_values_were_tried() {
+    let text = r"input go : Int
+        let every : Prop = forall n : Int. exists e : Event. go'base observes n @ e ;;
+        main ((\slf. \n. {}) o go'base) @ {a}";
+    let (_, verdicts, last) = Protocol::new("samples", text, &["a go 1"]).verify("--check every");
+    assert_eq!(verdicts, ["let every: held for the only value of type `Int` that occurs"]);
+    assert!(last.ends_with("; quantifiers range over the values that occur"), "{last}");
+}

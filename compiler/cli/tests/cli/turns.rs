@@ -123,7 +123,7 @@ fn delays_end_when_nothing_else_happens() {
     assert_eq!(ended(&["--delays", "any"]).status, Some(1));
     expect![[r#"
         configuration: config.toml
-        count: 23 states, 40 transitions, depth 5; 17 local transitions
+        count: 23 states, 41 transitions, depth 5; 17 local transitions
         links: all may reorder messages; at most 1 message is lost; no message is duplicated
         nodes: none stops or crashes
         invariant all: violated
@@ -134,16 +134,16 @@ fn delays_end_when_nothing_else_happens() {
                                a                     b
              0   o─ begin 0 ──>│                     │
                                ├─ number 3 (lost) ─× │
-             1                 ├───── number 2 ─────>│
-             2                 ├───── number 1 ─────>│
+             1                 ├───── number 1 ─────>│
+             2                 ├───── number 2 ─────>│
                                │                     ├──╮
         last 3                 │                     │<─╯ later 2 (after 50 ms)
                                a                     b
 
              0  a receives begin 0; sends number 1 to b; number 2 to b; number 3 to b
                 number 3 to b is lost
-             1  b receives number 2 from a; sends later 2 (after 50 ms) to b
-             2  b receives number 1 from a
+             1  b receives number 1 from a
+             2  b receives number 2 from a; sends later 2 (after 50 ms) to b
         last 3  b receives later 2 (after 50 ms) from itself
 
         This run violates the invariant `all`; no run with fewer than 5 steps does.

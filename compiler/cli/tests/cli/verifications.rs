@@ -138,7 +138,7 @@ guarantee none",
         progress counts: vacuous: it applies to no event
 
         invariant more: held for the 2 values of type `Int` that occur
-        verified: in every state, with messages delayed or lost
+        verified: in every state, with messages delayed or lost; quantifiers range over the values that occur
 
         guarantee known: held
         verified: in every state, with messages delayed or lost

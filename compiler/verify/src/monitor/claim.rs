@@ -24,8 +24,11 @@ const APPLICATION_WORK_MAX: u64 = 200_000;
 pub(crate) struct MonitoredClaim {
     pub(crate) claim: Claim,
     pub(crate) violation: Residuals,
-    /// Finds out whether the claim says something of any run, until it does.
-    application: Option<Residuals>,
+    /// The residuals of the statement that the claim says something of a run. They grow only until
+    /// it does.
+    application: Residuals,
+    /// Whether the claim is known not to be vacuous.
+    applies: bool,
     /// The classes that it observes.
     pub(crate) observed: Vec<Observed>,
     /// The index of the first of them among those of all claims.
@@ -60,11 +63,8 @@ impl MonitoredClaim {
                 claim,
                 violation: Residuals::new(violation, goal, WORK_MAX),
                 observed: application.observed.to_vec(),
-                application: Some(Residuals::new(
-                    application,
-                    Goal::Complete,
-                    APPLICATION_WORK_MAX,
-                )),
+                application: Residuals::new(application, Goal::Complete, APPLICATION_WORK_MAX),
+                applies: false,
                 first: 0,
                 headers: task.reference.observed_headers(claim),
                 known: BTreeMap::new(),
@@ -88,7 +88,7 @@ impl MonitoredClaim {
 
     /// Whether it is not vacuous.
     pub(crate) fn applies(&self) -> bool {
-        self.application.is_none()
+        self.applies
     }
 
     /// Whether a search has to look for its violations.
@@ -140,19 +140,23 @@ impl MonitoredClaim {
     /// The letters of a step for its violation and for its application.
     pub(crate) fn letters(&mut self, seen: &Seen) -> Result<[Option<Letter>; 2], Refused> {
         let letter = self.violation.automaton.letter(seen)?;
-        let Some(application) = &mut self.application else { return Ok([letter, None]) };
-        let applied = application.automaton.letter(seen)?;
-        // If there are too many combinations, it applies to some of them.
-        if applied.is_some_and(|applied| application.add(applied, SightId::new(0)).is_err()) {
-            self.application = None;
+        // The analysis of single processes has steps that no run takes. It needs all their letters,
+        // or a step to which the claim applies would count as the same as one to which it does not.
+        if self.applies && self.violation.goal != Goal::Prefix {
+            return Ok([letter, None]);
         }
-        self.forget_application();
+        let applied = self.application.automaton.letter(seen)?;
+        if let Some(applied) = applied.filter(|_| !self.applies) {
+            // If there are too many combinations, it applies to some of them.
+            self.applies = self.application.add(applied, SightId::new(0)).is_err();
+            self.check_application();
+        }
         Ok([letter, applied])
     }
 
-    fn forget_application(&mut self) {
-        let applies = |own: &mut Residuals| own.all.iter().any(|own| own.at_end != Truth::False);
-        self.application.take_if(applies);
+    /// Records that the claim is not vacuous if some sequence of the known steps shows it.
+    fn check_application(&mut self) {
+        self.applies |= self.application.all.iter().any(|own| own.at_end != Truth::False);
     }
 
     /// Gives the claim up if it has too many residuals, or one of them cannot be judged.
@@ -166,7 +170,7 @@ impl MonitoredClaim {
         self.has_alarms = self.violation.all.iter().any(|own| own.now != Truth::False);
         self.obstacle = self.obstacle.take().or(added.err()).or(unknown);
         self.postpone(self.needs_complete_runs());
-        self.forget_application();
+        self.check_application();
     }
 
     /// Leaves it to the search for complete runs, if it is a liveness property that can be open.

@@ -371,7 +371,10 @@ impl Printer<'_> {
             findings.lying.as_ref().map_or("", |_| ", and lies made of the values that occur");
         let upgrade =
             self.upgrade.map_or("", |_| ", while nodes turn from the old version to this one");
-        format!("{verdict} {covered}{lies}{upgrade}{promises}\n")
+        let is_sampled = findings.claims.iter().any(|own| own.status.is_sampled());
+        let samples =
+            if is_sampled { "; quantifiers range over the values that occur" } else { "" };
+        format!("{verdict} {covered}{lies}{upgrade}{promises}{samples}\n")
     }
 
     /// The assumption on which a verdict rests if the search forgets something.

@@ -109,12 +109,12 @@ impl Case {
                 status if own.is_whole => format!("{}, all runs", word(status)),
                 status => format!("{}, some runs", word(status)),
             });
-            alone.push(word(&findings.claims[0].status));
+            alone.push(findings.claims[0].status.clone());
         }
         let together = deployed.search(&claims, REDUCED)?;
         for (own, alone) in together.claims.iter().zip(alone) {
-            let both = [word(&own.status), alone];
-            if both[0] != both[1] && !both.contains(&OPEN) {
+            if contradict(&own.status, &alone) {
+                let both = [word(&own.status), word(&alone)];
                 return Err(format!("{}: together and alone {both:?}", reference.name(own.claim)));
             }
         }
@@ -222,6 +222,14 @@ fn word(status: &Status) -> &'static str {
     }
 }
 
+/// Whether two verdicts on a claim exclude each other. One that names the values for which it holds
+/// does not exclude a violation: a random run also tries the values that other claims observe.
+fn contradict(one: &Status, other: &Status) -> bool {
+    let words = [word(one), word(other)];
+    let is_further_value = words.contains(&"violated") && (one.is_sampled() || other.is_sampled());
+    words[0] != words[1] && !words.contains(&OPEN) && !is_further_value
+}
+
 /// The beginning of the reason for which a claim is not evaluated, without its place.
 fn cause(reason: &str) -> String {
     let reason = reason
@@ -240,7 +248,7 @@ fn same_verdict(reduced: &Findings, plain: &Findings) -> Compared {
     });
     match lengths {
         _ if follows_from_further_lies(reduced, plain) => Ok(()),
-        _ if words[0] != words[1] && !words.contains(&OPEN) => {
+        _ if contradict(&reduced.claims[0].status, &plain.claims[0].status) => {
             Err(format!("with and without reductions {words:?}"))
         }
         [Some(one), Some(other)] if one.0 == other.0 && one.1 != other.1 => {
