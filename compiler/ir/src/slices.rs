@@ -5,6 +5,7 @@
 
 mod factors;
 mod fields;
+mod regroup;
 
 use std::collections::BTreeSet;
 

@@ -6,8 +6,9 @@
 
 use std::collections::BTreeSet;
 
+use super::regroup::{collect_choices, nest};
 use super::{Effect, Slice, reads, reads_of};
-use crate::expr::{Expr, ExprKind};
+use crate::expr::{Expr, ExprKind, Primitive};
 use crate::ids::{LocalId, VarId};
 use crate::locals::bound_in_expr;
 use crate::system::{Action, Stmt, StmtKind};
@@ -21,8 +22,11 @@ pub fn factors(action: &Action, vars: usize, slices: &mut [Slice]) -> Vec<Slice>
     visit::bound(&action.pattern, &mut |local| {
         event.insert(local);
     });
-    let mut factoring = Factoring { event, vars, found: Vec::new() };
+    let mut factoring = Factoring { event, bindings: Vec::new(), vars, found: Vec::new() };
+    action.body.iter().for_each(|stmt| factoring.learn(stmt));
     for slice in slices {
+        nest(&mut slice.body);
+        slice.body.iter_mut().for_each(|stmt| collect_choices(action, stmt));
         factoring.block(&mut slice.body);
         slice.reads = reads(&slice.body);
     }
@@ -30,8 +34,10 @@ pub fn factors(action: &Action, vars: usize, slices: &mut [Slice]) -> Vec<Slice>
 }
 
 struct Factoring {
-    /// The locals of the message.
+    /// The locals of the message, and those that follow from it.
     event: BTreeSet<LocalId>,
+    /// The statements that bind the latter.
+    bindings: Vec<Stmt>,
     /// The number of variables of the machine.
     vars: usize,
     found: Vec<Slice>,
@@ -45,6 +51,18 @@ struct Reads {
 }
 
 impl Factoring {
+    /// Records a binding that depends only on the message, so that factors can read its locals.
+    fn learn(&mut self, stmt: &Stmt) {
+        if let StmtKind::Let(pat, value) = &stmt.kind
+            && reads_of(value).is_empty()
+            && !value.may_fault()
+            && self.is_closed(value)
+        {
+            visit::bound(pat, &mut |local| self.event.extend([local]));
+            self.bindings.push(stmt.clone());
+        }
+    }
+
     /// Takes the factors out of a slice.
     fn block(&mut self, body: &mut [Stmt]) {
         let mut own = Reads { all: reads(body).into_iter().collect(), direct: BTreeSet::new() };
@@ -63,15 +81,18 @@ impl Factoring {
         own.direct = direct;
         self.take_from(&own, &mut value, true);
 
-        let (ty, span, reads) = (value.ty.clone(), value.span, reads_of(&value));
+        let ty = value.ty.clone();
+        let span = value.span;
+        let reads = reads_of(&value);
         let is_known = |factor: &Slice| match factor.body.as_slice() {
-            [Stmt { kind: StmtKind::Set(_, known), .. }] => *known == value,
+            [.., Stmt { kind: StmtKind::Set(_, known), .. }] => *known == value,
             _ => false,
         };
         let place = self.found.iter().position(is_known).unwrap_or(self.found.len());
         let var = VarId(u32::try_from(self.vars + place).expect("memory ends before the numbers"));
         if place == self.found.len() {
-            let body = vec![Stmt { kind: StmtKind::Set(var, value), span }];
+            let mut body = self.bindings.clone();
+            body.push(Stmt { kind: StmtKind::Set(var, value), span });
             self.found.push(Slice { effect: Effect::Set(var), body, reads });
         }
         Expr::new(ExprKind::When(var), ty, span)
@@ -80,10 +101,7 @@ impl Factoring {
     /// Whether an expression becomes a factor. If it is not certainly evaluated, it must not fault.
     fn is_factor(&self, own: &Reads, expr: &Expr, is_certain: bool) -> bool {
         let reads: BTreeSet<VarId> = reads_of(expr).into_iter().collect();
-        // A record of variables has as many values as they have.
-        let is_record = matches!(expr.kind, ExprKind::Tuple(_)) && expr.ty.fields().is_some();
-        !matches!(expr.kind, ExprKind::When(_))
-            && !is_record
+        !keeps_all(expr)
             && reads.len() < own.all.len()
             && !reads.is_subset(&own.direct)
             && expr.ty.is_data()
@@ -156,5 +174,17 @@ impl Factoring {
                 self.take_from_block(own, inner, false);
             }
         }
+    }
+}
+
+/// Whether an expression has about as many values as its operands, so that it is useless as a
+/// factor.
+fn keeps_all(expr: &Expr) -> bool {
+    match expr.kind {
+        ExprKind::When(_) | ExprKind::Primitive(Primitive::MapEntries | Primitive::MapPut, _) => {
+            true
+        }
+        ExprKind::Tuple(_) => expr.ty.fields().is_some(),
+        _ => false,
     }
 }

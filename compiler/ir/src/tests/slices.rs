@@ -35,8 +35,8 @@ fn factored(text: &str) -> String {
 
 fn type_of(factor: &Slice) -> Ty {
     match &factor.body[..] {
-        [Stmt { kind: StmtKind::Set(_, value), .. }] => value.ty.clone(),
-        other => panic!("a factor has one statement, not {other:?}"),
+        [.., Stmt { kind: StmtKind::Set(_, value), .. }] => value.ty.clone(),
+        other => panic!("a factor ends with an update, unlike {other:?}"),
     }
 }
 
@@ -158,6 +158,52 @@ fn a_factor_reads_fewer_variables_than_its_slice() {
             let (epoch, _) = ring
             if sum > epoch
               send note epoch to self
+    "#]]
+    .assert_eq(&found);
+}
+
+#[test]
+fn a_factor_includes_the_bindings_that_only_it_reads() {
+    let found = factored(
+        "
+        on ask (a, b)
+          let is_more = count > a
+          let is_both = is_more & b > 0
+          let (epoch, _) = ring
+          if is_both
+            send note epoch to self
+        ",
+    );
+    expect![[r#"
+        Set(VarId(2)) by [count]
+            factor0 := let is_more = count > a in is_more & b > 0
+        Send by [ring, factor0]
+            let is_both = factor0
+            let (epoch, _) = ring
+            if is_both
+              send note epoch to self
+    "#]]
+    .assert_eq(&found);
+}
+
+#[test]
+fn the_choices_that_satisfy_a_condition_are_a_factor() {
+    let found = factored(
+        "
+        on ask (a, b)
+          for n in [a; b]
+            if n > count
+              let (epoch, _) = ring
+              send note (if n > epoch then n else epoch) to self
+        ",
+    );
+    expect![[r#"
+        Set(VarId(2)) by [count]
+            factor0 := each n in [a; b] => if n > count then [(n, ())] else []
+        Send by [ring, factor0]
+            for (n, _) in factor0
+              let (epoch, _) = ring
+              send note (if n > epoch then n else epoch) to self
     "#]]
     .assert_eq(&found);
 }

@@ -1,0 +1,95 @@
+//! Regroups the statements of a slice, so that more of its work is an expression that can become a
+//! factor.
+
+use super::{binds_for, reads};
+use crate::expr::{Expr, ExprKind, Pat};
+use crate::system::{Action, Stmt, StmtKind};
+use crate::ty::Ty;
+use crate::visit;
+
+/// Moves each binding that only one other binding reads into that one, whose value can then become
+/// a factor: it no longer needs a local from outside.
+pub(super) fn nest(block: &mut Vec<Stmt>) {
+    for at in (0..block.len()).rev() {
+        let (binding, later) = block[at..].split_first_mut().expect("the place is in the block");
+        let StmtKind::Let(pat, value) = &binding.kind else { continue };
+        let mut readers =
+            later.iter_mut().filter(|stmt| binds_for(binding, std::slice::from_ref(stmt)));
+        if !value.may_fault()
+            && let Some(Stmt { kind: StmtKind::Let(_, reader), .. }) = readers.next()
+            && readers.next().is_none()
+        {
+            let nested = ExprKind::Let(pat.clone(), value.clone().into(), reader.clone().into());
+            *reader = Expr::new(nested, reader.ty.clone(), reader.span);
+            block.remove(at);
+        }
+    }
+}
+
+/// Replaces the loops around a condition by one loop over the list of the choices that satisfy it,
+/// if the condition reads fewer variables than the statements that it guards.
+pub(super) fn collect_choices(action: &Action, stmt: &mut Stmt) {
+    let mut loops = stmt.clone();
+    let Some(guarded) = guarded(&mut loops).filter(|_| matches!(stmt.kind, StmtKind::For(..)))
+    else {
+        return;
+    };
+    let guarded = std::mem::take(guarded);
+    let own = reads(std::slice::from_ref(&loops));
+    if own.is_empty() || own == reads(std::slice::from_ref(stmt)) {
+        return;
+    }
+    let mut locals = Vec::new();
+    visit::each_stmt(std::slice::from_ref(&loops), &mut |stmt| {
+        if let StmtKind::For(pat, ..) | StmtKind::Let(pat, _) = &stmt.kind {
+            visit::bound(pat, &mut |local| locals.push(local));
+        }
+    });
+    locals.retain(|local| visit::reads(&guarded, *local));
+    let span = stmt.span;
+    // The unit comes last, because a tuple would be joined with a tuple in that place.
+    let values = locals
+        .iter()
+        .map(|own| Expr::new(ExprKind::Local(*own), action.locals[own.index()].ty.clone(), span));
+    let values: Vec<Expr> = values.chain([Expr::new(ExprKind::Unit, Ty::Unit, span)]).collect();
+    if values.len() == 1 {
+        return;
+    }
+    let ty = Ty::Tuple(values.iter().map(|value| value.ty.clone()).collect());
+    let choice = Expr::new(ExprKind::Tuple(values), ty, span);
+    let pat = Pat::Tuple(locals.into_iter().map(Pat::Local).chain([Pat::Wild]).collect());
+    stmt.kind = StmtKind::For(pat, choices(std::slice::from_ref(&loops), &choice), guarded);
+}
+
+/// The statements under the first condition, if only loops and bindings lead to it.
+fn guarded(stmt: &mut Stmt) -> Option<&mut Vec<Stmt>> {
+    match &mut stmt.kind {
+        StmtKind::For(_, _, body) => {
+            let (last, before) = body.split_last_mut()?;
+            let are_bindings = before.iter().all(|own| matches!(own.kind, StmtKind::Let(..)));
+            are_bindings.then(|| guarded(last))?
+        }
+        StmtKind::If(_, yes, no) if no.is_empty() => Some(yes),
+        _ => None,
+    }
+}
+
+/// The list with the value of `choice` for each time that such statements satisfy their condition.
+fn choices(block: &[Stmt], choice: &Expr) -> Expr {
+    let list = |kind| Expr::new(kind, Ty::List(choice.ty.clone().into()), choice.span);
+    let (first, rest) = block.split_first().expect("a condition comes last");
+    list(match &first.kind {
+        StmtKind::Let(pat, value) => {
+            ExprKind::Let(pat.clone(), value.clone().into(), choices(rest, choice).into())
+        }
+        StmtKind::For(pat, elements, body) => {
+            ExprKind::Each(pat.clone(), elements.clone().into(), choices(body, choice).into())
+        }
+        StmtKind::If(condition, ..) => ExprKind::If(
+            condition.clone().into(),
+            list(ExprKind::List(vec![choice.clone()])).into(),
+            list(ExprKind::List(Vec::new())).into(),
+        ),
+        _ => panic!("only loops and bindings lead to the condition"),
+    })
+}
