@@ -19,6 +19,7 @@ use crate::formula::{Events, Formula, Formulas, Node};
 use crate::normal::Translation;
 use crate::refused::Refused;
 use crate::residual::Step;
+use crate::selection::Idle;
 use crate::statement::Statement;
 use crate::step::{Event, EventKind, Observed, Seen};
 use crate::term::{Constant, Table};
@@ -68,14 +69,15 @@ impl Automaton {
         let mut translation = Translation::new(reference.hir(), &mut formulas);
         translation.observed = observed.to_vec();
         let formula = translation.claim(claim, statement)?;
-        let observed = translation.observed.into();
+        let mut observed = translation.observed;
+        formulas.select(formula, &Idle::default(), &mut observed);
         let mut quantifiers = Vec::new();
         formulas.quantifiers(formula, &mut quantifiers);
         let alternatives = formulas.alternatives(formula);
         Ok(Self {
             form: formulas.form(formula, &alternatives),
             formulas,
-            observed,
+            observed: observed.into(),
             formula,
             quantifiers,
             letters: Vec::new(),
@@ -113,7 +115,7 @@ impl Automaton {
             let Formulas { reference, universe, values: known, .. } = &mut self.formulas;
             let mut constants = Vec::new();
             for (observed, values) in self.observed.iter().zip(values) {
-                values.iter().for_each(|value| universe.add(reference, observed.class.ty, value));
+                values.iter().for_each(|value| observed.add_to(universe, reference, value));
                 constants.push(values.into_iter().map(|value| known.constant(value)).collect());
             }
             let event = Event { loc, kind, values: constants };

@@ -34,6 +34,7 @@ mod linearizable;
 mod normal;
 mod refused;
 mod residual;
+mod selection;
 mod statement;
 mod step;
 mod term;

@@ -47,7 +47,7 @@ impl Linearizable {
         let history = History::new(reference.evaluate(&first, []).map_err(Refused::new)?);
         Ok(Self {
             reference: reference.clone(),
-            observed: [requests, answers].map(|class| Observed { class, before: false }),
+            observed: [requests, answers].map(Observed::whole),
             perform,
             histories: vec![history.clone()],
             numbers: [(history, 0)].into(),

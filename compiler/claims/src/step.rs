@@ -2,8 +2,9 @@
 
 use std::sync::Arc;
 
-use evc_hir::Expr;
-use evc_reference::datum::{Datum, Unseen};
+use evc_hir::ty::{Con, TyId, View};
+use evc_hir::{Expr, Selection};
+use evc_reference::datum::{Datum, Universe, Unseen};
 use evc_reference::{Output, Reference};
 use evc_runtime::{Loc, Value};
 
@@ -16,6 +17,65 @@ pub struct Observed {
     pub class: Arc<Expr>,
     /// Whether the claim uses its values before the event, rather than after it.
     pub before: bool,
+    /// The parts of its values that the claim reads.
+    pub selection: Selection,
+}
+
+impl Observed {
+    /// The whole values of a class after each event.
+    pub fn whole(class: Arc<Expr>) -> Self {
+        Self { class, before: false, selection: Selection::Whole }
+    }
+
+    /// The type of the values of the class.
+    fn ty(&self, reference: &Reference) -> TyId {
+        let View::Con(Con::Class, [ty]) = reference.hir().types.view(self.class.ty) else {
+            panic!("the type checker accepts only classes here");
+        };
+        *ty
+    }
+
+    /// Adds the selected parts of a value of the class to the values that occur.
+    pub(crate) fn add_to(&self, universe: &mut Universe, reference: &Reference, value: &Datum) {
+        let mut left = vec![(&self.selection, self.ty(reference), value.clone())];
+        while let Some((selection, ty, value)) = left.pop() {
+            match selection {
+                Selection::Nothing => {}
+                Selection::Whole => universe.add_value(reference, ty, &value),
+                Selection::Fields(selections) => {
+                    let values = value.parts().expect("only records have fields");
+                    let fields = selections.iter().zip(field_types(reference, ty)).zip(values);
+                    left.extend(fields.map(|((selection, ty), value)| (selection, *ty, value)));
+                }
+            }
+        }
+    }
+}
+
+fn field_types(reference: &Reference, record: TyId) -> &[TyId] {
+    let View::Con(Con::Record(_), types) = reference.hir().types.view(record) else {
+        panic!("only records have fields");
+    };
+    types
+}
+
+/// The selected parts of a value, with the unit for all others; `None` if they contain a function.
+fn selected(
+    reference: &Reference,
+    ty: TyId,
+    selection: &Selection,
+    value: &Value,
+) -> Option<Datum> {
+    match (selection, value) {
+        (Selection::Nothing, _) => Some(Datum::unit()),
+        (Selection::Whole, _) => reference.datum(ty, value),
+        (Selection::Fields(selections), Value::Record(record)) => {
+            let fields = selections.iter().zip(field_types(reference, ty)).zip(record.values());
+            let values = fields.map(|((own, ty), value)| selected(reference, *ty, own, value));
+            Some(Datum::record(reference.fields(ty), values.collect::<Option<Vec<_>>>()?))
+        }
+        (Selection::Fields(_), _) => panic!("only records have fields"),
+    }
 }
 
 /// A step of a process, as far as a claim observes it.
@@ -59,7 +119,8 @@ impl Seen {
             unseen => Refused::at(reference, own.class.span, unseen),
         };
         let received = |(own, values): (&Observed, &Vec<Value>)| {
-            let values = values.iter().map(|value| reference.produced(own.class.ty, value));
+            let ty = own.ty(reference);
+            let values = values.iter().map(|value| selected(reference, ty, &own.selection, value));
             values.collect::<Option<_>>().ok_or_else(|| refused(own, Unseen::Function))
         };
         let values = observed.iter().zip(&self.values).map(received).collect::<Result<_, _>>()?;

@@ -1,6 +1,7 @@
 //! Claims as text, with their forms and residuals.
 
 use evc_base::SourceMap;
+use evc_hir::Selection;
 use evc_reference::Reference;
 use evc_runtime::{Loc, Value};
 use evc_sema::{Includes, Library, Others};
@@ -138,4 +139,28 @@ fn a_value_that_is_chosen_first_is_ruled_out_by_events() {
           true (violation)
     "#]]
     .assert_eq(&residuals(one_value, &[1, 1, 2]));
+}
+
+#[test]
+fn a_claim_reads_only_the_fields_that_make_a_difference() {
+    let read = |proposition: &str| {
+        let automaton = automaton(&format!(
+            r"type R = {{a : Int; b : Int}}
+            class C = (\slf. \n. {{{{a := n; b := n}}}}) o send'base ;;
+            let claim = {proposition} ;;"
+        ));
+        automaton.observed[0].selection.clone()
+    };
+    let only_a = Selection::Fields(vec![Selection::Whole, Selection::Nothing]);
+    assert_eq!(read("forall e : Event. forall r : R. C observes r @ e => r.a > 0"), only_a);
+    assert_eq!(read(r"exists r : R. exists e : Event. C observes r @ e /\ r.a > 0"), only_a);
+    for whole in [
+        "forall e : Event. forall r : R. C observes r @ e => r.a > r.b",
+        r"forall d e : Event. forall r : R. C observes r @ d /\ C observes r @ e => r.a > 0",
+        "exists r : R. forall e : Event. C observes r @ e",
+        "forall r : R. exists e : Event. C observes r @ e",
+        "forall e : Event. exists n : Int. C observes {a := n; b := n} @ e",
+    ] {
+        assert_eq!(read(whole), Selection::Whole, "{whole}");
+    }
 }

@@ -7,6 +7,7 @@
 mod expr;
 mod ids;
 mod library;
+mod selection;
 pub mod semantics;
 mod source;
 pub mod ty;
@@ -25,6 +26,7 @@ pub use crate::expr::{
 };
 pub use crate::ids::{ConstantId, DefId, IncludeId, LocalId, MessageId, ParamId, PropertyId};
 pub use crate::library::LibraryType;
+pub use crate::selection::Selection;
 pub use crate::source::Source;
 pub use crate::ty::TypeDefId;
 use crate::ty::{Con, Record, Scheme, TyId, Types, View};

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use evc_base::Diagnostic;
-use evc_hir::{self as hir, Hir};
+use evc_hir::{self as hir, Hir, Selection};
 use evc_ir::{self as ir, Expr, ExprKind, Stmt, StmtKind, System, Ty};
 use smol_str::{SmolStr, format_smolstr};
 
@@ -18,6 +18,7 @@ use crate::classes::halting::Time;
 use crate::classes::scope::Slot;
 use crate::classes::{Form, Node, NodeId};
 use crate::conditions::is;
+use crate::program::value::Value;
 use crate::{Block, Lowered, Lowering, Passes, lower_observed_with};
 
 /// The first token of observations' headers. It contains a space, so no specification can use it.
@@ -31,6 +32,8 @@ pub struct Observation<'a> {
     /// Whether to observe a `State` before the event instead of after it. For other classes,
     /// nothing is observed then.
     pub before: bool,
+    /// The parts of its values to be observed. The unit stands for the others.
+    pub selection: &'a Selection,
 }
 
 /// Lowers a specification so that its machine also sends observations. The n-th observation is the
@@ -92,7 +95,7 @@ impl<'a> Lowering<'a> {
             let message = ir::MessageId((declared + at) as u32);
             self.each_element(bag, out, &mut |this, value, out| {
                 let span = this.main_span;
-                let body = this.reify(value, span)?;
+                let body = this.selected(value, observation.selection, out)?;
                 let to = Expr::new(ExprKind::SelfLoc, Ty::Loc, span);
                 let kind = StmtKind::Send { delay: None, to, message, body, signed: false };
                 out.push(Stmt { kind, span });
@@ -100,6 +103,31 @@ impl<'a> Lowering<'a> {
             })?;
         }
         Ok(())
+    }
+
+    /// The selected parts of a value, with the unit for all others.
+    fn selected(
+        &mut self,
+        value: Value<'a>,
+        selection: &Selection,
+        out: &mut Block,
+    ) -> Lowered<Expr> {
+        let span = self.main_span;
+        match selection {
+            Selection::Whole => self.reify(value, span),
+            Selection::Nothing => {
+                self.evaluate_for_faults(value, out);
+                Ok(Expr::new(ExprKind::Unit, Ty::Unit, span))
+            }
+            Selection::Fields(selections) => {
+                let record = self.reify(value, span)?;
+                let ty = selected_ty(&self.types.revealed(&record.ty), selection);
+                let fields =
+                    self.fields_of(Value::Dynamic(record), out).into_iter().zip(selections);
+                let fields = fields.map(|(value, own)| self.selected(value, own, out));
+                Ok(Expr::new(ExprKind::Tuple(fields.collect::<Lowered<_>>()?), ty, span))
+            }
+        }
     }
 
     /// The declarations of the messages for observations.
@@ -116,11 +144,24 @@ impl<'a> Lowering<'a> {
                 name: format_smolstr!("observed{at}"),
                 direction: ir::Direction::Internal,
                 header: ir::Header::Literal(vec![HEADER.into(), number]),
-                ty,
+                ty: selected_ty(&ty, observation.selection),
                 doc: None,
                 span: *span,
             });
         }
         Ok(messages)
+    }
+}
+
+/// The type of the selected parts of a value.
+fn selected_ty(ty: &Ty, selection: &Selection) -> Ty {
+    match (selection, ty) {
+        (Selection::Whole, _) => ty.clone(),
+        (Selection::Nothing, _) => Ty::Unit,
+        (Selection::Fields(selections), Ty::Record(fields, types)) => {
+            let types = types.iter().zip(selections).map(|(ty, own)| selected_ty(ty, own));
+            Ty::Record(fields.clone(), types.collect())
+        }
+        (Selection::Fields(_), _) => panic!("only records have fields"),
     }
 }

@@ -248,7 +248,12 @@ impl Reference {
     /// A value that a class of that type has produced; `None` if it is not of the type.
     pub fn produced(&self, class: TyId, value: &Value) -> Option<Datum> {
         let View::Con(Con::Class, [ty]) = self.program.hir.types.view(class) else { return None };
-        Datum::new(boundary::enter(self, value, *ty)?)
+        self.datum(*ty, value)
+    }
+
+    /// A value of a process as a datum; `None` if it is not of the type, or contains a function.
+    pub fn datum(&self, ty: TyId, value: &Value) -> Option<Datum> {
+        Datum::new(boundary::enter(self, value, ty)?)
     }
 
     /// The values that a class produces at an output.
@@ -302,7 +307,12 @@ impl Universe {
         let View::Con(Con::Class, [ty]) = reference.program.hir.types.view(class) else {
             panic!("the type checker accepts only classes here");
         };
-        self.occurring.add(reference, &value.meaning, *ty);
+        self.add_value(reference, *ty, value);
+    }
+
+    /// Adds a value of that type.
+    pub fn add_value(&mut self, reference: &Reference, ty: TyId, value: &Datum) {
+        self.occurring.add(reference, &value.meaning, ty);
     }
 
     /// Adds the body of a message.

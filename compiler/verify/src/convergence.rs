@@ -95,7 +95,7 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
 /// The class of a convergence, or why processes cannot observe it.
 fn observable_class(task: &Task<'_>, claim: Claim) -> Result<Observed, Refused> {
     let Claim::Property(id) = claim else { panic!("a convergence is a property") };
-    let class = Observed { class: task.reference.hir()[id].class.clone().into(), before: false };
+    let class = Observed::whole(task.reference.hir()[id].class.clone().into());
     task.lower(std::slice::from_ref(&class))?;
     Ok(class)
 }

@@ -66,6 +66,11 @@ impl Instances {
         }
     }
 
+    /// Whether some claim is general.
+    pub(crate) fn has_general(&self) -> bool {
+        self.claims.iter().any(|(_, own)| !own.general.is_empty())
+    }
+
     /// The claims that rounds judge.
     pub(crate) fn claims(&self) -> Vec<Claim> {
         self.instances.iter().map(|own| own.claim).collect()

@@ -136,11 +136,13 @@ struct Kept {
 }
 
 impl<'a> Plan<'a> {
-    fn new(whole: Task<'a>, liars: Option<Liars<'a>>, claims: &[Claim]) -> Outcome<Self> {
+    fn new(mut whole: Task<'a>, liars: Option<Liars<'a>>, claims: &[Claim]) -> Outcome<Self> {
+        let instances = Instances::new(&whole, claims);
+        whole.observes_whole_values = instances.has_general();
         let mut plan = Self {
             rounds: VecDeque::new(),
             findings: Findings::default(),
-            instances: Instances::new(&whole, claims),
+            instances,
             whole,
             instantiated: None,
             liars,

@@ -84,7 +84,7 @@ impl Refinement {
             return Ok(Linearizable::new(reference, claim)?.observed.into());
         };
         let steps = reference.hir().refinements[at as usize].steps.iter();
-        Ok(steps.map(|step| Observed { class: step.class.clone().into(), before: false }).collect())
+        Ok(steps.map(|step| Observed::whole(step.class.clone().into())).collect())
     }
 
     /// Whether a search merges processes with the same future behaviour.

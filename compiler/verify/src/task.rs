@@ -7,6 +7,7 @@ use evc_base::Diagnostic;
 use evc_check::{Choice, Lies, Limit, Monitor, Network, Observer, Progress, SightId, System};
 use evc_claims::{Observed, Refused};
 use evc_deployment::{Deployment, MessageFilter};
+use evc_hir::Selection;
 use evc_interp::{Message, Program};
 use evc_lower::observe::Observation;
 use evc_net::remote::Remote;
@@ -57,6 +58,9 @@ pub(crate) struct Task<'a> {
     pub(crate) upgrade: Option<&'a Arc<Upgrade>>,
     /// The number of properties in the text; others are instances.
     properties: usize,
+    /// Whether searches also observe the fields that no claim reads. Their values can be arguments
+    /// of classes.
+    pub(crate) observes_whole_values: bool,
     /// What the searches with liars share.
     memory: Option<Memory>,
 }
@@ -88,6 +92,7 @@ impl<'a> Task<'a> {
             plain: deployment.program(system)?,
             memory: (!deployment.liars.is_empty()).then(Memory::default),
             properties: deployment.analysis.hir.properties.len(),
+            observes_whole_values: false,
             deployment,
             reference,
             bounds: engines.bounds.clone(),
@@ -114,13 +119,17 @@ impl<'a> Task<'a> {
 
     /// The specification with observations of some classes, or why they cannot be observed.
     pub(crate) fn lower(&self, observed: &[Observed]) -> Result<Lowered, Refused> {
+        let mut observed = observed.to_vec();
+        if self.observes_whole_values {
+            observed.iter_mut().for_each(|own| own.selection = Selection::Whole);
+        }
         let observations: Vec<_> = observed.iter().map(observation).collect();
         let analysis = &self.deployment.analysis;
         let shadow = self.upgrade.map(|_| Shadow::text(analysis));
         let system =
             evc_analysis::lower_observed(shadow.as_ref().unwrap_or(analysis), &observations);
         let system = system.map_err(|found| self.refusal(found))?;
-        Ok(Lowered { system, observed: observed.to_vec() })
+        Ok(Lowered { system, observed })
     }
 
     /// Why something cannot be lowered: the first diagnostic.
@@ -316,5 +325,5 @@ impl Observer<DifferentialProcess> for Unobserving {
 
 /// The observation of a class on which a claim depends.
 pub(crate) fn observation(observed: &Observed) -> Observation<'_> {
-    Observation { class: &observed.class, before: observed.before }
+    Observation { class: &observed.class, before: observed.before, selection: &observed.selection }
 }

@@ -159,25 +159,30 @@ impl<'r> Claims<'r> {
         format!("({quantifier} {name} : {ty}. {})", self.proposition(depth, &inner))
     }
 
-    /// A class at a new event, with its value as a new variable. The quantifiers are in any order,
-    /// and mostly of the same kind.
+    /// A class at a new event, with its number or its record as a new variable. The quantifiers are
+    /// in any order, and mostly of the same kind.
     fn observation(&mut self, depth: u32, known: &Known) -> String {
         self.events += 1;
         let event = self.name("e");
-        let number = self.name("n");
-        let class = self.class(known);
+        let value = self.name("n");
+        let is_record = self.rng.below(5) == 0;
+        let class = if is_record { "Both".to_owned() } else { self.class(known) };
+        let ty = if is_record { "Pair" } else { "Int" };
         let kind = self.word(&["forall", "exists"]);
         let other = if self.rng.below(6) == 0 { self.word(&["forall", "exists"]) } else { kind };
         let mut inner = known.clone();
         inner.events.push(event.clone());
-        inner.numbers.push(number.clone());
+        match is_record {
+            true => inner.numbers.extend([format!("{value}.one"), format!("{value}.other")]),
+            false => inner.numbers.push(value.clone()),
+        }
         let body = self.proposition(depth - 1, &inner);
         let quantifiers = match self.rng.below(3) {
-            0 => format!("{other} {number} : Int. {kind} {event} : Event."),
-            _ => format!("{kind} {event} : Event. {other} {number} : Int."),
+            0 => format!("{other} {value} : {ty}. {kind} {event} : Event."),
+            _ => format!("{kind} {event} : Event. {other} {value} : {ty}."),
         };
         let connective = if kind == "forall" { "=>" } else { "/\\" };
-        format!("({quantifiers} {class} observes {number} @ {event} {connective} {body})")
+        format!("({quantifiers} {class} observes {value} @ {event} {connective} {body})")
     }
 
     /// A proposition with a new name for a number.

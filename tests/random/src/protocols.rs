@@ -251,6 +251,10 @@ impl Writer<'_> {
             "class Either b = (\\slf. \\n. if (n > 0) = b then {n} else {}) o go'base ;;"
                 .to_owned(),
         );
+        lines.push("type Pair = {one : Int; other : Int}".to_owned());
+        lines.push(
+            "class Both = (\\slf. \\s. \\t. {{one := s; other := t}}) o (S, T) ;;".to_owned(),
+        );
         let mut parts: Vec<String> = Vec::new();
         for at in 0..MESSAGES.len() {
             let handler = self.handler(at);

@@ -1,7 +1,7 @@
 //! Translates values, equations and observations.
 
 use evc_hir::ty::{Con, View};
-use evc_hir::{Builtin, Expr, ExprKind, Hir, LocalId, ParamId};
+use evc_hir::{Builtin, Expr, ExprKind, Hir, LocalId, ParamId, Selection};
 use evc_reference::datum::{Datum, NoDatum};
 
 use super::{ARGUMENTS, Built, Scope, Translation, resolved};
@@ -91,7 +91,7 @@ impl Translation<'_> {
             return self.refuse(class.span, "it observes too many classes");
         }
         let class = self.formulas.reference.adopt(class.clone());
-        self.observed.push(Observed { class, before });
+        self.observed.push(Observed { class, before, selection: Selection::Nothing });
         Ok(self.observed.len() as u32 - 1)
     }
 

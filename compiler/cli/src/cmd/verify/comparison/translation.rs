@@ -63,8 +63,10 @@ pub fn compare(
 
 /// What some classes observe in the steps of each run.
 fn observe(session: &Deployment, observed: &[Observed], traces: &[Trace]) -> Vec<Vec<Seen>> {
-    let observations: Vec<_> =
-        observed.iter().map(|own| Observation { class: &own.class, before: own.before }).collect();
+    let observations: Vec<_> = observed
+        .iter()
+        .map(|own| Observation { class: &own.class, before: own.before, selection: &own.selection })
+        .collect();
     let system = evc_driver::lower_observed(&session.analysis, &observations);
     let program = session.program(&system.expect("its classes can be lowered")).expect("it fits");
     let schema = program.schema();

@@ -1,0 +1,26 @@
+//! Selections of the fields of a record.
+
+/// The parts of a value that a claim reads. A search observes only these, so that a change of any
+/// other field is no new observation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Selection {
+    /// No part. An observation has the unit in its place.
+    Nothing,
+    /// The whole value.
+    Whole,
+    /// Some parts of each field of a record.
+    Fields(Vec<Selection>),
+}
+
+impl Selection {
+    /// Adds the parts of another selection of the same type.
+    pub fn extend(&mut self, other: Self) {
+        match (self, other) {
+            (Self::Whole, _) | (_, Self::Nothing) => {}
+            (Self::Fields(own), Self::Fields(other)) => {
+                own.iter_mut().zip(other).for_each(|(own, other)| own.extend(other));
+            }
+            (own, other) => *own = other,
+        }
+    }
+}
