@@ -87,6 +87,7 @@ fn variables(state: &State<Machine>, name: &str) -> Vec<Vec<Value>> {
     let variables = variables.filter(|(own, _)| own == name);
     let parts = variables.map(|(_, value)| match value {
         Value::Tuple(parts) => parts.to_vec(),
+        Value::Record(record) => record.values().to_vec(),
         value => vec![value],
     });
     let parts: Vec<_> = parts.collect();

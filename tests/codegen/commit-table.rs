@@ -221,7 +221,7 @@ pub struct Params {
     pub r: i64,
     /// The processes of this update, one at each replica. (`commit.evml:21`)
     pub replicas: Bag<Loc>,
-    /// Who tells the processes of other updates which replicas this one occupies.
+    /// The location that tells the processes of other updates which replicas this one occupies.
     /// (`commit.evml:24`)
     pub others: Loc,
 }
@@ -233,6 +233,22 @@ evc_runtime::params! {
     others: "Loc",
 }
 
+/// The record `Progress`.
+#[allow(missing_docs, reason = "the fields are those of the specification")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Progress {
+    pub put_received: bool,
+    pub votes_received: i64,
+    pub vote_sent: bool,
+    pub commits_received: i64,
+    pub commit_sent: bool,
+    pub could_choose: bool,
+    pub has_chosen: bool,
+}
+evc_runtime::record!(
+    Progress { put_received, votes_received, vote_sent, commits_received, commit_sent,
+    could_choose, has_chosen }
+);
 /// The messages.
 #[allow(dead_code, reason = "a program may make some of them")]
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -269,21 +285,6 @@ evc_runtime::schema! {
     6 released ["released"] "Loc" => Released(a),
 }
 
-/// What a process has received, sent and decided. (`commit.evml:159`)
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Progress {
-    put_received: bool,
-    votes_received: i64,
-    vote_sent: bool,
-    commits_received: i64,
-    commit_sent: bool,
-    could_choose: bool,
-    has_chosen: bool,
-}
-evc_runtime::tuple!(
-    Progress { put_received, votes_received, vote_sent, commits_received, commit_sent,
-    could_choose, has_chosen }
-);
 /// A process of `commit` at a location.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Node { loc: Loc, params: Fixed<Params>, progress: Progress }
@@ -298,21 +299,10 @@ impl Node {
             has_chosen,
             ..
         } = self.progress;
-        if !has_finished(
-            &self.params,
-            (
-                self.progress.put_received,
-                self.progress.votes_received,
-                self.progress.vote_sent,
-                self.progress.commits_received,
-                self.progress.commit_sent,
-                self.progress.could_choose,
-                self.progress.has_chosen,
-            ),
-        )? {
+        if !has_finished(&self.params, self.progress)? {
             let chooses = could_choose && !vote_sent;
             let commits = chooses
-                && num::add(votes_received, 1, site(72, 30))?
+                && num::add(votes_received, 1, site(76, 30))?
                     >= votes_needed(&self.params)? && !commit_sent;
             let peers = {
                 let mut joined: Bag<Loc> = Bag::new();
@@ -323,8 +313,8 @@ impl Node {
                 }
                 joined
             };
-            for x2 in Vec::from([
-                Vec::from([
+            for x2 in Bag::from([
+                Bag::from([
                         if chooses {
                             peers
                                 .iter()
@@ -350,7 +340,7 @@ impl Node {
                 },
             ]) {
                 for part in x2 {
-                    fx.perform(part, site(80, 7))?;
+                    fx.perform(part, site(79, 7))?;
                 }
             }
             self.progress.put_received = true;
@@ -370,74 +360,57 @@ impl Node {
             has_chosen,
             ..
         } = self.progress;
-        if !has_finished(
-            &self.params,
-            (
-                self.progress.put_received,
-                self.progress.votes_received,
-                self.progress.vote_sent,
-                self.progress.commits_received,
-                self.progress.commit_sent,
-                self.progress.could_choose,
-                self.progress.has_chosen,
-            ),
-        )? {
-            let votes = num::add(votes_received, 1, site(105, 15))?;
-            let own_votes_needed = votes_needed(&self.params)?;
-            let enough = (if vote_sent {
-                num::add(votes, 1, site(106, 38))?
-            } else {
-                votes
-            }) >= own_votes_needed;
-            let joins = enough && !vote_sent;
-            let chooses = joins && could_choose;
-            let commits = enough && !commit_sent;
-            if votes < self.params.r {
-                let peers = {
-                    let mut joined: Bag<Loc> = Bag::new();
-                    for x in self.params.replicas.iter().copied() {
-                        if self.loc != x {
-                            joined.push(x);
-                        }
-                    }
-                    joined
-                };
-                for x2 in Bag::from([
-                    if chooses {
-                        Bag::from([(0i64, self.params.others, Msg::Occupied(self.loc))])
-                    } else {
-                        Bag::<(i64, Loc, Msg)>::new()
-                    },
-                    Bag::from([
-                            if joins {
-                                peers
-                                    .iter()
-                                    .copied()
-                                    .map(|to| (0, to, Msg::Vote))
-                                    .collect::<Bag<(i64, Loc, Msg)>>()
-                            } else {
-                                Bag::<(i64, Loc, Msg)>::new()
-                            },
-                            if commits {
-                                peers
-                                    .into_iter()
-                                    .map(|to2| (0, to2, Msg::Commit))
-                                    .collect::<Bag<(i64, Loc, Msg)>>()
-                            } else {
-                                Bag::<(i64, Loc, Msg)>::new()
-                            },
-                        ]).into_iter().flatten().collect::<Bag<(i64, Loc, Msg)>>(),
-                ]) {
-                    for part in x2 {
-                        fx.perform(part, site(121, 12))?;
+        let votes = num::add(votes_received, 1, site(100, 17))?;
+        let enough = (if vote_sent { num::add(votes, 1, site(101, 42))? } else { votes })
+            >= votes_needed(&self.params)?;
+        let joins = enough && !vote_sent;
+        let chooses = joins && could_choose;
+        let commits = enough && !commit_sent;
+        if !(has_finished(&self.params, self.progress)? || votes >= self.params.r) {
+            let peers = {
+                let mut joined: Bag<Loc> = Bag::new();
+                for x in self.params.replicas.iter().copied() {
+                    if self.loc != x {
+                        joined.push(x);
                     }
                 }
-                self.progress.votes_received = votes;
-                self.progress.vote_sent = vote_sent || joins;
-                self.progress.commit_sent = commit_sent || commits;
-                self.progress.could_choose = could_choose && !joins;
-                self.progress.has_chosen = has_chosen || chooses;
+                joined
+            };
+            for x2 in Vec::from([
+                if chooses {
+                    Bag::from([(0i64, self.params.others, Msg::Occupied(self.loc))])
+                } else {
+                    Bag::<(i64, Loc, Msg)>::new()
+                },
+                Vec::from([
+                        if joins {
+                            peers
+                                .iter()
+                                .copied()
+                                .map(|to| (0, to, Msg::Vote))
+                                .collect::<Bag<(i64, Loc, Msg)>>()
+                        } else {
+                            Bag::<(i64, Loc, Msg)>::new()
+                        },
+                        if commits {
+                            peers
+                                .into_iter()
+                                .map(|to2| (0, to2, Msg::Commit))
+                                .collect::<Bag<(i64, Loc, Msg)>>()
+                        } else {
+                            Bag::<(i64, Loc, Msg)>::new()
+                        },
+                    ]).into_iter().flatten().collect::<Bag<(i64, Loc, Msg)>>(),
+            ]) {
+                for part in x2 {
+                    fx.perform(part, site(110, 14))?;
+                }
             }
+            self.progress.votes_received = votes;
+            self.progress.vote_sent = vote_sent || joins;
+            self.progress.commit_sent = commit_sent || commits;
+            self.progress.could_choose = could_choose && !joins;
+            self.progress.has_chosen = has_chosen || chooses;
         }
         Ok(())
     }
@@ -451,22 +424,10 @@ impl Node {
             has_chosen,
             ..
         } = self.progress;
-        if !has_finished(
-            &self.params,
-            (
-                self.progress.put_received,
-                self.progress.votes_received,
-                self.progress.vote_sent,
-                self.progress.commits_received,
-                self.progress.commit_sent,
-                self.progress.could_choose,
-                self.progress.has_chosen,
-            ),
-        )? {
-            let commits = num::add(commits_received, 1, site(128, 17))?;
-            let own_faulty = faulty(&self.params)?;
-            let finishes = commits >= num::add(own_faulty, 1, site(56, 22))?;
-            let joins = finishes && !vote_sent;
+        let commits = num::add(commits_received, 1, site(114, 19))?;
+        let finishes = commits >= num::add(faulty(&self.params)?, 1, site(56, 22))?;
+        let joins = finishes && !vote_sent;
+        if !has_finished(&self.params, self.progress)? {
             let peers = {
                 let mut joined: Bag<Loc> = Bag::new();
                 for x in self.params.replicas.iter().copied() {
@@ -496,14 +457,18 @@ impl Node {
                             Bag::<(i64, Loc, Msg)>::new()
                         },
                     ]).into_iter().flatten().collect::<Bag<(i64, Loc, Msg)>>(),
-                if finishes && has_chosen {
-                    Bag::from([(0i64, self.params.others, Msg::Released(self.loc))])
+                if finishes {
+                    if has_chosen {
+                        Bag::from([(0i64, self.params.others, Msg::Released(self.loc))])
+                    } else {
+                        Bag::<(i64, Loc, Msg)>::new()
+                    }
                 } else {
                     Bag::<(i64, Loc, Msg)>::new()
                 },
             ]) {
                 for part in x2 {
-                    fx.perform(part, site(138, 7))?;
+                    fx.perform(part, site(121, 14))?;
                 }
             }
             self.progress.vote_sent = vote_sent || joins;
@@ -524,22 +489,11 @@ impl Node {
             has_chosen,
             ..
         } = self.progress;
-        if !has_finished(
-            &self.params,
-            (
-                self.progress.put_received,
-                self.progress.votes_received,
-                self.progress.vote_sent,
-                self.progress.commits_received,
-                self.progress.commit_sent,
-                self.progress.could_choose,
-                self.progress.has_chosen,
-            ),
-        )? {
+        if !has_finished(&self.params, self.progress)? {
             let could_choose2 = if vote_sent { could_choose } else { true };
             let chooses = put_received && could_choose2 && !vote_sent;
             let commits = chooses
-                && num::add(votes_received, 1, site(72, 30))?
+                && num::add(votes_received, 1, site(76, 30))?
                     >= votes_needed(&self.params)? && !commit_sent;
             let peers = {
                 let mut joined: Bag<Loc> = Bag::new();
@@ -550,8 +504,8 @@ impl Node {
                 }
                 joined
             };
-            for x2 in Vec::from([
-                Vec::from([
+            for x2 in Bag::from([
+                Bag::from([
                         if chooses {
                             peers
                                 .iter()
@@ -577,7 +531,7 @@ impl Node {
                 },
             ]) {
                 for part in x2 {
-                    fx.perform(part, site(80, 7))?;
+                    fx.perform(part, site(79, 7))?;
                 }
             }
             self.progress.vote_sent = vote_sent || chooses;
@@ -598,22 +552,11 @@ impl Node {
             has_chosen,
             ..
         } = self.progress;
-        if !has_finished(
-            &self.params,
-            (
-                self.progress.put_received,
-                self.progress.votes_received,
-                self.progress.vote_sent,
-                self.progress.commits_received,
-                self.progress.commit_sent,
-                self.progress.could_choose,
-                self.progress.has_chosen,
-            ),
-        )? {
+        if !has_finished(&self.params, self.progress)? {
             let could_choose2 = if vote_sent { could_choose } else { false };
             let chooses = put_received && could_choose2 && !vote_sent;
             let commits = chooses
-                && num::add(votes_received, 1, site(72, 30))?
+                && num::add(votes_received, 1, site(76, 30))?
                     >= votes_needed(&self.params)? && !commit_sent;
             let peers = {
                 let mut joined: Bag<Loc> = Bag::new();
@@ -624,8 +567,8 @@ impl Node {
                 }
                 joined
             };
-            for x2 in Vec::from([
-                Vec::from([
+            for x2 in Bag::from([
+                Bag::from([
                         if chooses {
                             peers
                                 .iter()
@@ -651,7 +594,7 @@ impl Node {
                 },
             ]) {
                 for part in x2 {
-                    fx.perform(part, site(80, 7))?;
+                    fx.perform(part, site(79, 7))?;
                 }
             }
             self.progress.vote_sent = vote_sent || chooses;
@@ -680,14 +623,16 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-                0xe1760a5d1b941d2083f750c3fe1c3232,
-                &["Progress : Bool * Int * Bool * Int * Bool * Bool * Bool"],
+                0x7cab22833c2ead62ed02eb62eafa5f13,
+                &[
+                    "Progress : {put_received : Bool; votes_received : Int; vote_sent : Bool; commits_received : Int; commit_sent : Bool; could_choose : Bool; has_chosen : Bool}",
+                ],
             )
             .described(
                 &[
-                    "version 567152f4c517651dda157e8346af8e22",
+                    "version 67598fc7bb7f891596f14b358a2dcdfd",
                     "machine commit",
-                    "  state Progress : Bool * Int * Bool * Int * Bool * Bool * Bool = (false, 0, false, 0, false, true, false)",
+                    "  state Progress : {put_received : Bool; votes_received : Int; vote_sent : Bool; commits_received : Int; commit_sent : Bool; could_choose : Bool; has_chosen : Bool} = {put_received := false; votes_received := 0; vote_sent := false; commits_received := 0; commit_sent := false; could_choose := true; has_chosen := false}",
                 ],
                 &[],
             )
@@ -734,12 +679,9 @@ pub fn at(params: &Fixed<Params>, loc: Loc) -> Result<Option<Node>, Fault> {
     Ok(Some(node))
 }
 
-/// The function `has_finished`. (`commit.evml:143`)
-fn has_finished(
-    params: &Fixed<Params>,
-    (_, _, _, commits_received, _, _, _): (bool, i64, bool, i64, bool, bool, bool),
-) -> Result<bool, Fault> {
-    Ok(commits_received >= num::add(faulty(params)?, 1, site(56, 22))?)
+/// The function `has_finished`. (`commit.evml:82`)
+fn has_finished(params: &Fixed<Params>, s: Progress) -> Result<bool, Fault> {
+    Ok(s.commits_received >= num::add(faulty(params)?, 1, site(56, 22))?)
 }
 
 /// How many replicas may be faulty. (`commit.evml:50`)

@@ -21,7 +21,7 @@ pub struct Params {
     pub nodes: Bag<Loc>,
     /// The identifier of a process; no two processes have the same. (`leader-ring.evml:13`)
     pub uid: Function<Loc, i64>,
-    /// Who is told the result. (`leader-ring.evml:16`)
+    /// The location that learns the result. (`leader-ring.evml:16`)
     pub client: Loc,
 }
 
@@ -31,6 +31,12 @@ evc_runtime::params! {
     uid: "Loc -> Int",
     client: "Loc",
 }
+
+/// The record `Ring`.
+#[allow(missing_docs, reason = "the fields are those of the specification")]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Ring { pub epoch: i64, pub succ: Loc, pub voted: bool, pub elected: bool }
+evc_runtime::record!(Ring { epoch, succ, voted, elected });
 
 /// The messages.
 #[allow(dead_code, reason = "a program may make some of them")]
@@ -57,20 +63,14 @@ evc_runtime::schema! {
     3 leader ["leader"] "Int * Loc" => Leader(a, b),
 }
 
-/// The epoch, the successor, whether this process has voted in the epoch, and whether it has
-/// declared itself the leader. (`leader-ring.evml:50`)
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct Ring { epoch: i64, succ: Loc, voted: bool, elected: bool }
-evc_runtime::tuple!(Ring { epoch, succ, voted, elected });
-
 /// A process of `leader_ring` at a location.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Node { loc: Loc, params: Fixed<Params>, own_uid: Constant<i64>, ring: Ring }
 impl Node {
-    fn config(&mut self, new_epoch: i64, new_succ: Loc, _: &mut Effects<Msg>) -> Result<(), Fault> {
-        let Ring { epoch, .. } = self.ring;
-        if new_epoch > epoch {
-            self.ring = Ring { epoch: new_epoch, succ: new_succ, voted: false, elected: false };
+    fn config(&mut self, epoch: i64, succ: Loc, _: &mut Effects<Msg>) -> Result<(), Fault> {
+        let Ring { epoch: epoch2, .. } = self.ring;
+        if epoch > epoch2 {
+            self.ring = Ring { epoch, succ, voted: false, elected: false };
         }
         Ok(())
     }
@@ -78,18 +78,18 @@ impl Node {
     fn choose(&mut self, fx: &mut Effects<Msg>) -> Result<(), Fault> {
         let Ring { epoch, succ, voted, .. } = self.ring;
         if epoch > 0 && !voted {
-            fx.send(succ, Msg::Propose(epoch, self.own_uid.get(site(59, 52))?));
+            fx.send(succ, Msg::Propose(epoch, self.own_uid.get(site(57, 54))?));
         }
         self.ring.voted = voted || epoch > 0;
         Ok(())
     }
 
-    fn propose(&mut self, vote_epoch: i64, vote: i64, fx: &mut Effects<Msg>) -> Result<(), Fault> {
-        let Ring { epoch, succ, voted, elected } = self.ring;
-        if vote_epoch == epoch {
-            let uid_self = self.own_uid.get(site(44, 68))?;
+    fn propose(&mut self, epoch: i64, vote: i64, fx: &mut Effects<Msg>) -> Result<(), Fault> {
+        let Ring { epoch: epoch2, succ, voted, elected } = self.ring;
+        if epoch == epoch2 {
+            let uid_self = self.own_uid.get(site(46, 81))?;
             if !voted {
-                fx.send(succ, Msg::Propose(epoch, uid_self));
+                fx.send(succ, Msg::Propose(epoch2, uid_self));
             }
             if vote > uid_self {
                 fx.send(succ, Msg::Propose(epoch, vote));
@@ -119,14 +119,14 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-                0xca2c3ffff2d5c04f82d2a7861d4d9836,
-                &["Ring : Int * Loc * Bool * Bool"],
+                0xe29605eaf009d6f3c5c063f111db084e,
+                &["Ring : {epoch : Int; succ : Loc; voted : Bool; elected : Bool}"],
             )
             .described(
                 &[
-                    "version a55a5e10537562f240a6b19e36433f9e",
+                    "version e84cc16577cbbb11aae7765379b83af3",
                     "machine leader_ring",
-                    "  state Ring : Int * Loc * Bool * Bool",
+                    "  state Ring : {epoch : Int; succ : Loc; voted : Bool; elected : Bool}",
                 ],
                 &[],
             )

@@ -107,11 +107,7 @@ fn one_liar_too_many_makes_acceptors_disagree() {
     assert!(ended.out.contains("shortest schedule, 5 events"), "{}", ended.out);
     // Both were told by the liars that these had relayed its value.
     for value in [1, 2] {
-        assert!(
-            ended.out.contains(&format!("believed (a1, 0, {value}) to a3, a4")),
-            "{}",
-            ended.out
-        );
+        assert!(ended.out.contains(&format!("misled (a1, 0, {value}) to a3, a4")), "{}", ended.out);
     }
     let ended = run(&arguments);
     let verdict = lines(&ended.out, &["refines"]);

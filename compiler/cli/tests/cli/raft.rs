@@ -83,7 +83,8 @@ impl Mistake {
         let mut text = changes.fold(text, |text, change| replaced(&text, *change));
         text.push_str("[verify.only]\n");
         if !self.voters.is_empty() {
-            text += &format!("'raft vote' = '\\(term, server). {}'\n", listed(self.voters));
+            let voters = listed(self.voters);
+            text += &format!("'raft vote' = '\\{{term; voter := server}}. {voters}'\n");
         }
         for (name, function) in self.only {
             text += &format!("'raft {name}' = '{function}'\n");
@@ -114,8 +115,8 @@ impl Mistake {
 #[test]
 fn a_candidate_counts_a_vote_of_an_earlier_term() {
     let mistake = Mistake {
-        right: "by (in_term on_vote)",
-        wrong: r"by (\slf. \(_, voter). on_vote slf voter)",
+        right: "in_term m.term (on_vote slf m.voter) s",
+        wrong: "on_vote slf m.voter s",
         candidates: &["s1", "s1 s3"],
         ..Mistake::default()
     };
@@ -126,8 +127,8 @@ fn a_candidate_counts_a_vote_of_an_earlier_term() {
 #[test]
 fn a_follower_forgets_its_vote_when_entries_do_not_fit() {
     let mistake = Mistake {
-        right: "role), answer false",
-        wrong: "Follower (inr ())), answer false",
+        right: "(s, answer false",
+        wrong: "({s with role := Follower none}, answer false",
         candidates: &["s1", "s2", "s1 s3"],
         voters: &["s3", "s1", "s2"],
         ..Mistake::default()
@@ -139,8 +140,8 @@ fn a_follower_forgets_its_vote_when_entries_do_not_fit() {
 #[test]
 fn a_voter_compares_only_the_lengths_of_logs() {
     let mistake = Mistake {
-        right: "its_term > last_term or its_term = last_term & its_last >= last",
-        wrong: "its_last >= last",
+        right: "m.last_term > last_term or m.last_term = last_term & m.last_index >= last",
+        wrong: "m.last_index >= last",
         candidates: &["s1", "s3", "s1"],
         ..Mistake::default()
     };
@@ -151,11 +152,11 @@ fn a_voter_compares_only_the_lengths_of_logs() {
 #[test]
 fn a_leader_commits_an_entry_of_an_earlier_term_by_counting() {
     let mistake = Mistake {
-        right: "term_at index log = term & is_majority",
+        right: "term_at index s.log = s.term & is_majority",
         wrong: "is_majority",
         candidates: &["s1", "s3", "s1", "s3"],
         voters: &["s2"; 4],
-        only: &[("append", r"\(term, _). term = 3"), ("appended", r"\(_, peer, _). peer = s2")],
+        only: &[("append", r"\m. m.term = 3"), ("appended", r"\m. m.peer = s2")],
         ..Mistake::default()
     };
     mistake.violates("leader_completeness");
@@ -165,11 +166,11 @@ fn a_leader_commits_an_entry_of_an_earlier_term_by_counting() {
 #[test]
 fn a_follower_commits_beyond_the_entries_that_it_was_sent() {
     let mistake = Mistake {
-        right: "commit (min committed upto)",
-        wrong: "commit (min committed (last_index (list_accum merge log entries)))",
+        right: "commit (imin m.leader_commit upto)",
+        wrong: "commit (imin m.leader_commit (last_index (list_accum merge s.log m.entries)))",
         candidates: &["s1", "s2", "s3"],
         voters: &["s2", "s3", "s2"],
-        only: &[("appended", r"\(term, peer, _). term = 2 & peer = s3 or term = 3")],
+        only: &[("appended", r"\m. m.term = 2 & m.peer = s3 or m.term = 3")],
         messages: &[REQUEST],
         ..Mistake::default()
     };
@@ -180,7 +181,7 @@ fn a_follower_commits_beyond_the_entries_that_it_was_sent() {
 #[test]
 fn a_follower_deletes_entries_without_a_conflict() {
     let mistake = Mistake {
-        right: " or term_at index log = fst entry",
+        right: " or term_at index log = entry.term",
         wrong: "",
         candidates: &["s1", "s2"],
         messages: &[REQUEST],
@@ -193,8 +194,8 @@ fn a_follower_deletes_entries_without_a_conflict() {
 #[test]
 fn a_follower_keeps_the_entries_after_a_conflict() {
     let mistake = Mistake {
-        right: "without (between index (last_index log)) entries",
-        wrong: "entries",
+        right: "without (between index (last_index log)) log",
+        wrong: "log.entries",
         candidates: &["s1", "s2"],
         messages: &[REQUEST],
         ..Mistake::default()
@@ -206,13 +207,13 @@ fn a_follower_keeps_the_entries_after_a_conflict() {
 #[test]
 fn a_snapshot_deletes_the_entries_after_it() {
     let mistake = Mistake {
-        right: "commit_index machine or term_at index log = its_term",
-        wrong: "commit_index machine",
+        right: "s.machine.index or term_at index s.log = snapshot.term",
+        wrong: "s.machine.index",
         candidates: &["s1", "s3"],
         voters: &["s2"; 2],
         only: &[
-            ("append", r"\(term, _, _, _, _, committed). term = 1 & committed = 0"),
-            ("install", r"\(term, _, index, _). term = 1 & index = 1"),
+            ("append", r"\m. m.term = 1 & m.leader_commit = 0"),
+            ("install", r"\m. m.term = 1 & m.snapshot.index = 1"),
         ],
         messages: &[REQUEST, TICK],
         settings: &[SNAPSHOTS, ("batch = \"1\"", "batch = \"2\"")],
@@ -224,8 +225,8 @@ fn a_snapshot_deletes_the_entries_after_it() {
 #[test]
 fn a_snapshot_has_an_earlier_index_than_its_value() {
     let mistake = Mistake {
-        right: "(term, slf, machine)",
-        wrong: "(term, slf, first_index log - 1, snd machine)",
+        right: "snapshot := s.machine",
+        wrong: "snapshot := {s.machine with index := s.log.discarded}",
         candidates: &["s1"],
         messages: &[REQUEST, TICK],
         settings: &[SNAPSHOTS],
@@ -238,7 +239,7 @@ fn a_snapshot_has_an_earlier_index_than_its_value() {
 #[test]
 fn a_leader_changes_the_members_before_the_last_change_is_committed() {
     let mistake = Mistake {
-        right: " & committed_members = members",
+        right: " & s.machine.members = members",
         wrong: "",
         candidates: &["s1", "s2"],
         messages: &[["s1", "leave", "s2"], ["s1", "leave", "s3"]],
@@ -252,11 +253,11 @@ fn a_leader_changes_the_members_before_the_last_change_is_committed() {
 #[test]
 fn a_leader_changes_the_members_before_it_has_committed_in_its_term() {
     let mistake = Mistake {
-        right: "committed_term = term & ",
+        right: "s.machine.term = s.term & ",
         wrong: "",
         candidates: &["s1", "s2", "s1"],
         voters: &["s2 s4", "s3 s4", "s4"],
-        only: &[("append", r"\(term, _). term = 2"), ("appended", r"\(_, peer, _). peer = s3")],
+        only: &[("append", r"\m. m.term = 2"), ("appended", r"\m. m.peer = s3")],
         messages: &[["s1", "leave", "s3"], ["s2", "leave", "s1"]],
         settings: &[
             ("[locations]", "[locations]\ns4 = \"127.0.0.1:7704\""),

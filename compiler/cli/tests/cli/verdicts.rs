@@ -117,11 +117,12 @@ fn what_cannot_be_checked_is_refused_before_the_run() {
     expect![[r#"
         error: cannot check this: there is no proposition or property `one_leadr`
           help: did you mean `one_leader`?
-        error: cannot check this: `Ring` is not a proposition: its type is `(Int * Loc * Bool * Bool) Class`
+        error: cannot check this: `Ring` is not a proposition: its type is `Ring Class`
           help: name a property, or a definition of type `Prop`
         error: cannot check this: there is no proposition or property `nonsense`
           help: name a property, or a definition of type `Prop`
-    "#]].assert_eq(&["one_leadr", "Ring", "nonsense"].map(refused).concat());
+    "#]]
+    .assert_eq(&["one_leadr", "Ring", "nonsense"].map(refused).concat());
 }
 
 /// Every process that receives a vote declares itself the leader.
