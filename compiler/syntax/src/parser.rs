@@ -54,12 +54,13 @@ pub fn parse_including(included: &Fields, file: FileId, text: &str) -> (Program,
 /// Parses a single expression, such as a value in a configuration. Spans are shifted by `offset`,
 /// the place of the text in `file`.
 pub fn parse_expr(file: FileId, text: &str, offset: u32) -> (Expr, Vec<Diagnostic>) {
-    parse_expr_within(nesting::HEIGHT_MAX, file, text, offset)
+    parse_expr_within(&Fields::default(), nesting::HEIGHT_MAX, file, text, offset)
 }
 
-/// Like [`parse_expr`], with another limit on the height of the tree. Callers that allow higher
-/// trees need a larger stack.
+/// Like [`parse_expr`], with the fields of a specification and another limit on the height of the
+/// tree. Callers that allow higher trees need a larger stack.
 pub fn parse_expr_within(
+    fields: &Fields,
     height_max: usize,
     file: FileId,
     text: &str,
@@ -79,7 +80,7 @@ pub fn parse_expr_within(
         sort(&mut diagnostics);
         (expr, diagnostics)
     };
-    settle(text, &Names::default(), parse, |expr, names| names.add(parts::Part::Expr(expr)))
+    settle(text, &Names::outside(fields), parse, |expr, names| names.add(parts::Part::Expr(expr)))
 }
 
 /// Parses a single type. Spans are shifted by `offset`. An invalid text gives the type `Top` and a
@@ -111,7 +112,7 @@ impl Program {
     }
 }
 
-/// What a text is to be parsed as.
+/// The start symbol for a text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
     /// Declarations.
@@ -170,7 +171,7 @@ impl<'s> Session<'s> {
         }
         reading.reserve_becomes(&mut tokens);
         let field_dots = reading.field_dots(text, &tokens);
-        nesting::limit(height_max, (file, offset), &mut tokens, &mut diagnostics);
+        nesting::limit(height_max, file, offset, &mut tokens, &mut diagnostics);
         builder.settled = diagnostics.len();
         builder.diagnostics = diagnostics;
         Ok(Self { text, tokens, field_dots, builder, main_passed: false, failed_at: usize::MAX })
@@ -224,7 +225,7 @@ impl<'s> Session<'s> {
         }
     }
 
-    /// What to parse next: any declaration, or only those allowed after `main`.
+    /// The next start symbol: any declaration, or only those allowed after `main`.
     fn start(&self) -> Token<'s> {
         if self.builder.has_main && !self.main_passed {
             Token::StartProperties
@@ -417,7 +418,8 @@ impl<'s> Session<'s> {
 
     /// Parses one declaration again, on its own. A failure has no effect.
     fn retry(&mut self, range: Range<usize>, terminate: bool) -> bool {
-        let (parts, has_main) = (self.builder.parts.len(), self.builder.has_main);
+        let parts = self.builder.parts.len();
+        let has_main = self.builder.has_main;
         let settled = self.builder.settled;
         let earlier = self.builder.diagnostics.split_off(settled);
         if self.read(self.start(), range, terminate).is_ok() {

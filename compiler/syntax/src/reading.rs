@@ -36,6 +36,12 @@ impl Fields {
     }
 }
 
+impl FromIterator<SmolStr> for Fields {
+    fn from_iter<I: IntoIterator<Item = SmolStr>>(names: I) -> Self {
+        Self(names.into_iter().collect())
+    }
+}
+
 /// The names in a text.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Names {
@@ -45,6 +51,8 @@ pub(crate) struct Names {
     bound: BTreeSet<SmolStr>,
     /// The names that were read as fields after a dot.
     accessed: BTreeSet<SmolStr>,
+    /// Whether the text may use values that it does not bind, such as locations.
+    has_free_names: bool,
 }
 
 impl Names {
@@ -54,6 +62,11 @@ impl Names {
         items.iter().for_each(|item| names.add(Part::Item(item)));
         names.accessed.clear();
         names
+    }
+
+    /// The names that are known before an expression outside a specification.
+    pub(crate) fn outside(fields: &Fields) -> Self {
+        Self { has_free_names: true, ..Self::before(&[], fields) }
     }
 
     /// Adds the names in a part of a tree.
@@ -83,7 +96,8 @@ impl Names {
     /// Whether a name directly after a dot is that of a field. In a text with records, a name that
     /// is not bound either is a misspelt field.
     fn is_field(&self, name: &str) -> bool {
-        let is_value = self.bound.contains(name)
+        let is_value = self.has_free_names
+            || self.bound.contains(name)
             || PREDEFINED.contains(&name)
             || name.contains('\'')
             || name.strip_prefix("get_").is_some_and(|name| self.bound.contains(name));

@@ -66,6 +66,24 @@ fn the_bound_that_evc_names_ends_the_search() {
     sketch.ends(0, "verify --plain --copies 1");
 }
 
+/// `a.b.[]` is still a list of locations, although the specification has records.
+#[test]
+fn a_configuration_can_read_the_fields_of_records() {
+    let specification = r"parameter route : Loc List
+input go : Int
+internal ball : {hops : {count : Int}; sender : Loc}
+let pass slf count =
+  {ball'send to {hops := {count := count}; sender := slf} | to in route, to <> slf} ;;
+main ((pass o go'base) || ((\slf. \m. pass slf (m.hops.count + 1)) o ball'base)) @ {a; b}
+";
+    let only = r"'s ball' = '\m. m.hops.count <= 3'";
+    let configuration =
+        format!("route = 'a.b.[]'\n{}[verify.only]\n{only}\n", first("a", "go", "0"));
+    let sketch = Sketch::new("endless-fields", specification, &configuration);
+    let searched = sketch.ends(3, "verify --plain");
+    assert!(searched.starts_with("s: 6 states"), "{searched}");
+}
+
 #[cfg(unix)]
 #[test]
 fn a_large_search_says_so_at_once_and_each_signal_ends_it_alike() {

@@ -226,7 +226,8 @@ impl Checker {
             if given.contains(&id) {
                 continue;
             }
-            let (name, ty) = (self.hir()[id].name.clone(), self.hir()[id].ty);
+            let name = self.hir()[id].name.clone();
+            let ty = self.hir()[id].ty;
             let implementation = match self.hir().types.view(ty) {
                 View::Con(Con::SetSig, _) => Some("ordered-set"),
                 View::Con(Con::MapSig, _) => Some("ordered-map"),
@@ -335,7 +336,9 @@ impl Checker {
         }
         let before = self.found.len();
         let height_max = stack::limit(HEIGHT_MAX.0, HEIGHT_MAX.1) as usize;
-        let (expr, found) = evc_syntax::parse_expr_within(height_max, file, forms.read.as_str(), 0);
+        let fields = self.hir().types.field_names().cloned().collect();
+        let (expr, found) =
+            evc_syntax::parse_expr_within(&fields, height_max, file, forms.read.as_str(), 0);
         let is_read = self.report(&forms.read, found, &forms.locations);
         let mut locations: Vec<SmolStr> =
             self.configuration.places.names().map(SmolStr::new).collect();

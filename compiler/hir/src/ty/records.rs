@@ -45,6 +45,14 @@ impl Types {
         }
     }
 
+    /// The fields of all record types, possibly with repetitions.
+    pub fn field_names(&self) -> impl Iterator<Item = &SmolStr> {
+        self.cons.iter().flat_map(|known| match &known.con {
+            Con::Record(fields) => &fields[..],
+            _ => &[],
+        })
+    }
+
     /// Gives a record type a name.
     pub fn name_record(&mut self, record: NamedRecord) {
         self.named_records.push(record);
