@@ -36,7 +36,7 @@ impl Infer {
             ast::ExprKind::Negate(operand) => self.negate(span, operand),
             ast::ExprKind::Apply(function, argument) => self.application(span, function, argument),
             ast::ExprKind::Infix(left, op, right) => self.infix(span, left, op, right),
-            ast::ExprKind::Row(first, rest) => self.row(span, (first, rest), None),
+            ast::ExprKind::Row(first, rest) => self.row(span, first, rest, None),
             ast::ExprKind::Connective(Connective::Implies, left, _)
                 if self.is_arrow_function(left) =>
             {
@@ -173,7 +173,7 @@ impl Infer {
 
     fn collection(&mut self, span: Span, elements: &[ast::Expr], con: Con) -> Expr {
         let element = self.fresh();
-        self.elements(span, elements, (con, element), &None)
+        self.elements(span, elements, con, element, &None)
     }
 
     /// A list or bag of elements of a type.
@@ -181,7 +181,8 @@ impl Infer {
         &mut self,
         span: Span,
         elements: &[ast::Expr],
-        (con, element): (Con, TyId),
+        con: Con,
+        element: TyId,
         reason: &Reason,
     ) -> Expr {
         let mut reason = reason.clone();
@@ -347,7 +348,8 @@ impl Infer {
             self.scope.get(part).is_some() || part.starts_with(|c: char| c.is_ascii_digit())
         };
         let difference = name.match_indices('-').find_map(|(at, _)| {
-            let (left, right) = (name.get(..at)?, name.get(at + 1..)?);
+            let left = name.get(..at)?;
+            let right = name.get(at + 1..)?;
             (known(left) && known(right)).then_some((left, right))
         });
         match difference {
@@ -355,7 +357,12 @@ impl Infer {
             None => {
                 let form = evc_base::similar(name, CLASS_FORMS.iter().copied());
                 let similar = self.spelling.similar(name, self.scope.names());
-                problems::unknown_name(span, name, form.or(similar.as_deref()))
+                let prefix = name.split_once('\'').map(|(prefix, _)| prefix);
+                let message = prefix.filter(|prefix| self.unit.message(prefix).is_some());
+                match (form.or(similar.as_deref()), message) {
+                    (None, Some(message)) => problems::unknown_component(span, name, message),
+                    (similar, _) => problems::unknown_name(span, name, similar),
+                }
             }
         }
     }
@@ -388,7 +395,8 @@ impl Infer {
         let (from, to) = match self.hir.types.view(function.ty) {
             View::Con(Con::Arrow, [from, to]) => (*from, *to),
             View::Var => {
-                let (from, to) = (self.fresh(), self.fresh());
+                let from = self.fresh();
+                let to = self.fresh();
                 let arrow = self.hir.types.arrow(from, to);
                 self.unify(function.span, function.ty, arrow, &None);
                 (from, to)
@@ -396,7 +404,8 @@ impl Infer {
             View::Generic(_) | View::Con(..) => {
                 if !self.ungrouped {
                     let found = self.hir.types.show(function.ty);
-                    let (place, given) = (function.span, argument.span);
+                    let place = function.span;
+                    let given = argument.span;
                     let report = match self.hir.types.view(function.ty) {
                         View::Con(Con::Class, _) => problems::class_applied(place, &found, given),
                         View::Con(Con::Deq, _) => {
@@ -424,8 +433,9 @@ impl Infer {
             let kind = ExprKind::Apply(function.into(), argument.into());
             return self.boolean(before, Expr { kind, ty: to, span });
         }
-        self.explain_argument(before, &function, (written, &argument));
-        if self.is_misfit(before, &argument, to) {
+        let is_misfit = self.is_misfit(before, &argument, to);
+        self.explain_argument(before, &function, written, &argument);
+        if is_misfit {
             // The resulting types of the other arguments are meaningless.
             return self.error(span);
         }
@@ -436,7 +446,7 @@ impl Infer {
         if self.class_operator_of(op).is_some() {
             let element = self.fresh();
             let class = self.hir.types.con(Con::Class, vec![element]);
-            return self.class_operator(span, left, op, right, (class, &None));
+            return self.class_operator(span, left, op, right, class, &None);
         }
         let function = self.name(op.span, &op.text);
         let Some((first, second)) = self.operands(function.ty) else {
@@ -578,7 +588,7 @@ impl Infer {
         reason: &Reason,
     ) -> Expr {
         if kind == LetKind::LetRec {
-            return self.local_recursion(span, binding, body, (expected, reason));
+            return self.local_recursion(span, binding, body, expected, reason);
         }
         self.enter_binding(binding);
         let value = self.function(&binding.args, binding, kind);

@@ -64,7 +64,8 @@ impl Infer {
         &mut self,
         before: usize,
         function: &Expr,
-        (written, argument): (&ast::Expr, &Expr),
+        written: &ast::Expr,
+        argument: &Expr,
     ) {
         let help = match (&written.kind, self.hir.types.view(argument.ty)) {
             (ast::ExprKind::Bag(elements), _) if elements.len() == 1 => None,
@@ -73,6 +74,11 @@ impl Infer {
             {
                 self.broadcast(function)
                     .map(|name| format!("write `{name}`, {}", problems::SENT_TO_SEVERAL))
+            }
+            (_, View::Con(Con::Int | Con::Nat, _))
+                if let ExprKind::Component(id, Component::Send) = function.kind =>
+            {
+                Some(problems::number_as_destination(&self.hir[id].name))
             }
             (ast::ExprKind::Tuple(parts), _) if self.takes_at_least(function.ty, parts.len()) => {
                 Some(problems::ARGUMENTS_IN_TUPLE.to_owned())
@@ -102,7 +108,8 @@ impl Infer {
 
     /// Whether a function takes this number of arguments, the first of which is not a tuple.
     fn takes_at_least(&self, function: TyId, count: usize) -> bool {
-        let (mut ty, mut taken) = (function, 0);
+        let mut ty = function;
+        let mut taken = 0;
         while let View::Con(Con::Arrow, [from, to]) = self.hir.types.view(ty) {
             if taken == 0 && matches!(self.hir.types.view(*from), View::Con(Con::Product, _)) {
                 return false;
@@ -117,7 +124,8 @@ impl Infer {
         &mut self,
         before: usize,
         written: &ast::Expr,
-        (expected, found): (TyId, TyId),
+        expected: TyId,
+        found: TyId,
     ) {
         let (ast::ExprKind::Bag(elements) | ast::ExprKind::List(elements)) = &written.kind else {
             return;

@@ -24,7 +24,7 @@ pub(super) struct Waiting {
     pub(super) result: TyId,
 }
 
-/// What a use needs of its subject.
+/// The demand of a use on its subject.
 #[derive(Debug)]
 pub(super) enum Need {
     /// A field. That of a signed record is the field of its content.
@@ -188,6 +188,10 @@ impl Infer {
             }
             (View::Con(Con::Sum, _), _) => {
                 "take it apart first: `case … of inl r => … of inr _ => …`"
+            }
+            (View::Con(Con::Bag, _), _) => {
+                "write a record with its first field in full, as in `{a := a; b}`; for a bag, write \
+                 the function before the value, as in `bag-size xs`"
             }
             (View::Con(Con::Class, _), _) => "a class has its values in a composition: `f o X`",
             (View::Con(Con::Arrow, _), _) => "put the application in parentheses: `(f x).field`",

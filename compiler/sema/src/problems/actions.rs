@@ -28,7 +28,7 @@ pub fn enables_no_action(span: Span, message: &Message, declared: Span) -> Diagn
 /// A sending or authenticating component of an action, or a message with its header.
 pub fn action_is_never_sent(span: Span, used: &str, message: &Message) -> Diagnostic {
     let name = &message.name;
-    let title = format!("`{used}` does not exist: nobody sends an action");
+    let title = format!("`{used}` does not exist: an action cannot be sent");
     Diagnostic::error(codes::ACTION_IS_NEVER_SENT, span, title)
         .here("cannot be sent")
         .label(message.span, format!("`{name}` is an action"))

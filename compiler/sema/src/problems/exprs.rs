@@ -8,9 +8,9 @@ use crate::mismatch::Mismatch;
 /// How many arguments a function takes and how many it is given.
 #[derive(Clone, Copy, Debug)]
 pub struct Arity {
-    /// What it takes.
+    /// The number of arguments that it takes.
     pub takes: usize,
-    /// What it is given.
+    /// The number of arguments that it is given.
     pub given: usize,
 }
 
@@ -84,7 +84,8 @@ pub fn wrong_parameter(
 
 /// `A || f o X`, which composes all of `A || f`; `function` is the place of `f`.
 pub fn operator_in_composition(
-    (span, function): (Span, Span),
+    span: Span,
+    function: Span,
     op: &str,
     composition: Span,
 ) -> Diagnostic {
@@ -163,8 +164,10 @@ pub fn negation_of_operand(span: Span, op: Span) -> Diagnostic {
 
 /// A `case` that does not cover every value: one that is missing, and the arm to add for it.
 pub fn not_exhaustive(
-    (case, value): (Span, Span),
-    (missing, arm): (&str, &str),
+    case: Span,
+    value: Span,
+    missing: &str,
+    arm: &str,
     nested: Option<Span>,
 ) -> Diagnostic {
     let (title, here) = if missing == "_" {
@@ -223,7 +226,7 @@ pub fn too_many_combinations(value: Span) -> Diagnostic {
         .help("add the arm `of _ => …` at the end")
 }
 
-/// What else the name of a catch-all variable refers to.
+/// The other meaning of the name of a catch-all variable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Meant {
     /// A constructor.
@@ -388,7 +391,7 @@ pub fn unknown_message(
     let help = match (similar, names) {
         (Some(similar), _) => format!("did you mean `{similar}`?"),
         (None, []) => "declare one, as in `input m : Int`".to_owned(),
-        (None, names) => evc_base::alternatives(name, ("message", "messages"), names),
+        (None, names) => evc_base::alternatives(name, "message", "messages", names),
     };
     Diagnostic::error(codes::UNKNOWN_MESSAGE, span, format!("there is no message `{name}`"))
         .here("not declared")

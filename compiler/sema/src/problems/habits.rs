@@ -52,3 +52,8 @@ pub fn one_too_wrapped(is_bag: bool) -> String {
     let signs = if is_bag { "braces" } else { "brackets" };
     format!("one value is written without {signs} around it")
 }
+
+/// The suggestion for a number in the place of the destination of a send.
+pub fn number_as_destination(message: &str) -> String {
+    format!("write `{message}'send l value`, or `{message}''send delay l value` to send it later")
+}

@@ -4,7 +4,7 @@ use evc_base::{Diagnostic, Span, codes};
 use smol_str::SmolStr;
 
 /// An included file that is not there.
-pub fn include_not_found(span: Span, (word, name): (&str, &str), tried: &[String]) -> Diagnostic {
+pub fn include_not_found(span: Span, word: &str, name: &str, tried: &[String]) -> Diagnostic {
     let title = format!("there is no file for `{word} {name}`");
     let found = Diagnostic::error(codes::INCLUDE_NOT_FOUND, span, title).here("not found");
     let found = match tried {
@@ -18,7 +18,7 @@ pub fn include_not_found(span: Span, (word, name): (&str, &str), tried: &[String
 }
 
 /// An included file that cannot be read.
-pub fn include_unreadable(span: Span, (word, name): (&str, &str), why: &str) -> Diagnostic {
+pub fn include_unreadable(span: Span, word: &str, name: &str, why: &str) -> Diagnostic {
     let title = format!("the file for `{word} {name}` cannot be read");
     Diagnostic::error(codes::INCLUDE_NOT_FOUND, span, title)
         .here("names this file")

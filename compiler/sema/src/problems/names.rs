@@ -19,6 +19,16 @@ pub fn unknown_name(span: Span, name: &str, similar: Option<&str>) -> Diagnostic
     }
 }
 
+/// An unknown component of a declared message, such as `m'send_after`.
+pub fn unknown_component(span: Span, name: &str, message: &str) -> Diagnostic {
+    Diagnostic::error(codes::UNKNOWN_NAME, span, format!("unknown name `{name}`"))
+        .here(format!("not a component of the message `{message}`"))
+        .help(format!(
+            "write `{message}'base` to receive it, `{message}'send l value` to send it, and \
+             `{message}''send delay l value` to send it later"
+        ))
+}
+
 /// How to write a remainder.
 const REMAINDER: &str = "write `mod a b`, after `import mod`";
 

@@ -19,7 +19,7 @@ pub fn unknown_field(
     match (difference, similar) {
         (Some((left, right)), _) => found
             .note("`-` can be a part of a name")
-            .help(format!("write `{left} - {right}`, with blanks"))
+            .help(format!("put blanks around the `-` that follows `{left}`, to subtract"))
             .instead(format!("{left} - {right}")),
         (None, Some(similar)) => found.did_you_mean(similar),
         (None, None) => found.help(format!("its fields are {}", listed(fields))),

@@ -10,7 +10,8 @@ pub fn type_mismatch(
     mismatch: &Mismatch,
     reason: Option<(Span, String)>,
 ) -> Diagnostic {
-    let (expected, found) = (&mismatch.expected, &mismatch.found);
+    let expected = &mismatch.expected;
+    let found = &mismatch.found;
     let mut error = Diagnostic::error(codes::TYPE_MISMATCH, span, "type mismatch")
         .expected(format!("`{expected}`"), format!("`{found}`"));
     error = match reason {

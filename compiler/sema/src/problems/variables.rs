@@ -7,12 +7,14 @@ use crate::mismatch::Mismatch;
 /// An explicit variable, by name and place, where another type is needed or found.
 pub fn variable_not_general(
     span: Span,
-    (name, place): (&str, Span),
+    name: &str,
+    place: Span,
     other: &str,
     mismatch: &Mismatch,
     reason: Option<(Span, String)>,
 ) -> Diagnostic {
-    let (expected, found) = (&mismatch.expected, &mismatch.found);
+    let expected = &mismatch.expected;
+    let found = &mismatch.found;
     let title = format!("`{name}` stands for every type, but here it would be `{other}`");
     let mut error = Diagnostic::error(codes::EXPLICIT_TYPE_VARIABLE, span, title)
         .here(format!("this is `{found}`"))
@@ -27,11 +29,14 @@ pub fn variable_not_general(
 /// Two explicit variables, by name and place, that would be the same type.
 pub fn variables_differ(
     span: Span,
-    (first, first_place): (&str, Span),
-    (second, second_place): (&str, Span),
+    first: &str,
+    first_place: Span,
+    second: &str,
+    second_place: Span,
     mismatch: &Mismatch,
 ) -> Diagnostic {
-    let (expected, found) = (&mismatch.expected, &mismatch.found);
+    let expected = &mismatch.expected;
+    let found = &mismatch.found;
     let title = format!("`{first}` and `{second}` need not be the same type");
     Diagnostic::error(codes::EXPLICIT_TYPE_VARIABLE, span, title)
         .here(format!("this is `{found}`"))

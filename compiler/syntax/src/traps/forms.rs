@@ -58,6 +58,17 @@ fn records(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
                 Trap::new("a pattern names only the fields that it needs", "remove `; ..`")
             }
         }
+        (
+            [Token::OpenBrace, .., Token::With | Token::Semicolon, Token::Ident(field)],
+            Token::Dot,
+        ) if allowed.has(":=") && inside.contains(&Token::With) => Trap::new(
+            "an update names a field, not a path",
+            format!("nest the updates: `{{r with {field} := {{r.{field} with … := …}}}}`"),
+        ),
+        ([Token::OpenBrace, ..], Token::Comma) if scene.next == Some(Token::Dot) && !has_fields => {
+            Trap::new("a pattern names only the fields that it needs", "remove `, ..`")
+                .filter(|_| allowed.has(":=") && !allowed.has("with"))
+        }
         ([Token::OpenBrace, .., Token::Semicolon], Token::CloseBrace) if !allowed.has("Null") => {
             Trap::new("`;` stands between fields, not after the last", "remove the last `;`")
         }
