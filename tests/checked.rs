@@ -60,7 +60,8 @@ fn right() -> Value {
 }
 
 fn invariants<P: Process, S: Schema<Msg = P::Msg> + Clone>(schema: &S) -> Vec<Invariant<P>> {
-    let (one, greatest) = (schema.clone(), schema.clone());
+    let one = schema.clone();
+    let greatest = schema.clone();
     vec![
         Invariant::new("one leader", move |state| results(&one, state).len() <= 1),
         Invariant::new("the greatest leads", move |state| {

@@ -78,7 +78,9 @@ fn configurations() {
 fn traces() {
     let spec = Spec::leader_ring();
     let mut rng = Rng::new(2);
-    let (mut refused, mut left, mut made) = (0, 0, 0);
+    let mut refused = 0;
+    let mut left = 0;
+    let mut made = 0;
     for number in 0..TRACES {
         let Scenario { config, options, .. } = ring::drawn(number as u64 % 40).scenario;
         let program = spec.program(&config);

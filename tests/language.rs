@@ -61,7 +61,8 @@ fn render(sources: &SourceMap, main: FileId, findings: &[Diagnostic]) -> String 
         format!("  {file}{}:{} `{covered}` {}", at.line, at.column, label.text)
     };
     for finding in findings {
-        let (severity, code) = (finding.severity.name(), finding.code);
+        let severity = finding.severity.name();
+        let code = finding.code;
         let _ = writeln!(out, "{severity}[{code}]: {}", finding.message);
         for label in std::iter::once(&finding.primary).chain(&finding.labels) {
             let _ = writeln!(out, "{}", place(label).trim_end());
@@ -89,7 +90,8 @@ fn files(folder: &str) -> Vec<PathBuf> {
 #[track_caller]
 fn check(folder: &str, answer: impl Fn(&Case) -> String) -> usize {
     let bless = std::env::var_os("UPDATE_EXPECT").is_some();
-    let (mut count, mut failed) = (0, String::new());
+    let mut count = 0;
+    let mut failed = String::new();
     for path in files(folder) {
         let text = evc_tests::read(&path);
         let (preamble, mut cases) = cases(&text);
@@ -97,7 +99,8 @@ fn check(folder: &str, answer: impl Fn(&Case) -> String) -> usize {
         for case in &mut cases {
             let found = answer(case);
             if found != case.expected {
-                let (file, name) = (path.display(), &case.name);
+                let file = path.display();
+                let name = &case.name;
                 let _ = writeln!(failed, "{file}: {name}\nexpected:\n{}\n", case.expected);
                 let _ = writeln!(failed, "found:\n{found}\n");
                 case.expected = found;

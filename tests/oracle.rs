@@ -158,12 +158,12 @@ fn on_paxos() {
         for network in [ANY, FIFO] {
             let ours = ours(path, &configuration, network, one_decision);
             let is_ordered = network.links == Links::Fifo;
-            let theirs = theirs(synod::synod((acceptors, proposers), majority, is_ordered));
+            let theirs = theirs(synod::synod(acceptors, proposers, majority, is_ordered));
             assert_eq!(ours, theirs, "{acceptors} acceptors, {proposers} proposers, {network:?}");
             assert!(ours.is_some(), "{acceptors} acceptors, {proposers} proposers, {network:?}");
         }
     }
     // One acceptor of two is no majority.
     assert_eq!(ours(path, &synod::configuration(2, 2, 1), ANY, one_decision), None);
-    assert_eq!(theirs(synod::synod((2, 2), 1, false)), None);
+    assert_eq!(theirs(synod::synod(2, 2, 1, false)), None);
 }

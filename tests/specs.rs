@@ -68,7 +68,8 @@ fn render(sources: &SourceMap, findings: &[Diagnostic]) -> String {
     for finding in findings {
         let at = sources.position(finding.primary.span);
         let file = &sources.source(finding.primary.span.file).name;
-        let (code, message) = (finding.code, &finding.message);
+        let code = finding.code;
+        let message = &finding.message;
         let _ = writeln!(out, "{file}:{}:{}: {code}: {message}", at.line, at.column);
     }
     out
@@ -128,7 +129,8 @@ fn configurations_fit_their_specifications() {
     let mut findings = String::new();
     for path in files(&folder(), "toml") {
         let mut analysis = analyse(&path.with_extension("evml"));
-        let (name, text) = (format!("{}.toml", name(&path)), evc_tests::read(&path));
+        let name = format!("{}.toml", name(&path));
+        let text = evc_tests::read(&path);
         // Nothing happens but at an event, and the first one has to come from outside.
         assert!(text.contains("[[messages]]"), "{name}: nothing begins");
         let sources = &mut analysis.sources;

@@ -34,7 +34,8 @@ fn send(to: &str, msg: Msg) -> Send<Msg> {
 #[test]
 fn a_node_follows_the_protocol() {
     let mut node = node("n1");
-    let (n1, n2) = (Loc::new("n1"), Loc::new("n2"));
+    let n1 = Loc::new("n1");
+    let n2 = Loc::new("n2");
     assert_eq!(step(&mut node, Msg::Choose), [], "without a configuration it takes no part");
     assert_eq!(step(&mut node, Msg::Config(1, n2)), []);
     assert_eq!(step(&mut node, Msg::Choose), [send("n2", Msg::Propose(1, 17))]);
@@ -53,7 +54,8 @@ fn a_node_follows_the_protocol() {
 
 #[test]
 fn what_it_does_not_handle_changes_nothing() {
-    let (fresh, mut node) = (node("n3"), node("n3"));
+    let fresh = node("n3");
+    let mut node = node("n3");
     assert_eq!(step(&mut node, Msg::Boot), []);
     assert_eq!(step(&mut node, Msg::Leader(1, Loc::new("n1"))), []);
     assert!(node == fresh && !node.halted());

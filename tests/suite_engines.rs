@@ -36,7 +36,8 @@ fn run_native(spec: &Spec, scenario: &Scenario) -> Ran {
 
 /// Fails at the first line in which two traces differ.
 fn same(seed: u64, what: &str, ours: &Trace, theirs: &Trace) {
-    let (ours, theirs) = (ours.to_json_lines(), theirs.to_json_lines());
+    let ours = ours.to_json_lines();
+    let theirs = theirs.to_json_lines();
     let differing = ours.lines().zip(theirs.lines()).find(|(ours, theirs)| ours != theirs);
     assert!(ours == theirs, "seed {seed}: the interpreter and {what} differ: {differing:#?}");
 }
@@ -126,7 +127,8 @@ fn read<S: Schema>(schema: &S, bytes: &[u8]) -> Result<(Header, Value), WireErro
 #[test]
 fn engines_understand_each_other_on_the_wire() {
     let spec = Spec::leader_ring();
-    let (mut checked, native) = (BTreeSet::new(), Messages::new());
+    let mut checked = BTreeSet::new();
+    let native = Messages::new();
     for seed in 0..50 {
         let Drawn { scenario, .. } = drawn(seed);
         let schema = spec.program(&scenario.config).schema();
@@ -148,8 +150,10 @@ fn engines_understand_each_other_on_the_wire() {
 #[test]
 fn the_bytes_are_those_of_the_documentation() {
     let spec = Spec::leader_ring();
-    let (interpreted, native) = (spec.program(&ring::smallest()).schema(), Messages::new());
-    let (n2, pair) = (Value::Loc(Loc::new("n2")), |a, b| Value::tuple([a, b]));
+    let interpreted = spec.program(&ring::smallest()).schema();
+    let native = Messages::new();
+    let n2 = Value::Loc(Loc::new("n2"));
+    let pair = |a, b| Value::tuple([a, b]);
     let cases: [(&[&str], Value, &[u8]); 4] = [
         (&["config"], pair(Value::Int(300), n2.clone()), &[0, 0xd8, 0x04, 2, b'n', b'2']),
         (&["choose"], Value::Unit, &[1]),
@@ -167,7 +171,8 @@ fn the_bytes_are_those_of_the_documentation() {
 #[test]
 fn engines_refuse_what_is_no_message() {
     let spec = Spec::leader_ring();
-    let (interpreted, native) = (spec.program(&ring::smallest()).schema(), Messages::new());
+    let interpreted = spec.program(&ring::smallest()).schema();
+    let native = Messages::new();
     let whole = bytes(
         &native,
         &Header::new(["config"]),
@@ -178,7 +183,8 @@ fn engines_refuse_what_is_no_message() {
     let unknown = vec![4];
     for wrong in cut.chain([trailing, unknown]) {
         let wrong: Vec<u8> = wrong;
-        let (ours, theirs) = (read(&interpreted, &wrong), read(&native, &wrong));
+        let ours = read(&interpreted, &wrong);
+        let theirs = read(&native, &wrong);
         assert!(ours.is_err(), "{wrong:?} is read as {ours:?}");
         assert_eq!(ours, theirs, "{wrong:?}");
     }

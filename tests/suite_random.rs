@@ -64,7 +64,8 @@ impl Runner<'_> {
         schema: S,
         at: &dyn Fn(Loc) -> Result<Option<P>, Fault>,
     ) -> Ran {
-        let (mut nodes, mut uninstalled) = (Vec::new(), Vec::new());
+        let mut nodes = Vec::new();
+        let mut uninstalled = Vec::new();
         for loc in ["n", "m"].map(Loc::new) {
             match at(loc) {
                 Ok(process) => nodes.push((loc, process)),
@@ -141,7 +142,8 @@ impl Subject {
 
     /// Compares the engines on a random run.
     fn compare(&self, seed: u64, tally: &mut Tally) {
-        let (mut rng, sources) = (Rng::new(seed), &self.analysis.sources);
+        let mut rng = Rng::new(seed);
+        let sources = &self.analysis.sources;
         let values = evc_random::parameters(&self.system, &mut rng);
         let program = match Program::new(&self.system, values.clone(), sources) {
             Ok(program) => program,
@@ -155,7 +157,8 @@ impl Subject {
         let generated = generated::run(self.key, &runner, &self.given(&values));
         let generated = generated.unwrap_or_else(|error| panic!("{}: {error}", self.key));
         let context = format!("{}, run {seed}, parameters {values:?}", self.key);
-        let (ours, theirs) = (generated.trace.to_json_lines(), interpreted.trace.to_json_lines());
+        let ours = generated.trace.to_json_lines();
+        let theirs = interpreted.trace.to_json_lines();
         assert_lines(&ours, &theirs, "interpreted", &context);
         assert_eq!(generated, interpreted, "as Rust, and interpreted: {context}");
         let runner = Runner { steps_max: generated.steps, ..runner };
@@ -221,7 +224,8 @@ impl Subject {
             .with(Effect::Delay(Delay::Uniform(1, 20)))
             .with(Effect::Loss(share))
             .with(Effect::Duplication(share));
-        let (seed, boot) = (rng.below(u64::MAX), rng.below(4) > 0);
+        let seed = rng.below(u64::MAX);
+        let boot = rng.below(4) > 0;
         (Options { seed, schedule, network, crashes: Vec::new(), boot }, posts)
     }
 }
@@ -236,7 +240,8 @@ fn assert_lines(ours: &str, theirs: &str, engine: &str, context: &str) {
 
 #[test]
 fn generated_rust_does_what_the_definition_says() {
-    let (programs, refused) = (generated::PROGRAMS, generated::REFUSED);
+    let programs = generated::PROGRAMS;
+    let refused = generated::REFUSED;
     let mut tally = Tally::default();
     for (key, texts) in programs {
         let subject = Subject::new(key, texts);

@@ -53,7 +53,8 @@ impl Runner<'_> {
         let share = share.unwrap_or(Probability::NEVER);
         let network = Network::PERFECT.with(Effect::Loss(share)).with(Effect::Duplication(share));
         let schedule = if self.is_lossy { Schedule::Random } else { Schedule::Timed };
-        let (seed, boot) = (self.seed, self.config.boot);
+        let seed = self.seed;
+        let boot = self.config.boot;
         let options = Options { seed, schedule, network, crashes: vec![], boot };
         let nodes = self.config.internal().map(|loc| (loc, at(loc).expect("it starts"))).collect();
         let mut world = World::new(schema, nodes, self.config.external().collect(), options);
@@ -84,7 +85,8 @@ impl Scenario {
         let stem = file.file_stem().and_then(|stem| stem.to_str()).expect("names are text");
         let file = file.to_str().expect("the repository's paths are text");
         let analysis = evc_driver::analyse(&Disk, file).expect("it can be read");
-        let (hir, sources) = (&analysis.hir, &analysis.sources);
+        let hir = &analysis.hir;
+        let sources = &analysis.sources;
         config.constructors = evc_driver::constructors(hir);
         let system = evc_driver::lower(&analysis);
         let system = system.unwrap_or_else(|found| panic!("{name}: {found:#?}"));
@@ -94,13 +96,15 @@ impl Scenario {
         let reference = reference.unwrap_or_else(|error| panic!("{name}: {error}"));
         let program = Program::new(&system, values, sources);
         let program = program.unwrap_or_else(|error| panic!("{name}: {error}"));
-        let (name, specification) = (name.to_string(), stem.to_owned());
+        let name = name.to_string();
+        let specification = stem.to_owned();
         Self { name, specification, reference, program, config }
     }
 
     /// Compares the engines on a run and looks at what it keeps.
     fn check(&self, seed: u64) -> Summary {
-        let (name, reference) = (&self.name, &self.reference);
+        let name = &self.name;
+        let reference = &self.reference;
         let runner = Runner { config: &self.config, seed, is_lossy: seed > 0 };
         let defined = |loc| ReferenceProcess::<Message>::at(reference, loc);
         let trace = runner.run(reference.schema(), &defined);
@@ -109,7 +113,8 @@ impl Scenario {
         let generated = generated::run(&self.specification, &runner, &given);
         let generated = generated.unwrap_or_else(|error| panic!("{name}: {error}"));
         for (engine, other) in [("interpreted", other), ("as Rust", generated)] {
-            let (lines, others) = (trace.to_json_lines(), other.to_json_lines());
+            let lines = trace.to_json_lines();
+            let others = other.to_json_lines();
             for (line, other) in lines.lines().zip(others.lines()) {
                 assert_eq!(line, other, "{name} with seed {seed}: by definition, and {engine}");
             }

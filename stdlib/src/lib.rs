@@ -1,7 +1,7 @@
 //! The evml standard library, as text.
 //!
-//! It is a crate so that the text travels with whoever uses the compiler. There is no logic here:
-//! the compiler reads these texts as it reads any other.
+//! It is a crate so that the text travels with every program that uses the compiler. There is no
+//! logic here: the compiler reads these texts as it reads any other.
 //!
 //! A `constant` declaration in these texts is a primitive: a name with a type, whose meaning every
 //! engine knows by that name. Everything else is written in evml over the primitives, without

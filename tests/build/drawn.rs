@@ -35,7 +35,9 @@ pub fn text() -> String {
         Ok(asked) => random(seeds(&asked)),
         Err(_) => random(SEEDS).into_iter().chain(written()).collect(),
     };
-    let (mut modules, mut table, mut refused) = (Vec::new(), String::new(), Vec::new());
+    let mut modules = Vec::new();
+    let mut table = String::new();
+    let mut refused = Vec::new();
     for Program { key, texts } in programs {
         match compile(&texts) {
             Ok(rust) => {

@@ -12,7 +12,8 @@ pub struct Module {
 
 /// The modules, and a function `run` that has the suite's own `Runner` run the one of a name.
 pub fn print(modules: &[Module]) -> String {
-    let (mut text, mut arms) = (String::new(), String::new());
+    let mut text = String::new();
+    let mut arms = String::new();
     for (number, Module { key, rust }) in modules.iter().enumerate() {
         let words = key.to_lowercase();
         let words: Vec<_> = words.split(|c: char| !c.is_ascii_alphanumeric()).collect();

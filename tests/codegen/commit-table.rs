@@ -623,7 +623,7 @@ impl Process for Node {
 
     fn storage(&self) -> saved::Storage {
         saved::Storage::new(
-                0x7cab22833c2ead62ed02eb62eafa5f13,
+                0x23420ce4c354b6a0a833f6b8a3ba9e99,
                 &[
                     "Progress : {put_received : Bool; votes_received : Int; vote_sent : Bool; commits_received : Int; commit_sent : Bool; could_choose : Bool; has_chosen : Bool}",
                 ],

@@ -18,7 +18,8 @@ pub struct Case {
 
 /// The cases of a file, after what it says about all of them.
 pub fn cases(text: &str) -> (String, Vec<Case>) {
-    let (mut preamble, mut cases) = (String::new(), Vec::<Case>::new());
+    let mut preamble = String::new();
+    let mut cases = Vec::<Case>::new();
     let mut answer = false;
     for line in text.lines() {
         if let Some(name) = line.strip_prefix("==== ") {

@@ -23,7 +23,8 @@ pub fn outcomes(analysis: &Analysis) -> String {
         let system = lowered.unwrap_or_else(|found| panic!("{found:#?}"));
         Program::new(&system, Vec::new(), sources).expect("there are no parameters")
     };
-    let (small, plain) = (program(&Passes::ALL), program(&Passes::NONE));
+    let small = program(&Passes::ALL);
+    let plain = program(&Passes::NONE);
     let wanted = answers(&small.schema(), process);
     for (program, what) in [(small, "with all passes"), (plain, "without passes")] {
         let machine = program.at(here).expect("it can be installed");

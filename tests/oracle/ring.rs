@@ -72,7 +72,7 @@ impl Candidate {
     }
 }
 
-/// A ring of those identifiers, in which everybody begins an election. Links keep order if that is
+/// A ring of those identifiers, in which each node starts an election. Links keep order if that is
 /// said, but for those from outside, where every message has a sender of its own.
 pub fn ring(uids: &[u8], is_ordered: bool) -> ActorModel<Candidate> {
     let to = |at: usize, client: usize, msg| Envelope {

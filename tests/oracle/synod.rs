@@ -122,7 +122,8 @@ impl Actor for Member {
 /// So many acceptors, of which some are a majority, and proposers that each want another value.
 /// Links keep order if that is said.
 pub fn synod(
-    (acceptors, proposers): (usize, usize),
+    acceptors: usize,
+    proposers: usize,
     majority: usize,
     is_ordered: bool,
 ) -> ActorModel<Member> {
@@ -159,11 +160,13 @@ pub fn configuration(acceptors: usize, proposers: usize, majority: usize) -> Str
     let names = |letter: char, count: usize| -> Vec<String> {
         (0..count).map(|at| format!("{letter}{at}")).collect()
     };
-    let (accepting, proposing) = (names('a', acceptors), names('p', proposers));
+    let accepting = names('a', acceptors);
+    let proposing = names('p', proposers);
     for (at, name) in accepting.iter().chain(&proposing).enumerate() {
         let _ = writeln!(text, "{name} = \"127.0.0.1:{}\"", 7001 + at);
     }
-    let (mut ballot, mut messages) = (String::from("0"), String::new());
+    let mut ballot = String::from("0");
+    let mut messages = String::new();
     for (at, name) in proposing.iter().enumerate() {
         ballot = format!("if l = {name} then {} else {ballot}", at + 1);
         let _ = write!(
@@ -172,7 +175,8 @@ pub fn configuration(acceptors: usize, proposers: usize, majority: usize) -> Str
             10 + at
         );
     }
-    let (accepting, proposing) = (accepting.join("; "), proposing.join("; "));
+    let accepting = accepting.join("; ");
+    let proposing = proposing.join("; ");
     format!(
         "{text}[groups]\nexternal = [\"client\"]\n[parameters]\nacceptors = \"{{{accepting}}}\"\n\
          proposers = \"{{{proposing}}}\"\nmajority = \"{majority}\"\nballot = '\\l. {ballot}'\n\

@@ -28,7 +28,8 @@ pub fn three(seed: u64) -> Scenario {
     let path = leader_ring_file("three.toml");
     let config = Config::parse("three.toml", &read(&path)).expect("the example is right");
     let network = Network::PERFECT.with(Effect::Delay(Delay::Uniform(1, 20)));
-    let (schedule, boot) = (Schedule::Timed, config.boot);
+    let schedule = Schedule::Timed;
+    let boot = config.boot;
     let options = Options { seed, schedule, network, crashes: Vec::new(), boot };
     Scenario { config, options, later: None }
 }
@@ -44,7 +45,8 @@ pub fn drawn(seed: u64) -> Drawn {
     let timed = seed.is_multiple_of(2);
     let least_ms = rng.within(0, 50);
     let delay = Delay::Uniform(least_ms, rng.within(least_ms, 50));
-    let (drop, duplicate) = (sometimes(&mut rng, 0.1), sometimes(&mut rng, 0.3));
+    let drop = sometimes(&mut rng, 0.1);
+    let duplicate = sometimes(&mut rng, 0.3);
     let network = Network::PERFECT
         .with(Effect::Delay(delay))
         .with(Effect::Loss(drop))
@@ -53,7 +55,8 @@ pub fn drawn(seed: u64) -> Drawn {
     if rng.below(4) == 0 {
         crashes.push(Crash::stop(node(1 + rng.below(size) as usize), rng.within(0, 40)));
     }
-    let (mut later, mut decided) = (None, vec![1]);
+    let mut later = None;
+    let mut decided = vec![1];
     if rng.below(3) == 0 {
         let waits = rng.below(2) == 0;
         let step = if waits { STEPS_MAX } else { rng.within(0, 60) };
@@ -127,7 +130,8 @@ fn config(uids: &[i64], epoch: i64, initiators: &[usize], boot: bool) -> Config 
     }
     text.push_str("[groups]\nexternal = [\"client\"]\n[parameters]\nclient = \"client\"\n");
     let cases = nodes.iter().zip(uids).map(|(node, uid)| format!("if l = {node} then {uid} else "));
-    let (members, cases) = (nodes.join("; "), cases.collect::<String>());
+    let members = nodes.join("; ");
+    let cases = cases.collect::<String>();
     text.push_str(&format!("nodes = \"{{{members}}}\"\nuid = '\\l. {cases}0'\n"));
     let mut message = |to: &str, header: &str, value: &str| {
         text.push_str(&format!(

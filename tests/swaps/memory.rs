@@ -69,7 +69,8 @@ fn run(system: &System) -> (BTreeSet<i64>, [usize; 2]) {
     let external = config.external().collect();
     let mut world = World::new(program.schema(), nodes.collect(), external, options);
 
-    let (mut records, mut lengths) = (Vec::new(), Vec::new());
+    let mut records = Vec::new();
+    let mut lengths = Vec::new();
     for number in 1..=COMMANDS {
         let message = |to: &&str| Initial {
             to: Loc::new(to),

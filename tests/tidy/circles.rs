@@ -48,7 +48,9 @@ fn paths(tree: &str) -> Vec<String> {
         return vec![tree.split(" as ").next().unwrap_or_default().trim().to_owned()];
     };
     let inside = rest.rsplit_once('}').map_or(rest, |(inside, _)| inside);
-    let (mut depth, mut from, mut parts) = (0_usize, 0, Vec::new());
+    let mut depth = 0_usize;
+    let mut from = 0;
+    let mut parts = Vec::new();
     for (at, c) in inside.char_indices() {
         match c {
             '{' => depth += 1,

@@ -63,7 +63,8 @@ fn values_know_the_reserved_words() {
 
 /// The text of a snippet with its proposals filled in.
 fn filled(body: &str) -> String {
-    let (mut out, mut rest) = (String::new(), body);
+    let mut out = String::new();
+    let mut rest = body;
     while let Some((before, after)) = rest.split_once('$') {
         // `\\$` would be a dollar sign, which evml has no use for.
         out.push_str(before);

@@ -1,6 +1,6 @@
 //! The layers of the compiler: which package may use which.
 //!
-//! They are written here and in ARCHITECTURE.md, and both are compared with what cargo says.
+//! The table is compared with cargo's metadata.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -128,7 +128,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("evc-bench", ALL),
 ];
 
-/// The packages that a row of the table or of ARCHITECTURE.md allows.
+/// The packages that a row of the table allows.
 type Allowed = BTreeMap<String, BTreeSet<String>>;
 
 fn table() -> Allowed {
@@ -189,57 +189,14 @@ fn every_package_has_the_lints_of_the_workspace() {
     }
 }
 
-/// The rows of the table of packages in ARCHITECTURE.md: package, folder, and what it may use.
-fn documented() -> Vec<(String, String, BTreeSet<String>)> {
-    let text = read(&root().join("ARCHITECTURE.md"));
-    let mut rows = Vec::new();
-    for line in text.lines() {
-        let cells: Vec<&str> = line.split('|').map(str::trim).collect();
-        if let ["", name, folder, uses, _, ""] = cells[..]
-            && name.starts_with('`')
-        {
-            let uses = match uses {
-                "nothing" => BTreeSet::new(),
-                "all" | "all of these" => ALL.iter().map(|&all| all.to_owned()).collect(),
-                _ => uses.split(',').map(|used| format!("evc-{}", used.trim())).collect(),
-            };
-            rows.push((name.replace('`', ""), folder.replace('`', ""), uses));
-        }
-    }
-    rows
-}
-
-#[test]
-fn architecture_tells_the_layers() {
-    let documented = documented();
-    for package in packages() {
-        let row = documented.iter().find(|(name, ..)| *name == package.name);
-        let (_, folder, _) = row.unwrap_or_else(|| panic!("no row for {}", package.name));
-        assert_eq!(*folder, package.folder, "the folder of {}", package.name);
-    }
-    let told: Allowed = documented.into_iter().map(|(name, _, uses)| (name, uses)).collect();
-    assert_eq!(told, table());
-}
-
 /// Adding a dependency is a decision about the architecture.
 #[test]
-fn architecture_gives_a_reason_for_every_dependency() {
-    let text = read(&root().join("ARCHITECTURE.md"));
-    let section = text.split_once("\n## Dependencies").map(|(_, rest)| rest).unwrap_or_default();
-    let section = section.split("\n## ").next().unwrap_or_default();
-    let named: Vec<&str> = section.split('`').skip(1).step_by(2).collect();
-    // `lalrpop-util` comes with `lalrpop`, and so on.
-    let is_named = |name: &str| {
-        let stems = named.iter().map(|stem| name.strip_prefix(stem));
-        stems.flatten().any(|rest| rest.is_empty() || rest.starts_with('-'))
-    };
-    let packages = packages();
-    let all =
-        packages.iter().flat_map(|package| package.built_with.iter().chain(&package.tested_with));
-    let foreign: BTreeSet<&str> =
-        all.filter(|used| !used.is_ours).map(|used| used.name.as_str()).collect();
-    let unnamed: Vec<_> = foreign.into_iter().filter(|name| !is_named(name)).collect();
-    assert_eq!(unnamed, [""; 0], "ARCHITECTURE.md gives no reason for these");
+fn the_manifest_gives_a_reason_for_every_dependency() {
+    let manifest = read(&root().join("Cargo.toml"));
+    let (_, section) = manifest.split_once("[workspace.dependencies]\n").expect("there are some");
+    let groups = section.split("\n\n").take_while(|group| !group.starts_with('['));
+    let bare: Vec<&str> = groups.filter(|group| !group.starts_with("# ")).collect();
+    assert_eq!(bare, [""; 0], "a comment gives the reason for each group of dependencies");
 }
 
 /// The lock file was made with the public registry and no mirror of it.

@@ -6,9 +6,6 @@ use std::process::Command;
 use evc_tests::root;
 use serde_json::Value;
 
-/// Folders that hold nothing of ours.
-const FOREIGN_FOLDERS: &[&str] = &[".git", "target", "node_modules", "out"];
-
 /// What a compiler or a tool has written, and no person edits: how the paths begin and end.
 const MADE_BY_TOOLS: &[(&str, &str)] =
     &[("Cargo.lock", ""), ("tests/codegen/", ".rs"), ("compiler/codegen/tests/golden/", ".rs")];
@@ -21,8 +18,6 @@ pub struct Package {
     pub folder: String,
     /// What its library and programs are built with, at run time or by its build script.
     pub built_with: Vec<Dependency>,
-    /// What its tests need besides.
-    pub tested_with: Vec<Dependency>,
 }
 
 /// A package that another one names in its manifest.
@@ -63,7 +58,6 @@ fn package(package: &Value) -> Package {
         name: text(package, "name").to_owned(),
         folder: from_root(folder),
         built_with: dependencies(&|kind| kind.as_str() != Some("dev")),
-        tested_with: dependencies(&|kind| kind.as_str() == Some("dev")),
     }
 }
 
@@ -96,44 +90,29 @@ impl Text {
     }
 }
 
-/// All texts that people have written, in the order of their paths.
+/// All texts that git knows and no tool has written, in the order of their paths.
 pub fn texts() -> Vec<Text> {
-    let mut texts = Vec::new();
-    collect(&root(), &mut texts);
-    texts.sort_by(|one, other| one.path.cmp(&other.path));
-    assert!(texts.len() > 100, "the walk through the repository finds too little");
+    let listed = Command::new("git").args(["ls-files", "-z"]).current_dir(root()).output();
+    let listed = listed.expect("the checks of style need git");
+    assert!(listed.status.success(), "the checks of style need a clone of the repository");
+    let paths = String::from_utf8(listed.stdout).expect("the paths are UTF-8");
+    let is_made = |path: &str| {
+        MADE_BY_TOOLS.iter().any(|(start, end)| path.starts_with(start) && path.ends_with(end))
+    };
+    // Pictures and archives are no texts, and a file may be deleted but not yet committed.
+    let text = |path: &str| {
+        let text = std::fs::read_to_string(root().join(path)).ok()?;
+        Some(Text { path: path.to_owned(), text })
+    };
+    let texts: Vec<Text> =
+        paths.split('\0').filter(|path| !is_made(path)).filter_map(text).collect();
+    assert!(texts.len() > 100, "git lists too few files");
     texts
 }
 
 /// All Rust files that people have written, in the order of their paths.
 pub fn rust_files() -> Vec<Text> {
     texts().into_iter().filter(|text| text.ends_in("rs")).collect()
-}
-
-fn collect(folder: &Path, texts: &mut Vec<Text>) {
-    let entries = std::fs::read_dir(folder).expect("the folders of the repository can be listed");
-    for entry in entries {
-        let entry = entry.expect("the folders of the repository can be listed");
-        let (path, name) = (entry.path(), entry.file_name());
-        // In a linked worktree `.git` is a file.
-        if FOREIGN_FOLDERS.iter().any(|foreign| name == *foreign) {
-            continue;
-        }
-        if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-            collect(&path, texts);
-            continue;
-        }
-        let short = from_root(&path);
-        let is_made =
-            |(start, end): &(&str, &str)| short.starts_with(start) && short.ends_with(end);
-        if MADE_BY_TOOLS.iter().any(is_made) {
-            continue;
-        }
-        // What is no text is none of the concerns here.
-        if let Ok(text) = std::fs::read_to_string(&path) {
-            texts.push(Text { path: short, text });
-        }
-    }
 }
 
 fn from_root(path: &Path) -> String {

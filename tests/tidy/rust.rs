@@ -1,15 +1,4 @@
-//! As much of Rust's syntax as it takes to count lines: comments, literals and braces.
-
-/// A function's name, the line it starts on, from 1, and how many lines it has.
-#[derive(Debug, PartialEq, Eq)]
-pub struct Function {
-    /// Its name.
-    pub name: String,
-    /// The line it starts on, from 1.
-    pub line: usize,
-    /// How many lines it has.
-    pub lines: usize,
-}
+//! Comments and literals in Rust, which the checks of code leave out.
 
 /// What contains no code.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -89,7 +78,8 @@ fn quoted(text: &str, mark: char) -> usize {
 }
 
 fn nested_comment(text: &str) -> usize {
-    let (mut depth, mut at) = (0_usize, 0);
+    let mut depth = 0_usize;
+    let mut at = 0;
     while let Some(rest) = text.get(at..).filter(|rest| !rest.is_empty()) {
         if rest.starts_with("/*") {
             (depth, at) = (depth + 1, at + 2);
@@ -105,42 +95,6 @@ fn nested_comment(text: &str) -> usize {
     text.len()
 }
 
-/// The functions of a Rust text, in order.
-pub fn functions(text: &str) -> Vec<Function> {
-    let code = code(text);
-    let starts = code.match_indices("fn ").filter(|(at, _)| {
-        let before = code.get(..*at).unwrap_or_default();
-        !before.ends_with(|c: char| c.is_alphanumeric() || c == '_')
-    });
-    starts.filter_map(|(at, _)| function(&code, at)).collect()
-}
-
-/// The function whose keyword is at that offset, if it has a name and a body.
-fn function(code: &str, at: usize) -> Option<Function> {
-    let rest = code.get(at + "fn ".len()..)?;
-    let name: String = rest.chars().take_while(|c| c.is_alphanumeric() || *c == '_').collect();
-    if name.is_empty() {
-        return None;
-    }
-    let (mut brackets, mut braces) = (0_usize, 0_usize);
-    for (end, c) in rest.char_indices() {
-        match c {
-            '(' | '[' => brackets += 1,
-            ')' | ']' => brackets = brackets.saturating_sub(1),
-            ';' if braces == 0 && brackets == 0 => return None,
-            '{' => braces += 1,
-            '}' if braces == 1 => {
-                let line = code.get(..at)?.matches('\n').count() + 1;
-                let lines = rest.get(..end)?.matches('\n').count() + 1;
-                return Some(Function { name, line, lines });
-            }
-            '}' => braces = braces.saturating_sub(1),
-            _ => {}
-        }
-    }
-    None
-}
-
 #[test]
 fn comments_and_literals_are_blanked() {
     let blank = |text: &str| code(text).split_whitespace().collect::<Vec<_>>().join(" ");
@@ -151,12 +105,4 @@ fn comments_and_literals_are_blanked() {
     assert_eq!(blank("fn a<'a>(b: &'a str) {}"), "fn a<'a>(b: &'a str) {}");
     assert_eq!(blank("for_r\"x\" number"), "for_r number");
     assert_eq!(code("\"a\nb\""), "  \n  ");
-}
-
-#[test]
-fn functions_are_measured() {
-    let text = "fn one() {}\nconst fn two(a: [u8; 2]) {\n  if a {\n    \"}\";\n  }\n}\n\
-                trait T {\n  fn none(a: [u8; 2]);\n  type F = fn (u8);\n}\n";
-    let function = |name: &str, line, lines| Function { name: name.to_owned(), line, lines };
-    assert_eq!(functions(text), [function("one", 1, 1), function("two", 2, 5)]);
 }

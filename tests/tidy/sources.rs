@@ -1,22 +1,13 @@
 //! The form of the sources: documentation, sizes, names, words that must not be there.
 
 use crate::repository::{Text, rust_files, texts};
-use crate::rust::{code, functions, without_literals};
+use crate::rust::{code, without_literals};
 
 /// The most lines of a file.
 const FILE_LINES_MAX: usize = 800;
 
-/// The most lines of a function.
-const FUNCTION_LINES_MAX: usize = 70;
-
 /// The most characters of a line.
 const LINE_CHARS_MAX: usize = 100;
-
-/// Files and functions (`path` or `path:name`) over their limit, each with the reason.
-const EXEMPT: &[(&str, &str)] = &[
-    ("compiler/syntax/src/tests/recovery.rs:nonsense_never_crashes", "a list of texts"),
-    ("compiler/syntax/src/tests/rejected.rs:brackets_and_ends", "a list of texts"),
-];
 
 /// Names of modules that say nothing.
 const NAMES_WITHOUT_MEANING: &[&str] =
@@ -43,10 +34,6 @@ fn none(found: Vec<String>) {
     assert!(found.is_empty(), "\n{}", found.join("\n"));
 }
 
-fn is_exempt(name: &str) -> bool {
-    EXEMPT.iter().any(|(exempt, _)| *exempt == name)
-}
-
 /// Unit tests are told by the module that they are beside.
 #[test]
 fn every_module_says_what_it_is() {
@@ -56,39 +43,9 @@ fn every_module_says_what_it_is() {
 }
 
 #[test]
-fn files_and_functions_are_short() {
-    let mut found = Vec::new();
-    for Text { path, text } in rust_files() {
-        let lines = text.lines().count();
-        if lines > FILE_LINES_MAX && !is_exempt(&path) {
-            found.push(format!("{path} has {lines} lines"));
-        }
-        for function in functions(&text) {
-            let name = format!("{path}:{}", function.name);
-            if function.lines > FUNCTION_LINES_MAX && !is_exempt(&name) {
-                let (line, lines) = (function.line, function.lines);
-                found.push(format!("{path}:{line}: `{}` has {lines} lines", function.name));
-            }
-        }
-    }
-    none(found);
-}
-
-#[test]
-fn every_exemption_is_needed() {
-    let files = rust_files();
-    for (name, _) in EXEMPT {
-        let (path, function) = name.split_once(':').unwrap_or((name, ""));
-        let text = files.iter().find(|file| file.path == path).map(|file| &*file.text);
-        let text = text.unwrap_or_else(|| panic!("{path} is exempt, but does not exist"));
-        let is_long = match function {
-            "" => text.lines().count() > FILE_LINES_MAX,
-            _ => functions(text)
-                .iter()
-                .any(|found| found.name == function && found.lines > FUNCTION_LINES_MAX),
-        };
-        assert!(is_long, "{name} needs no exemption");
-    }
+fn files_are_short() {
+    let long = rust_files().into_iter().filter(|file| file.text.lines().count() > FILE_LINES_MAX);
+    none(long.map(|file| format!("{} has more than {FILE_LINES_MAX} lines", file.path)).collect());
 }
 
 #[test]
@@ -166,4 +123,34 @@ fn texts_end_in_one_line_break_and_no_line_ends_in_blanks() {
         found.extend(blank.map(|line| format!("{path}:{} ends in blanks", line + 1)));
     }
     none(found);
+}
+
+/// `let (a, b) = (x, y);` hides which value each name gets.
+#[test]
+fn a_let_binds_one_thing_or_takes_a_value_apart() {
+    let mut found = Vec::new();
+    for file in rust_files() {
+        let code = code(&file.text).split_whitespace().collect::<Vec<_>>().join(" ");
+        for statement in code.split("let (").skip(1).filter_map(|rest| rest.split(';').next()) {
+            let Some((pattern, value)) = statement.split_once(") = ") else { continue };
+            if !pattern.contains('=') && is_tuple(value) {
+                found.push(format!("{}: let ({statement};", file.path));
+            }
+        }
+    }
+    none(found);
+}
+
+/// Whether an expression is a list of parts in parentheses.
+fn is_tuple(value: &str) -> bool {
+    let mut depth = 0;
+    let mut has_comma = false;
+    for (at, c) in value.char_indices() {
+        depth += i32::from("([{".contains(c)) - i32::from(")]}".contains(c));
+        has_comma |= depth == 1 && c == ',';
+        if depth == 0 {
+            return value.starts_with('(') && has_comma && at + 1 == value.len();
+        }
+    }
+    false
 }

@@ -1,7 +1,7 @@
 //! An analysed specification and its configuration.
 //!
-//! `evc_driver` makes both from files. What runs, explores or draws them needs no more than this
-//! crate, so it does not depend on the phases before.
+//! `evc_driver` makes both from files. The crates that run, explore or draw them need only this
+//! one, and not the earlier phases.
 
 mod configuration;
 mod version;

@@ -45,7 +45,8 @@ pub fn novelties(old: &Analysis, new: &Analysis) -> BTreeMap<DefId, Novelty> {
     let name =
         |hir: &Hir, def: &Def| (def.include.map(|id| hir[id].name.clone()), def.name.clone());
     let defined = |analysis: &Analysis| -> BTreeMap<DefId, _> {
-        let (hir, mut texts) = (&analysis.hir, BTreeMap::new());
+        let hir = &analysis.hir;
+        let mut texts = BTreeMap::new();
         let own = running(hir).into_iter().filter(|id| id.0 as usize >= hir.library);
         let definitions = own.map(|id| {
             let Def { span: head, body, .. } = &hir[id];
@@ -56,7 +57,8 @@ pub fn novelties(old: &Analysis, new: &Analysis) -> BTreeMap<DefId, Novelty> {
         definitions.collect()
     };
     let before: BTreeSet<_> = defined(old).into_values().collect();
-    let (hir, after) = (&new.hir, defined(new));
+    let hir = &new.hir;
+    let after = defined(new);
     let is_other = |id: &DefId| after.get(id).is_some_and(|own| !before.contains(own));
     let is_class = |view: View<'_>| matches!(view, View::Con(Con::Class, _));
     let classes = after.iter().filter(|(id, _)| hir.types.any(hir[**id].body.ty, &is_class));

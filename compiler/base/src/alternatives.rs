@@ -1,13 +1,13 @@
-//! What there is, for somebody who asked for what there is not.
+//! Suggestions of existing names for an unknown one.
 
 use crate::similar;
 
 /// How many names a message lists.
 const LISTED_MAX: usize = 12;
 
-/// What to write instead of `name`, which means nothing: the name that is like it, or those that
-/// there are. The things are called `one` and `many`, as in `("input", "inputs")`.
-pub fn alternatives<S: AsRef<str>>(name: &str, (one, many): (&str, &str), known: &[S]) -> String {
+/// A hint for the unknown `name`: the closest existing name, or a list of all. The things are
+/// called `one` and `many`, as in `("input", "inputs")`.
+pub fn alternatives<S: AsRef<str>>(name: &str, one: &str, many: &str, known: &[S]) -> String {
     match (similar(name, known.iter()), known) {
         (Some(similar), _) => format!("did you mean `{}`?", similar.as_ref()),
         (None, []) => format!("there are no {many}"),
@@ -41,15 +41,15 @@ mod tests {
 
     #[test]
     fn names_are_offered_as_many_as_help() {
-        let outputs = |name, known: &[&str]| alternatives(name, ("output", "outputs"), known);
+        let outputs = |name, known: &[&str]| alternatives(name, "output", "outputs", known);
         assert_eq!(outputs("x", &[]), "there are no outputs");
         assert_eq!(outputs("x", &["told"]), "the only output is `told`");
         assert_eq!(outputs("x", &["told", "done"]), "the outputs are `told`, `done`");
         let many: Vec<String> = (0..300).map(|number| format!("answer{number:03}")).collect();
-        let offered = alternatives("x", ("output", "outputs"), &many);
+        let offered = alternatives("x", "output", "outputs", &many);
         assert!(offered.starts_with("the outputs are `answer000`, `answer001`, "), "{offered}");
         assert!(offered.ends_with("`answer009` and 290 more"), "{offered}");
-        let offered = alternatives("answre250", ("output", "outputs"), &many);
+        let offered = alternatives("answre250", "output", "outputs", &many);
         assert_eq!(offered, "did you mean `answer250`?");
     }
 }

@@ -31,7 +31,7 @@ impl Severity {
 pub struct Label {
     /// The place.
     pub span: Span,
-    /// What is to be seen there.
+    /// The text of the label.
     pub text: String,
 }
 
@@ -90,7 +90,7 @@ impl Diagnostic {
         Self { severity: Severity::Warning, ..Self::error(code, span, message) }
     }
 
-    /// The same finding as a warning, for who may go on in spite of it.
+    /// Turns an error into a warning.
     #[must_use]
     pub fn as_warning(self) -> Self {
         Self { severity: Severity::Warning, ..self }

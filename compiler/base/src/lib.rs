@@ -1,4 +1,4 @@
-//! What every phase of the compiler shares: places in source texts and findings about them.
+//! Spans, source texts and diagnostics, which every phase of the compiler shares.
 //!
 //! Reading order: [`span`] and [`source`] say where something is, [`diagnostic`] says what is
 //! wrong there, [`codes`] lists every finding the compiler can report, [`similar()`] guesses what a

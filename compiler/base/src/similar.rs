@@ -1,4 +1,4 @@
-//! What somebody who misspelt a name may have meant.
+//! Finds the name closest to a misspelt one.
 
 /// The candidate closest to `name`, at most a third of its letters away; the first in order wins
 /// a tie. Exchanged neighbours are one difference, and so are capitals in any number. A single
@@ -19,7 +19,8 @@ pub fn similar<'a, S: AsRef<str> + ?Sized>(
             }
             // Each difference takes away one letter at most, and adds one at most.
             let other = letter_set(candidate.as_ref());
-            let (gone, new) = ((own & !other).count_ones(), (other & !own).count_ones());
+            let gone = (own & !other).count_ones();
+            let new = (other & !own).count_ones();
             gone.max(new) as usize <= limit
         })
         .map(|candidate| match candidate.as_ref() {

@@ -72,7 +72,7 @@ impl SourceMap {
         self.push(Source::new(name.into(), text.into(), false))
     }
 
-    /// The same for a text of the library.
+    /// Adds a text of the library.
     pub fn add_library(&mut self, name: impl Into<String>, text: impl Into<String>) -> FileId {
         self.push(Source::new(name.into(), text.into(), true))
     }

@@ -2,7 +2,7 @@
 
 use std::thread;
 
-/// What a panic says if there is no room for a stack.
+/// The panic message if there is no room for a stack.
 pub const NO_ROOM: &str =
     "not enough address space for another stack: allow more, as with `ulimit -v`";
 
@@ -13,7 +13,8 @@ pub const NO_ROOM: &str =
 /// # Panics
 /// With [`NO_ROOM`] if there is none, or if what it does panics.
 pub fn within<T: Send>(most: usize, least: usize, act: impl FnOnce(usize) -> T + Send) -> T {
-    let (mut act, mut bytes) = (Some(act), most);
+    let mut act = Some(act);
+    let mut bytes = most;
     while bytes >= least {
         let done = thread::scope(|scope| {
             let thread = thread::Builder::new().stack_size(bytes);

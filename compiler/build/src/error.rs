@@ -1,10 +1,14 @@
 //! Why a specification does not become a module.
 
+use std::fmt::Display;
 use std::path::PathBuf;
 
 use evc_driver::LoadError;
+use evc_driver::report::Finding;
+use miette::Diagnostic;
 
-/// Why a specification does not become a module.
+/// Why a specification does not become a module. As a [`Diagnostic`], it has each mistake with its
+/// place and its fix.
 #[derive(Debug, thiserror::Error)]
 pub enum BuildError {
     /// Its path does not name a file, or is not UTF-8 text.
@@ -19,13 +23,15 @@ pub enum BuildError {
         /// Everything that the compiler found, errors and warnings, each with the source text
         /// around it.
         rendered: String,
+        /// The same as data.
+        findings: Vec<Finding>,
     },
     /// The module cannot be written.
     #[error("cannot write `{}`: {source}", path.display())]
     Write {
         /// The module's file.
         path: PathBuf,
-        /// What the system says.
+        /// The operating system's error.
         source: std::io::Error,
     },
     /// The program is no build script.
@@ -34,4 +40,21 @@ pub enum BuildError {
     /// Cargo does not listen.
     #[error("cannot give orders to cargo: {0}")]
     Cargo(std::io::Error),
+}
+
+impl Diagnostic for BuildError {
+    fn help(&self) -> Option<Box<dyn Display + '_>> {
+        match self {
+            Self::Load(error) => error.help(),
+            Self::NoOutDir => Some(Box::new("other programs call `evc_build::try_compile`")),
+            Self::Path(_) | Self::Specification { .. } | Self::Write { .. } | Self::Cargo(_) => {
+                None
+            }
+        }
+    }
+
+    fn related(&self) -> Option<Box<dyn Iterator<Item = &dyn Diagnostic> + '_>> {
+        let Self::Specification { findings, .. } = self else { return None };
+        Some(Box::new(findings.iter().map(|finding| finding as &dyn Diagnostic)))
+    }
 }

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use evc_base::Diagnostic;
 use evc_driver::Disk;
 use evc_driver::render::{Format, render};
+use evc_driver::report::Finding;
 
 use crate::BuildError;
 
@@ -15,12 +16,12 @@ pub struct Generated {
     stem: String,
     /// The module.
     text: String,
-    /// What is doubtful about the specification, one finding a line.
+    /// The warnings about the specification, one on each line.
     pub warnings: String,
 }
 
-/// Compiles the specification at a path. Each file that was read for it, in whatever way it ends,
-/// is told to `reads` but the specification's own.
+/// Compiles the specification at a path. Calls `reads` with each included file, even if
+/// compilation fails.
 pub fn generate(path: &Path, reads: &mut dyn FnMut(&str)) -> Result<Generated, BuildError> {
     let named = path.to_str().zip(path.file_stem().and_then(|stem| stem.to_str()));
     let (name, stem) = named.ok_or_else(|| BuildError::Path(path.to_owned()))?;
@@ -31,7 +32,8 @@ pub fn generate(path: &Path, reads: &mut dyn FnMut(&str)) -> Result<Generated, B
     let report = |found: &[Diagnostic], format| render(&analysis.sources, found, format, false);
     let refused = |found: Vec<Diagnostic>| {
         let rendered = report(&found, Format::Human);
-        BuildError::Specification { rendered }
+        let findings = found.into_iter().map(|own| Finding::new(own, &analysis.sources)).collect();
+        BuildError::Specification { rendered, findings }
     };
     let system = evc_driver::lower(&analysis).map_err(refused)?;
     let rust = evc_codegen::generate(&system, &analysis.sources).map_err(refused)?;

@@ -47,18 +47,18 @@ pub fn compile(path: impl AsRef<Path>) {
     if let Err(error) = script(path.as_ref()) {
         let text = match &error {
             // Its findings say themselves what they are.
-            BuildError::Specification { rendered } => rendered.trim_end().to_owned(),
+            BuildError::Specification { rendered, .. } => rendered.trim_end().to_owned(),
             other => format!("error: {other}"),
         };
-        // Nothing can be said if standard error is closed; the exit status still tells.
+        // If standard error is closed, only the exit status reports the failure.
         drop(writeln!(std::io::stderr(), "{text}"));
         process::exit(1);
     }
 }
 
-/// What [`compile`] does, for programs that want to go on: compiles a specification to
-/// `out_dir/STEM.rs` and gives that path. Prints nothing; warnings about the specification are
-/// dropped, and `evc check` shows them.
+/// Like [`compile`], for programs that handle errors: compiles a specification to `out_dir/STEM.rs`
+/// and gives that path. Prints nothing; warnings about the specification are dropped, and `evc
+/// check` shows them.
 ///
 /// The file is left alone if it is right already, so that what depends on it is not built again.
 ///
@@ -72,7 +72,7 @@ pub fn try_compile(
 }
 
 fn script(path: &Path) -> Result<(), BuildError> {
-    // Said in any case: whoever mends the specification wants the script to run again.
+    // Printed even after an error, so that a corrected specification triggers a new build.
     let mut orders = vec![format!("cargo:rerun-if-changed={}", path.display())];
     let mut reads = |file: &str| orders.push(format!("cargo:rerun-if-changed={file}"));
     let generated = generate::generate(path, &mut reads);

@@ -81,3 +81,20 @@ fn paths_are_judged() {
     assert!(matches!(write, BuildError::Write { .. }), "{write:?}");
     std::fs::remove_dir_all(folder).unwrap();
 }
+
+#[test]
+fn miette_shows_the_place_and_the_fix_of_each_mistake() {
+    let folder = folder("miette");
+    let path = spec(&folder, "specification s\ninput ping : Imt\ninput pong : Bol\n");
+    let error = try_compile(&path, &folder).unwrap_err();
+    let findings: Vec<_> = miette::Diagnostic::related(&error).unwrap().collect();
+    assert_eq!(findings.len(), 2);
+    for (finding, (line, fix)) in findings.into_iter().zip([(2, "`Int`"), (3, "`Bool`")]) {
+        let mut shown = String::new();
+        miette::NarratableReportHandler::new().render_report(&mut shown, finding).unwrap();
+        assert!(shown.contains(&format!("label at line {line}, columns 14 to 16")), "{shown}");
+        assert!(shown.contains(&format!("diagnostic help: did you mean {fix}?")), "{shown}");
+        assert!(shown.contains("s.evml") && shown.contains("diagnostic code: EV"), "{shown}");
+    }
+    std::fs::remove_dir_all(folder).unwrap();
+}

@@ -235,7 +235,7 @@ fn tree(value: &Value, common: &Common) -> Tree {
         (Value::Data(name, inner), _) => applied(name.as_str(), inner),
         (Value::Map(entries), common) if !entries.is_empty() => table(entries, common),
         (text, Common::Ends(first, last)) => {
-            written(text, (*first, *last)).unwrap_or_else(|| leaf(text, false))
+            written(text, *first, *last).unwrap_or_else(|| leaf(text, false))
         }
         _ => leaf(value, false),
     }
@@ -263,7 +263,7 @@ fn table(entries: &Map<Value, Value>, common: &Common) -> Tree {
 }
 
 /// A text whose first and last characters are shared; `None` if the value is not a text.
-fn written(text: &Value, (first, last): (usize, usize)) -> Option<Tree> {
+fn written(text: &Value, first: usize, last: usize) -> Option<Tree> {
     let characters = characters(text)?;
     let quote = match text {
         Value::Str(_) => "\"",

@@ -198,7 +198,8 @@ impl Journal {
 
     fn now(&mut self, loc: Loc) -> &mut Now {
         let place = self.now.iter().position(|known| known.loc == loc).unwrap_or_else(|| {
-            let (whole, state) = (State::new(), State::new());
+            let whole = State::new();
+            let state = State::new();
             self.now.push(Now { loc, whole, state, resets: Variables::new() });
             self.now.len() - 1
         });

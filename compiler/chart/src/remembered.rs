@@ -77,7 +77,9 @@ impl Remembered {
             names.push(Named { name: name.to_string(), fields: Vec::new(), span: None });
         }
         let conditions = Conditions::of(system, machine);
-        let (mut own, mut kinds, mut known_kinds) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
+        let mut own = BTreeMap::new();
+        let mut kinds = BTreeMap::new();
+        let mut known_kinds = Vec::new();
         for &loc in setting.nodes {
             let known = conditions.at(setting, system, loc);
             let known = |condition: &Expr| conditions.find(condition, &known);
@@ -148,7 +150,9 @@ fn name(hir: &Hir, var: &StateVar) -> String {
     if names.into_iter().any(|name| *name == var.name || name == given) {
         return var.name.to_string();
     }
-    let (file, start, end) = (var.span.file, var.span.start, var.span.end);
+    let file = var.span.file;
+    let start = var.span.start;
+    let end = var.span.end;
     let around = hir.defs.iter().filter(|def| {
         let body = def.body.span;
         body.file == file && body.start <= start && end <= body.end
@@ -251,7 +255,9 @@ fn leaves<'e>(condition: &'e Expr, out: &mut Vec<&'e Expr>) {
 
 /// Whether an expression depends only on the location and on parameters.
 fn is_closed(condition: &Expr) -> bool {
-    let (mut defined, mut used, mut is_closed) = (BTreeSet::new(), BTreeSet::new(), true);
+    let mut defined = BTreeSet::new();
+    let mut used = BTreeSet::new();
+    let mut is_closed = true;
     visit::each(condition, &mut |part| {
         visit::patterns(part).into_iter().for_each(|pat| locals(pat, &mut defined));
         match part.kind {

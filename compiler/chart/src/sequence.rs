@@ -51,10 +51,10 @@ pub struct Scene<'a> {
     pub violated: Option<&'a Violated>,
 }
 
-/// What a run shows, with the events that show it: usually that it violates a claim.
+/// The result of a run, usually a violated claim, with the events that show it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Violated {
-    /// What it shows, such as `violates invariant in_stock`.
+    /// The result, such as `violates invariant in_stock`.
     pub title: String,
     /// The events that violate the claim, each with the claim's name for it or the observed value.
     pub events: Vec<(u64, String)>,
@@ -197,7 +197,7 @@ pub enum End {
         halted: bool,
         /// The fault, if the event had one.
         fault: Option<String>,
-        /// Whether nobody sent it: the process took an action.
+        /// Whether it is an action, which has no sender.
         is_action: bool,
     },
     /// It was sent to a client.

@@ -1,4 +1,4 @@
-//! What a single process can do by itself, as a table.
+//! The transition table of a single process without messages.
 
 use std::hash::{Hash, Hasher};
 
@@ -51,7 +51,7 @@ impl Automaton {
         &self.steps[self.starts[state]..end]
     }
 
-    /// The same with one state for all those from which the same sequences of actions are possible.
+    /// The minimal automaton: one state for all those that allow the same sequences of actions.
     ///
     /// At first, all states count as one. Then those are told apart whose actions differ or lead to
     /// states that are told apart already, until nothing changes (E. Moore, 1956).
@@ -89,12 +89,15 @@ impl Automaton {
             digest(&Steps(kind, steps)).hash()
         };
         let is_alike = |one: u32, other: u32| {
-            let ((kind, steps), (others, other_steps)) = (own(one), own(other));
+            let (kind, steps) = own(one);
+            let (others, other_steps) = own(other);
             kind == others && steps.eq(other_steps)
         };
-        let (mut slots, mut finer) = (HashIndex::new(), Partition::default());
+        let mut slots = HashIndex::new();
+        let mut finer = Partition::default();
         for state in 0..self.starts.len() as u32 {
-            let (own, firsts) = (hash(state), &mut finer.firsts);
+            let own = hash(state);
+            let firsts = &mut finer.firsts;
             let known = slots.find(own, |kind| is_alike(firsts[kind as usize], state));
             finer.kinds.push(known.unwrap_or_else(|| {
                 let kind = firsts.len() as u32;
@@ -116,7 +119,7 @@ struct Partition {
     firsts: Vec<u32>,
 }
 
-/// What distinguishes a state from others: its kind, and its steps.
+/// The signature of a state: its kind, and its steps.
 struct Steps<I>(u32, I);
 
 impl<I: Iterator<Item = (u32, u32)> + Clone> Hash for Steps<I> {

@@ -24,7 +24,8 @@ impl<I: Id> Pairing<I> {
 
     /// Adds a pair. Returns whether neither of them already has another partner.
     pub(crate) fn join(&mut self, one: I, other: I) -> bool {
-        let (one, other) = (one.number(), other.number());
+        let one = one.number();
+        let other = other.number();
         put(&mut self.there, one, other) && put(&mut self.back, other, one)
     }
 

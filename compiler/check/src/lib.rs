@@ -31,6 +31,48 @@
 //! equal states may count as different, and a reused address can make different states look equal.
 //!
 //! The same model gives the same counts and the same counterexample in every run.
+//!
+//! # Terms
+//!
+//! | term | is |
+//! |---|---|
+//! | component | the part of a state that belongs to one node: its process and its messages |
+//! | local transition | a step of one process, which the `cache` computes once |
+//! | event | a choice of the environment, without the state in which it is made |
+//! | sight | the number of the values that properties observe in a step |
+//! | mark | a state of a monitor, which a search stores for the paths to a state |
+//! | alarm | a sight after a mark that violates a property |
+//! | local analysis | the `reachability` of each process alone, with all messages that can exist |
+//!
+//! # Techniques
+//!
+//! The folders are layers, each of which uses only those before it: the model at the top, `space`,
+//! `reduce`, `search` and `liveness`.
+//!
+//! - `space/collapse`, `space/component`: states as rows of numbered components (collapse
+//!   compression, as in SPIN).
+//! - `space/steps`: each local transition is computed once. `space/actions` computes the actions of
+//!   a process without messages on all threads instead, since these rarely recur.
+//! - `search/visited`, `search/workers`: the visited set, in parts that threads fill without locks.
+//! - `observer`: observer automata.
+//! - `reduce/reachability`: thread-modular over-approximation (C. Flanagan, S. Qadeer, 2003).
+//! - `reduce/precedence`: events that must precede others, by data flow analysis (G. Kildall,
+//!   1973).
+//! - `reduce/ample`: partial-order reduction with ample and persistent sets (P. Godefroid, 1996;
+//!   for liveness R. Gerth et al., 1995).
+//! - `reduce/bisimulation`: merging of process states with the same future (P. Kanellakis, S.
+//!   Smolka, 1983).
+//! - `reduce/symmetry`: one state of each orbit, with automorphisms that follow from local
+//!   transitions (E. Clarke et al., 1996).
+//! - `reduce/transactions`: with liars, the internal steps of a node count as one with its next
+//!   visible step (R. Lipton, 1975).
+//! - `lies`: a lie is a message that arrives without having been sent (D. Dolev, A. Yao, 1983).
+//! - `search/strategies`: depth first, random walks and swarms (G. Holzmann, R. Joshi, A. Groce,
+//!   2011).
+//! - `search/witness`, `search/minimize`: shortest counterexamples, and delta debugging for others
+//!   (A. Zeller, R. Hildebrandt, 2002).
+//! - `liveness`: fair strongly connected components in which a property stays unfulfilled (O.
+//!   Lichtenstein, A. Pnueli, 1985; R. Tarjan, 1972).
 
 #![expect(
     clippy::indexing_slicing,

@@ -1,12 +1,12 @@
 //! Participants that lie.
 //!
-//! A *liar* is a location of the protocol that need not follow it. Whatever its process would do,
-//! it can send any message that it can make, to anybody, at any time and any number of times. So a
-//! lie is a choice of the environment: an honest node handles a message that is not in flight.
-//! Liars need no state, and withholding a message is the same as never choosing a lie.
+//! A *liar* is a location of the protocol that need not follow it. It can send any message that it
+//! can make, to any node, at any time and any number of times. So a lie is a choice of the
+//! environment: an honest node handles a message that is not in flight. Liars need no state, and
+//! withholding a message is the same as never choosing a lie.
 //!
 //! The only thing that liars cannot make is what others have signed. A *fact* is something that an
-//! honest process has signed. Once a process sends it, to anybody, all liars know it, and may pass
+//! honest process has signed. Once a process sends it to any node, all liars know it, and may pass
 //! it on. So a state contains the facts that liars know, and a lie may need some of them.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -18,8 +18,8 @@ use evc_runtime::Loc;
 /// A message that a liar sends.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Lie<M> {
-    /// Who sends it. All liars know the same, so another one could send it too, unless it is
-    /// signed.
+    /// The liar that sends it. All liars know the same, so another one could send it too, unless it
+    /// is signed.
     pub by: Loc,
     /// The honest node that handles it.
     pub to: Loc,
@@ -33,7 +33,7 @@ pub type Fact = u32;
 /// The facts in a message that a process sends.
 pub type Learning<M> = dyn Fn(&M) -> Vec<Fact> + Send + Sync;
 
-/// What liars can send.
+/// The messages that liars can send.
 #[derive(Clone)]
 pub struct Lies<M> {
     all: Vec<(Lie<M>, BTreeSet<Fact>)>,
@@ -114,7 +114,7 @@ impl<M> Lies<M> {
         !self.replacing.is_empty() && self.replacing.contains(&(to, msg.clone()))
     }
 
-    /// What liars learn from a message.
+    /// The facts that liars learn from a message.
     pub(crate) fn learned(&self, msg: &M) -> Vec<Fact> {
         (self.learns)(msg)
     }

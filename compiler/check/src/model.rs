@@ -18,7 +18,7 @@ pub enum Links {
     Fifo,
 }
 
-/// What the delay of a message means.
+/// The meaning of the delay of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Delays {
     /// A lower bound on the delivery time. As the other messages may take any time, the message can
@@ -39,7 +39,7 @@ pub enum Delays {
 pub struct Network {
     /// The order of delivery.
     pub links: Links,
-    /// What delays mean.
+    /// The meaning of delays.
     pub delays: Delays,
     /// The maximum number of lost messages.
     pub drop: u32,
@@ -199,7 +199,7 @@ pub struct Client<M> {
     pub times: Option<u32>,
 }
 
-/// What happens to messages to locations that are not nodes.
+/// The treatment of messages to locations that are not nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outputs {
     /// They are ignored.
@@ -220,9 +220,9 @@ pub struct Model<P: Process> {
     pub initial: Vec<(Loc, P::Msg)>,
     /// The message that every node handles first, if there is one.
     pub boot: Option<P::Msg>,
-    /// What can happen to messages and nodes.
+    /// The failures of messages and nodes.
     pub network: Network,
-    /// What happens to messages to locations that are not nodes.
+    /// The treatment of messages to locations that are not nodes.
     pub outputs: Outputs,
 }
 

@@ -375,7 +375,8 @@ impl Monitor {
             let mut numbers = BTreeMap::new();
             let mut finer = Vec::with_capacity(classes.len());
             for (at, class) in classes.iter().enumerate() {
-                let (mark, others) = (&self.marks[at % count], &classes[at / count * count..]);
+                let mark = &self.marks[at % count];
+                let others = &classes[at / count * count..];
                 let conditions = match at < count {
                     true => mark.seen_as(others, own),
                     false => mark.seen_as(others, image),
@@ -389,7 +390,8 @@ impl Monitor {
             classes = finer;
         }
         let class = |after: Option<usize>, first: usize| after.map(|after| classes[first + after]);
-        let (mut alarms, mut images) = (BTreeSet::new(), BTreeSet::new());
+        let mut alarms = BTreeSet::new();
+        let mut images = BTreeSet::new();
         for (sight, rules) in self.sights.entries() {
             let Some(other) = image(&sight) else { continue };
             alarms.extend(rules.alarms.iter().map(|after| (class(*after, 0), sight)));
@@ -400,7 +402,7 @@ impl Monitor {
     }
 }
 
-/// What decides whether a mark is set, with the numbers of marks and sights replaced.
+/// The conditions for a mark, with the numbers of marks and sights replaced.
 type Conditions = (bool, BTreeSet<(Option<usize>, SightId)>, BTreeSet<SightId>);
 
 impl MonitorState {

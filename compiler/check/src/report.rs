@@ -42,7 +42,7 @@ pub struct Counterexample<M> {
     pub is_shortest: bool,
 }
 
-/// What is violated at the end of a counterexample.
+/// The violation at the end of a counterexample.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Violation {
     /// The invariant with that name does not hold in the last state.

@@ -232,7 +232,7 @@ impl<P: Process> System<P> {
         !self.lies.all().is_empty()
     }
 
-    /// What the environment may do.
+    /// The failures that the environment may cause.
     pub fn network(&self) -> Network {
         self.network
     }

@@ -24,12 +24,12 @@ use crate::statement::Statement;
 use crate::step::{Event, EventKind, Observed, Seen};
 use crate::term::{Constant, Table};
 
-/// What a claim observes in a step, by its number in an [`Automaton`].
+/// The observation of a claim in a step, by its number in an [`Automaton`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Letter(u32);
 
-/// What distinguishes an event for a claim: its location if its order matters, its kind, and what
-/// it makes of each quantifier.
+/// The signature of an event for a claim: its location if its order matters, its kind, and what it
+/// makes of each quantifier.
 type Profile = (Option<Loc>, EventKind, Vec<Formula>);
 
 /// A state and a letter, with the colours of its events if causes are followed.
@@ -43,7 +43,7 @@ pub struct Automaton {
     pub observed: Arc<[Observed]>,
     /// The statement.
     pub formula: Formula,
-    /// What its form says.
+    /// The properties that follow from its form.
     pub form: Form,
     /// Its quantifiers over events, each with its body.
     quantifiers: Vec<(Events, LocalId, Formula)>,
@@ -134,7 +134,7 @@ impl Automaton {
         Ok(Some(*letter))
     }
 
-    /// What distinguishes an event, if it makes a difference to any quantifier.
+    /// The signature of an event, if it makes a difference to any quantifier.
     fn profile(&mut self, event: &Event<Constant>) -> Option<Profile> {
         let mut bodies = Vec::new();
         let mut matters = false;

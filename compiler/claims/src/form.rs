@@ -1,4 +1,4 @@
-//! What the form of a violation says about it, before any event.
+//! The properties of a violation that follow from its form, before any event.
 
 use evc_hir::LocalId;
 

@@ -96,7 +96,7 @@ impl Node {
     }
 }
 
-/// What a formula contains.
+/// The quantifiers and colours in a formula.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Contents {
     /// A quantifier that requires an event.
@@ -440,7 +440,7 @@ impl Formulas {
         self.instances(is_some, variable, others, body)
     }
 
-    /// The same for a body that cannot be taken apart.
+    /// A quantifier over values whose body cannot be taken apart.
     fn instances(
         &mut self,
         is_some: bool,

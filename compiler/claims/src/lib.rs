@@ -1,4 +1,4 @@
-//! What a search has to look for to find a violation of a claim.
+//! Translates claims to automata, with which a search finds their violations.
 //!
 //! A claim is a statement of first-order logic about the events of a run. `statement` and `normal`
 //! translate its negation to a formula, whose normal form `formula` defines. A search observes

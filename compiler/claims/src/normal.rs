@@ -1,7 +1,7 @@
 //! Translates propositions to formulas.
 //!
 //! Names, predicates with their arguments, `if`, `case` and local definitions are replaced by what
-//! they stand for. What cannot be seen through is refused with a reason, never guessed.
+//! they stand for. A construct that cannot be replaced is refused with a reason, never guessed.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -230,7 +230,7 @@ impl<'a> Translation<'a> {
         self.holds(&expr, truth)
     }
 
-    /// What an application stands for: the body of the function, with its arguments in the scope.
+    /// The reduct of an application: the body of the function, with its arguments in the scope.
     /// `args` are further arguments, the last one first. `None` if the function is recursive or
     /// built in.
     fn reduced(&self, head: &Expr, mut args: Vec<Expr>, scope: &Scope) -> Option<(Expr, Scope)> {

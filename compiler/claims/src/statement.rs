@@ -12,7 +12,7 @@ use crate::formula::{Atom, Formula};
 use crate::normal::{Built, Scope, Translation, bind, resolved};
 use crate::refused::Refused;
 
-/// What is said of a claim.
+/// A statement about a claim.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Statement {
     /// A run violates it.

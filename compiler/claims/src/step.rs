@@ -1,4 +1,4 @@
-//! What a claim observes in a step of a process.
+//! The observations of a claim in a step of a process.
 
 use std::sync::Arc;
 

@@ -20,8 +20,8 @@ impl Pair {
     }
 }
 
-/// What `evc verify` checks for a specification or a folder: the configuration that is named, or
-/// else all with a section `[verify]`, or else [the usual one](usual).
+/// The configurations that `evc verify` checks for a specification or a folder: the configuration
+/// that is named, or else all with a section `[verify]`, or else [the usual one](usual).
 pub fn to_verify(path: &Path, named: Option<&Path>) -> Outcome<Vec<Pair>> {
     let configurations = match named {
         Some(_) => Vec::new(),

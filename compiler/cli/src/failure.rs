@@ -1,11 +1,12 @@
 //! Failures of commands, with their exit statuses.
 
-use std::fmt::{Display, Formatter};
+use std::fmt::Display;
 use std::io::Write;
 
 use evc_chart::Palette;
-use evc_deployment::Unfit;
-use evc_verify::Trouble;
+use evc_deployment::DeploymentError;
+use evc_verify::VerifyError;
+use miette::{Diagnostic, MietteDiagnostic};
 
 use crate::terminal;
 
@@ -17,31 +18,9 @@ pub enum Failure {
     /// No error was found, but the search was incomplete, which has already been printed: status 3.
     Incomplete,
     /// The user's input is wrong, and no place in a source text shows it: status 1.
-    Input(Reason),
+    Input(Box<MietteDiagnostic>),
     /// A file, port, tool or option is wrong: status 2.
-    Environment(Reason),
-}
-
-/// An error message with an optional hint.
-#[derive(Debug)]
-pub struct Reason {
-    /// The message.
-    message: String,
-    /// The hint.
-    help: Option<String>,
-}
-
-impl Reason {
-    /// A message without a hint.
-    pub fn new(message: impl Display) -> Self {
-        Self { message: message.to_string(), help: None }
-    }
-}
-
-impl Display for Reason {
-    fn fmt(&self, f: &mut Formatter<'_>) -> std::fmt::Result {
-        f.write_str(&self.message)
-    }
+    Environment(Box<MietteDiagnostic>),
 }
 
 impl Failure {
@@ -57,32 +36,32 @@ impl Failure {
 /// The result of a command.
 pub type Outcome<T = ()> = Result<T, Failure>;
 
-impl From<Unfit> for Failure {
-    fn from(error: Unfit) -> Self {
+impl From<DeploymentError> for Failure {
+    fn from(error: DeploymentError) -> Self {
         input(error)
     }
 }
 
-impl From<Trouble> for Failure {
-    fn from(trouble: Trouble) -> Self {
-        match trouble {
-            Trouble::Difference(difference) => {
+impl From<VerifyError> for Failure {
+    fn from(error: VerifyError) -> Self {
+        match error {
+            VerifyError::Difference(difference) => {
                 let help = "`evc verify --agree` shows the run in which they differ";
                 input(difference).help(help)
             }
-            trouble => input(trouble),
+            error => input(error),
         }
     }
 }
 
 /// The failure for an error of the environment.
 pub fn environment(error: impl Display) -> Failure {
-    Failure::Environment(Reason::new(error))
+    Failure::Environment(MietteDiagnostic::new(error.to_string()).into())
 }
 
 /// The failure for an error in the user's input.
 pub fn input(error: impl Display) -> Failure {
-    Failure::Input(Reason::new(error))
+    Failure::Input(MietteDiagnostic::new(error.to_string()).into())
 }
 
 /// The failure for an error of the runtime, whose exit status says whether the input caused it.
@@ -100,10 +79,10 @@ pub fn write(path: &std::path::Path, text: &(impl AsRef<[u8]> + ?Sized)) -> Outc
 }
 
 /// Prints a failure to standard error, with its hint.
-pub fn tell(reason: &Reason) {
+pub fn tell(reason: &dyn Diagnostic) {
     let Palette { bad, strong, .. } = terminal::errors_palette();
-    let help = |help: &String| format!("\n  {strong}help{strong:#}: {help}");
-    let help = reason.help.as_ref().map(help).unwrap_or_default();
+    let help = |help| format!("\n  {strong}help{strong:#}: {help}");
+    let help = reason.help().map(help).unwrap_or_default();
     // If standard error is closed, the exit status still reports the failure.
     let _ = writeln!(std::io::stderr(), "{bad}error{bad:#}: {reason}{help}");
 }

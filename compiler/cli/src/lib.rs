@@ -8,6 +8,7 @@
 mod chart_file;
 mod cmd;
 mod credentials;
+mod deployment;
 mod discovery;
 mod failure;
 mod failure_options;
@@ -16,14 +17,13 @@ mod output;
 mod package;
 mod predecessor;
 mod script;
-mod session;
 mod terminal;
 
 use std::process::ExitCode;
 
 use clap::{CommandFactory, Parser, Subcommand};
 
-use failure::{Failure, Reason};
+use failure::Failure;
 use output::Output;
 
 /// Check, simulate, verify, run and build distributed protocols written in evml.
@@ -67,7 +67,7 @@ fn tell_lack_of_room() {
         let reasons = [evc_base::stack::NO_ROOM, evc_runtime::stack::NO_ROOM];
         match panic.payload_as_str().filter(|reason| reasons.contains(reason)) {
             Some(reason) => {
-                failure::tell(&Reason::new(reason));
+                failure::tell(&miette::MietteDiagnostic::new(reason));
                 std::process::exit(2);
             }
             None => usual(panic),
@@ -114,11 +114,11 @@ fn run() -> ExitCode {
         Err(Failure::Reported) => ExitCode::from(1),
         Err(Failure::Incomplete) => ExitCode::from(3),
         Err(Failure::Input(reason)) => {
-            failure::tell(&reason);
+            failure::tell(reason.as_ref());
             ExitCode::from(1)
         }
         Err(Failure::Environment(reason)) => {
-            failure::tell(&reason);
+            failure::tell(reason.as_ref());
             ExitCode::from(2)
         }
     }

@@ -10,9 +10,9 @@ use evc_interp::Program;
 use evc_ir::System;
 use evc_net::{Config, Predecessor};
 
+use crate::deployment;
 use crate::failure::{Outcome, environment};
 use crate::output::Output;
-use crate::session;
 
 /// The old version of a specification.
 pub struct Old {
@@ -29,7 +29,7 @@ impl Old {
         let system = evc_driver::lower(&analysis);
         let errors = system.as_ref().err().into_iter().flatten().filter(|own| own.is_error());
         output.report(&analysis.sources, &errors.cloned().collect::<Vec<_>>())?;
-        let system = system.or_else(|_| session::lower(&analysis, output))?;
+        let system = system.or_else(|_| deployment::lower(&analysis, output))?;
         Ok(Self { analysis, system })
     }
 

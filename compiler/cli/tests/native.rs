@@ -382,7 +382,8 @@ fn only_what_the_monitor_has_signed_counts_for_both_kinds_of_nodes() {
     };
     let nodes = [start(interpreter, &["run", spec], "n1"), start(&program, &[], "n2")];
     let send = |config: &Path, to: &str, n: u32, more: &[&str]| {
-        let (config, body) = (config.to_str().expect("a path is text"), format!("(monitor, {n})"));
+        let config = config.to_str().expect("a path is text");
+        let body = format!("(monitor, {n})");
         let send = ["send", spec, "--config", config, "--to", to, "swap", &body, "--timeout", "60"];
         end_of(&mut evc(&[&send[..], more].concat()), b"")
     };

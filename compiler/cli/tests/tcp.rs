@@ -95,7 +95,8 @@ fn certificates_are_kept_unless_told_otherwise() {
     assert_eq!(made.status, Some(0), "{}", made.err);
     let file = |name: &str| ring.calm().with_file_name("certs").join(name);
     let read = |name: &str| fs::read_to_string(file(name)).expect("it is there");
-    let (authority, first) = (read("authority.pem"), read("n1.pem"));
+    let authority = read("authority.pem");
+    let first = read("n1.pem");
     #[cfg(unix)]
     for key in ["authority.key", "n1.key", "client.key"] {
         let mode = fs::metadata(file(key)).expect("it is there");
@@ -300,7 +301,8 @@ fn a_node_that_is_killed_comes_back() {
     ring.elect();
     // The trace of the killed node is included, and the other nodes are still running.
     let told = ring.retold();
-    let (crashed, recovered) = ("\"crashed\":\"n2\"", "\"recovered\":\"n2\",\"state\":\"fresh\"");
+    let crashed = "\"crashed\":\"n2\"";
+    let recovered = "\"recovered\":\"n2\",\"state\":\"fresh\"";
     assert!(told.contains(crashed) && told.contains(recovered), "{told}");
     assert!(told.contains("\"header\":[\"leader\"]"), "{told}");
     let held = "{\"claim\":\"one_leader\",\"kind\":\"guarantee\",\"verdict\":\"held\"";
@@ -370,7 +372,8 @@ main (Give || Pass) @ {a; b}
 fn deep_data_travels_and_is_replayed() {
     let folder = folder("peano");
     let path = |name: &str| folder.join(name).to_str().expect("a path is text").to_owned();
-    let (spec, config) = (path("peano.evml"), path("peano.toml"));
+    let spec = path("peano.evml");
+    let config = path("peano.toml");
     let [a, b, client] = [(); 3].map(|()| free_port());
     let text = format!(
         "boot = false\n[locations]\na = \"127.0.0.1:{a}\"\nb = \"127.0.0.1:{b}\"\n\

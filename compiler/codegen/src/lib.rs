@@ -5,6 +5,10 @@
 //! module: parameters, messages, state, one method for each action, and the function that returns
 //! the process for a location. [`generate`], the only entry point, refuses what Rust cannot express
 //! yet.
+//!
+//! Methods change the state in place. An old value is kept only if it is read after the change, or
+//! if a later fault could undo the change. Spawned machines live in an `evc_runtime::Group`, which
+//! finds them by key, and rolls them back where a later fault is possible.
 
 mod rust;
 

@@ -86,7 +86,7 @@ macro_rules! compared {
                 }
             };
             let install = |loc| at(&params, loc);
-            twins::compare(&$system, &$sources, (values, seed), &schema, &install);
+            twins::compare(&$system, &$sources, values, seed, &schema, &install);
         }
     };
 }

@@ -27,15 +27,17 @@ fn stored<P: Process>(process: &P) -> (Storage, Vec<u8>) {
 
 /// A process with a stored state, from one that was just installed.
 fn restored<P: Process>(first: &P, (_, bytes): &(Storage, Vec<u8>)) -> P {
-    let (mut process, mut input) = (first.clone(), Reader::trusting(bytes));
+    let mut process = first.clone();
+    let mut input = Reader::trusting(bytes);
     process.restore(&mut input).expect("it was stored");
     input.finish().expect("everything is read");
     process
 }
 
 /// Both processes, each with the state that the other has stored.
-fn exchanged<P: Process, Q: Process>(first: &(P, Q), (ours, theirs): (P, Q)) -> (P, Q) {
-    let (this, that) = (stored(&ours), stored(&theirs));
+fn exchanged<P: Process, Q: Process>(first: &(P, Q), ours: P, theirs: Q) -> (P, Q) {
+    let this = stored(&ours);
+    let that = stored(&theirs);
     assert_eq!(this, that);
     let exchanged = (restored(&first.0, &that), restored(&first.1, &this));
     assert!(exchanged.0 == ours && exchanged.1 == theirs);
@@ -46,7 +48,8 @@ fn exchanged<P: Process, Q: Process>(first: &(P, Q), (ours, theirs): (P, Q)) -> 
 pub fn compare<S, P>(
     system: &System,
     sources: &SourceMap,
-    (params, seed): (Vec<Value>, u64),
+    params: Vec<Value>,
+    seed: u64,
     schema: &S,
     install: &dyn Fn(Loc) -> Result<Option<P>, Fault>,
 ) where
@@ -74,14 +77,17 @@ pub fn compare<S, P>(
             }
         };
         // Sometimes the message that both sent last is returned to them.
-        let (first, mut back) = ((ours.clone(), theirs.clone()), None);
+        let first = (ours.clone(), theirs.clone());
+        let mut back = None;
         for _ in 0..STEPS {
             assert_eq!(ours.state(), theirs.state());
             if ours.storage().shape.is_ok() && rng.below(3) == 0 {
-                (ours, theirs) = exchanged(&first, (ours, theirs));
+                (ours, theirs) = exchanged(&first, ours, theirs);
             }
-            let (this, that) = (offered(&ours, schema), offered(&theirs, &messages));
-            let ((this, own), (that, other)) = (split(this), split(that));
+            let this = offered(&ours, schema);
+            let that = offered(&theirs, &messages);
+            let (this, own) = split(this);
+            let (that, other) = split(that);
             assert_eq!(this, that);
             back = own.zip(other).or(back);
             let returned = back.take().filter(|_| rng.below(2) == 0);
@@ -104,8 +110,10 @@ pub fn compare<S, P>(
                 },
             };
             let before = ours.clone();
-            let (this, that) = (step(&mut ours, schema, this), step(&mut theirs, &messages, that));
-            let ((this, own), (that, other)) = (split(this), split(that));
+            let this = step(&mut ours, schema, this);
+            let that = step(&mut theirs, &messages, that);
+            let (this, own) = split(this);
+            let (that, other) = split(that);
             assert_eq!(this, that);
             assert!(this.is_ok() || ours == before, "a fault leaves the state alone");
             back = own.zip(other);
@@ -168,7 +176,8 @@ fn offered<S: Schema, P: Process<Msg = S::Msg>>(process: &P, schema: &S) -> Done
 fn sent<S: Schema>(mut fx: Effects<S::Msg>, schema: &S) -> (Vec<Sent>, Option<S::Msg>) {
     let last = fx.sends().last().map(|send| send.msg.clone());
     let sent = fx.drain().map(|send| {
-        let (header, body) = (schema.header(&send.msg).clone(), schema.body(&send.msg));
+        let header = schema.header(&send.msg).clone();
+        let body = schema.body(&send.msg);
         (send.to, send.delay_ms, header, body)
     });
     (sent.collect(), last)

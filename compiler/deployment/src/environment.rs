@@ -56,7 +56,7 @@ impl Environment {
         let node = |name: &String| {
             config.internal().find(|node| node.name() == name).ok_or_else(|| {
                 let nodes: Vec<&str> = config.internal().map(Loc::name).collect();
-                let help = evc_base::alternatives(name, ("node", "nodes"), &nodes);
+                let help = evc_base::alternatives(name, "node", "nodes", &nodes);
                 format!("`{name}` is not a node of `{}`: {help}", config.file)
             })
         };

@@ -9,7 +9,7 @@ use std::sync::{Arc, OnceLock};
 use evc_interp::{Message, Messages};
 use evc_runtime::{Effects, Function, Header, Schema, Value};
 
-use crate::{Deployment, Unfit};
+use crate::{Deployment, DeploymentError};
 
 /// The conditions on messages.
 pub struct MessageFilter {
@@ -24,7 +24,10 @@ impl MessageFilter {
     ///
     /// # Errors
     /// If a condition cannot be used.
-    pub fn new(deployment: &Deployment, schema: Messages) -> Result<Option<Arc<Self>>, Unfit> {
+    pub fn new(
+        deployment: &Deployment,
+        schema: Messages,
+    ) -> Result<Option<Arc<Self>>, DeploymentError> {
         let only = deployment.only()?;
         Ok((!only.is_empty()).then(|| Arc::new(Self { schema, only, failure: OnceLock::new() })))
     }
@@ -33,8 +36,10 @@ impl MessageFilter {
     ///
     /// # Errors
     /// If a condition faulted for a message.
-    pub fn check(&self) -> Result<(), Unfit> {
-        self.failure.get().map_or(Ok(()), |failure| Err(Unfit::Condition(failure.clone())))
+    pub fn check(&self) -> Result<(), DeploymentError> {
+        self.failure
+            .get()
+            .map_or(Ok(()), |failure| Err(DeploymentError::Condition(failure.clone())))
     }
 
     /// Whether a message satisfies the condition for its header.

@@ -6,17 +6,17 @@ use evc_base::Span;
 use evc_config::Byzantine;
 use evc_runtime::Loc;
 
-use crate::{Deployment, Unfit};
+use crate::{Deployment, DeploymentError};
 
 impl Deployment {
     /// The sets of liars that are to be tried.
     ///
     /// # Errors
     /// If one is not a node, or there are fewer nodes than liars.
-    pub fn liars_of(&self, byzantine: &Byzantine) -> Result<Vec<Vec<Loc>>, Unfit> {
+    pub fn liars_of(&self, byzantine: &Byzantine) -> Result<Vec<Vec<Loc>>, DeploymentError> {
         let nodes: Vec<Loc> = self.config.internal().collect();
         match byzantine {
-            Byzantine::Any(count) if *count > nodes.len() => Err(Unfit::Liars(format!(
+            Byzantine::Any(count) if *count > nodes.len() => Err(DeploymentError::Liars(format!(
                 "{count} nodes cannot lie, because there are only {}",
                 nodes.len()
             ))),
@@ -31,7 +31,7 @@ impl Deployment {
                     let is_node = nodes.contains(&liar);
                     let why =
                         || format!("`{liar}` is external: no process runs there that could lie");
-                    if is_node { Ok(liar) } else { Err(Unfit::Liars(why())) }
+                    if is_node { Ok(liar) } else { Err(DeploymentError::Liars(why())) }
                 };
                 let mut liars = names.iter().map(liar).collect::<Result<Vec<_>, _>>()?;
                 liars.sort_unstable();
@@ -50,15 +50,19 @@ impl Deployment {
         let places = config.places.iter_mut().filter(|place| liars.contains(&place.loc));
         places.for_each(|place| place.external = true);
         config.messages.retain(|message| !liars.contains(&message.to));
-        let (liars, honest, remembered) = (liars.to_vec(), Some(honest), OnceLock::new());
+        let liars = liars.to_vec();
+        let honest = Some(honest);
+        let remembered = OnceLock::new();
         Self { config, liars, honest, remembered, ..self.clone() }
     }
 
-    /// The same deployment in which nobody lies.
+    /// The same deployment in which no node lies.
     #[must_use]
     pub fn without_liars(&self) -> Self {
         let Some(honest) = &self.honest else { return self.clone() };
-        let (config, liars, remembered) = ((**honest).clone(), Vec::new(), OnceLock::new());
+        let config = (**honest).clone();
+        let liars = Vec::new();
+        let remembered = OnceLock::new();
         Self { config, liars, honest: None, remembered, ..self.clone() }
     }
 }

@@ -30,7 +30,7 @@ pub use filter::MessageFilter;
 
 /// Why a specification cannot run with a configuration. The user can correct all of these.
 #[derive(Debug, thiserror::Error)]
-pub enum Unfit {
+pub enum DeploymentError {
     /// The configuration has errors; its diagnostics describe them.
     #[error("the configuration has errors")]
     Configuration,
@@ -77,7 +77,7 @@ pub struct Reading {
     /// The diagnostics of the configuration, which may be usable in spite of them.
     pub findings: Vec<Diagnostic>,
     /// The deployment, or why there is none.
-    pub deployment: Result<Deployment, Unfit>,
+    pub deployment: Result<Deployment, DeploymentError>,
 }
 
 /// A specification with a matching configuration.
@@ -119,7 +119,7 @@ impl Deployment {
             findings.extend(nodes::not_for_nodes(&configuration, &config));
         }
         let deployment = if findings.iter().any(Diagnostic::is_error) {
-            Err(Unfit::Configuration)
+            Err(DeploymentError::Configuration)
         } else {
             Self::new(analysis, configuration, config, &sources)
         };
@@ -131,7 +131,7 @@ impl Deployment {
         configuration: Configuration,
         config: Config,
         sources: &SourceMap,
-    ) -> Result<Self, Unfit> {
+    ) -> Result<Self, DeploymentError> {
         let names: Vec<_> = analysis.hir.params.iter().map(|param| param.name.as_str()).collect();
         let initial =
             |message: &analysis::Initial| nodes::initial(message, &configuration, sources);
@@ -144,7 +144,7 @@ impl Deployment {
         Ok(Self {
             values: config.values(&names)?,
             environment: Environment::new(&configuration.environment, &config)
-                .map_err(Unfit::Failures)?,
+                .map_err(DeploymentError::Failures)?,
             arrivals: configuration.messages.iter().filter_map(arrival).collect(),
             clients: configuration.clients.iter().map(client).collect(),
             liars: Vec::new(),
@@ -160,10 +160,11 @@ impl Deployment {
     ///
     /// # Errors
     /// If they name a location that is not a node.
-    pub fn allow(&mut self, failures: Failures) -> Result<(), Unfit> {
+    pub fn allow(&mut self, failures: Failures) -> Result<(), DeploymentError> {
         let failures = failures.or(&self.configuration.environment);
         let config = self.honest.as_deref().unwrap_or(&self.config);
-        self.environment = Environment::new(&failures, config).map_err(Unfit::Failures)?;
+        self.environment =
+            Environment::new(&failures, config).map_err(DeploymentError::Failures)?;
         Ok(())
     }
 
@@ -178,19 +179,20 @@ impl Deployment {
     }
 
     /// Prepares the lowered specification for the interpreter.
-    pub fn program(&self, system: &System) -> Result<Program, Unfit> {
+    pub fn program(&self, system: &System) -> Result<Program, DeploymentError> {
         Ok(Program::new(system, self.values.clone(), &self.analysis.sources)?)
     }
 
     /// The definition of the language, for the specification in this deployment.
     pub fn reference(&self) -> Result<Reference, evc_reference::Unusable> {
-        let (hir, sources) = (&self.analysis.hir, &self.analysis.sources);
+        let hir = &self.analysis.hir;
+        let sources = &self.analysis.sources;
         let reference = Reference::new(hir, sources, &self.values)?;
         Ok(reference.at(self.config.places.iter().map(|place| place.loc)))
     }
 
     /// The initial messages.
-    pub fn messages<S: Schema>(&self, schema: &S) -> Result<Vec<(Loc, S::Msg)>, Unfit> {
+    pub fn messages<S: Schema>(&self, schema: &S) -> Result<Vec<(Loc, S::Msg)>, DeploymentError> {
         Ok(self.config.messages(schema)?)
     }
 
@@ -206,12 +208,15 @@ impl Deployment {
     }
 
     /// The clients, with the nodes and messages of their requests.
-    pub fn clients<S: Schema>(&self, schema: &S) -> Result<Vec<Client<Request<S>>>, Unfit> {
+    pub fn clients<S: Schema>(
+        &self,
+        schema: &S,
+    ) -> Result<Vec<Client<Request<S>>>, DeploymentError> {
         self.clients.iter().map(|client| Ok(client.of_engine(&self.config, schema)?)).collect()
     }
 
     /// The messages that can come from outside: the initial ones, and each request of a client.
-    pub fn inputs<S: Schema>(&self, schema: &S) -> Result<Vec<(Loc, S::Msg)>, Unfit> {
+    pub fn inputs<S: Schema>(&self, schema: &S) -> Result<Vec<(Loc, S::Msg)>, DeploymentError> {
         let mut inputs = self.messages(schema)?;
         inputs.extend(self.clients(schema)?.into_iter().flat_map(|client| client.requests));
         Ok(inputs)
@@ -234,7 +239,7 @@ impl Deployment {
 
     /// The conditions of `[verify.only]`: a message with this header is sent only if the function
     /// holds for its body.
-    pub fn only(&self) -> Result<Vec<Condition>, Unfit> {
+    pub fn only(&self) -> Result<Vec<Condition>, DeploymentError> {
         let configuration = &self.configuration;
         let holds = |(id, value): &(_, analysis::Value)| {
             let tokens = configuration.tokens_of(&configuration.hir[*id]);
@@ -245,11 +250,14 @@ impl Deployment {
     }
 
     /// The function that a value of `[verify.only]` or `[verify.forget]` denotes.
-    pub fn function(&self, value: &analysis::Value) -> Result<Function<Value, Value>, Unfit> {
+    pub fn function(
+        &self,
+        value: &analysis::Value,
+    ) -> Result<Function<Value, Value>, DeploymentError> {
         let value = evc_runtime::text::eval(value.text.as_str(), &|name| self.config.meaning(name));
-        match value.map_err(|error| Unfit::Condition(error.to_string()))? {
+        match value.map_err(|error| DeploymentError::Condition(error.to_string()))? {
             Value::Function(function) => Ok(function),
-            other => Err(Unfit::Condition(format!("`{other}` is not a function"))),
+            other => Err(DeploymentError::Condition(format!("`{other}` is not a function"))),
         }
     }
 
@@ -262,7 +270,7 @@ impl Deployment {
         let mut given = self.configuration.parameters.iter().map(|(id, _)| *id);
         given.find(|id| hir[*id].name == name).ok_or_else(|| {
             let names: Vec<_> = hir.params.iter().map(|param| param.name.as_str()).collect();
-            evc_base::alternatives(name, ("parameter", "parameters"), &names)
+            evc_base::alternatives(name, "parameter", "parameters", &names)
         })
     }
 
@@ -271,7 +279,11 @@ impl Deployment {
     ///
     /// # Errors
     /// If a value cannot be computed any more.
-    pub fn give(&mut self, parameter: ParamId, value: analysis::Value) -> Result<(), Unfit> {
+    pub fn give(
+        &mut self,
+        parameter: ParamId,
+        value: analysis::Value,
+    ) -> Result<(), DeploymentError> {
         let name = self.configuration.hir[parameter].name.clone();
         let given = self.config.parameters.iter_mut().find(|given| *given.name == *name);
         value.text.as_str().clone_into(&mut given.expect("a node has all parameters").text);
@@ -315,11 +327,11 @@ impl Deployment {
     }
 
     /// The location with the given name.
-    pub fn named(&self, name: &str) -> Result<Loc, Unfit> {
+    pub fn named(&self, name: &str) -> Result<Loc, DeploymentError> {
         self.config.named(name).map(|place| place.loc).map_err(|error| {
             let known: Vec<_> = self.config.places.iter().map(|place| place.loc.name()).collect();
-            let help = evc_base::alternatives(name, ("location", "locations"), &known);
-            Unfit::Location { error, help }
+            let help = evc_base::alternatives(name, "location", "locations", &known);
+            DeploymentError::Location { error, help }
         })
     }
 }
@@ -328,7 +340,7 @@ impl Deployment {
 pub fn machines(
     program: &Program,
     locs: impl IntoIterator<Item = Loc>,
-) -> Result<Vec<(Loc, Option<Machine>)>, Unfit> {
+) -> Result<Vec<(Loc, Option<Machine>)>, DeploymentError> {
     installed(locs, |loc| program.at(loc))
 }
 
@@ -336,10 +348,10 @@ pub fn machines(
 pub fn installed<P>(
     locs: impl IntoIterator<Item = Loc>,
     at: impl Fn(Loc) -> Result<P, Fault>,
-) -> Result<Vec<(Loc, P)>, Unfit> {
+) -> Result<Vec<(Loc, P)>, DeploymentError> {
     let place = |loc| match at(loc) {
         Ok(process) => Ok((loc, process)),
-        Err(fault) => Err(Unfit::Process { loc, fault }),
+        Err(fault) => Err(DeploymentError::Process { loc, fault }),
     };
     locs.into_iter().map(place).collect()
 }

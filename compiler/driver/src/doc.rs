@@ -110,7 +110,7 @@ pub fn only(files: Vec<File>, names: &[String]) -> Result<Vec<File>, UnknownName
     let known: Vec<SmolStr> =
         files.iter().flat_map(|file| &file.entries).map(|entry| entry.name.clone()).collect();
     let is_known = |name: &String| known.iter().any(|known| known == name);
-    // What is no name of the library is a part of some.
+    // A word that is no name of the library stands for the names that contain it.
     let fits = |name: &String, own: &SmolStr| own == name || !is_known(name) && own.contains(name);
     if let Some(written) = names.iter().find(|name| !known.iter().any(|own| fits(name, own))) {
         let similar = evc_sema::similar(written, known.iter()).cloned();

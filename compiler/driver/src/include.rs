@@ -143,7 +143,8 @@ fn find(
     let mut tried = Vec::new();
     // An operator is also a name, but no file has such a name.
     let is_file = name.text.starts_with(char::is_alphabetic);
-    let (folder, text) = (folder(&sources.source(name.span.file).name).to_owned(), &name.text);
+    let folder = folder(&sources.source(name.span.file).name).to_owned();
+    let text = &name.text;
     let beside = |ending: &&str| format!("{folder}{text}{ending}");
     // A specification with configurations is in a folder of its own.
     let own_folder = format!("{folder}../{text}/{text}.evml");

@@ -2,8 +2,8 @@
 //!
 //! Start with [`compile`](mod@compile), which calls the phases in order. [`loader`] is the only
 //! module that reads files, [`config`] reads configurations, [`render`] prints diagnostics for
-//! people and programs, [`dump`] prints the result of each phase, and [`toplevel`] analyses what a
-//! user enters after loading a specification.
+//! people and programs, [`report`] gives them to miette, [`dump`] prints the result of each phase,
+//! and [`toplevel`] analyses what a user enters after loading a specification.
 
 pub mod compile;
 pub mod config;
@@ -14,6 +14,7 @@ mod include;
 mod library;
 pub mod loader;
 pub mod render;
+pub mod report;
 pub mod toplevel;
 
 #[cfg(test)]

@@ -82,7 +82,8 @@ pub fn whole(first: FileId) -> Part {
 pub fn needed<'p>(first: FileId, programs: impl Iterator<Item = &'p Program>) -> Part {
     let needed = OUTLINE.needed(programs);
     let mut texts: BTreeMap<usize, String> = BTreeMap::new();
-    let (mut other_values, mut other_types) = (Vec::new(), Vec::new());
+    let mut other_values = Vec::new();
+    let mut other_types = Vec::new();
     for (at, declaration) in OUTLINE.declarations.iter().enumerate() {
         if needed.contains(&at) {
             let text = texts.entry(declaration.file).or_default();
@@ -152,11 +153,13 @@ fn split(file: usize, text: &'static str, declarations: &mut Vec<Declaration>) {
     let (tokens, _) = evc_syntax::tokens(FileId(0), text);
     let mut after_doc = false;
     for (span, sort) in tokens {
-        let (start, end) = (span.start as usize, span.end as usize);
+        let start = span.start as usize;
+        let end = span.end as usize;
         let slice = text.get(start..end).unwrap_or("");
         let first_in_line = text.get(..start).is_some_and(|t| t.is_empty() || t.ends_with('\n'));
         if first_in_line && (sort == "doc" || sort == "word") && !after_doc {
-            let (name, mentions) = ("", Vec::new());
+            let name = "";
+            let mentions = Vec::new();
             declarations.push(Declaration {
                 file,
                 bytes: start..end,

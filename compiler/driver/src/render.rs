@@ -35,8 +35,10 @@ fn one(sources: &SourceMap, diagnostic: &Diagnostic, format: Format, color: bool
         Format::Human => human(sources, diagnostic, color),
         Format::Short => {
             let span = diagnostic.primary.span;
-            let (name, at) = (&sources.source(span.file).name, sources.position(span));
-            let (severity, code) = (diagnostic.severity.name(), diagnostic.code);
+            let name = &sources.source(span.file).name;
+            let at = sources.position(span);
+            let severity = diagnostic.severity.name();
+            let code = diagnostic.code;
             let message = &diagnostic.message;
             format!("{name}:{}:{}: {severity}[{code}]: {message}\n", at.line, at.column)
         }

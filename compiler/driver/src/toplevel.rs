@@ -83,7 +83,7 @@ pub struct Answer<T> {
     pub result: Option<T>,
 }
 
-/// What an entry is.
+/// The kind of an entry.
 #[derive(Debug)]
 pub enum Meaning {
     /// An expression to evaluate.
@@ -357,7 +357,8 @@ impl<'l> Toplevel<'l> {
         let all = Program { items: [&self.program.items, items].concat(), ..self.program.clone() };
         let included = include::load(self.loader, sources, &all);
         let others = Others { library: self.library.as_library(), includes: &included.texts };
-        let (types, locations) = (&self.types[..], &self.locations[..]);
+        let types = &self.types[..];
+        let locations = &self.locations[..];
         let continuation = Continuation { types, locations, items, asked };
         let (continued, more) = analyse_continuation(&self.program, &continuation, others);
         let mut found = included.diagnostics;

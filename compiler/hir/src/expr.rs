@@ -174,7 +174,7 @@ pub enum AbstractFunction {
     Represent,
 }
 
-/// The operations of a `[set]` or `[map]` parameter (`messages.md` of the manual).
+/// The operations of a `[set]` or `[map]` parameter (`declarations.md` of the manual).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Operation {
     /// `S'member`

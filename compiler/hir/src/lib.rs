@@ -152,7 +152,7 @@ impl Hir {
 pub struct Use {
     /// Its place.
     pub span: Span,
-    /// What it stands for.
+    /// The declaration that it refers to.
     pub referent: Referent,
     /// Its declaration, if it is in a text.
     pub place: Option<Span>,
@@ -240,7 +240,7 @@ pub struct TypeDef {
     pub name: SmolStr,
     /// How many types it takes.
     pub arity: usize,
-    /// What it is.
+    /// Its kind.
     pub kind: TypeDefKind,
     /// Its documentation comment.
     pub doc: Option<String>,
@@ -248,7 +248,7 @@ pub struct TypeDef {
     pub span: Span,
 }
 
-/// What a declared type is.
+/// The kind of a declared type.
 #[derive(Clone, Debug)]
 pub enum TypeDefKind {
     /// `parameter T : Type`, possibly with the decider that `=` uses.
@@ -451,7 +451,7 @@ impl Header {
 pub struct Def {
     /// Its name.
     pub name: SmolStr,
-    /// What it was declared as.
+    /// The keyword of its declaration.
     pub kind: DefKind,
     /// Its type.
     pub scheme: Scheme,

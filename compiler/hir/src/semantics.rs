@@ -1,4 +1,4 @@
-//! Prints the logical statements of a specification (`messages.md` and `properties.md` of the
+//! Prints the logical statements of a specification (`declarations.md` and `properties.md` of the
 //! manual).
 //!
 //! A property declaration omits its quantifiers and hypotheses. Here they are written out, in the
@@ -110,7 +110,8 @@ struct Texts {
 impl Texts {
     fn read(program: &ast::Program) -> Self {
         let mut print = Fragments::default();
-        let (mut constraints, mut bodies) = (BTreeMap::new(), BTreeMap::new());
+        let mut constraints = BTreeMap::new();
+        let mut bodies = BTreeMap::new();
         let mut options = Vec::new();
         for item in &program.items {
             print.declare(&item.kind);

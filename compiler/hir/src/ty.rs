@@ -438,12 +438,12 @@ impl Types {
         id
     }
 
-    /// What a type is.
+    /// The outermost constructor of a type.
     pub fn view(&self, id: TyId) -> View<'_> {
         self.view_at(id, FOREVER)
     }
 
-    /// What a type was.
+    /// The outermost constructor that a type had at an earlier moment.
     fn view_at(&self, id: TyId, moment: Moment) -> View<'_> {
         match self.node(self.shallow_at(id, moment)) {
             Node::Var { .. } | Node::Link { .. } => View::Var,

@@ -221,7 +221,8 @@ impl Expr {
 
     /// The body inside all leading lambdas, and their number.
     pub fn under_lambdas(&self) -> (&Expr, usize) {
-        let (mut body, mut count) = (self, 0);
+        let mut body = self;
+        let mut count = 0;
         while let ExprKind::Lambda(_, inner) = &body.kind {
             (body, count) = (inner, count + 1);
         }
@@ -230,7 +231,8 @@ impl Expr {
 
     /// The function of a curried application with its arguments in order.
     pub fn spine(&self) -> (&Expr, Vec<&Expr>) {
-        let (mut head, mut args) = (self, Vec::new());
+        let mut head = self;
+        let mut args = Vec::new();
         while let ExprKind::Apply(function, argument) = &head.kind {
             args.push(&**argument);
             head = function;

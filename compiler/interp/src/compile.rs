@@ -26,7 +26,7 @@ use crate::execution::open::unusable;
 use crate::execution::{Code, Frame, Out};
 use crate::typed::Types;
 
-/// What compilation needs besides the system.
+/// The context of compilation besides the system.
 pub(crate) struct Compiler<'a> {
     sources: &'a SourceMap,
     types: &'a Types,
@@ -38,8 +38,8 @@ impl<'a> Compiler<'a> {
         Self { sources, types, recursion }
     }
 
-    /// The site that a fault reports. In the library it is left unknown: whoever applies the
-    /// library function fills in its own.
+    /// The site that a fault reports. In the library it is left unknown: the caller of the library
+    /// function fills in its own.
     fn site(&self, span: Span) -> Site {
         let cited = self.sources.cited(span);
         cited.map_or(Site::UNKNOWN, |(file, at)| Site::of(file, at.line, at.column))
@@ -81,7 +81,8 @@ impl<'a> Compiler<'a> {
     fn stmt(&self, stmt: &Stmt) -> Code<()> {
         match &stmt.kind {
             StmtKind::Let(pat, value) => {
-                let (pat, value) = (pat.clone(), self.expr(value));
+                let pat = pat.clone();
+                let value = self.expr(value);
                 Box::new(move |frame| {
                     let value = value(frame)?;
                     frame.bind_owned(&pat, value);
@@ -89,7 +90,9 @@ impl<'a> Compiler<'a> {
                 })
             }
             StmtKind::If(condition, yes, no) => {
-                let (condition, yes, no) = (self.test(condition), self.block(yes), self.block(no));
+                let condition = self.test(condition);
+                let yes = self.block(yes);
+                let no = self.block(no);
                 Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
             }
             StmtKind::Case(value, arms) => {
@@ -97,7 +100,9 @@ impl<'a> Compiler<'a> {
                 self.choice(value, blocks.collect())
             }
             StmtKind::For(pat, bag, block) => {
-                let (pat, bag, block) = (pat.clone(), self.expr(bag), self.block(block));
+                let pat = pat.clone();
+                let bag = self.expr(bag);
+                let block = self.block(block);
                 let ill_typed = self.fault(FaultKind::IllTyped, stmt.span);
                 Box::new(move |frame| {
                     let elements = elements(bag(frame)?, &ill_typed)?;
@@ -108,7 +113,8 @@ impl<'a> Compiler<'a> {
                 })
             }
             StmtKind::Set(id, value) => {
-                let (id, value) = (*id, self.expr(value));
+                let id = *id;
+                let value = self.expr(value);
                 Box::new(move |frame| {
                     let value = value(frame)?;
                     frame.set(id, value);
@@ -138,8 +144,10 @@ impl<'a> Compiler<'a> {
         match &stmt.kind {
             StmtKind::Send { delay, to, message, body, signed } => {
                 let delay = delay.as_ref().map(|delay| (self.int(delay), self.site(delay.span)));
-                let (to, body) = (self.expr(to), self.expr(body));
-                let (index, authentic) = (Some(message.0), *signed);
+                let to = self.expr(to);
+                let body = self.expr(body);
+                let index = Some(message.0);
+                let authentic = *signed;
                 Box::new(move |frame| {
                     let delay_ms = match &delay {
                         Some((delay, site)) => milliseconds(delay(frame)?, site)?,
@@ -181,7 +189,8 @@ impl<'a> Compiler<'a> {
     fn spawning(&self, stmt: &Stmt) -> Code<()> {
         match &stmt.kind {
             StmtKind::Spawn { group, machine, at, args } => {
-                let (group, kind) = (*group, machine.index());
+                let group = *group;
+                let kind = machine.index();
                 let at = at.as_ref().map(|at| self.expr(at));
                 let args: Vec<_> = args.iter().map(|arg| self.expr(arg)).collect();
                 Box::new(move |frame| {
@@ -201,7 +210,8 @@ impl<'a> Compiler<'a> {
                 })
             }
             StmtKind::Step { group, message, into } => {
-                let (group, into) = (*group, *into);
+                let group = *group;
+                let into = *into;
                 let ill_typed = self.fault(FaultKind::IllTyped, stmt.span);
                 let message = message.as_ref().map(|message| self.expr(message));
                 Box::new(move |frame| match &message {
@@ -233,10 +243,10 @@ fn step(
     let kind = kind.expect("verified IR names groups of its machine");
     let event = crate::execution::Event { message: message.unwrap_or(event.message), ..*event };
     match into {
-        None => group.step((kind, *loc), event, out, pool),
+        None => group.step(kind, *loc, event, out, pool),
         Some(local) => {
             let mut values = Vec::new();
-            group.step((kind, *loc), event, &mut Out::Values(&mut values), pool)?;
+            group.step(kind, *loc, event, &mut Out::Values(&mut values), pool)?;
             frame.let_local(local, Value::Bag(values.into()));
             Ok(())
         }

@@ -34,7 +34,7 @@ pub(crate) struct Event<'a> {
     pub is_open: bool,
     /// Whether the message does.
     pub is_vague: bool,
-    /// What functions have returned, in a search.
+    /// The cached results of functions, in a search.
     pub calls: Option<&'a Calls>,
 }
 
@@ -163,7 +163,8 @@ impl<'a> Frame<'a> {
         scratch: Scratch,
         pool: &'a mut Pool,
     ) -> Self {
-        let (groups, out) = (&mut [][..], Out::Nowhere);
+        let groups = &mut [][..];
+        let out = Out::Nowhere;
         Self { event, kind: 0, loc, when, groups, out, pool, scratch, stops: false }
     }
 

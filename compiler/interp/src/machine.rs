@@ -93,7 +93,7 @@ impl Process for Machine {
 
     fn save(&self, out: &mut Vec<u8>) {
         if let Some(stored) = &self.compiled.stored {
-            // Nobody asks, so it may have begun.
+            // The value is not used, so either answer is correct.
             wire::put_bool(self.begun || !self.compiled.asks_first, out);
             wire::put_bool(self.instance.stopped, out);
             storage::save(stored, &self.instance, out);
@@ -113,7 +113,8 @@ impl Process for Machine {
         let id = stored.storage.carries.get(number).expect("the description has this `carry`");
         let function = self.compiled.functions.get(id.index()).expect("its function is compiled");
         let nothing = Message { index: None, body: Value::Unit, authentic: false };
-        let (event, loc) = (Event::new(&self.compiled, &nothing, false), self.instance.loc);
+        let event = Event::new(&self.compiled, &nothing, false);
+        let loc = self.instance.loc;
         Pool::with(|pool| {
             let mut scratch = pool.take(function.locals, 0);
             scratch.set_local(LocalId(0), Value::Loc(loc));

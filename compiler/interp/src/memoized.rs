@@ -1,7 +1,7 @@
 //! A process that computes what it does once for all states in which that is the same.
 //!
 //! Each state of an algorithm occurs once, but its parts recur in many states: the variables, the
-//! components of those that hold tuples, and those of the entries of maps. What an event does
+//! components of those that hold tuples, and those of the entries of maps. The effect of an event
 //! depends on the message and on few parts, so each value of a part has a number, and a state is a
 //! row of numbers.
 //!
@@ -10,13 +10,13 @@
 //! the state to look next, and in the end what happens. Where it does not know, the interpreter
 //! runs the code with everything else [open](crate::execution::open).
 
+mod change;
 mod contents;
 mod decisions;
-mod deed;
-mod heed;
+mod evaluation;
 mod messages;
-mod occasion;
 mod place;
+mod reaction;
 mod tables;
 
 use std::cmp::Ordering;
@@ -31,14 +31,14 @@ use smallvec::SmallVec;
 use crate::execution::calls::Calls;
 use crate::execution::plan::Plan;
 use crate::machine::Machine;
+use change::{Change, after};
 use contents::Contents;
 use decisions::Decisions;
-use deed::{Deed, after};
+use evaluation::Evaluation;
 use messages::Messages;
-use occasion::Occasion;
 use tables::Values;
 
-pub use heed::{Heed, unknown};
+pub use reaction::{Reaction, unknown};
 
 /// The numbers of the values of the parts of a state. Few processes have more.
 type Row = SmallVec<[u32; 8]>;
@@ -54,15 +54,15 @@ pub struct Memoized {
     stopped: bool,
 }
 
-/// What all states of a process have in common.
+/// The data that all states of a process share.
 struct Shared {
     /// The process in its first state.
     first: Machine,
     contents: Contents,
     messages: Messages,
-    /// What processes send in an event.
+    /// The messages that processes send in an event.
     sends: Values<Arc<[Send<Message>]>>,
-    deeds: Values<Arc<Deed>>,
+    changes: Values<Arc<Change>>,
     decisions: Decisions,
     calls: Calls,
 }
@@ -74,8 +74,8 @@ impl Shared {
     }
 
     /// Adds the messages of a deed.
-    fn send(&self, deed: u32, fx: &mut Effects<Message>) {
-        let Some(sends) = self.deeds.with(deed, |deed| deed.sends) else { return };
+    fn send(&self, change: u32, fx: &mut Effects<Message>) {
+        let Some(sends) = self.changes.with(change, |change| change.sends) else { return };
         self.sends.with(sends, |sends| {
             for Send { delay_ms, to, msg } in sends.iter() {
                 fx.send_after(*delay_ms, *to, msg.clone());
@@ -94,7 +94,7 @@ impl Memoized {
             contents: Contents::new(plan.opens),
             messages: Messages::new(),
             sends: Values::new(),
-            deeds: Values::new(),
+            changes: Values::new(),
             decisions: Decisions::new(),
             calls: Calls::new(),
         };
@@ -113,7 +113,7 @@ impl Memoized {
         (self.begun, self.stopped) = (machine.begun, machine.instance.stopped);
     }
 
-    /// The same process, without what it remembers.
+    /// The same process, without its cache.
     pub fn machine(&self) -> Machine {
         let Shared { first, contents, .. } = &*self.shared;
         let mut machine = first.clone();
@@ -130,12 +130,12 @@ impl Memoized {
         machine
     }
 
-    fn occasion<'a>(&'a self, message: &'a Message, number: u32) -> Occasion<'a> {
+    fn evaluation<'a>(&'a self, message: &'a Message, number: u32) -> Evaluation<'a> {
         let Self { shared, parts, begun, .. } = self;
-        Occasion { shared, parts, message, number, is_first: !begun, is_vague: false }
+        Evaluation { shared, parts, message, number, is_first: !begun, is_vague: false }
     }
 
-    /// What distinguishes it from the other states of the same process.
+    /// The data that distinguish it from the other states of the same process.
     fn own(&self) -> (&[u32], bool, bool) {
         (&self.parts, self.begun, self.stopped)
     }
@@ -147,18 +147,18 @@ impl Process for Memoized {
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
         let action = self.shared.plan().on(&msg).filter(|_| !self.stopped);
         if let Some(action) = action {
-            let occasion = self.occasion(&msg, self.shared.messages.number(&msg));
-            let Some(deeds) = occasion.deeds(action) else {
+            let evaluation = self.evaluation(&msg, self.shared.messages.number(&msg));
+            let Some(changes) = evaluation.changes(action) else {
                 // The whole action says which fault is the first one.
                 let mut machine = self.machine();
                 machine.step(msg, fx)?;
                 self.become_like(&machine);
                 return Ok(());
             };
-            let (parts, stops) = after(&self.parts, &deeds, &self.shared);
+            let (parts, stops) = after(&self.parts, &changes, &self.shared);
             self.parts = parts;
             self.stopped |= stops;
-            deeds.iter().for_each(|deed| self.shared.send(*deed, fx));
+            changes.iter().for_each(|change| self.shared.send(*change, fx));
         }
         self.begun = self.shared.first.compiled.asks_first;
         Ok(())
@@ -169,10 +169,10 @@ impl Process for Memoized {
         let Some(action) = action else { return Ok(()) };
         let message = &Message { index: None, body: Value::Unit, authentic: false };
         // No message has this number, and none matters.
-        let Some(deeds) = self.occasion(message, u32::MAX).deeds(action) else {
+        let Some(changes) = self.evaluation(message, u32::MAX).changes(action) else {
             return self.machine().offer(fx);
         };
-        deeds.iter().for_each(|deed| self.shared.send(*deed, fx));
+        changes.iter().for_each(|change| self.shared.send(*change, fx));
         Ok(())
     }
 

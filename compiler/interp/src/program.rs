@@ -190,7 +190,8 @@ fn evaluated(compiled: &Fixed<Compiled>, code: &Code<Value>) -> Result<Value, Fa
 
 fn kind(system: &System, machine: &evc_ir::Machine, compiler: &Compiler<'_>) -> Kind {
     let mut actions: Vec<_> = system.messages.iter().map(|_| None).collect();
-    let (mut other, mut offers) = (None, None);
+    let mut other = None;
+    let mut offers = None;
     for action in &machine.actions {
         let compiled = compiler.action(action);
         match action.trigger {

@@ -1,10 +1,11 @@
-//! What a process does with a message, whatever its state is.
+//! The response of a process to a message, independent of its state.
 //!
 //! Many messages have the same effect: from a certificate, for example, a process takes what it
-//! proves, whoever has signed it. To find these out, an action runs with a known message and an
-//! unknown state. What follows from the message alone is computed, and a list of operations on the
-//! state remains (N. Jones, C. Gomard, P. Sestoft, "Partial Evaluation and Automatic Program
-//! Generation", 1993). If two messages leave the same operations, no state distinguishes them.
+//! proves, regardless of the signers. To find these out, an action runs with a known message and an
+//! unknown state. Everything that follows from the message alone is computed, and a list of
+//! operations on the state remains (N. Jones, C. Gomard, P. Sestoft, "Partial Evaluation and
+//! Automatic Program Generation", 1993). If two messages leave the same operations, no state
+//! distinguishes them.
 
 mod expressions;
 mod known;
@@ -44,7 +45,7 @@ enum Place {
     Component(usize),
 }
 
-/// What an operation is applied to.
+/// An operand of an operation.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Operand {
     Known(Value),
@@ -80,8 +81,8 @@ impl<'s> Responses<'s> {
         Self { system: Arc::new(system), known }
     }
 
-    /// What the process at a location does with a message. `None` if it spawns others, or does too
-    /// much.
+    /// The response of the process at a location to a message. `None` if it spawns others, or does
+    /// too much.
     pub fn of(&self, at: Loc, message: &Message) -> Option<Response> {
         let root = &self.system[self.system.root];
         let Some(action) = root.on(MessageId(message.index?)) else {

@@ -55,7 +55,8 @@ impl Messages {
         });
         let declared: Vec<_> = declared.collect();
         let has_signed_values = declared.iter().any(|message| mentions_signed(&message.text));
-        let (boot, authenticates) = (Header::boot(), system.authenticates());
+        let boot = Header::boot();
+        let authenticates = system.authenticates();
         Self { declared, types, boot, authenticates, has_signed_values }
     }
 
@@ -137,7 +138,8 @@ impl Schema for Messages {
         };
         let body = self.types.fitted(body, &declared.ty);
         let Some(body) = body.filter(|body| !declared.carries || self.carries_well(body)) else {
-            let (header, expected) = (header.clone(), declared.ty.to_string());
+            let header = header.clone();
+            let expected = declared.ty.to_string();
             return Err(SchemaError::BodyType { header, expected });
         };
         Ok(Message { index: Some(index as u32), body, authentic: false })

@@ -1,4 +1,4 @@
-//! What is known about the states of a system when they are stored.
+//! The description of the stored states of a system.
 
 use evc_base::SourceMap;
 use evc_ir::storage::Storage;
@@ -6,7 +6,7 @@ use evc_ir::{GroupId, System, Ty};
 
 use crate::typed::Types;
 
-/// What is needed to store states.
+/// The data needed to store states.
 #[derive(Debug)]
 pub(crate) struct Stored {
     pub storage: Storage,
@@ -25,7 +25,8 @@ impl Stored {
             let ids = (0..own.groups.len() as u32).map(GroupId);
             ids.map(|id| !own.spawns(Some(id)).is_empty()).collect()
         });
-        let (vars, groups) = (vars.collect(), groups.collect());
+        let vars = vars.collect();
+        let groups = groups.collect();
         Self { storage: Storage::of(system, sources), types: Types::new(system), vars, groups }
     }
 

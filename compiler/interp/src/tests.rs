@@ -3,10 +3,10 @@
 mod agreement;
 mod choices;
 mod conformance;
-mod heeds;
 mod kit;
 mod machines;
 mod messages;
 mod offers;
+mod reactions;
 mod remembered;
 mod responses;

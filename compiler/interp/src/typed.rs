@@ -114,7 +114,8 @@ impl Types {
 
     /// Calls `f` on a type and all types that its values may contain; once on each data type.
     fn each_part(&self, ty: &Ty, f: &mut dyn FnMut(&Ty)) {
-        let (mut seen, mut next) = (Vec::new(), vec![ty]);
+        let mut seen = Vec::new();
+        let mut next = vec![ty];
         while let Some(ty) = next.pop() {
             if let Ty::Named(name) = ty {
                 if seen.contains(&name) {

@@ -125,9 +125,9 @@ pub enum Primitive {
     SameBags,
     /// A value signed by a location, which lowering ensures to be the process's own.
     Sign,
-    /// Who signed a value.
+    /// The signer of a value.
     Signer,
-    /// What was signed.
+    /// The content of a signed value.
     Content,
     /// The digest of a value.
     Digest,

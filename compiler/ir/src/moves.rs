@@ -76,7 +76,7 @@ fn places(expr: &Expr) -> Live {
     read
 }
 
-/// The same for a block.
+/// The places that a block reads.
 fn places_in_block(block: &[Stmt]) -> Live {
     let mut read = Live::new();
     visit::each_stmt(block, &mut |stmt| {

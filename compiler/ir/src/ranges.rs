@@ -212,7 +212,8 @@ impl Ranges {
                 sizes.fold(first, Size::or)
             }
             ExprKind::Binary(op, a, b) if op.may_fault() => {
-                let (a_size, b_size) = (self.size(a, locals), self.size(b, locals));
+                let a_size = self.size(a, locals);
+                let b_size = self.size(b, locals);
                 let size = calculated(*op, &a_size, &b_size, b);
                 self.note(expr, size)
             }

@@ -101,8 +101,11 @@ fn circles(applied: &[Vec<usize>]) -> (Vec<Vec<usize>>, Vec<bool>) {
     let mut order = vec![NEW; applied.len()];
     let mut lowest = vec![NEW; applied.len()];
     let mut open = vec![false; applied.len()];
-    let (mut inside, mut repeated) = (open.clone(), open.clone());
-    let (mut next, mut pending, mut found) = (0, Vec::new(), Vec::new());
+    let mut inside = open.clone();
+    let mut repeated = open.clone();
+    let mut next = 0;
+    let mut pending = Vec::new();
+    let mut found = Vec::new();
     for start in 0..applied.len() {
         let mut path: Vec<(usize, usize)> = Vec::new();
         if at(&order, start) == NEW {

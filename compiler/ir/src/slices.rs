@@ -1,7 +1,7 @@
 //! Slices of actions: what computes one effect, without the rest (M. Weiser, 1981).
 //!
-//! An action sets variables and sends messages. What it does in one of these respects depends on
-//! the message and on a few variables only, though the whole action may read all of them.
+//! An action sets variables and sends messages. Each of these effects depends on the message and on
+//! a few variables only, though the whole action may read all of them.
 
 mod factors;
 mod fields;
@@ -17,7 +17,7 @@ use crate::visit;
 pub use factors::factors;
 pub use fields::{Scattered, scattered};
 
-/// What a slice computes.
+/// The effect that a slice computes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Effect {
     /// The value of a variable after the event, if it is set.
@@ -45,7 +45,8 @@ pub struct Slice {
 /// in the same order, and one of them faults if and only if the action does. Returns `None` if the
 /// action has to do with spawned machines.
 pub fn slices(action: &Action) -> Option<Vec<Slice>> {
-    let (mut effects, mut is_alone) = (BTreeSet::new(), true);
+    let mut effects = BTreeSet::new();
+    let mut is_alone = true;
     for (at, stmt) in action.body.iter().enumerate() {
         visit::each_stmt(std::slice::from_ref(stmt), &mut |stmt| match &stmt.kind {
             StmtKind::Set(var, _) => effects.extend([(Effect::Set(*var), 0)]),
@@ -72,7 +73,7 @@ pub fn slices(action: &Action) -> Option<Vec<Slice>> {
         let wanted = Wanted { sets, sends, stops: effect == Effect::Stop };
         found.push(slice(effect, wanted, &action.body, &mut covered));
     }
-    // What has no effect, but may fault.
+    // The statements that have no effect, but may fault.
     let is_left = |at: usize, stmt: &Stmt| {
         let own = std::slice::from_ref(stmt);
         !covered.contains(&at) && may_fault(own) && !has_effect(own)
@@ -94,7 +95,7 @@ pub fn reads_of(expr: &Expr) -> Vec<VarId> {
     found.into_iter().collect()
 }
 
-/// The same for a block.
+/// The variables whose values before the event a block reads, in order.
 pub fn reads(block: &[Stmt]) -> Vec<VarId> {
     let mut found = BTreeSet::new();
     visit::each_expr(block, &mut |part| found.extend(read(part)));
@@ -119,7 +120,7 @@ fn slice(effect: Effect, wanted: Wanted, block: &[Stmt], covered: &mut BTreeSet<
     Slice { effect, reads: reads(&body), body }
 }
 
-/// What is kept of the statement at a place, given which variables have to be set.
+/// The kept part of the statement at a place, given which variables have to be set.
 type Keep<'a> = dyn Fn(&BTreeSet<VarId>, usize, &Stmt) -> Option<Stmt> + 'a;
 
 /// The parts of a block's statements that set some variables or are wanted for other reasons, and
@@ -155,8 +156,8 @@ fn with_bindings(
     kept
 }
 
-/// The statements of a block with some effects, and the bindings that they need. A binding that
-/// nobody reads stays, because it may fault.
+/// The statements of a block with some effects, and the bindings that they need. An unused binding
+/// stays, because it may fault.
 pub fn with_effects(block: &[Stmt], is_kept: &dyn Fn(&StmtKind) -> bool) -> Vec<Stmt> {
     let is_full = |stmt: &Stmt| visit::blocks(stmt).iter().any(|block| !block.is_empty());
     let part = |at: usize, stmt: &Stmt| {
@@ -216,14 +217,15 @@ impl Wanted {
         self.is_in(stmt).then(|| self.part(stmt)).flatten()
     }
 
-    /// What remains of a statement.
+    /// The part of a statement that the slice keeps.
     fn part(&self, stmt: &Stmt) -> Option<Stmt> {
         let is_needed = |condition: &Expr, blocks: &[&[Stmt]]| {
             condition.may_fault() || blocks.iter().any(|block| !block.is_empty())
         };
         let kind = match &stmt.kind {
             StmtKind::If(condition, yes, no) => {
-                let (yes, no) = (self.parts(yes), self.parts(no));
+                let yes = self.parts(yes);
+                let no = self.parts(no);
                 let is_needed = is_needed(condition, &[&yes, &no]);
                 is_needed.then(|| StmtKind::If(condition.clone(), yes, no))?
             }
@@ -245,7 +247,8 @@ impl Wanted {
         Some(Stmt { kind, span: stmt.span })
     }
 
-    /// What remains of a nested block. A fault in it is one of each slice with a part of it.
+    /// The part of a nested block that the slice keeps. A fault in it is one of each slice with a
+    /// part of it.
     fn parts(&self, block: &[Stmt]) -> Vec<Stmt> {
         let parts = with_bindings(block, |_, stmt| self.part(stmt));
         parts.into_iter().map(|(_, stmt)| stmt).collect()

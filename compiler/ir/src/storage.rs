@@ -1,4 +1,4 @@
-//! What the states of a system consist of when they are stored, for all engines.
+//! The layout of the stored states of a system, for all engines.
 //!
 //! A stored state is: whether the machine of the location has handled an event, whether it has
 //! halted, the values of its variables in order, and its groups that can have machines. A group is
@@ -16,7 +16,7 @@ use crate::system::{FunctionId, GroupId, MachineId, System, TypeKind};
 use crate::ty::Ty;
 use description::Description;
 
-/// What every engine knows about the stored states of a system.
+/// The description of the stored states of a system, which all engines share.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Storage {
     /// A digest of the texts of the specification, by which it is recognised in the folders that
@@ -54,7 +54,8 @@ fn digest(sources: &SourceMap) -> u128 {
 
 /// The machine of a location, and those that it may spawn, directly or indirectly.
 fn kinds(system: &System) -> Vec<MachineId> {
-    let (mut found, mut next) = (vec![system.root], 0);
+    let mut found = vec![system.root];
+    let mut next = 0;
     while let Some(id) = found.get(next).copied() {
         next += 1;
         for machine in system[id].spawns(None) {
@@ -67,7 +68,8 @@ fn kinds(system: &System) -> Vec<MachineId> {
 }
 
 fn shape(system: &System, kinds: &[MachineId]) -> Result<Vec<String>, String> {
-    let (mut lines, mut named) = (Vec::new(), BTreeSet::new());
+    let mut lines = Vec::new();
+    let mut named = BTreeSet::new();
     for id in kinds {
         let machine = &system[*id];
         let place = match *id == system.root {
@@ -100,7 +102,7 @@ fn shape(system: &System, kinds: &[MachineId]) -> Result<Vec<String>, String> {
     Ok(lines)
 }
 
-/// What prevents values of a type from being stored; adds the declared types that they contain.
+/// The reason why values of a type cannot be stored; adds the declared types that they contain.
 fn unstorable(system: &System, ty: &Ty, named: &mut BTreeSet<SmolStr>) -> Option<&'static str> {
     match ty {
         Ty::Function(..) => return Some("functions"),

@@ -90,7 +90,7 @@ pub struct TypeDef {
     pub kind: TypeKind,
 }
 
-/// What a declared type is.
+/// The kind of a declared type.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TypeKind {
     /// A type that a configuration sets; its values are opaque to the system.
@@ -114,7 +114,7 @@ pub struct Param {
     pub span: Span,
 }
 
-/// Who sends and receives a message.
+/// The direction of a message: its senders and receivers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Direction {
     /// From the environment to machines.
@@ -123,7 +123,7 @@ pub enum Direction {
     Internal,
     /// From machines to the environment.
     Output,
-    /// To a machine, from nobody: it may arrive whenever the machine offers it.
+    /// To a machine, without a sender: it may arrive whenever the machine offers it.
     Action,
 }
 
@@ -172,7 +172,7 @@ pub struct Function {
     pub params: usize,
     /// Its local variables.
     pub locals: Vec<Local>,
-    /// What it computes, without state or location.
+    /// Its body, which has neither state nor location.
     pub body: Expr,
     /// Its documentation.
     pub doc: Option<String>,
@@ -254,7 +254,7 @@ pub struct Group {
     pub machines: Vec<MachineId>,
 }
 
-/// What triggers an action.
+/// The trigger of an action.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Trigger {
     /// The receipt of a message.
@@ -266,10 +266,10 @@ pub enum Trigger {
     Offer,
 }
 
-/// What a machine does at an event.
+/// The reaction of a machine to an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Action {
-    /// What triggers it.
+    /// Its trigger.
     pub trigger: Trigger,
     /// Destructures the body of the message; `Wild` if there is none.
     pub pattern: Pat,

@@ -168,7 +168,8 @@ pub fn print(system: &System) -> String {
 
 fn whole(system: &System) -> String {
     let mut out = String::new();
-    let (own, file) = (name(&system.name), names::escaped(&system.file, "\""));
+    let own = name(&system.name);
+    let file = names::escaped(&system.file, "\"");
     let _ = write!(out, "system {own} from \"{file}\"");
     if system.root.index() > 0 {
         let _ = write!(out, " runs {}", name(&system[system.root].name));
@@ -329,14 +330,6 @@ fn trigger(system: &System, trigger: Trigger) -> String {
     }
 }
 
-/// Unique names for the locals of an action.
-pub fn unique_names(locals: &[Local]) -> Vec<String> {
-    distinct(locals, &BTreeSet::new())
-        .into_iter()
-        .map(|(own, number)| numbered(own, number))
-        .collect()
-}
-
 fn numbered(own: String, number: u32) -> String {
     if number < 2 { own } else { format!("{own}.{number}") }
 }
@@ -423,7 +416,8 @@ impl<'a> Printer<'a> {
                     }
                 }
                 StmtKind::For(pat, bag, block) => {
-                    let (pat, bag) = (self.pat(pat), self.expr(bag));
+                    let pat = self.pat(pat);
+                    let bag = self.expr(bag);
                     let _ = writeln!(out, "{indent}for {pat} in {bag}");
                     self.block(block, depth + 1, out);
                 }
@@ -445,7 +439,8 @@ impl<'a> Printer<'a> {
             StmtKind::Send { delay, to, message, body, signed } => {
                 let word = if *signed { "sign" } else { "send" };
                 let name = name(&self.system[*message].name);
-                let (to, body) = (self.expr(to), self.atom(body));
+                let to = self.expr(to);
+                let body = self.atom(body);
                 let delay = delay.as_ref().map(|delay| format!(" after {}", self.expr(delay)));
                 format!("{word} {name} {body} to {to}{}", delay.unwrap_or_default())
             }
@@ -455,13 +450,15 @@ impl<'a> Printer<'a> {
                 let args: Vec<_> = args.iter().map(|arg| self.expr(arg)).collect();
                 let name = name(&self.system[*machine].name);
                 let at = at.as_ref().map(|at| format!(" at {}", self.atom(at)));
-                let (args, at) = (args.join(", "), at.unwrap_or_default());
+                let args = args.join(", ");
+                let at = at.unwrap_or_default();
                 format!("spawn {name} ({args}){at} in {}", group_name(*group))
             }
             StmtKind::Step { group, message, into } => {
                 let into = into.map(|id| format!("let {} = ", self.result(*group, id)));
                 let message = message.as_ref().map(|msg| format!(" with {}", self.expr(msg)));
-                let (into, message) = (into.unwrap_or_default(), message.unwrap_or_default());
+                let into = into.unwrap_or_default();
+                let message = message.unwrap_or_default();
                 format!("{into}step {}{message}", group_name(*group))
             }
             StmtKind::Stop => "stop".to_owned(),

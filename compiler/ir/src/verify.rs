@@ -118,7 +118,7 @@ fn require(holds: bool, rule: &str) -> Result<(), String> {
     if holds { Ok(()) } else { Err(rule.to_owned()) }
 }
 
-/// What an expression may read.
+/// The variables that an expression may read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Reads {
     /// Neither state nor location.
@@ -133,7 +133,7 @@ enum Reads {
     All,
 }
 
-/// What has been bound, set and read on the path to a statement or an expression.
+/// The names that have been bound, set and read on the path to a statement or an expression.
 #[derive(Clone, Debug, Default)]
 struct Path {
     bound: BTreeSet<LocalId>,
@@ -228,7 +228,8 @@ impl<'a> Checker<'a> {
     fn bind_local(&self, id: LocalId, ty: &Ty, path: &mut Path) -> Result<(), String> {
         let local = self.locals.get(id.index());
         let local = local.ok_or_else(|| format!("{id:?} names no local"))?;
-        let (wanted, name) = (&local.ty, &local.name);
+        let wanted = &local.ty;
+        let name = &local.name;
         if wanted != ty {
             return Err(format!("a pattern binds `{name}` of type {wanted} to a value of {ty}"));
         }

@@ -14,18 +14,19 @@ use evc_runtime::{Loc, Value};
 use super::listeners::Listeners;
 use super::signatures;
 
-/// What a message does to the nodes to which liars send it.
+/// The effects of a message on the nodes to which liars send it.
 type Effects = (Option<u32>, Vec<(Loc, usize)>);
 
-/// What liars can send, with the facts that they need for it: what others have signed. Of lies with
-/// the same effect on a node, there is one.
+/// The messages that liars can send, each with the signed values of others that it needs. Of lies
+/// with the same effect on a node, there is one.
 pub(super) fn distinct(
     lies: &[Lie<Message>],
     liars: &[Loc],
     listeners: Option<&Listeners<'_>>,
 ) -> Lies<Message> {
     let numbers = facts(lies, liars, listeners);
-    let (mut all, mut alike) = (Vec::new(), BTreeMap::new());
+    let mut all = Vec::new();
+    let mut alike = BTreeMap::new();
     let mut first: BTreeMap<_, Message> = BTreeMap::new();
     for lie in lies {
         let needs = signatures(&lie.msg.body, liars, false);
@@ -55,7 +56,7 @@ fn facts(
     liars: &[Loc],
     listeners: Option<&Listeners<'_>>,
 ) -> BTreeMap<Value, Fact> {
-    // What each value does as a whole message; `None` if it is also a part of others.
+    // The effects of each value as a whole message; `None` if it is also a part of others.
     let mut uses: BTreeMap<Value, Option<Effects>> = BTreeMap::new();
     for Lie { to, msg, .. } in lies {
         for value in signatures(&msg.body, liars, false) {
@@ -69,7 +70,8 @@ fn facts(
             }
         }
     }
-    let (mut numbers, mut same) = (BTreeMap::new(), BTreeMap::new());
+    let mut numbers = BTreeMap::new();
+    let mut same = BTreeMap::new();
     for (value, effects) in uses {
         let next = numbers.len() as Fact;
         let number = effects.map_or(next, |effects| *same.entry(effects).or_insert(next));

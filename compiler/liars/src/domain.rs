@@ -5,7 +5,7 @@
 //! honest runs. Only messages that never occur there take the values of their types from
 //! everywhere.
 //!
-//! What is signed has the same values wherever it is. Liars sign all of them themselves, and pass
+//! A signed value has the same domain wherever it is. Liars sign all of them themselves, and pass
 //! on those that others have signed. A digest that occurs stands for a value of some type, and
 //! liars also use the digests of the other values that they can make of this type.
 
@@ -15,7 +15,7 @@ use evc_ir::{System, Ty, TypeKind};
 use evc_runtime::record::Fields;
 use evc_runtime::{Digest, Loc, Map, Signed, Tok, Value};
 
-mod heeded;
+mod effective;
 
 /// To what depth a type is followed that contains itself.
 const DEPTH_MAX: usize = 6;
@@ -40,7 +40,7 @@ pub(crate) struct Domain {
     signed: Option<Ty>,
 }
 
-/// What all places have in common.
+/// The data that the domains of all places share.
 pub(crate) struct Common<'a> {
     pub(crate) system: &'a System,
     pub(crate) liars: &'a [Loc],
@@ -57,7 +57,9 @@ pub(crate) struct Common<'a> {
 impl<'a> Common<'a> {
     /// Nothing has occurred yet.
     pub(crate) fn new(system: &'a System, liars: &'a [Loc]) -> Self {
-        let (atoms, signed, everywhere) = (Vec::new(), Vec::new(), Vec::new());
+        let atoms = Vec::new();
+        let signed = Vec::new();
+        let everywhere = Vec::new();
         Self { system, liars, atoms, signed, digests: BTreeMap::new(), everywhere }
     }
 
@@ -72,7 +74,7 @@ impl<'a> Common<'a> {
             self.everywhere.len() - 1
         });
         let mut domain = std::mem::take(&mut self.everywhere[place].1);
-        domain.put(value, ty, (self, false));
+        domain.put(value, ty, self, false);
         self.everywhere[place].1 = domain;
     }
 
@@ -123,18 +125,18 @@ impl<'a> Common<'a> {
 impl Domain {
     /// Adds a value of that type that occurs at this place.
     pub(crate) fn add(&mut self, value: &Value, ty: &Ty, common: &mut Common<'_>) {
-        self.put(value, ty, (common, true));
+        self.put(value, ty, common, true);
     }
 
-    /// The same; `is_new` unless the value is added to those that occur anywhere.
-    fn put(&mut self, value: &Value, ty: &Ty, (common, is_new): (&mut Common<'_>, bool)) {
+    /// Adds a value; `is_new` unless the value is added to those that occur anywhere.
+    fn put(&mut self, value: &Value, ty: &Ty, common: &mut Common<'_>, is_new: bool) {
         if is_new {
             common.digest(value, ty);
         }
         let mut all = |own: &mut Option<(Box<Self>, usize)>, elements: &[Value], ty: &Ty| {
             let (domain, length) = own.get_or_insert_default();
             *length = elements.len().max(*length);
-            elements.iter().for_each(|element| domain.put(element, ty, (&mut *common, is_new)));
+            elements.iter().for_each(|element| domain.put(element, ty, &mut *common, is_new));
         };
         match (value, ty) {
             (_, Ty::Tuple(types) | Ty::Record(_, types))
@@ -143,7 +145,7 @@ impl Domain {
                 let places = self.tuples.entry((parts.len(), value.fields())).or_default();
                 places.resize(parts.len(), Self::default());
                 for (place, (part, ty)) in places.iter_mut().zip(parts.iter().zip(types.iter())) {
-                    place.put(part, ty, (&mut *common, is_new));
+                    place.put(part, ty, &mut *common, is_new);
                 }
             }
             (Value::List(elements), Ty::List(ty)) => all(&mut self.lists, elements, ty),
@@ -152,15 +154,15 @@ impl Domain {
                 let (parts, length) = self.maps.get_or_insert_default();
                 *length = entries.len().max(*length);
                 for (key, value) in entries.iter() {
-                    parts[0].put(key, own, (&mut *common, is_new));
-                    parts[1].put(value, other, (&mut *common, is_new));
+                    parts[0].put(key, own, &mut *common, is_new);
+                    parts[1].put(value, other, &mut *common, is_new);
                 }
             }
             (Value::Inl(inner), Ty::Sum(ty, _)) => {
-                self.left.get_or_insert_default().put(inner, ty, (&mut *common, is_new));
+                self.left.get_or_insert_default().put(inner, ty, &mut *common, is_new);
             }
             (Value::Inr(inner), Ty::Sum(_, ty)) => {
-                self.right.get_or_insert_default().put(inner, ty, (&mut *common, is_new));
+                self.right.get_or_insert_default().put(inner, ty, &mut *common, is_new);
             }
             (Value::Data(name, inner), ty) => {
                 let argument =
@@ -168,16 +170,17 @@ impl Domain {
                 self.data.entry(name.clone()).or_default().put(
                     inner,
                     &argument,
-                    (&mut *common, is_new),
+                    &mut *common,
+                    is_new,
                 );
             }
             (Value::Signed(signed), Ty::Signed(ty)) => {
                 self.signed = Some((**ty).clone());
                 common.sign(value, signed, ty);
             }
-            // Whoever says one of them could say the other.
+            // A liar can always send both booleans.
             (Value::Bool(_), _) => self.atoms = [false, true].map(Value::Bool).into(),
-            // Nobody can compare functions.
+            // Functions cannot be compared.
             (Value::Function(_), _) => {}
             (value, ty) => {
                 common.atom(value, ty);
@@ -194,8 +197,8 @@ impl Domain {
         self.made(common, most, true)
     }
 
-    /// The same; `is_outer` unless the value is in another one of which a digest is made. A value
-    /// could contain the digest of one like itself.
+    /// The values that liars can make; `is_outer` unless the value is in another one of which a
+    /// digest is made. A value could contain the digest of one like itself.
     fn made(&self, common: &Common<'_>, most: usize, is_outer: bool) -> (Vec<Value>, bool) {
         let (mut values, mut is_all) = self.whole(common, most, is_outer);
         let mut part = |domain: &Self| {
@@ -255,7 +258,8 @@ impl Domain {
 
     /// The values without parts, with the digests of others.
     fn whole(&self, common: &Common<'_>, most: usize, is_outer: bool) -> (Vec<Value>, bool) {
-        let (mut values, mut is_all) = (self.atoms.clone(), true);
+        let mut values = self.atoms.clone();
+        let mut is_all = true;
         for atom in self.atoms.iter().filter(|_| is_outer) {
             let Value::Digest(digest) = atom else { continue };
             let Some(domain) = common.digested(digest) else { continue };

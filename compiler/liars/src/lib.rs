@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use evc_check::{Lie, Lies};
-use evc_deployment::{Deployment, MessageFilter, Unfit, machines};
+use evc_deployment::{Deployment, DeploymentError, MessageFilter, machines};
 use evc_interp::{Message, Messages};
 use evc_ir::{Direction, System};
 use evc_lower::observe::Observation;
@@ -41,15 +41,15 @@ const RUNS: u64 = 12;
 /// The number of steps of each of them.
 const STEPS: usize = 300;
 
-type Outcome<T> = Result<T, Unfit>;
+type Outcome<T> = Result<T, DeploymentError>;
 
-/// What the liars of a search can send.
+/// The messages that the liars of a search can send.
 pub struct Liars<'a> {
     universe: Universe<'a>,
     /// The maximum number of bodies for each header.
     bodies_max: usize,
     all: Vec<Lie<Message>>,
-    /// What they have tried.
+    /// The lies that they have tried.
     pub lying: Lying,
 }
 
@@ -101,15 +101,15 @@ impl<'a> Liars<'a> {
     }
 }
 
-/// What is known of the messages that can exist.
+/// The known values of the messages that can exist.
 struct Universe<'a> {
-    session: &'a Deployment,
+    deployment: &'a Deployment,
     system: &'a System,
     schema: Messages,
     /// For each message of the system, the domain of its bodies, if it occurs.
     domains: Vec<Option<Domain>>,
     common: Common<'a>,
-    /// What is known of the processes to which liars speak.
+    /// The responses of the processes to which liars send.
     listeners: Option<Listeners<'a>>,
 }
 
@@ -119,11 +119,11 @@ struct Universe<'a> {
 /// # Errors
 /// If the specification cannot run with the configuration.
 pub fn lies(
-    session: &Deployment,
+    deployment: &Deployment,
     system: &System,
     bodies_max: usize,
 ) -> Outcome<Vec<(Loc, Loc, Msg)>> {
-    let universe = Universe::new(session, system)?;
+    let universe = Universe::new(deployment, system)?;
     let told = |Lie { by, to, msg }: Lie<Message>| {
         let header = universe.schema.header(&msg).clone();
         (by, to, Msg { header, body: msg.body, authentic: msg.authentic })
@@ -132,8 +132,8 @@ pub fn lies(
     Ok(lies.into_iter().map(told).collect())
 }
 
-/// What others than liars have signed in a value. If what they have signed contains further signed
-/// values, these are left out unless `is_deep`.
+/// The parts of a value that honest nodes have signed. If what they have signed contains further
+/// signed values, these are left out unless `is_deep`.
 pub fn signatures(value: &Value, liars: &[Loc], is_deep: bool) -> Vec<Value> {
     let mut found = Vec::new();
     let mut left = vec![value.clone()];
@@ -167,13 +167,13 @@ pub fn signatures(value: &Value, liars: &[Loc], is_deep: bool) -> Vec<Value> {
 
 impl<'a> Universe<'a> {
     /// The values that occur in runs without liars.
-    fn new(session: &'a Deployment, system: &'a System) -> Outcome<Self> {
-        let honest = session.without_liars();
+    fn new(deployment: &'a Deployment, system: &'a System) -> Outcome<Self> {
+        let honest = deployment.without_liars();
         let program = honest.program(system)?;
         let schema = program.schema();
         let domains = vec![None; system.messages.len()];
-        let common = Common::new(system, &session.liars);
-        let mut universe = Self { session, system, schema, domains, common, listeners: None };
+        let common = Common::new(system, &deployment.liars);
+        let mut universe = Self { deployment, system, schema, domains, common, listeners: None };
         let followed = MessageFilter::new(&honest, program.schema())?;
         let nodes = machines(&program, honest.config.internal())?.into_iter();
         let filtered = |machine| Filtered::new(machine, followed.clone());
@@ -208,17 +208,20 @@ impl<'a> Universe<'a> {
 
     /// All lies with at most so many bodies for each header, and how many there are.
     fn lies(&self, bodies_max: usize) -> Outcome<(Vec<Lie<Message>>, Vec<Tried>)> {
-        let (session, system) = (self.session, self.system);
-        let program = session.program(system)?;
-        let followed = MessageFilter::new(session, program.schema())?;
+        let deployment = self.deployment;
+        let system = self.system;
+        let program = deployment.program(system)?;
+        let followed = MessageFilter::new(deployment, program.schema())?;
         // A claim may observe messages at a node that has no process.
-        let honest: Vec<Loc> = session.config.internal().collect();
-        let (mut lies, mut counts) = (Vec::new(), Vec::new());
+        let honest: Vec<Loc> = deployment.config.internal().collect();
+        let mut lies = Vec::new();
+        let mut counts = Vec::new();
         for (index, message) in system.messages.iter().enumerate() {
             if !matches!(message.direction, Direction::Input | Direction::Internal) {
                 continue;
             }
-            // Without the others, a message that nobody follows could stand for one that counts.
+            // With a filter, equivalent lies must not be merged: the representative might be
+            // filtered out.
             let listeners = self.listeners.as_ref().filter(|_| followed.is_none());
             let (bodies, is_all) = self.bodies(index, &honest, listeners, bodies_max);
             let message = |body| Message { index: Some(index as u32), body, authentic: false };
@@ -261,22 +264,23 @@ impl<'a> Universe<'a> {
             return (bodies.into_iter().map(|body| (body, honest.to_vec())).collect(), is_all);
         };
         // There are so many because most of them are ignored.
-        let (mut heeded, mut is_all) = (BTreeMap::<Value, Vec<Loc>>::new(), true);
+        let mut effective = BTreeMap::<Value, Vec<Loc>>::new();
+        let mut is_all = true;
         for (to, listener) in honest.iter().zip(listening) {
-            let (own, is_whole) = domain.heeded(&self.common, most, &listener);
+            let (own, is_whole) = domain.effective(&self.common, most, &listener);
             is_all &= is_whole;
-            own.into_iter().for_each(|body| heeded.entry(body).or_default().push(*to));
+            own.into_iter().for_each(|body| effective.entry(body).or_default().push(*to));
         }
-        if !is_all && heeded.len() < bodies.len() {
+        if !is_all && effective.len() < bodies.len() {
             // They could not be found out.
             return (bodies.into_iter().map(|body| (body, honest.to_vec())).collect(), false);
         }
-        (heeded.into_iter().collect(), is_all)
+        (effective.into_iter().collect(), is_all)
     }
 
     /// The liar that sends a message: one that the message mentions, if there is such.
     fn teller(&self, msg: &Message) -> Loc {
-        let liars = &self.session.liars;
+        let liars = &self.deployment.liars;
         let named = liars.iter().find(|liar| mentions(&msg.body, **liar));
         *named.or(liars.first()).expect("there are liars")
     }

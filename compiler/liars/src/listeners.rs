@@ -6,8 +6,8 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_deployment::{Deployment, Unfit, machines};
-use evc_interp::{Heed, Memoized, Message, Response, Responses};
+use evc_deployment::{Deployment, DeploymentError, machines};
+use evc_interp::{Memoized, Message, Reaction, Response, Responses};
 use evc_ir::MessageId;
 use evc_lower::observe::Observation;
 use evc_runtime::{Loc, Value};
@@ -20,7 +20,7 @@ pub(super) struct Listeners<'a> {
     nodes: Vec<(Loc, Memoized)>,
     /// The messages about which claims can say something although a process ignores them.
     told: BTreeSet<usize>,
-    /// What processes do, with the observations.
+    /// The responses of the processes, with the observations.
     responses: Responses<'a>,
     /// The different responses of each node, numbered.
     numbers: RefCell<BTreeMap<(Loc, Response), usize>>,
@@ -35,20 +35,20 @@ impl<'a> Listeners<'a> {
     /// The processes for claims that observe these classes; `None` if it is not known what the
     /// processes ignore.
     pub fn new(
-        session: &'a Deployment,
+        deployment: &'a Deployment,
         observed: &[Observation<'_>],
-    ) -> Result<Option<Self>, Unfit> {
-        let system = evc_analysis::lower_observed(&session.analysis, observed);
+    ) -> Result<Option<Self>, DeploymentError> {
+        let system = evc_analysis::lower_observed(&deployment.analysis, observed);
         let Ok(system) = system else { return Ok(None) };
         let declared = system.messages.len() - observed.len();
-        let program = session.program(&observations::without(&system, declared))?;
+        let program = deployment.program(&observations::without(&system, declared))?;
         let mut nodes = Vec::new();
-        for (loc, machine) in machines(&program, session.config.internal())? {
+        for (loc, machine) in machines(&program, deployment.config.internal())? {
             let Some(machine) = machine.as_ref().and_then(Memoized::new) else { return Ok(None) };
             nodes.push((loc, machine));
         }
-        let program = session.program(&system)?;
-        let sources = &session.analysis.sources;
+        let program = deployment.program(&system)?;
+        let sources = &deployment.analysis.sources;
         let watching =
             Responses::new(&program, observations::of_ignored(&system, declared), sources);
         let is_told = |index: &usize| {
@@ -56,7 +56,8 @@ impl<'a> Listeners<'a> {
         };
         let told = (0..declared).filter(is_told).collect();
         let responses = Responses::new(&program, system, sources);
-        let (numbers, answers) = (RefCell::default(), RefCell::default());
+        let numbers = RefCell::default();
+        let answers = RefCell::default();
         Ok(Some(Self { nodes, told, responses, numbers, answers }))
     }
 
@@ -82,8 +83,8 @@ impl<'a> Listeners<'a> {
 
 /// A process that receives bodies of one message.
 pub(super) trait Listener {
-    /// Whether it heeds a body of which only parts may be known.
-    fn heeds(&self, body: Value) -> Heed;
+    /// Whether it reacts to a body of which only parts may be known.
+    fn reaction_to(&self, body: Value) -> Reaction;
 
     /// A number for what it does with a body in any state; `None` if it is not known.
     fn response(&self, body: &Value) -> Option<usize>;
@@ -103,8 +104,8 @@ impl ListeningNode<'_, '_> {
 }
 
 impl Listener for ListeningNode<'_, '_> {
-    fn heeds(&self, body: Value) -> Heed {
-        self.process.heeds(&self.message(body))
+    fn reaction_to(&self, body: Value) -> Reaction {
+        self.process.reaction_to(&self.message(body))
     }
 
     fn response(&self, body: &Value) -> Option<usize> {

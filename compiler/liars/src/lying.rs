@@ -1,4 +1,4 @@
-//! What liars have tried, for reports.
+//! A summary of the lies that were tried, for reports.
 
 use std::fmt::Write as _;
 
@@ -7,7 +7,7 @@ use evc_runtime::{Header, Loc};
 /// A header with the number of bodies that liars have tried, and whether these are all.
 pub type Tried = (Header, usize, bool);
 
-/// What liars have tried.
+/// A summary of the lies that were tried.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lying {
     /// The liars.

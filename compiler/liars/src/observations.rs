@@ -1,4 +1,4 @@
-//! What claims observe of a process, apart from what it does.
+//! The observations of claims at a process, apart from its effects.
 
 use evc_ir::slices::with_effects;
 use evc_ir::{ExprKind, MessageId, StmtKind, System, visit};
@@ -16,7 +16,7 @@ pub(super) fn without(system: &System, declared: usize) -> System {
     system
 }
 
-/// What is observed at an event that leaves the state as it is.
+/// The observations at an event that leaves the state as it is.
 pub(super) fn of_ignored(system: &System, declared: usize) -> System {
     let mut system = system.clone();
     for action in &mut system.machines[system.root.index()].actions {

@@ -38,7 +38,7 @@ pub(crate) struct SharedBags<'p, 'a> {
 struct Ending {
     /// The condition under which it has halted after an event.
     halted: Expr,
-    /// What the machine does then.
+    /// The statement that the machine then executes.
     does: StmtKind,
 }
 
@@ -116,7 +116,8 @@ impl<'a> Lowering<'a> {
             (Some(parts), _) => parts,
         };
         let trigger = trigger.map_or(Trigger::Other, |id| Trigger::Receive(ir::MessageId(id.0)));
-        let (guard, key) = (None, Vec::new());
+        let guard = None;
+        let key = Vec::new();
         Ok(ir::Action { trigger, pattern, guard, key, locals: draft.locals, body })
     }
 
@@ -125,7 +126,8 @@ impl<'a> Lowering<'a> {
         let mut block = Block::new();
         for (var, parts) in &draft.when {
             let slot = self.scope().slot(*var);
-            let (ty, span) = (slot.ty.clone(), slot.span);
+            let ty = slot.ty.clone();
+            let span = slot.span;
             let value = Expr::new(ExprKind::When(*var), ty, span);
             block.push(Stmt { kind: StmtKind::Let(tuple(parts), value), span });
         }
@@ -134,7 +136,8 @@ impl<'a> Lowering<'a> {
 
     /// Destructures a body that is also read as a whole.
     fn taken_apart(&self, parts: Pat, draft: &ActionBuilder) -> Stmt {
-        let (span, local) = (self.main_span, draft.locals.get(BODY.index()));
+        let span = self.main_span;
+        let local = draft.locals.get(BODY.index());
         let ty = local.map_or(Ty::Unit, |local| local.ty.clone());
         let body = Expr::new(ExprKind::Local(BODY), ty, span);
         Stmt { kind: StmtKind::Let(parts, body), span }
@@ -178,7 +181,8 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// What happens when the main class has halted. A machine that observes other classes goes on.
+    /// The behaviour of the machine when the main class has halted. A machine that observes other
+    /// classes goes on.
     fn ending(&mut self, root: NodeId) -> Ending {
         let span = self.main_span;
         let (main, does) = match self.scope().get(root).form {

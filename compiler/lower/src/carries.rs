@@ -37,7 +37,8 @@ impl<'a> Lowering<'a> {
 
     /// The function of a `carry` as a function of the system.
     fn conversion(&mut self, by: &'a hir::Expr, part: &PartName) -> Lowered<FunctionId> {
-        let (env, span) = (&Env::default(), by.span);
+        let env = &Env::default();
+        let span = by.span;
         let arrow = |ty| match self.hir.types.view(ty) {
             View::Con(Con::Arrow, [from, to]) => (*from, *to),
             _ => unreachable!("the function of a `carry` takes a location and a value"),
@@ -67,7 +68,8 @@ pub(crate) fn check(hir: &Hir, system: &mut System) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     let carries = system.carries.clone();
     for (number, (carry, written)) in carries.iter().zip(&hir.carries).enumerate() {
-        let (name, span) = (&carry.part.short, written.part.span);
+        let name = &carry.part.short;
+        let span = written.part.span;
         let root = &system[system.root];
         let var = root.vars.iter().find(|var| var.parts.contains(&carry.part));
         let is_group = root.groups.iter().any(|group| group.parts.contains(&carry.part));

@@ -24,7 +24,8 @@ type Connective = dyn Fn(Box<Expr>, Box<Expr>) -> ExprKind;
 fn parts<'e>(whole: &'e Expr, connective: &Connective) -> Vec<&'e Expr> {
     let unit = || Expr::new(ExprKind::Unit, Ty::Unit, whole.span).into();
     let wanted = std::mem::discriminant(&connective(unit(), unit()));
-    let (mut found, mut left) = (Vec::new(), vec![whole]);
+    let mut found = Vec::new();
+    let mut left = vec![whole];
     while let Some(part) = left.pop() {
         match &part.kind {
             ExprKind::And(a, b) | ExprKind::Or(a, b)
@@ -111,7 +112,8 @@ pub(crate) fn conjuncts(condition: &Expr, all: &mut Vec<Expr>) {
 
 /// Whether each conjunct of `other` is implied by one of `one`.
 pub(crate) fn implies(one: &Expr, other: &Expr) -> bool {
-    let (mut known, mut wanted) = (Vec::new(), Vec::new());
+    let mut known = Vec::new();
+    let mut wanted = Vec::new();
     conjuncts(one, &mut known);
     conjuncts(other, &mut wanted);
     wanted.iter().all(|part| known.iter().any(|own| is_among(own, part)))

@@ -20,13 +20,14 @@ pub(crate) fn signatures(system: &System) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     for machine in &system.machines {
         for action in &machine.actions {
-            // What an action carries is chosen by the process itself.
+            // The process itself chooses the value of an action.
             let message = match action.trigger {
                 Trigger::Receive(id) => system.messages.get(id.index()),
                 Trigger::Other | Trigger::Offer => None,
             };
             let message = message.filter(|message| message.direction != Direction::Action);
-            let (known, outside) = (Vec::new(), BTreeMap::new());
+            let known = Vec::new();
+            let outside = BTreeMap::new();
             let mut own = Action { system, machine, message, known, outside, found };
             if message.is_some() {
                 own.bind(&action.pattern, true);

@@ -301,7 +301,7 @@ impl<'a> Lowering<'a> {
         let params = self.params();
         let mut messages = self.messages()?;
         messages.extend(self.observations()?);
-        // What is only observed takes over no state.
+        // A class that is only observed takes over no state.
         let carries = if self.observed.is_empty() { self.carries()? } else { Vec::new() };
         let machines = std::mem::take(&mut self.machines);
         Ok(System {
@@ -325,7 +325,9 @@ impl<'a> Lowering<'a> {
         let mut params = Vec::new();
         for (index, param) in hir.params.iter().enumerate() {
             let ty = self.param_ty(hir::ParamId(index as u32));
-            let (name, doc, span) = (param.name.clone(), param.doc.clone(), param.span);
+            let name = param.name.clone();
+            let doc = param.doc.clone();
+            let span = param.span;
             params.push(ir::Param { name, ty, doc, span });
         }
         params
@@ -367,7 +369,8 @@ impl<'a> Lowering<'a> {
 
     /// The header of a message as a list of tokens.
     fn header_expr(&mut self, id: hir::MessageId) -> Lowered<Expr> {
-        let (hir, span) = (self.hir, self.hir[id].span);
+        let hir = self.hir;
+        let span = self.hir[id].span;
         let ty = Ty::List(Ty::Tok.into());
         match &hir[id].header {
             hir::Header::Literal(tokens) => {

@@ -91,7 +91,8 @@ impl<'a> Lowering<'a> {
             this.machine(id, this.class_name(env), scope, code.span, |this| {
                 let root = this.node(&inside, code.span)?;
                 let node = this.scope().get(root);
-                let (ty, span) = (node.ty.clone(), node.span);
+                let ty = node.ty.clone();
+                let span = node.span;
                 Ok(match skips {
                     true => this.scope().push(Node { form: Form::Skip(root), ty, span }),
                     false => root,
@@ -144,8 +145,10 @@ impl<'a> Lowering<'a> {
         self.action = start;
         let placement = self.placement(placement, &conditions, &plan);
         let vars = self.vars(&plan)?;
-        let (scope, locals) = (self.scope(), Vec::new());
-        let (groups, yields) = (std::mem::take(&mut scope.groups), scope.yields.clone());
+        let scope = self.scope();
+        let locals = Vec::new();
+        let groups = std::mem::take(&mut scope.groups);
+        let yields = scope.yields.clone();
         let start = std::mem::take(&mut self.action);
         let mut machine = ir::Machine {
             name: SmolStr::default(),
@@ -216,12 +219,14 @@ impl<'a> Lowering<'a> {
             .map(|index| self.computed_where(VarId(index), plan))
             .collect();
         let slots = std::mem::take(&mut self.scope().slots);
-        let (mut vars, mut names) = (Vec::new(), Names::default());
+        let mut vars = Vec::new();
+        let mut names = Names::default();
         for (slot, guard) in slots.into_iter().zip(guards) {
             let init = slot.init.map(|init| self.guarded(init, guard.as_ref()));
             let (init, ty) = match (init, slot.is_bag) {
                 (Some(init), true) => {
-                    let (ty, span) = (Ty::Bag(slot.ty.into()), init.span);
+                    let ty = Ty::Bag(slot.ty.into());
+                    let span = init.span;
                     (Some(Expr::new(ExprKind::Bag(vec![init]), ty.clone(), span)), ty)
                 }
                 (init, _) => (init, slot.ty),
@@ -256,7 +261,8 @@ impl<'a> Lowering<'a> {
             Some(guard) if init.may_fault() && !is(guard, true) => {
                 match self.unused(&init.ty, init.span, &mut Vec::new()) {
                     Some(unused) => {
-                        let (ty, span) = (init.ty.clone(), init.span);
+                        let ty = init.ty.clone();
+                        let span = init.span;
                         let kind = ExprKind::If(guard.clone().into(), init.into(), unused.into());
                         Expr::new(kind, ty, span)
                     }

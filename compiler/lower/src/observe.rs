@@ -66,7 +66,8 @@ impl<'a> Lowering<'a> {
             classes.push(self.class(observation.class, &Default::default())?);
         }
         let Node { ty, span, .. } = &*self.scope().get(main);
-        let (ty, span) = (ty.clone(), *span);
+        let ty = ty.clone();
+        let span = *span;
         let can_halt = !is(&self.halted(main, Time::After, &BTreeSet::new()), false);
         let ended = can_halt && !self.hir.enables.is_empty();
         let ended = ended.then(|| self.scope().add(Slot::flag("ended", span)));

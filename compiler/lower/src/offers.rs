@@ -2,7 +2,7 @@
 //!
 //! The class behind `from` sees only what was before an event. So it is evaluated between events,
 //! where nothing is updated, and each of its values becomes a message that the machine may handle
-//! next although nobody sends it. The states that it remembers are updated at every event, like
+//! next although it has no sender. The states that it remembers are updated at every event, like
 //! those of the main class.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -28,7 +28,8 @@ impl<'a> Lowering<'a> {
         }
         let absent = self.halted(main, Time::Start, &BTreeSet::new());
         let placed = both(condition.clone(), not(absent));
-        let (mut offers, mut memories) = (Vec::new(), BTreeSet::new());
+        let mut offers = Vec::new();
+        let mut memories = BTreeSet::new();
         for enable in &self.hir.enables {
             let class = self.class_given(&placed, &enable.class, &Default::default())?;
             self.memories(class, &mut memories);
@@ -56,7 +57,9 @@ impl<'a> Lowering<'a> {
         }
         for memory in inside {
             let Node { ty, span, .. } = &*self.scope().get(memory);
-            let (ty, span, form) = (ty.clone(), *span, Form::Guard(exists.clone(), memory));
+            let ty = ty.clone();
+            let span = *span;
+            let form = Form::Guard(exists.clone(), memory);
             found.insert(self.scope().push(Node { form, ty, span }));
         }
     }
@@ -101,7 +104,8 @@ impl<'a> Lowering<'a> {
         }
         let lives = self.lives(root);
         self.action = ActionBuilder { at_event: true, is_offer: true, ..ActionBuilder::default() };
-        let (hir, mut body) = (self.hir, Block::new());
+        let hir = self.hir;
+        let mut body = Block::new();
         for (class, enable) in offers.into_iter().zip(&hir.enables) {
             let mut plan = self.plan(class);
             conjuncts(placement, &mut plan.certain);
@@ -123,8 +127,11 @@ impl<'a> Lowering<'a> {
             let span = lives.span;
             whole.push(Stmt { kind: StmtKind::If(lives, body, Block::new()), span });
         }
-        let (guard, key, locals) = (None, Vec::new(), draft.locals);
-        let (trigger, pattern) = (Trigger::Offer, Pat::Wild);
+        let guard = None;
+        let key = Vec::new();
+        let locals = draft.locals;
+        let trigger = Trigger::Offer;
+        let pattern = Pat::Wild;
         Ok(Some(ir::Action { trigger, pattern, guard, key, locals, body: whole }))
     }
 
@@ -135,7 +142,8 @@ impl<'a> Lowering<'a> {
             None => None,
             Some(after) => Some(self.eval_expr(after, &Default::default(), out)?),
         };
-        let (body, to) = (self.reify(value, span)?, Expr::new(ExprKind::SelfLoc, Ty::Loc, span));
+        let body = self.reify(value, span)?;
+        let to = Expr::new(ExprKind::SelfLoc, Ty::Loc, span);
         let message = ir::MessageId(enable.action.0);
         out.push(Stmt { kind: StmtKind::Send { delay, to, message, body, signed: false }, span });
         Ok(())

@@ -83,7 +83,8 @@ fn resolved(path: &str) -> String {
 
 /// Decodes a part of a URI; `None` if the result is not UTF-8.
 fn decoded(text: &str) -> Option<String> {
-    let (mut rest, mut bytes) = (text.as_bytes(), Vec::new());
+    let mut rest = text.as_bytes();
+    let mut bytes = Vec::new();
     while let Some((first, after)) = rest.split_first() {
         let code = rest.get(1..3).filter(|_| *first == b'%');
         let code = code.and_then(|code| std::str::from_utf8(code).ok());

@@ -153,7 +153,7 @@ impl Session {
     }
 
     fn find(&mut self, at: &At) -> References {
-        rename::references(&mut self.documents, &self.folders, (&at.checked, at.offset))
+        rename::references(&mut self.documents, &self.folders, &at.checked, at.offset)
     }
 
     fn references(&mut self, params: Value) -> Answer {
@@ -175,7 +175,8 @@ impl Session {
     fn highlights(&mut self, params: Value) -> Answer {
         let params: lsp::DocumentHighlightParams = read(params)?;
         let at = self.at(params.text_document_position_params)?;
-        let (names, file) = (at.checked.names(), at.checked.file());
+        let names = at.checked.names();
+        let file = at.checked.file();
         let wanted = names.at(file, at.offset).and_then(crate::names::symbol);
         let Some(wanted) = wanted else { return Ok(Value::Null) };
         let spans = names.of(wanted).map(|found| found.span).filter(|span| span.file == file);
@@ -191,7 +192,8 @@ impl Session {
     fn rename(&mut self, params: Value) -> Answer {
         let params: lsp::RenameParams = read(params)?;
         let at = self.at(params.text_document_position)?;
-        let (here, name) = ((&*at.checked, at.offset), params.new_name);
+        let here = (&*at.checked, at.offset);
+        let name = params.new_name;
         let changes = rename::rename(&mut self.documents, &self.folders, here, &name)?;
         let mut edits = serde_json::Map::new();
         for (address, changes) in changes {
@@ -287,7 +289,8 @@ impl Session {
         entries: Vec<Entry>,
         wanted: &dyn Fn(&str) -> bool,
     ) -> Vec<Value> {
-        let (mut found, mut left) = (Vec::new(), entries);
+        let mut found = Vec::new();
+        let mut left = entries;
         left.reverse();
         while let Some(entry) = left.pop() {
             if wanted(&entry.name) {
@@ -325,7 +328,8 @@ impl Session {
         for address in texts {
             let Some(text) = self.documents.text(&address) else { continue };
             let (program, _) = evc_syntax::parse(evc_base::FileId(0), &text);
-            let (lines, entries) = (Lines::new(&text), outline::outline(&program));
+            let lines = Lines::new(&text);
+            let entries = outline::outline(&program);
             let wanted = |name: &str| is_like(&params.query, name);
             found.extend(self.flat(&self.uri(&address), &lines, entries, &wanted));
         }
@@ -348,7 +352,8 @@ impl Session {
             let start = lines.place(found.span.start, self.client.encoding);
             let end = lines.place(found.span.end, self.client.encoding);
             let from = if start.line == last.line { last.column } else { 0 };
-            let (down, right) = (start.line - last.line, start.column - from);
+            let down = start.line - last.line;
+            let right = start.column - from;
             let length = end.column - start.column;
             data.extend([down, right, length, found.kind, found.modifiers]);
             last = start;
@@ -376,7 +381,8 @@ impl Session {
         let mut found: BTreeMap<u32, (u32, Fold)> = BTreeMap::new();
         for (place, fold) in shape::folds(&checked.analysis.program, checked.text()) {
             let line = |offset: usize| lines.place(offset as u32, self.client.encoding).line;
-            let (start, end) = (line(place.start), line(place.end));
+            let start = line(place.start);
+            let end = line(place.end);
             // Of several ranges that begin on the same line, only the longest is kept.
             if start < end && found.get(&start).is_none_or(|(other, _)| *other < end) {
                 found.insert(start, (end, fold));
@@ -421,7 +427,8 @@ impl Session {
 
     fn format_range(&mut self, params: Value) -> Answer {
         let params: lsp::DocumentRangeFormattingParams = read(params)?;
-        let (encoding, range) = (self.client.encoding, params.range);
+        let encoding = self.client.encoding;
+        let range = params.range;
         self.layout(&params.text_document.uri, |text, included, lines| {
             let offset = |position| lines.offset(place(position), encoding) as usize;
             layout::format_range(text, included, offset(range.start)..offset(range.end))
@@ -430,7 +437,8 @@ impl Session {
 
     fn format_ended(&mut self, params: Value) -> Answer {
         let params: lsp::DocumentOnTypeFormattingParams = read(params)?;
-        let (encoding, at) = (self.client.encoding, params.text_document_position);
+        let encoding = self.client.encoding;
+        let at = params.text_document_position;
         self.layout(&at.text_document.uri, |text, included, lines| {
             layout::format_ended(
                 text,

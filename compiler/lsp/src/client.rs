@@ -66,7 +66,7 @@ pub struct Client {
     pub watches_files: bool,
     /// The supported kinds of symbols; `None` means those of the first version of the protocol.
     symbols: Option<Vec<SymbolKind>>,
-    /// The same for completion items.
+    /// The kinds of completion items that it supports.
     proposals: Option<Vec<CompletionItemKind>>,
 }
 

@@ -137,7 +137,7 @@ pub enum Kind {
 pub struct Proposal {
     /// The text.
     pub label: String,
-    /// What it is.
+    /// Its kind.
     pub kind: Kind,
     /// Its type.
     pub detail: Option<String>,
@@ -465,7 +465,8 @@ impl Scope<'_> {
     ) {
         found.push(Proposal::new(name.text.as_str(), Kind::Type, None));
         for (constructor, ty) in constructors {
-            let (own, ty) = (&constructor.text, self.analysis.sources.text(ty.span));
+            let own = &constructor.text;
+            let ty = self.analysis.sources.text(ty.span);
             for (label, detail, kind) in [
                 (own.to_string(), format!("{ty} -> {}", name.text), Kind::Constructor),
                 (format!("is_{own}"), format!("{} -> Bool", name.text), Kind::Function),

@@ -261,7 +261,8 @@ pub struct Places<'a> {
 impl<'a> Places<'a> {
     /// Converts the places of an analysed text.
     pub fn new(uri: &'a Uri, checked: &'a Checked, client: &'a Client) -> Self {
-        let (file, sources) = (checked.file(), &checked.analysis.sources);
+        let file = checked.file();
+        let sources = &checked.analysis.sources;
         Self { uri, file, sources, lines: Lines::new(checked.text()), client }
     }
 

@@ -23,7 +23,8 @@ const ENTRIES_MAX: usize = 200_000;
 pub fn specifications(folders: &[String]) -> Vec<Address> {
     let mut left: Vec<PathBuf> =
         folders.iter().filter_map(|uri| Some(PathBuf::from(address::path(uri)?))).collect();
-    let (mut found, mut entries) = (Vec::new(), 0);
+    let mut found = Vec::new();
+    let mut entries = 0;
     while let Some(folder) = left.pop() {
         // Unreadable folders are skipped.
         let Ok(inside) = std::fs::read_dir(&folder) else { continue };
@@ -33,7 +34,8 @@ pub fn specifications(folders: &[String]) -> Vec<Address> {
                 left.clear();
                 break;
             }
-            let (path, name) = (entry.path(), entry.file_name());
+            let path = entry.path();
+            let name = entry.file_name();
             let name = name.to_string_lossy();
             let is_foreign = name.starts_with('.') || name == "target" || name == "node_modules";
             match entry.file_type() {

@@ -125,7 +125,8 @@ impl Loader for Documents {
 impl Documents {
     /// Opens a text, and replaces it if it is already open.
     pub fn open(&mut self, uri: &str, version: i32, text: String) {
-        let (address, uri) = (Address::of(uri), uri.to_owned());
+        let address = Address::of(uri);
+        let uri = uri.to_owned();
         let document = Document { uri, version, text, checked: None, shown: Shown::Nothing };
         self.open.insert(address.clone(), document);
         self.touch(&address);

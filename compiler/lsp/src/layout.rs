@@ -58,10 +58,14 @@ pub fn format_ended(text: &str, included: &Fields, offset: usize) -> Vec<Change>
 /// after formatting, only white space is changed; otherwise everything between the first and the
 /// last difference is replaced.
 fn changes(old: &str, new: &str) -> Vec<Change> {
-    let (mut found, mut olds, mut news) = (Vec::new(), words(old), words(new));
-    let (mut end_old, mut end_new) = (0, 0);
+    let mut found = Vec::new();
+    let mut olds = words(old);
+    let mut news = words(new);
+    let mut end_old = 0;
+    let mut end_new = 0;
     loop {
-        let (next_old, next_new) = (olds.next(), news.next());
+        let next_old = olds.next();
+        let next_new = news.next();
         let gap_old = end_old..next_old.as_ref().map_or(old.len(), |word| word.start);
         let gap_new = end_new..next_new.as_ref().map_or(new.len(), |word| word.start);
         let text = new.get(gap_new).unwrap_or("");
@@ -87,7 +91,8 @@ fn words(text: &str) -> impl Iterator<Item = Range<usize>> {
 fn difference(old: &str, new: &str) -> Change {
     let same = old.char_indices().zip(new.chars()).find(|((_, one), other)| one != other);
     let start = same.map_or(old.len().min(new.len()), |((at, _), _)| at);
-    let (rest_old, rest_new) = (old.get(start..).unwrap_or(""), new.get(start..).unwrap_or(""));
+    let rest_old = old.get(start..).unwrap_or("");
+    let rest_new = new.get(start..).unwrap_or("");
     let tails = rest_old.chars().rev().zip(rest_new.chars().rev());
     let tail: usize = tails.take_while(|(a, b)| a == b).map(|(a, _)| a.len_utf8()).sum();
     let text = rest_new.get(..rest_new.len() - tail).unwrap_or("").to_owned();

@@ -16,7 +16,7 @@ pub struct Names {
     short: Vec<Use>,
 }
 
-/// What a name refers to. Several uses with the same symbol refer to the same thing.
+/// The referent of a name. Several uses with the same symbol refer to the same thing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Symbol {
     /// The declaration at a place.
@@ -25,7 +25,7 @@ pub enum Symbol {
     Message(MessageId),
 }
 
-/// What a use refers to; `None` if the language defines it.
+/// The referent of a use; `None` if the language defines it.
 pub fn symbol(found: &Use) -> Option<Symbol> {
     match found.referent {
         Referent::Message(id, _) => Some(Symbol::Message(id)),

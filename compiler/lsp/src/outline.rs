@@ -62,7 +62,8 @@ pub fn outline(program: &Program) -> Vec<Entry> {
 }
 
 fn entry((name, span): (&Name, Span), detail: &'static str, sort: Sort) -> Entry {
-    let (place, name) = (name.span, name.text.to_string());
+    let place = name.span;
+    let name = name.text.to_string();
     Entry { name, detail, sort, span: span.to(place), place, inside: Vec::new() }
 }
 
@@ -101,14 +102,14 @@ fn declared(item: &Item, found: &mut Vec<Entry>) {
         }
         ItemKind::Include { file, .. } => found.push(own(file, "include", Sort::Include)),
         ItemKind::Refines { file, .. } => found.push(own(file, "refines", Sort::Include)),
-        ItemKind::Let(binding) => bound(binding, (item.span, "let"), found),
-        ItemKind::LetRec(binding) => bound(binding, (item.span, "letrec"), found),
-        ItemKind::Class { binding, .. } => bound(binding, (item.span, "class"), found),
+        ItemKind::Let(binding) => bound(binding, item.span, "let", found),
+        ItemKind::LetRec(binding) => bound(binding, item.span, "letrec", found),
+        ItemKind::Class { binding, .. } => bound(binding, item.span, "class", found),
         ItemKind::Process(process) => found.push(own(&process.name, "process", Sort::Class)),
-        ItemKind::ClassRec(binding) => bound(binding, (item.span, "classrec"), found),
+        ItemKind::ClassRec(binding) => bound(binding, item.span, "classrec", found),
         ItemKind::AbsType { name, bindings, .. } => {
             let mut inside = Vec::new();
-            bindings.iter().for_each(|own| bound(own, (own.span, "let"), &mut inside));
+            bindings.iter().for_each(|own| bound(own, own.span, "let", &mut inside));
             found.push(Entry { inside, ..own(name, "abstype", Sort::Type) });
         }
         ItemKind::Property(property) => {
@@ -118,7 +119,7 @@ fn declared(item: &Item, found: &mut Vec<Entry>) {
     }
 }
 
-fn bound(binding: &Binding, (span, detail): (Span, &'static str), found: &mut Vec<Entry>) {
+fn bound(binding: &Binding, span: Span, detail: &'static str, found: &mut Vec<Entry>) {
     let sort = match detail {
         "class" | "classrec" => Sort::Class,
         _ if binding.args.is_empty() => Sort::Value,

@@ -39,13 +39,14 @@ pub type References = BTreeMap<Place, (bool, String)>;
 pub fn references(
     documents: &mut Documents,
     folders: &[String],
-    (checked, offset): (&Checked, u32),
+    checked: &Checked,
+    offset: u32,
 ) -> References {
     let mut found = References::new();
     let Some(here) = checked.names().at(checked.file(), offset) else { return found };
     let Some(wanted) = symbol(here) else { return found };
     let mut declared = BTreeSet::new();
-    add(&checked.analysis, checked.names(), wanted, (&mut found, &mut declared));
+    add(&checked.analysis, checked.names(), wanted, &mut found, &mut declared);
     if matches!(here.referent, Referent::Local(_)) {
         return found;
     }
@@ -65,7 +66,7 @@ pub fn references(
             let spans = names.all().filter(|found| found.place.is_some_and(is_wanted));
             let wanted: BTreeSet<Symbol> = spans.filter_map(symbol).collect();
             for wanted in wanted {
-                add(&other.analysis, names, wanted, (&mut found, &mut declared));
+                add(&other.analysis, names, wanted, &mut found, &mut declared);
             }
         }
     }
@@ -82,7 +83,8 @@ fn add(
     analysis: &Analysis,
     names: &Names,
     wanted: Symbol,
-    (found, declared): (&mut References, &mut BTreeSet<Place>),
+    found: &mut References,
+    declared: &mut BTreeSet<Place>,
 ) {
     for own in names.of(wanted) {
         let place = Place::of(analysis, own.span);
@@ -179,7 +181,7 @@ pub fn rename(
     let is_field = here.is_some_and(|found| found.referent == Referent::Field);
     // A field in the short form keeps the old name for the other of its two meanings.
     let long = if is_field { format!("{name} := {old}") } else { format!("{old} := {name}") };
-    let references = references(documents, folders, (checked, offset));
+    let references = references(documents, folders, checked, offset);
     let mut changes: BTreeMap<Address, Vec<Change>> = BTreeMap::new();
     let mut short: BTreeMap<&Address, BTreeSet<u32>> = BTreeMap::new();
     for (place, (_, text)) in &references {

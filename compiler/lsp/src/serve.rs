@@ -56,7 +56,8 @@ struct Server<'c> {
 /// # Errors
 /// If the editor disconnects or sends `exit` without `shutdown`.
 pub fn serve(connection: &Connection) -> Result<(), LspError> {
-    let (documents, client) = (Documents::default(), Client::of(ClientCapabilities::default()));
+    let documents = Documents::default();
+    let client = Client::of(ClientCapabilities::default());
     let mut server = Server {
         connection,
         stage: Stage::New,

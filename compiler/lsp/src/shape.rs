@@ -31,7 +31,8 @@ pub fn folds(program: &Program, text: &str) -> Vec<(Range<usize>, Fold)> {
     if let Some(main) = &program.main {
         found.push((main.span.start as usize..main.span.end as usize, Fold::Code));
     }
-    let (mut open, mut end) = (Vec::new(), 0);
+    let mut open = Vec::new();
+    let mut end = 0;
     for (place, sort) in source::tokens(text) {
         comments(text, end..place.start, &mut found);
         end = place.end;

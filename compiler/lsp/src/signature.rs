@@ -46,7 +46,8 @@ fn row(text: &str, offset: usize) -> Vec<Range<usize>> {
     let tokens = source::tokens(text);
     let before: Vec<_> = tokens.into_iter().take_while(|(place, _)| place.start < offset).collect();
     let mut found: Vec<Range<usize>> = Vec::new();
-    let (mut depth, mut end) = (0_usize, 0);
+    let mut depth = 0_usize;
+    let mut end = 0;
     for (place, sort) in before.iter().rev() {
         let word = text.get(place.clone()).unwrap_or("");
         match word {
@@ -98,7 +99,8 @@ fn arguments(checked: &Checked, name: &str, place: &Range<usize>) -> Option<(Vec
 
 /// Splits a function type at its arrows, except for those in parentheses.
 fn parameters(ty: &str) -> Vec<String> {
-    let (mut parts, mut depth) = (vec![String::new()], 0_usize);
+    let mut parts = vec![String::new()];
+    let mut depth = 0_usize;
     for word in ty.split(' ') {
         if depth == 0 && word == "->" {
             parts.push(String::new());

@@ -68,7 +68,8 @@ pub fn locals(program: &Program, offset: u32) -> Vec<&Name> {
     let path = top.path(offset);
     for pair in path.windows(2) {
         let [outer, inner] = pair else { continue };
-        let (here, mut before) = (inner.span(), true);
+        let here = inner.span();
+        let mut before = true;
         if let (true, Part::Binding(binding)) = (is_recursive(*outer), inner) {
             each_variable(&binding.target, &mut |name| found.push(name));
         }

@@ -58,7 +58,8 @@ impl<'a> Messages<'a> {
     /// Determines the messages whose bodies have finitely many values.
     pub fn new(deployment: &'a Deployment, system: &'a System, program: &'a Program) -> Self {
         let clients: Vec<Loc> = deployment.config.external().collect();
-        let (mut finite, mut has_others) = (Vec::new(), false);
+        let mut finite = Vec::new();
+        let mut has_others = false;
         for (index, message) in system.messages.iter().enumerate() {
             let locations = match message.direction {
                 Direction::Input => clients.as_slice(),
@@ -117,7 +118,8 @@ impl<'a> Messages<'a> {
         let mut nodes = Vec::new();
         for loc in self.deployment.config.internal() {
             let process = self.program.at(loc);
-            let process = process.map_err(|fault| evc_deployment::Unfit::Process { loc, fault })?;
+            let process =
+                process.map_err(|fault| evc_deployment::DeploymentError::Process { loc, fault })?;
             nodes.extend(process.map(|process| (loc, process)));
         }
         // How many messages each process had when it was explored.
@@ -161,7 +163,7 @@ fn is_allowed(
     let Some((_, holds)) = only.iter().find(|(own, _)| own == header) else { return Ok(true) };
     let holds = holds.call(body.clone()).map_err(|fault| {
         let message = format!("`{header} {body}`: {fault}");
-        evc_deployment::Unfit::Condition(format!(
+        evc_deployment::DeploymentError::Condition(format!(
             "`[verify.only]` faults for the message {message}"
         ))
     })?;

@@ -2,7 +2,7 @@
 //!
 //! The actions of a system are extended: after each condition, they send a *mark* that says whether
 //! it holds. So any engine evaluates the conditions where the specification does, and marks are
-//! removed from the effects of a step before anybody sees them.
+//! removed from the effects of a step before they are used.
 //!
 //! The compiler negates, splits and joins conditions. So a mark is about the text of a condition,
 //! whose truth follows from the [`Origin`] of what is evaluated.

@@ -21,7 +21,8 @@ pub fn html(machine: &StateMachine) -> String {
         format!("<pre id=\"t{state}\">{}</pre>\n", escaped(&out))
     };
     let states: String = (0..machine.states.len()).map(state).collect();
-    let (picture, head) = (picture(machine), escaped(&head));
+    let picture = picture(machine);
+    let head = escaped(&head);
     format!(
         "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
          <meta name=\"viewport\" content=\"width=device-width\">\n\

@@ -1,6 +1,6 @@
 //! Computes the finite-state machine of a process.
 
-use evc_deployment::{Deployment, Unfit};
+use evc_deployment::{Deployment, DeploymentError};
 use evc_interp::{Machine, Message, Program};
 use evc_ir::System;
 use evc_runtime::machine::{Explored, Step, Table};
@@ -67,7 +67,7 @@ pub struct Sent {
 pub struct Transition<'a> {
     /// The message that the process gets.
     pub letter: &'a Letter,
-    /// What it sends.
+    /// The messages that it sends.
     pub sent: &'a [Sent],
     /// The fault with which the step ends.
     pub fault: Option<String>,
@@ -96,7 +96,7 @@ pub struct StateMachine {
     pub states: Vec<Vec<Variable>>,
     /// The messages of the table.
     pub letters: Vec<Letter>,
-    /// What the effects of the table send.
+    /// The messages that the effects of the table send.
     pub sent: Vec<Vec<Sent>>,
     /// For each step of the table, the conditions that decided it, if they were asked for.
     pub reasons: Vec<Vec<Reason>>,
@@ -112,7 +112,7 @@ impl StateMachine {
         let program = deployment.program(system)?;
         let remembered = deployment.remembered();
         let loc = location(deployment, &program, options)?;
-        let process = program.at(loc).map_err(|fault| Unfit::Process { loc, fault })?;
+        let process = program.at(loc).map_err(|fault| DeploymentError::Process { loc, fault })?;
         let Some(process) = process else {
             let message = format!("the specification puts no process at `{loc}`");
             return Err(Refusal::Other { message, help: "choose another location".to_owned() });
@@ -209,7 +209,7 @@ fn location(deployment: &Deployment, program: &Program, options: &Options) -> Re
     let remembered = deployment.remembered();
     let mut kinds: Vec<(Option<usize>, Loc)> = Vec::new();
     for loc in deployment.config.internal() {
-        let process = program.at(loc).map_err(|fault| Unfit::Process { loc, fault })?;
+        let process = program.at(loc).map_err(|fault| DeploymentError::Process { loc, fault })?;
         let kind = remembered.kind(loc);
         if process.is_some() && !kinds.iter().any(|(own, _)| *own == kind) {
             kinds.push((kind, loc));
@@ -239,7 +239,7 @@ fn check(deployment: &Deployment, program: &Program, bounds: &[Bound]) -> Result
     let remembered = deployment.remembered();
     let mut names: Vec<String> = Vec::new();
     for loc in deployment.config.internal() {
-        let process = program.at(loc).map_err(|fault| Unfit::Process { loc, fault })?;
+        let process = program.at(loc).map_err(|fault| DeploymentError::Process { loc, fault })?;
         let own = process.iter().flat_map(|own| states::variables(&remembered, loc, own));
         own.for_each(|own| names.extend((!names.contains(&own.name)).then_some(own.name)));
     }
@@ -247,7 +247,7 @@ fn check(deployment: &Deployment, program: &Program, bounds: &[Bound]) -> Result
         if !names.iter().any(|own| states::is_named(own, name)) {
             return Err(Refusal::Other {
                 message: format!("no process has a variable `{name}`"),
-                help: evc_base::alternatives(name, ("variable", "variables"), &names),
+                help: evc_base::alternatives(name, "variable", "variables", &names),
             });
         }
     }

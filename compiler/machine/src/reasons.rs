@@ -48,7 +48,9 @@ impl Unmarked {
             })
             .collect();
         let of = |effect: u32| split.get(effect as usize).expect("a table has its effects");
-        let (mut states, mut steps, mut marks) = (Vec::new(), Vec::new(), Vec::new());
+        let mut states = Vec::new();
+        let mut steps = Vec::new();
+        let mut marks = Vec::new();
         for (at, state) in marked.states().iter().enumerate() {
             for step in marked.steps(at) {
                 let (effect, own) = of(step.effect);

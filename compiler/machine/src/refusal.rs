@@ -1,6 +1,6 @@
 //! Why a process has no machine.
 
-use evc_deployment::{Deployment, Unfit};
+use evc_deployment::{Deployment, DeploymentError};
 use evc_interp::Machine;
 use evc_runtime::Loc;
 
@@ -14,13 +14,13 @@ const EXAMINED_MAX: usize = 20_000;
 pub enum Refusal {
     /// The specification does not fit its configuration.
     #[error(transparent)]
-    Unfit(#[from] Unfit),
+    DeploymentError(#[from] DeploymentError),
     /// Anything else, with a hint.
     #[error("{message}")]
     Other {
-        /// What is wrong.
+        /// The error message.
         message: String,
-        /// What to do.
+        /// The hint.
         help: String,
     },
 }

@@ -187,7 +187,8 @@ fn effect_code<S: Schema<Msg = Message>>(
     }
     let mut out = String::from("        Effect {\n            sends: vec![\n");
     for send in &effect.sends {
-        let (delay, to) = (send.delay_ms, send.to.name());
+        let delay = send.delay_ms;
+        let to = send.to.name();
         let message = message_code(schema, &send.msg)?;
         let _ = writeln!(out, "                send({delay}, {to:?}, {message}),");
     }
@@ -256,7 +257,8 @@ fn value_code(value: &Value) -> Result<String, Value> {
             format!("Value::Map([{entries}].into_iter().collect())")
         }
         Value::Signed(signed) => {
-            let (signer, content) = (signed.signer().name(), value_code(signed.content())?);
+            let signer = signed.signer().name();
+            let content = value_code(signed.content())?;
             format!("Value::Signed(evc_runtime::Signed::new(Loc::new({signer:?}), {content}))")
         }
         Value::Digest(digest) => format!("Value::Digest({:?}.into())", digest.bytes()),

@@ -16,7 +16,7 @@ pub struct Variable {
     pub name: String,
     /// Its value. Of several merged states, it is the value in the first.
     pub value: Value,
-    /// What the values of all merged states have in common: where they differ, it has a hole.
+    /// The common part of the values of all merged states: where they differ, it has a hole.
     pub common: Value,
 }
 
@@ -37,7 +37,7 @@ fn hole() -> Value {
     Value::Real("*".into())
 }
 
-/// What two values have in common.
+/// The common part of two values.
 fn common(one: &Value, other: &Value) -> Value {
     let all = |these: &[Value], those: &[Value]| {
         let parts = these.iter().zip(those).map(|(one, other)| common(one, other));

@@ -25,7 +25,7 @@ pub fn text(machine: &StateMachine) -> String {
     out
 }
 
-/// What the machine is, in a line or two.
+/// A summary of the machine, in a line or two.
 pub fn summary(machine: &StateMachine) -> String {
     let StateMachine { specification, loc, parameters, reachable, states, .. } = machine;
     // Functions cannot be printed.
@@ -42,7 +42,7 @@ pub fn summary(machine: &StateMachine) -> String {
     format!("{specification} at {loc}{with}{parameters}: {count}{merged}")
 }
 
-/// What the machine is, and how its states are named.
+/// Writes the summary of the machine, and how its states are named.
 pub fn heading(machine: &StateMachine, out: &mut String) {
     wrapped(out, "", "  ", &summary(machine));
     let names = machine.states.first().into_iter().flatten().map(|own| own.name.as_str());
@@ -100,8 +100,8 @@ pub fn describe(machine: &StateMachine, state: usize, out: &mut String) {
     }
 }
 
-/// What has happened, and what has not, in the words of the specification. Variables that differ
-/// between the states that were merged come last.
+/// Describes a state in the words of the specification. Variables that differ between the states
+/// that were merged come last.
 pub fn happened(state: &[Variable]) -> Vec<String> {
     let part = |own: &Variable| match own.value {
         Value::Bool(_) => words(&own.name),
@@ -124,7 +124,8 @@ pub fn happened(state: &[Variable]) -> Vec<String> {
 pub fn prospects(machine: &StateMachine, state: usize) -> Vec<String> {
     let mut found = Vec::new();
     for letter in &machine.letters {
-        let (mut at, mut needed) = (state, 0);
+        let mut at = state;
+        let mut needed = 0;
         // A run without an effect can only be as long as there are states.
         while needed <= machine.states.len() {
             let Some(step) = machine.transitions(at).find(|own| own.letter == letter) else {
@@ -192,7 +193,7 @@ pub fn because(reasons: &[Reason]) -> String {
     }
 }
 
-/// What a transition does besides changing the state.
+/// The effects of a transition besides the change of the state.
 pub fn effects(transition: &Transition<'_>) -> Vec<String> {
     let send = |sent: &Sent| {
         let to: Vec<&str> = sent.to.iter().map(|to| to.name()).collect();

@@ -27,7 +27,7 @@ pub struct Call<'c> {
     pub position: fn(Span) -> Position,
 }
 
-/// What the macro expands to.
+/// The expansion of the macro.
 pub fn expand(tokens: TokenStream, call: Call<'_>) -> TokenStream {
     let input = syn::parse2(tokens);
     input.and_then(|input| module(input, call)).unwrap_or_else(syn::Error::into_compile_error)
@@ -128,7 +128,8 @@ impl Shown {
             message(short.trim_end(), found, place)
         };
         let (first, last) = inline.tokens(shown.span);
-        let (first, last) = (quote_spanned!(first => _), quote_spanned!(last => _));
+        let first = quote_spanned!(first => _);
+        let last = quote_spanned!(last => _);
         syn::Error::new_spanned(quote!(#first #last), message)
     }
 }

@@ -12,9 +12,9 @@ use crate::spelling;
 
 /// A specification written as tokens of Rust.
 pub struct Inline {
-    /// The same in evml.
+    /// The text in evml.
     pub text: String,
-    /// What the text consists of, in order: up to which byte it belongs to which token.
+    /// The origins of the text, in order: the end of each part, with its token.
     ends: Vec<(usize, Span)>,
 }
 
@@ -36,13 +36,15 @@ impl Inline {
     /// The first and the last token of a place in the text. If it is empty, something is missing
     /// there, and that is seen at the token before it.
     pub fn tokens(&self, place: evc_base::Span) -> (Span, Span) {
-        let (start, end) = (place.start as usize, place.end as usize);
+        let start = place.start as usize;
+        let end = place.end as usize;
         let from = self.ends.partition_point(|(token_end, _)| {
             if start < end { *token_end <= start } else { *token_end < start }
         });
         let to = self.ends.partition_point(|(token_end, _)| *token_end < end).max(from);
         let at = |at: usize| self.ends.get(at).or(self.ends.last()).map(|(_, span)| *span);
-        let (first, last) = (at(from), at(to));
+        let first = at(from);
+        let last = at(to);
         (first.unwrap_or_else(Span::call_site), last.unwrap_or_else(Span::call_site))
     }
 }
@@ -176,7 +178,7 @@ impl Writer {
             Delimiter::Parenthesis => ("(", ")"),
             Delimiter::Bracket => ("[", "]"),
             Delimiter::Brace => ("{", "}"),
-            // What a macro of Rust has put in.
+            // A group that a Rust macro has inserted.
             Delimiter::None => return self.stream(group.stream()),
         };
         let is_star = |tree: &TokenTree| is_mark(tree, '*');
@@ -198,7 +200,7 @@ impl Writer {
         }
     }
 
-    /// What Rust's lexer refuses comes in a string: `tok!("a")` and `evml!("…")`.
+    /// Text that Rust's lexer refuses comes in a string: `tok!("a")` and `evml!("…")`.
     fn quoted(&mut self, name: &Ident, group: &Group) {
         match syn::parse2::<LitStr>(group.stream()) {
             Ok(string) if name == "tok" && !string.value().is_empty() => {

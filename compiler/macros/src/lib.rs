@@ -71,11 +71,10 @@ use expand::Call;
 ///
 /// # Errors
 ///
-/// What is wrong with a specification becomes errors, all at once; tokens that mean nothing in evml
-/// are told first. Errors of the first form point at the tokens in the Rust file. Those of the
-/// others name line and column: in the file that is read, or for a string in the Rust file, unless
-/// the string has escapes.
-/// Warnings are not shown, because Rust lets no macro warn; `evc check` shows them.
+/// All mistakes in a specification become errors at once; tokens that mean nothing in evml come
+/// first. Errors of the first form point at the tokens in the Rust file. Those of the others name
+/// line and column: in the file that is read, or for a string in the Rust file, unless the string
+/// has escapes. Warnings are not shown, because Rust lets no macro warn; `evc check` shows them.
 #[proc_macro]
 pub fn event_class(input: TokenStream) -> TokenStream {
     let root = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);

@@ -1,4 +1,4 @@
-//! What is spelled one way in evml and another way among Rust's tokens.
+//! The spellings that differ between evml and Rust's tokens.
 //!
 //! Rust's lexer knows no names with a quote or a hyphen in them and no backslash. So a program
 //! inside Rust has `m::base` for `m'base`, `bag_map` for `bag-map` and `fn x => e` for `\x. e`. The

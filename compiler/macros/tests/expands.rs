@@ -70,7 +70,8 @@ fn records_are_structs() {
 
 #[test]
 fn a_file_runs() {
-    let (me, client) = (Loc::new("n1"), Loc::new("client"));
+    let me = Loc::new("n1");
+    let client = Loc::new("client");
     let params =
         ring::Params { nodes: [me].into_iter().collect(), uid: Function::new(|_| Ok(5)), client };
     let mut node = ring::at(&Fixed::new(params), me).unwrap().unwrap();

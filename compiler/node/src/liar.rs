@@ -10,7 +10,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use evc_deployment::{Deployment, Unfit};
+use evc_deployment::{Deployment, DeploymentError};
 use evc_interp::{Machine, Message, Messages};
 use evc_ir::System;
 use evc_runtime::effects::Send;
@@ -32,7 +32,7 @@ pub enum Actor {
     Liar(Box<Liar>),
 }
 
-/// What does not change.
+/// The constant data of a liar.
 #[derive(Debug)]
 struct Setting {
     /// The location of the liar.
@@ -50,9 +50,11 @@ pub fn with_liars(
     nodes: Vec<(Loc, Option<Machine>)>,
     liars: &[Loc],
     seed: u64,
-) -> Result<Vec<(Loc, Option<Actor>)>, Unfit> {
+) -> Result<Vec<(Loc, Option<Actor>)>, DeploymentError> {
     if let Some(absent) = liars.iter().find(|liar| nodes.iter().all(|(loc, _)| loc != *liar)) {
-        return Err(Unfit::Liars(format!("`{absent}` does not run here, so it cannot lie")));
+        return Err(DeploymentError::Liars(format!(
+            "`{absent}` does not run here, so it cannot lie"
+        )));
     }
     let schema = deployment.program(system)?.schema();
     let lying = deployment.with_liars(liars);
@@ -76,7 +78,7 @@ pub struct Liar {
     events: u64,
     /// The copies of its process.
     copies: Vec<Machine>,
-    /// What the copies have sent to their own location, such as timers.
+    /// The messages that the copies have sent to their own location, such as timers.
     own: BTreeMap<Message, usize>,
     /// The last messages between nodes that it knows, by their numbers in the specification.
     heard: BTreeMap<u32, VecDeque<Value>>,
@@ -96,12 +98,12 @@ impl Liar {
         }
     }
 
-    /// What its copies answer to a message, each answer once.
+    /// The distinct answers of its copies to a message.
     fn answer(&mut self, msg: &Message, rng: &mut Rng) -> Vec<Send<Message>> {
         let is_own = self.take_own(msg);
         let is_action = self.setting.schema.is_action(msg);
-        // The copy that does not get it. What one of them has sent to itself only one gets:
-        // otherwise there would be more and more timers.
+        // The copy that does not get it. Only one copy gets a message that a copy has sent to
+        // itself: otherwise timers would multiply.
         let left_out = if is_own { rng.below(2) } else { rng.below(8) };
         let mut said: Vec<Send<Message>> = Vec::new();
         for (number, copy) in self.copies.iter_mut().enumerate() {
@@ -150,8 +152,7 @@ impl Liar {
         Message { body: mixed.unwrap_or_else(|| msg.body.clone()), ..msg.clone() }
     }
 
-    /// A message that nobody expects: one that it has heard, as it was or changed, or a lie of
-    /// `evc sim`.
+    /// An unexpected message: one that it has heard, as it was or changed, or a lie of `evc sim`.
     fn invent(&self, rng: &mut Rng) -> Option<(Loc, Message)> {
         if rng.below(4) == 0
             && let Some(lie) = self.knowledge.any(rng)

@@ -6,7 +6,7 @@
 mod liar;
 mod lies;
 
-use evc_deployment::{Deployment, Unfit};
+use evc_deployment::{Deployment, DeploymentError};
 use evc_interp::{Machine, Messages};
 use evc_ir::System;
 use evc_net::{Config, Options, RunError};
@@ -38,7 +38,7 @@ impl Nodes {
         nodes: Vec<(Loc, Option<Machine>)>,
         liars: &[Loc],
         seed: u64,
-    ) -> Result<Self, Unfit> {
+    ) -> Result<Self, DeploymentError> {
         let nodes = liar::with_liars(deployment, system, nodes, liars, seed)?;
         Ok(Self { nodes, liars: liars.to_vec() })
     }

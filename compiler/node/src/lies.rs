@@ -1,8 +1,8 @@
-//! What liars can say, in simulated runs and on clusters of test nodes.
+//! The messages that liars can send, in simulated runs and on clusters of test nodes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_deployment::{Deployment, Unfit};
+use evc_deployment::{Deployment, DeploymentError};
 use evc_ir::System;
 use evc_liars::signatures;
 use evc_runtime::canonical::each_signed;
@@ -20,7 +20,7 @@ const BODIES_MAX: usize = 500;
 pub struct Lies {
     liars: Vec<Loc>,
     all: Vec<Lie>,
-    /// What others have to sign before a liar can send it, with numbers.
+    /// The values that others have to sign before a liar can send them, with their numbers.
     facts: BTreeMap<Value, usize>,
 }
 
@@ -31,7 +31,7 @@ pub struct Lie {
     pub by: Loc,
     /// Where it goes.
     pub to: Loc,
-    /// What it is.
+    /// The message.
     pub msg: Msg,
     /// The facts that the liar needs.
     needs: Vec<usize>,
@@ -46,7 +46,7 @@ impl Lies {
         deployment: &Deployment,
         system: &System,
         tellers: &[Loc],
-    ) -> Result<Fixed<Self>, Unfit> {
+    ) -> Result<Fixed<Self>, DeploymentError> {
         let liars = deployment.liars.clone();
         let mut facts = BTreeMap::new();
         let mut number = |value| {
@@ -63,7 +63,7 @@ impl Lies {
     }
 }
 
-/// What liars have heard of what others have signed.
+/// The signed values of others that liars have received.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Knowledge {
     lies: Fixed<Lies>,
@@ -137,7 +137,7 @@ fn copy_proofs(from: &Value, to: &Value) {
     });
 }
 
-/// What a process sends when it handles a message: nothing if it has halted or faults.
+/// The messages that a process sends when it handles a message: nothing if it has halted or faults.
 pub fn answers<P: Process>(process: &mut P, msg: P::Msg) -> Vec<Send<P::Msg>> {
     let mut fx = Effects::new();
     if process.halted() || process.step(msg, &mut fx).is_err() {

@@ -122,7 +122,8 @@ fn enter_declared(
         }
         (TypeDefKind::Constant { library: Some(_), .. }, [key, item], Value::Map(entries)) => {
             let entries = entries.iter().map(|(k, v)| {
-                let (key, value) = (enter(reference, k, *key)?, enter(reference, v, *item)?);
+                let key = enter(reference, k, *key)?;
+                let value = enter(reference, v, *item)?;
                 Some((structure(&key)?, (key, value)))
             });
             Some(Meaning::Map(Arc::new(entries.collect::<Option<_>>()?)))
@@ -140,7 +141,8 @@ fn enter_declared(
 
 /// A signed value from outside, with its converted content.
 fn received(signed: &Signed<Value>, content: Meaning) -> Meaning {
-    let (signer, received) = (*signed.signer(), Some(signed.clone()));
+    let signer = *signed.signer();
+    let received = Some(signed.clone());
     Meaning::Signed(Arc::new(meaning::Signed { signer, content, received }))
 }
 
@@ -289,7 +291,8 @@ impl Reference {
 
     /// Wraps a function of the specification for callers outside.
     fn leave_function(&self, function: &Meaning, signature: Signature, span: Span) -> Value {
-        let (reference, function) = (self.clone(), function.clone());
+        let reference = self.clone();
+        let function = function.clone();
         Value::Function(Function::new(move |argument| {
             reference.called(&function, signature, &argument, span)
         }))

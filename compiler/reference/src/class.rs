@@ -219,7 +219,8 @@ impl Here<'_> {
 
     /// Parallel: `(X || Y)(e) = X(e) ⊎ Y(e)`.
     fn parallel(&mut self, x: &Class, y: &Class, o: &Arc<Order>, e: usize) -> Result<Bag, Fault> {
-        let (x, y) = (self.class(x, o, e)?, self.class(y, o, e)?);
+        let x = self.class(x, o, e)?;
+        let y = self.class(y, o, e)?;
         Ok(x.iter().chain(y.iter()).cloned().collect())
     }
 
@@ -379,7 +380,8 @@ impl Here<'_> {
 
     /// Otherwise: `(X ?? Y)(e) = X(e)` if that is not `{}`, else `Y(e)`.
     fn otherwise(&mut self, x: &Class, y: &Class, o: &Arc<Order>, e: usize) -> Result<Bag, Fault> {
-        let (x, y) = (self.class(x, o, e)?, self.class(y, o, e)?);
+        let x = self.class(x, o, e)?;
+        let y = self.class(y, o, e)?;
         Ok(if x.is_empty() { y } else { x })
     }
 

@@ -107,14 +107,15 @@ impl Datum {
     /// The left or right injection of it.
     #[must_use]
     pub fn inject(self, is_left: bool) -> Self {
-        let (meaning, structure) = (Arc::new(self.meaning), Arc::new(self.structure));
+        let meaning = Arc::new(self.meaning);
+        let structure = Arc::new(self.structure);
         match is_left {
             true => Self { meaning: Meaning::Inl(meaning), structure: Value::Inl(structure) },
             false => Self { meaning: Meaning::Inr(meaning), structure: Value::Inr(structure) },
         }
     }
 
-    /// What identifies it.
+    /// The structure that identifies it.
     pub fn structure(&self) -> &Value {
         &self.structure
     }
@@ -208,7 +209,7 @@ impl Reference {
         Datum::new(meaning).ok_or(NoDatum::Function)
     }
 
-    /// What the function of a sequential object returns for an operation and a state.
+    /// The result of the function of a sequential object for an operation and a state.
     ///
     /// Must run inside [`Reference::at_ease`].
     ///

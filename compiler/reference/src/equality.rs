@@ -28,7 +28,8 @@ impl Reference {
         match (con, args, a, b) {
             (Con::Product, _, Meaning::Tuple(these), Meaning::Tuple(those)) => {
                 let tys = types.components(ty);
-                let (these, those) = (split(these, tys.len()), split(those, tys.len()));
+                let these = split(these, tys.len());
+                let those = split(those, tys.len());
                 for ((a, b), ty) in these.iter().zip(&those).zip(tys) {
                     if !self.equal(ty, a, b, span)? {
                         return Ok(false);
@@ -67,10 +68,8 @@ impl Reference {
                     Meaning::Map(those),
                 ) => {
                     let values = |(_, value): &(Meaning, Meaning)| value.clone();
-                    let (a, b): (Vec<_>, Vec<_>) = (
-                        these.values().map(values).collect(),
-                        those.values().map(values).collect(),
-                    );
+                    let a: Vec<_> = these.values().map(values).collect();
+                    let b: Vec<_> = those.values().map(values).collect();
                     Ok(these.keys().eq(those.keys()) && self.all_equal(*value, &a, &b, span)?)
                 }
                 _ => self.alike(a, b, span),

@@ -220,7 +220,8 @@ impl Reference {
 
     fn class(&self, form: Form, env: &Env, span: Span) -> Meaning {
         let id = self.program.classes.fetch_add(1, Ordering::Relaxed);
-        let (env, span) = (env.clone(), self.own_place(span));
+        let env = env.clone();
+        let span = self.own_place(span);
         Meaning::Class(Arc::new(Class { id, form, env, span, heard: OnceLock::new() }))
     }
 
@@ -239,7 +240,8 @@ impl Reference {
 
     /// A function or a proposition.
     fn closure(&self, expr: &Expr, env: &Env) -> Meaning {
-        let (code, env) = (self.program.shared(expr), env.clone());
+        let code = self.program.shared(expr);
+        let env = env.clone();
         let closure = Arc::new(Closure { code, env, recurs: false });
         match expr.kind {
             ExprKind::Lambda(..) | ExprKind::ClassRec(..) => Meaning::Closure(closure),

@@ -35,7 +35,7 @@ impl Here<'_> {
         Ok(halted)
     }
 
-    /// The same by the form of `X`, given that it had not halted before `pred(e)`.
+    /// The same by the form of `X`=>Whether `X` halts, by its form
     fn halts(
         &mut self,
         class: &Class,

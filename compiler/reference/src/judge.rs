@@ -282,7 +282,7 @@ impl Reference {
         self.judge_by(run, claims, Effort::USUAL).verdicts
     }
 
-    /// The same, with the work that it took.
+    /// The verdicts on some claims, with the work that they took.
     pub fn judge_measured(&self, run: &Run, claims: &[Claim]) -> Judged {
         self.judge_by(run, claims, Effort::USUAL)
     }
@@ -565,7 +565,8 @@ impl<'a> Judge<'a> {
             View::Con(Con::Class, [element]) => *element,
             _ => class.ty,
         };
-        let (event, value) = (self.place(at), self.shown(value, ty, class.span));
+        let event = self.place(at);
+        let value = self.shown(value, ty, class.span);
         Sighting { event, name: name.to_owned(), value }
     }
 
@@ -641,7 +642,8 @@ impl<'a> Judge<'a> {
         let mut seen = Seen::default();
         if let Some(past) = self.pasts.get_mut(life) {
             past.forget();
-            let (order, count) = (past.order(), past.len());
+            let order = past.order();
+            let count = past.len();
             let first = match &past.takeover {
                 _ if past.is_outside || !self.changed.contains(&class.id) => 0,
                 takeover => takeover.as_ref().map_or(count, |takeover| takeover.place),

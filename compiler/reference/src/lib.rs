@@ -165,8 +165,8 @@ impl Reference {
         Self::with_values(hir, sources, &given)?.with_headers()
     }
 
-    /// The same in a deployment with these locations. Without them, claims about all locations are
-    /// checked only for those that occur.
+    /// The specification in a deployment with these locations. Without them, claims about all
+    /// locations are checked only for those that occur.
     #[must_use]
     pub fn at(self, locations: impl IntoIterator<Item = Loc>) -> Self {
         self.program.locations.get_or_init(|| locations.into_iter().collect());
@@ -178,7 +178,7 @@ impl Reference {
         &self.program.hir
     }
 
-    /// The same with the headers of messages, which may depend on parameters.
+    /// The specification with the headers of messages, which may depend on parameters.
     fn with_headers(self) -> Result<Self, Unusable> {
         let messages = self.program.hir.messages.iter();
         let headers = messages.map(|message| self.compute_header(message));
@@ -187,7 +187,7 @@ impl Reference {
         Ok(self)
     }
 
-    /// The same without the headers of messages.
+    /// The specification without the headers of messages.
     fn with_values(
         hir: &Hir,
         sources: &SourceMap,
@@ -250,7 +250,8 @@ impl Reference {
 
     /// Evaluates classes over an ordering, and stores results from event to event.
     pub fn over<'o>(&self, ordering: &'o EventOrdering) -> Evaluation<'o> {
-        let (pasts, outcomes) = (BTreeMap::new(), BTreeMap::new());
+        let pasts = BTreeMap::new();
+        let outcomes = BTreeMap::new();
         Evaluation { reference: self.clone(), ordering, pasts, outcomes }
     }
 
@@ -344,7 +345,7 @@ pub struct Evaluation<'o> {
 }
 
 impl Evaluation<'_> {
-    /// What the main class produces at an event, in order.
+    /// The values of the main class at an event, in order.
     ///
     /// # Errors
     /// The fault of the event, which then has no effect.

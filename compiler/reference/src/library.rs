@@ -13,8 +13,8 @@ use crate::equality::structure;
 use crate::meaning::{List, Meaning, Operator, Primitive};
 use crate::{Reference, stack};
 
-/// The text of the fault if a process signs for another location. Propositions may speak about
-/// anybody's signatures.
+/// The text of the fault if a process signs for another location. Propositions may speak about the
+/// signatures of any location.
 const SIGNS_FOR_ANOTHER: &str = "a process can sign only for itself";
 
 type Evaluated = Result<Meaning, Fault>;
@@ -68,7 +68,8 @@ impl Reference {
             | (Primitive::SetImplementation, [given]) => Ok(given.clone()),
             (Primitive::BagElements, [Meaning::Bag(bag)]) => Ok(Meaning::list(bag.to_vec())),
             (Primitive::Identical, [a, b]) => {
-                let (a, b) = (structure(a), structure(b));
+                let a = structure(a);
+                let b = structure(b);
                 let same = a.zip(b).map(|(a, b)| a == b);
                 same.map(Meaning::bool).ok_or_else(|| self.ill_typed(span))
             }
@@ -139,7 +140,8 @@ impl Reference {
 
     /// A left fold whose steps also return lists, which are concatenated.
     fn walk(&self, f: &Meaning, state: &Meaning, list: &List, span: Span) -> Evaluated {
-        let (mut state, mut written) = (state.clone(), Vec::new());
+        let mut state = state.clone();
+        let mut written = Vec::new();
         for element in list.elements() {
             let made = self.apply_all(f.clone(), [state, element.clone()], span)?;
             let (next, part) = made.as_pair().ok_or_else(|| self.ill_typed(span))?;

@@ -55,7 +55,7 @@ pub enum Stop<T, E> {
     Object(E),
 }
 
-/// What a call does to an object.
+/// The effect of a call on an object.
 pub struct Effect<T> {
     /// The result of the call.
     pub result: T,

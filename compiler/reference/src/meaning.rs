@@ -1,4 +1,4 @@
-//! What expressions denote.
+//! The values that expressions denote.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -62,7 +62,7 @@ pub(crate) enum Meaning {
 pub(crate) struct Signed {
     pub signer: Loc,
     pub content: Meaning,
-    /// What it was when it came from outside, with the proof that others need.
+    /// The original value with its signature, if it came from outside.
     pub received: Option<evc_runtime::Signed<Value>>,
 }
 
@@ -256,7 +256,8 @@ impl Env {
                 return Some(match &binding.bound {
                     Bound::To(meaning) => meaning.clone(),
                     Bound::Recursive(code) => {
-                        let (code, env) = (code.clone(), env.clone());
+                        let code = code.clone();
+                        let env = env.clone();
                         Meaning::Closure(Arc::new(Closure { code, env, recurs: true }))
                     }
                 });

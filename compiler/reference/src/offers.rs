@@ -18,10 +18,12 @@ impl Here<'_> {
     /// The actions that may happen at the next event, in the order of the declarations.
     pub fn offers(&mut self) -> Result<Vec<Instruction>, Fault> {
         let reference = self.reference;
-        let (o, e) = (self.past.order(), self.past.len());
+        let o = self.past.order();
+        let e = self.past.len();
         let mut offers = Vec::new();
         for (class, enable) in reference.offering()?.iter().zip(&reference.program.hir.enables) {
-            let (id, to) = (enable.action, self.past.loc);
+            let id = enable.action;
+            let to = self.past.loc;
             let ty = reference.program.hir[id].ty;
             for value in self.class(class, &o, e)?.iter() {
                 let delay_ms = reference.pace(enable)?;
@@ -41,40 +43,42 @@ impl Here<'_> {
         let o = self.past.order();
         let classes = self.reference.offering()?;
         let update = &|here: &mut Self, memory: &Class| here.class(memory, &o, e).map(drop);
-        classes.iter().try_for_each(|class| self.memories(class, (&o, e), update))
+        classes.iter().try_for_each(|class| self.memories(class, &o, e, update))
     }
 
     /// Evaluates their initial states when a process is installed.
     pub fn install_for_offers(&mut self) -> Result<(), Fault> {
-        let (o, loc) = (self.past.order(), self.past.loc);
+        let o = self.past.order();
+        let loc = self.past.loc;
         let classes = self.reference.offering()?;
         let install = &|here: &mut Self, memory: &Class| here.reference.install(memory, loc);
-        classes.iter().try_for_each(|class| self.memories(class, (&o, 0), install))
+        classes.iter().try_for_each(|class| self.memories(class, &o, 0, install))
     }
 
     /// Does something with each memory of a class, except in parts that have halted at an event.
     fn memories(
         &mut self,
         class: &Class,
-        (o, e): (&Arc<Order>, usize),
+        o: &Arc<Order>,
+        e: usize,
         act: &dyn Fn(&mut Self, &Class) -> Result<(), Fault>,
     ) -> Result<(), Fault> {
         if self.halted(class, o, e)? {
             return Ok(());
         }
         let mut all =
-            |parts: &[Part]| parts.iter().try_for_each(|part| self.memories(part, (o, e), act));
+            |parts: &[Part]| parts.iter().try_for_each(|part| self.memories(part, o, e, act));
         match &class.form {
             Form::State(..) | Form::Prior(_) => act(self, class),
             Form::Compose(_, inputs) | Form::ComposeBags(_, inputs) => all(inputs),
             Form::Parallel(x, y) | Form::Otherwise(x, y) => {
-                self.memories(x, (o, e), act)?;
-                self.memories(y, (o, e), act)
+                self.memories(x, o, e, act)?;
+                self.memories(y, o, e, act)
             }
-            Form::Default(x, _) => self.memories(x, (o, e), act),
-            Form::At(x, _) => self.memories(&*self.reference.there(x, class)?, (o, e), act),
+            Form::Default(x, _) => self.memories(x, o, e, act),
+            Form::At(x, _) => self.memories(&*self.reference.there(x, class)?, o, e, act),
             Form::OnLoc(inner) => {
-                self.memories(&*self.reference.on_loc(inner, class, o.loc)?, (o, e), act)
+                self.memories(&*self.reference.on_loc(inner, class, o.loc)?, o, e, act)
             }
             Form::Null => Ok(()),
             _ => panic!("type checking refuses other classes behind `from`"),

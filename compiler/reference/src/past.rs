@@ -67,7 +67,7 @@ pub(crate) enum What {
     Halted,
 }
 
-/// What is remembered.
+/// A memoized result.
 #[derive(Clone, Debug)]
 pub(crate) enum Known {
     Bag(Bag),
@@ -79,9 +79,9 @@ pub(crate) enum Known {
 /// it; of a recursive class `F v`, the `X[v]` and the `Y[v]` of a value.
 #[derive(Clone, Debug)]
 pub(crate) struct Copy {
-    /// What produces.
+    /// The class that produces the values.
     pub class: Part,
-    /// What starts more copies.
+    /// The class that starts more copies.
     pub starter: Option<Part>,
     /// `eo.e'`, where `e'` is the event that started it.
     pub order: Arc<Order>,
@@ -96,7 +96,8 @@ pub(crate) struct Here<'a> {
 impl Past {
     /// Nothing has happened.
     pub fn new(loc: Loc) -> Self {
-        let (events, known) = (Vec::new(), BTreeMap::new());
+        let events = Vec::new();
+        let known = BTreeMap::new();
         Self { loc, events, known, halted: false, is_outside: false, takeover: None }
     }
 
@@ -105,12 +106,12 @@ impl Past {
         Self { events, ..Self::new(loc) }
     }
 
-    /// The same for the location of a client, if `is_outside`.
+    /// The history for the location of a client, if `is_outside`.
     pub fn placed(self, is_outside: bool) -> Self {
         Self { is_outside, ..self }
     }
 
-    /// The same with a takeover from another version.
+    /// The history with a takeover from another version.
     pub fn upgraded(self, takeover: Option<Takeover>) -> Self {
         Self { takeover, ..self }
     }

@@ -296,8 +296,11 @@ impl Run {
         let loc = record.loc;
         let life = self.life(loc, present);
         let Some(Life { received, .. }) = self.lives.get_mut(life) else { return };
-        let (event, step, place) = (record.event, record.step, received.len());
-        let (header, body) = (record.header.clone(), record.value.clone());
+        let event = record.event;
+        let step = record.step;
+        let place = received.len();
+        let header = record.header.clone();
+        let body = record.value.clone();
         received.push(Msg { header, body, authentic: record.signed });
         let cause = record.cause.and_then(|cause| present.numbers.get(&cause.event).copied());
         let at = self.events.len();
@@ -317,7 +320,8 @@ impl Run {
         let is_output = |send: &SendRecord| send.external && !self.liars.contains(&send.to);
         let external = record.sends.iter().enumerate().filter(|(_, send)| is_output(send));
         self.outputs.extend(external.map(|(number, send)| {
-            let (header, body) = (send.header.clone(), send.value.clone());
+            let header = send.header.clone();
+            let body = send.value.clone();
             let msg = Msg { header, body, authentic: send.signed };
             ((at, number), Output { to: send.to, msg, is_delayed: send.delay_ms > 0 })
         }));
@@ -339,7 +343,8 @@ impl Run {
     /// Whether the order of two events, given by index, is unknown: both are outputs to one
     /// location, and the one sent first has a delay.
     pub(crate) fn is_open(&self, one: usize, other: usize) -> bool {
-        let (first, second) = (self.event(one.min(other)), self.event(one.max(other)));
+        let first = self.event(one.min(other));
+        let second = self.event(one.max(other));
         first.is_delayed && second.send.is_some() && first.loc == second.loc && one != other
     }
 

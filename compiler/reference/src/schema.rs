@@ -91,7 +91,8 @@ impl Schema for Messages {
         if index as usize >= self.reference.headers().len() {
             return Err(WireError::UnknownMessage(index));
         }
-        let (authentic, body) = (bool::decode(input)?, Value::decode(input)?);
+        let authentic = bool::decode(input)?;
+        let body = Value::decode(input)?;
         if !self.is_body(index as usize, &body) {
             return Err(WireError::UnknownVariant(index));
         }

@@ -63,7 +63,7 @@ pub(crate) fn ample<T: Send>(evaluate: impl FnOnce() -> T + Send) -> T {
     elsewhere(Depth::NONE, evaluate)
 }
 
-/// The same for what the process of a location computes.
+/// Runs the computation of the process of a location on a large stack.
 pub(crate) fn ample_at<T: Send>(own: Loc, evaluate: impl FnOnce() -> T + Send) -> T {
     elsewhere(Depth { own: Some(own), ..Depth::NONE }, evaluate)
 }
@@ -159,7 +159,7 @@ impl Level {
         })
     }
 
-    /// The same for an expression outside the library.
+    /// Enters the level of an expression outside the library.
     pub fn at(place: Span) -> Option<Self> {
         let level = Self::enter()?;
         change(|depth| depth.entered = Some(place));

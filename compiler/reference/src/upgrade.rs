@@ -15,7 +15,7 @@ use evc_runtime::Value;
 /// The values of states, by the places of their `State` or `Memory`.
 pub type States = Arc<BTreeMap<Span, Value>>;
 
-/// What a trace does not say about an upgrade. Events have their numbers in the trace.
+/// The facts about an upgrade that a trace lacks. Events have their numbers in the trace.
 #[derive(Clone, Debug, Default)]
 pub struct Upgrade {
     /// The classes that the old version lacks, or has in another form.

@@ -118,9 +118,12 @@ impl Reference {
     /// The states on which offers depend, after the last event.
     pub(crate) fn remembered(&self, past: &Past) -> Result<Vec<StateValues>, Fault> {
         let hir = &self.program.hir;
-        let (named, mut found) = (Arc::new(states(hir)), Vec::<StateValues>::new());
+        let named = Arc::new(states(hir));
+        let mut found = Vec::<StateValues>::new();
         for (class, enable) in self.offering()?.iter().zip(&hir.enables) {
-            let (reference, class, ty) = (self.clone(), class.clone(), enable.class.ty);
+            let reference = self.clone();
+            let class = class.clone();
+            let ty = enable.class.ty;
             let watch = Watch { reference, class, ty, states: named.clone(), past: past.clone() };
             for state in stack::ample(|| watch.states(past.len().checked_sub(1)))? {
                 if found.iter().all(|known| known.site != state.site) {
@@ -143,7 +146,8 @@ impl Watch {
     /// # Errors
     /// The fault of the event, which then has no effect.
     pub fn receive(&mut self, msg: Msg) -> Result<Seen, Fault> {
-        let (class, order) = (self.class.clone(), self.past.order());
+        let class = self.class.clone();
+        let order = self.past.order();
         let evaluate = |here: &mut Here<'_>, e| {
             let bag = here.class(&class, &order, e)?;
             here.halted(&class, &order, e + 1)?;
@@ -231,7 +235,8 @@ impl Walk<'_> {
 
     /// The last event of a class.
     fn last(&self, class: &Class, o: &Order) -> Option<usize> {
-        let (past, after) = (&self.watch.past, self.after?);
+        let past = &self.watch.past;
+        let after = self.after?;
         let sees = |e: &usize| {
             let hears = |msg: &Msg| self.watch.reference.hears(class, &msg.header);
             past.info(o, *e).is_some_and(|msg| !past.is_outside || hears(msg))

@@ -87,7 +87,7 @@ pub(crate) fn detach(
     (spec, needed.messages.iter().any(|id| (id.0 as usize) < before.messages))
 }
 
-/// What the detached declarations need, directly or through definitions.
+/// The declarations that the detached ones need, directly or through definitions.
 #[derive(Default)]
 struct Needed {
     /// The definitions of the original tree, without those of the library.

@@ -27,7 +27,8 @@ pub fn types(hir: &Hir, file: FileId) -> String {
         lines.add(message.span, at, Some(self::message(hir, message)));
     }
     for (at, enable) in hir.enables.iter().enumerate() {
-        let (action, ty) = (&hir[enable.action].name, hir.types.show(enable.class.ty));
+        let action = &hir[enable.action].name;
+        let ty = hir.types.show(enable.class.ty);
         lines.add(enable.span, at, Some(format!("enable {action} : {ty}")));
     }
     for (at, refinement) in hir.refinements.iter().enumerate() {
@@ -109,7 +110,8 @@ fn type_def(hir: &Hir, def: &TypeDef) -> Option<String> {
         },
         TypeDefKind::Map { implementation } => match hir.types.view(implementation.ty) {
             View::Con(Con::MapSig, [key, value]) => {
-                let (key, value) = (hir.types.show(*key), hir.types.show(*value));
+                let key = hir.types.show(*key);
+                let value = hir.types.show(*value);
                 format!("[map] {} : {key}, {value}", prefix(name))
             }
             _ => return None,
@@ -159,7 +161,8 @@ fn message(hir: &Hir, message: &Message) -> String {
         Direction::Action if message.fair => "fair action",
         Direction::Action => "action",
     };
-    let (name, ty) = (&message.name, hir.types.show(message.ty));
+    let name = &message.name;
+    let ty = hir.types.show(message.ty);
     match message.header.literal() {
         Some(tokens) => format!("{direction} {name}, ``{}`` : {ty}", tokens.join(" ")),
         // The HIR does not contain the text of a computed header.

@@ -95,7 +95,7 @@ pub enum Pattern {
 }
 
 impl Pattern {
-    /// What the patterns of a `case` match.
+    /// The values that the patterns of a `case` match.
     pub fn all(pats: &[&Pat]) -> Vec<Self> {
         let mut fields = BTreeSet::new();
         pats.iter().for_each(|pat| named_fields(pat, &mut fields));
@@ -103,8 +103,8 @@ impl Pattern {
         pats.iter().map(|pat| Self::of(pat, &fields)).collect()
     }
 
-    /// What a pattern matches. The type of a record need not be known yet, so all records count as
-    /// having all the `fields`.
+    /// The values that a pattern matches. The type of a record need not be known yet, so all
+    /// records count as having all the `fields`.
     fn of(pat: &Pat, fields: &[SmolStr]) -> Self {
         let of = |head, parts: &[&Pat]| {
             Self::Of(head, parts.iter().map(|part| Self::of(part, fields)).collect())
@@ -227,7 +227,7 @@ impl Search<'_> {
         let Some((first, rest)) = row.split_first() else { return Ok(Some(Vec::new())) };
         if let Pattern::Of(head, parts) = first {
             let parts: Vec<_> = parts.iter().collect();
-            return self.built_by(head, &parts, (above, rest), depth);
+            return self.built_by(head, &parts, above, rest, depth);
         }
         let named: BTreeSet<&Head> = above.iter().filter_map(|row| head(row)).collect();
         let family = named.first().and_then(|head| head.family(self.hir));
@@ -238,7 +238,7 @@ impl Search<'_> {
         if let (Some(family), None) = (&family, absent) {
             for head in family {
                 let parts = vec![ANY; head.arity()];
-                let found = self.built_by(head, &parts, (above, rest), depth)?;
+                let found = self.built_by(head, &parts, above, rest, depth)?;
                 if found.is_some() {
                     return Ok(found);
                 }
@@ -263,7 +263,8 @@ impl Search<'_> {
         &mut self,
         head: &Head,
         parts: &[&Pattern],
-        (above, rest): (&[Vec<&Pattern>], &[&Pattern]),
+        above: &[Vec<&Pattern>],
+        rest: &[&Pattern],
         depth: usize,
     ) -> Result<Option<Vec<Pattern>>, TooLarge> {
         let above: Vec<_> = above.iter().filter_map(|row| specialised(row, head)).collect();
@@ -342,7 +343,8 @@ fn text(hir: &Hir, pattern: &Pattern, at: Precedence) -> String {
         Head::Pair => (tuple(hir, pattern), Precedence::Argument),
         Head::Record(fields) => (record(hir, fields, parts), Precedence::Argument),
         Head::Cons => {
-            let (head, tail) = (part(0, Precedence::Operand), part(1, Precedence::List));
+            let head = part(0, Precedence::Operand);
+            let tail = part(1, Precedence::List);
             (format!("{head} . {tail}"), Precedence::List)
         }
         Head::Inl => (format!("inl {}", part(0, Precedence::Argument)), Precedence::Operand),

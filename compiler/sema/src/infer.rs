@@ -170,7 +170,7 @@ pub struct Library<'a> {
     pub files: &'a [ast::Program],
     /// Its values that are not in the files and cannot be imported.
     pub other_values: &'a [&'a str],
-    /// The same for types.
+    /// Its types that are not in the files and cannot be imported.
     pub other_types: &'a [&'a str],
 }
 
@@ -314,7 +314,7 @@ impl Infer {
             Err(Clash::Mismatch(wanted, given)) => {
                 let mismatch =
                     Mismatch::between(&self.hir.types, (expected, found), (wanted, given));
-                if !self.explicit_clash(span, (wanted, given), &mismatch, reason) {
+                if !self.explicit_clash(span, wanted, given, &mismatch, reason) {
                     self.report(problems::type_mismatch(span, &mismatch, self.in_words(reason)));
                 }
             }

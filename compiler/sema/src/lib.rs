@@ -4,6 +4,16 @@
 //! forward references. All diagnostics are collected; no error stops the analysis.
 //!
 //! Reading order: [`evc_hir`] is the result, [`infer`] the pass.
+//!
+//! Inference is Hindley–Milner with levels. Expected types are pushed inwards, so that a mismatch
+//! is reported at its cause.
+//!
+//! - An `include` is elaborated, not linked: its text is typed again with its arguments, into the
+//!   same tree. A specification that this one refines then gets a tree of its own (`detach`).
+//! - The library is evml text over a few primitives, which engines know by name. Its functions are
+//!   folds, so long lists need no deep recursion.
+//! - `wf` warns of valid text that is probably a mistake. A text with errors gets no warnings,
+//!   because an error may be the reason why something looks unused.
 
 mod detach;
 pub mod dump;

@@ -24,7 +24,10 @@ impl Mismatch {
         let texts = types.show_all(&[whole.0, whole.1, parts.0, parts.1]);
         let mut texts = texts.into_iter();
         let mut text = || texts.next().unwrap_or_default();
-        let (expected, found, wanted, given) = (text(), text(), text(), text());
+        let expected = text();
+        let found = text();
+        let wanted = text();
+        let given = text();
         let obvious = expected.chars().count() + found.chars().count() < OBVIOUS;
         let parts_differ = !obvious && (&wanted, &given) != (&expected, &found);
         Self {
@@ -63,7 +66,7 @@ fn hint(types: &Types, whole: (TyId, TyId), parts: (TyId, TyId)) -> Option<&'sta
     let at_the_top = same(whole.0, parts.0) && same(whole.1, parts.1);
     form_hint(types, parts).or_else(|| match (types.view(parts.0), types.view(parts.1)) {
         (View::Con(wanted, _), View::Con(given, of)) if at_the_top => {
-            value_hint(types, (parts.0, wanted), (given, of))
+            value_hint(types, parts.0, wanted, given, of)
         }
         _ if is_class(whole.0) && is_class(whole.1) => {
             Some("give its values another type by composition, as in `(\\slf.\\x. {y}) o (X)`")
@@ -127,8 +130,10 @@ fn form_hint(types: &Types, parts: (TyId, TyId)) -> Option<&'static str> {
 /// The suggestion for a value of a completely different type.
 fn value_hint(
     types: &Types,
-    (wanted_type, wanted): (TyId, &Con),
-    (given, of): (&Con, &[TyId]),
+    wanted_type: TyId,
+    wanted: &Con,
+    given: &Con,
+    of: &[TyId],
 ) -> Option<&'static str> {
     Some(match (wanted, given) {
         (_, Con::Type) => "a type is not a value: declare a value of it, as in `parameter x : T`",

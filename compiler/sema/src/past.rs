@@ -21,11 +21,11 @@ pub(crate) struct Present {
     pub(crate) span: Span,
     /// Its place, if it is in a definition of the user's.
     pub(crate) inside: Option<Span>,
-    /// What it is.
+    /// Its kind.
     pub(crate) kind: PresentKind,
 }
 
-/// What depends on the event itself.
+/// A construct that depends on the event itself.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum PresentKind {
     /// The component of a message with this name.

@@ -73,18 +73,21 @@ pub fn type_of(builtin: Builtin, types: &mut Types, level: u32) -> TyId {
             binary(types, int, int)
         }
         Builtin::Less | Builtin::Greater | Builtin::AtMost | Builtin::AtLeast => {
-            let (int, bool) = (types.atom(Con::Int), types.atom(Con::Bool));
+            let int = types.atom(Con::Int);
+            let bool = types.atom(Con::Bool);
             binary(types, int, bool)
         }
         Builtin::Negate => unary(types, Con::Int),
         Builtin::Not => unary(types, Con::Bool),
         Builtin::Negation => unary(types, Con::Prop),
         Builtin::Location => {
-            let (event, loc) = (types.atom(Con::Event), types.atom(Con::Loc));
+            let event = types.atom(Con::Event);
+            let loc = types.atom(Con::Loc);
             types.arrow(event, loc)
         }
         Builtin::Before | Builtin::LocallyBefore => {
-            let (event, prop) = (types.atom(Con::Event), types.atom(Con::Prop));
+            let event = types.atom(Con::Event);
+            let prop = types.atom(Con::Prop);
             binary(types, event, prop)
         }
         _ => general_type_of(builtin, types, level),

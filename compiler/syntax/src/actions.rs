@@ -17,7 +17,7 @@ use crate::literal;
 
 /// A completely parsed part of a text.
 pub(crate) struct Part {
-    /// What it is.
+    /// Its kind.
     pub(crate) kind: PartKind,
     /// Its place.
     pub(crate) span: Span,
@@ -240,7 +240,8 @@ impl Builder {
         for arg in &args {
             self.irrefutable(arg);
         }
-        let (fixity, ty) = (fixity.map(|fixity| *fixity), ty.map(|ty| *ty));
+        let fixity = fixity.map(|fixity| *fixity);
+        let ty = ty.map(|ty| *ty);
         Box::new(BindHead { fixity, target: *target, args, ty })
     }
 
@@ -308,12 +309,15 @@ impl Builder {
         &mut self,
         kind: PropertyKind,
         name: Name,
-        (first, second): (Box<Pattern>, Option<Box<Pattern>>),
+        first: Box<Pattern>,
+        second: Option<Box<Pattern>>,
         observed: Box<(Name, Vec<Pattern>)>,
         with: Option<With>,
         body: Box<Expr>,
     ) -> Box<ItemKind> {
-        let ((class, args), first, second) = (*observed, *first, second.map(|second| *second));
+        let (class, args) = *observed;
+        let first = *first;
+        let second = second.map(|second| *second);
         let with = with.map(|(pattern, class, condition)| PropertyWith {
             pattern: pattern.map(|pattern| *pattern),
             class,

@@ -34,13 +34,13 @@ pub struct Program {
 pub struct Item {
     /// The text of the documentation comment before it, without its delimiters.
     pub doc: Option<String>,
-    /// What it declares.
+    /// The declaration.
     pub kind: ItemKind,
     /// From its first to its last token, without `;;`.
     pub span: Span,
 }
 
-/// Who sends a message, and who receives it.
+/// The direction of a message: its senders and receivers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Direction {
     /// Sent by the environment to the system.
@@ -49,7 +49,7 @@ pub enum Direction {
     Internal,
     /// Sent by the system to the environment.
     Output,
-    /// Sent by nobody: its occurrence is a step that a process takes by itself.
+    /// Without a sender: its occurrence is a step that a process takes by itself.
     Action,
 }
 
@@ -120,7 +120,7 @@ pub enum ItemKind {
         vars: Vec<Name>,
         /// The alias.
         name: Name,
-        /// What it stands for.
+        /// The type that it abbreviates.
         ty: Type,
     },
     /// `data D = C1 of T1 | C2 of T2`
@@ -290,7 +290,7 @@ pub struct Binding {
     pub span: Span,
 }
 
-/// A state with a handler for each kind of message (`processes.md` of the manual).
+/// A state with a handler for each kind of message (`classes.md` of the manual).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Process {
     /// Its name.
@@ -321,7 +321,8 @@ pub struct Handler {
 pub struct Field<T> {
     /// Its name.
     pub name: Name,
-    /// What follows `:` or `:=`. The short form `g` has the variable `g` at the place of the name.
+    /// The part after `:` or `:=`. The short form `g` has the variable `g` at the place of the
+    /// name.
     pub value: T,
 }
 
@@ -384,7 +385,7 @@ pub struct Pattern {
     pub span: Span,
 }
 
-/// The forms of pattern (`patterns.md` of the manual).
+/// The forms of pattern (`expressions.md` of the manual).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum PatternKind {
     /// `_`
@@ -447,7 +448,7 @@ pub enum TypeKind {
     Subset(Name, Box<Type>, Box<Expr>),
 }
 
-/// A literal constant (`lexical.md` of the manual).
+/// A literal constant (`types.md` of the manual).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Literal {
     /// A decimal or hexadecimal integer, in the range of 64 bits.
@@ -561,7 +562,7 @@ pub enum Clause {
     Condition(Expr),
 }
 
-/// What a comprehension collects.
+/// The collection that a comprehension builds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Collected {
     /// `[e | …]`

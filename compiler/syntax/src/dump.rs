@@ -450,7 +450,8 @@ fn compose(f: &Expr, composition: Composition, inputs: &[Expr], prior: Option<&P
 
 /// Nested applications such as `f x y` become one node.
 fn apply(f: &Expr, x: &Expr) -> Node {
-    let (mut function, mut args) = (f, vec![x]);
+    let mut function = f;
+    let mut args = vec![x];
     while let ExprKind::Apply(f, x) = &function.kind {
         function = f;
         args.push(x);

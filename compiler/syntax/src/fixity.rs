@@ -1,4 +1,4 @@
-//! Groups the infix operators of layer 1 (`expressions.md` and `lexical.md` of the manual).
+//! Groups the infix operators of layer 1 (`expressions.md` and `types.md` of the manual).
 //!
 //! The grammar parses a sequence of operands and operators as one [`ExprKind::Run`], because the
 //! declarations in scope determine which names are operators. This module replaces all runs. Trees
@@ -477,7 +477,8 @@ impl<'d> Grouper<'d> {
         let Some(strength) = level(self, &expr.kind) else { return expr };
         let span = expr.span;
         // The operands of the chain, from its end, each with its operator.
-        let (mut beside, mut spine) = (Vec::new(), expr);
+        let mut beside = Vec::new();
+        let mut spine = expr;
         while level(self, &spine.kind) == Some(strength) {
             let ExprKind::Infix(a, operator, b) = spine.kind else { break };
             let (next, operand) = if strength.right { (b, a) } else { (a, b) };
@@ -509,7 +510,8 @@ impl<'d> Grouper<'d> {
         let mut operand: Option<Expr> = None;
         let alone = elements.len() == 1;
         for element in elements {
-            let (span, operator) = (element.span, self.operator(&element));
+            let span = element.span;
+            let operator = self.operator(&element);
             let Some((name, strength)) = operator else {
                 operand = Some(match operand {
                     Some(f) => apply(f, element),
@@ -532,7 +534,8 @@ impl<'d> Grouper<'d> {
         match (operand, operators.last()) {
             (Some(last), _) => operands.push(last),
             (None, Some((name, _))) => {
-                let (name, span) = (name.clone(), name.span);
+                let span = name.span;
+                let name = name.clone();
                 self.missing(&name, "right", false);
                 return Expr { kind: ExprKind::Error, span };
             }

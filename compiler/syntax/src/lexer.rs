@@ -44,7 +44,8 @@ pub(crate) fn lex(file: FileId, text: &str, offset: u32) -> (Vec<Spanned<'_>>, V
     let mut unknown: Vec<(u32, u32)> = Vec::new();
     while let Some(result) = lexer.next() {
         let span = lexer.span();
-        let (start, end) = (span.start as u32, span.end as u32);
+        let start = span.start as u32;
+        let end = span.end as u32;
         match result {
             Ok(Token::Comment) => {}
             Ok(token) => {
@@ -122,7 +123,8 @@ fn join_quotes(text: &str, unknown: &mut Vec<(u32, u32)>) {
 /// The text between typographic quotes, and the ASCII quote that was meant.
 fn quoted(text: &str) -> Option<(&str, char)> {
     const PAIRS: &[(&str, &str, char)] = &[("“”„«»", "“”«»", '"'), ("‘‚’´", "’‘´", '`')];
-    let (first, last) = (text.chars().next()?, text.chars().next_back()?);
+    let first = text.chars().next()?;
+    let last = text.chars().next_back()?;
     let (.., meant) =
         PAIRS.iter().find(|(open, close, _)| open.contains(first) && close.contains(last))?;
     let inside = text.strip_prefix(first)?.strip_suffix(last)?;

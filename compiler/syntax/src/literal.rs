@@ -1,5 +1,5 @@
 //! The contents of strings, tokens and token lists: where they end and what their escapes mean
-//! (`lexical.md` of the manual).
+//! (`types.md` of the manual).
 //!
 //! The lexer needs the end of a literal and its invalid escapes, the parser its value. Both use the
 //! same function [`step`], so they cannot disagree.

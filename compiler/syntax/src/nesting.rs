@@ -116,7 +116,8 @@ impl Frame {
 /// it.
 pub(crate) fn limit(
     height_max: usize,
-    (file, offset): (FileId, u32),
+    file: FileId,
+    offset: u32,
     tokens: &mut [Spanned<'_>],
     diagnostics: &mut Vec<Diagnostic>,
 ) {
@@ -171,7 +172,7 @@ struct Before<'s> {
     last: Option<Token<'s>>,
     /// Whether that token belongs to a type.
     in_type: bool,
-    /// The same for each enclosing bracket.
+    /// This flag for each enclosing bracket.
     outside: Vec<bool>,
 }
 

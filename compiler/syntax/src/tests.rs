@@ -93,7 +93,8 @@ fn check_error(text: &str, expect: Expect) {
 #[track_caller]
 fn check_recovery(text: &str, expect: Expect) {
     let (program, diagnostics) = parse(FILE, text);
-    let (found, tree) = (render(text, &diagnostics), dump::dump_ast(&program));
+    let found = render(text, &diagnostics);
+    let tree = dump::dump_ast(&program);
     expect.assert_eq(&format!("{found}--\n{tree}"));
 }
 

@@ -1,4 +1,4 @@
-//! The tokens of evml (`lexical.md` of the manual), and their names in messages.
+//! The tokens of evml (`types.md` of the manual), and their names in messages.
 //!
 //! The longest match wins; of two matches of equal length, the reserved word wins. Nested comments
 //! and escapes, which regular expressions cannot describe, are read by the callbacks below. They
@@ -78,11 +78,11 @@ pub enum Token<'s> {
     Error,
     /// An artificial first token that makes the generated parser read a whole text.
     StartProgram,
-    /// The same for the properties after `main`.
+    /// The start symbol for the properties after `main`.
     StartProperties,
-    /// The same for one expression.
+    /// The start symbol for one expression.
     StartExpr,
-    /// The same for one type.
+    /// The start symbol for one type.
     StartType,
     /// `action`, where a declaration begins. Like the next six, constructed by
     /// [`contextual`](crate::contextual), not by a rule.
@@ -530,7 +530,8 @@ fn stray<'s>(lex: &mut Lexer<'s, Token<'s>>) {
 /// The length of a comment after its `(*`; `None` if it is not closed.
 pub(crate) fn comment_length(rest: &str) -> Option<usize> {
     let bytes = rest.as_bytes();
-    let (mut depth, mut at) = (1usize, 0usize);
+    let mut depth = 1usize;
+    let mut at = 0usize;
     loop {
         match (bytes.get(at)?, bytes.get(at + 1)) {
             (b'(', Some(b'*')) => {
@@ -587,7 +588,8 @@ fn delimited<'s>(
     let start = lex.span().end;
     let scanned = literal::scan(rest, close, lines);
     for (from, to) in scanned.bad_escapes {
-        let (start, end) = (start + from, start + to);
+        let end = start + to;
+        let start = start + from;
         lex.extras.push(Problem { start, end, kind: ProblemKind::BadEscape });
     }
     lex.bump(scanned.length);

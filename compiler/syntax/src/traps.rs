@@ -1,10 +1,10 @@
 //! Messages about tokens that the grammar does not allow.
 //!
-//! Besides the general message, there are messages for common mistakes (see "Mistakes everybody
-//! makes" in the tutorial). Most are valid syntax in another language, so the message says what to
-//! write in evml. `declarations` handles mistakes at the beginning of a declaration, `expressions`
-//! those inside, and `forms` those in records, comprehensions and processes. Mistakes that the
-//! grammar accepts, because they consist of names, are found by `habits` before parsing.
+//! Besides the general message, there are messages for common mistakes. Most are valid syntax in
+//! another language, so the message says what to write in evml. `declarations` handles mistakes at
+//! the beginning of a declaration, `expressions` those inside, and `forms` those in records,
+//! comprehensions and processes. Mistakes that the grammar accepts, because they consist of names,
+//! are found by `habits` before parsing.
 
 mod declarations;
 mod expressions;
@@ -115,7 +115,8 @@ impl<'s> Scene<'_, 's> {
 
     /// The operands directly before the invalid token, as in `f x (y, z)`.
     fn operands(&self) -> &'s str {
-        let (mut depth, mut first) = (0_usize, self.before.len());
+        let mut depth = 0_usize;
+        let mut first = self.before.len();
         for (at, token) in self.before.iter().enumerate().rev() {
             match token.1 {
                 Token::CloseParen | Token::CloseBracket | Token::CloseBrace => depth += 1,

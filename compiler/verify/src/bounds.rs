@@ -9,7 +9,7 @@ use evc_interp::Message;
 /// The environment that a search explores, and its limits.
 #[derive(Clone, Debug)]
 pub struct Bounds {
-    /// What the environment may do.
+    /// The failures that the environment may cause.
     pub network: Network,
     /// The maximum number of visited states.
     pub states_max: Option<u64>,
@@ -36,7 +36,7 @@ pub struct Bounds {
     pub route: Option<(Strategy, u64)>,
     /// The maximum number of bodies that liars try for each header.
     pub bodies: usize,
-    /// What liars send, if there are any and this is known.
+    /// The messages that liars send, if there are any and this is known.
     pub lies: Option<Arc<Lies<Message>>>,
 }
 

@@ -18,13 +18,13 @@ use foldhash::fast::FixedState;
 use indexmap::{IndexMap, IndexSet};
 
 use crate::counterexample::Length;
+use crate::error::Outcome;
 use crate::findings::{Environment, Evidence, Role, Searched};
 use crate::monitor::{ClaimMonitor, Goal, MonitoredClaim};
 use crate::process::DifferentialProcess;
 use crate::round::Round;
 use crate::supervisor::Meter;
 use crate::task::{Observable, Task};
-use crate::trouble::Outcome;
 
 /// The maximum number of states, unless the user sets another one.
 const STATES_MAX: u64 = 300_000;
@@ -109,7 +109,7 @@ impl Search<'_> {
         let mut is_violated = self.verdict(residual)?[0];
         let mut next = 0;
         while let Some(node) = self.nodes.get_index(next).filter(|_| !is_violated).cloned() {
-            self.heed(meter, self.nodes.len(), next)?;
+            self.poll(meter, self.nodes.len(), next)?;
             let mut transitions = Vec::new();
             if node.residual != Formula::FALSE {
                 for (index, choice) in
@@ -136,7 +136,7 @@ impl Search<'_> {
     }
 
     /// Reports the progress when so many states are known and visited, and ends at a limit.
-    fn heed(&self, meter: &mut dyn Meter, known: usize, visited: usize) -> Result<(), Refused> {
+    fn poll(&self, meter: &mut dyn Meter, known: usize, visited: usize) -> Result<(), Refused> {
         let states_max = self.task.bounds.states_max.unwrap_or(STATES_MAX);
         let progress = Progress {
             states: known as u64,
@@ -165,7 +165,7 @@ impl Search<'_> {
         states.insert(self.observable.system.initial().clone());
         let mut next = 0;
         while let Some(state) = states.get_index(next).filter(|_| !self.claim.applies()).cloned() {
-            self.heed(meter, states.len(), next)?;
+            self.poll(meter, states.len(), next)?;
             let node = Node { state, residual: Formula::FALSE, colours: BTreeMap::new() };
             for (index, choice) in self.observable.system.choices(&node.state).iter().enumerate() {
                 let (successors, _) = self.successors(&node, index, choice)?;

@@ -15,12 +15,12 @@ use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Schema, Value};
 
 use crate::counterexample::{Found, Length};
+use crate::error::{Outcome, input};
 use crate::findings::{Environment, Evidence, Role, Searched};
 use crate::process::DifferentialProcess;
 use crate::round::Round;
 use crate::supervisor::Meter;
 use crate::task::{Task, Unobserving};
-use crate::trouble::{Outcome, input};
 
 /// Takes the round.
 pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Searched> {
@@ -62,7 +62,7 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         let observed = observable.observations.declared + at;
         let nothing = observable.observations.schema.boot();
         let mut states = States::new(&task.reference, claim, observed, nothing, &nodes, &messages);
-        let is_due = meter.heed().is_continue();
+        let is_due = meter.poll().is_continue();
         let breach = is_due.then(|| check.divergence(&mut states, bounds.keeping, &bounds.stops));
         let confirmed =
             breach.flatten().map(|breach| task.confirm_breach(claim, &breach, bounds.lossy()));
@@ -82,7 +82,7 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     if check.runs.is_tired() {
         searched.found.iter_mut().for_each(|found| found.length = Length::Any);
     }
-    let limit = check.limit().or_else(|| meter.heed().is_break().then_some(Limit::Stopped));
+    let limit = check.limit().or_else(|| meter.poll().is_break().then_some(Limit::Stopped));
     Ok(Searched {
         environment: Environment::CompleteRuns,
         limit: limit.map(|limit| meter.reason(limit)),

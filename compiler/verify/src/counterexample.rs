@@ -12,9 +12,9 @@ use evc_reference::{Claim, Run, Verdict};
 use evc_runtime::Loc;
 use evc_runtime::trace::{Happening, Incident, Summary, Trace};
 
+use crate::error::{Outcome, VerifyError, input};
 use crate::replay::Replayed;
 use crate::task::Task;
-use crate::trouble::{Outcome, Trouble, input};
 
 /// The maximum number of ways to deliver equal messages with different causes that are tried.
 const VARIANTS_MAX: usize = 256;
@@ -140,7 +140,7 @@ impl Task<'_> {
         let judged = |trace: &Trace| {
             let run = self.run(trace)?;
             let judged = claim.map(|claim| Ok((claim, self.judge(claim, &run)?)));
-            Ok::<_, Trouble>(judged.transpose())
+            Ok::<_, VerifyError>(judged.transpose())
         };
         if let Err(reason) = judged(&setup.replay(choices)?.trace)? {
             return Ok(Err(reason));
@@ -161,7 +161,7 @@ impl Task<'_> {
                     records.any(|record| record.fault.is_some() || record.offer_fault.is_some())
                 }
             };
-            Ok::<_, Trouble>(is_wrong.then_some(replayed.choices))
+            Ok::<_, VerifyError>(is_wrong.then_some(replayed.choices))
         };
         // A breadth-first search makes no unnecessary choices, but may duplicate a message
         // needlessly.
@@ -209,7 +209,7 @@ impl Task<'_> {
         self.confirm_lasso(claim, breach, cycle, network)
     }
 
-    /// The same for a run whose cycle has the choices `again` when it is taken a second time.
+    /// Confirms a run whose cycle has the choices `again` when it is taken a second time.
     pub(crate) fn confirm_lasso(
         &self,
         claim: Claim,
@@ -266,8 +266,8 @@ impl Task<'_> {
         Ok(Err(Refuted::Judged(first_reason.expect("one way was tried"))))
     }
 
-    /// Judges a run whose last steps repeat, given the run that takes them a second time. What was
-    /// open before that, and still is, stays open for ever.
+    /// Judges a run whose last steps repeat, given the run that takes them a second time. An
+    /// obligation that was open before that, and still is, stays open forever.
     fn judge_again(
         &self,
         claim: Claim,

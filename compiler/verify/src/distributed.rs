@@ -13,8 +13,8 @@ use evc_runtime::{Effects, Fault, Loc, Process, Send};
 use foldhash::fast::FixedState;
 use indexmap::IndexSet;
 
+use crate::error::Outcome;
 use crate::task::Task;
-use crate::trouble::Outcome;
 
 /// The refined specification.
 pub(crate) struct Distributed {

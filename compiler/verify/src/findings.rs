@@ -30,13 +30,13 @@ pub enum Environment {
 pub struct Judgement {
     /// The claim.
     pub claim: Claim,
-    /// What is known of it.
+    /// Its verdict.
     pub status: Status,
     /// The runs of which that is known.
     pub environment: Environment,
 }
 
-/// What is known of a claim. Of two instances, the later status is that of their claim.
+/// The verdict on a claim. Of two instances, the later status is that of their claim.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Status {
     /// No event of any run is of the kind that it is about. Of some types, only so many values were
@@ -63,7 +63,7 @@ impl Status {
     }
 }
 
-/// What a verification has shown in all.
+/// The overall result of a verification.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Conclusion {
     /// A run violates a claim, or a step faults.
@@ -102,7 +102,7 @@ pub(crate) struct Searched {
     pub(crate) occurring: Occurring,
 }
 
-/// What a search adds to a report besides verdicts.
+/// The role of a search, with its additions to a report.
 #[derive(Default)]
 pub(crate) enum Role {
     /// Nothing: its limit only concerns its claims.
@@ -115,7 +115,7 @@ pub(crate) enum Role {
     /// It visits the states for liveness properties, or convergences. Each violation is reported,
     /// not only the first.
     Liveness,
-    /// The same for all claims, if a part of each state is forgotten. It has tested up to some
+    /// The search for all claims, if a part of each state is forgotten. It has tested up to some
     /// round that this makes no difference.
     Forgetting { tested_round: Option<i64> },
 }
@@ -131,7 +131,7 @@ pub struct Remarks {
     pub unshown: Option<Fault>,
 }
 
-/// What a search has found out about a claim.
+/// The result of a search for one claim.
 pub(crate) enum Evidence {
     /// The definition of the language has confirmed that a run violates it.
     Violated,
@@ -176,20 +176,20 @@ pub struct Findings {
     pub is_contradicted: bool,
     /// The limit that made a search incomplete, if any, with the coverage at that point.
     pub limit: Option<(Limit, Coverage)>,
-    /// What grows in long runs, if the system was too large for the limits: a sentence for each
-    /// part.
+    /// The parts that grow in long runs, if the system was too large for the limits: a sentence for
+    /// each part.
     pub growth: Vec<String>,
     /// The coverage of the search for faults and safety properties.
     pub coverage: Coverage,
     /// Remarks on that search.
     pub remarks: Remarks,
     /// The greatest coverage of a search for liveness properties, if there was one.
-    pub survey: Option<Coverage>,
+    pub liveness_coverage: Option<Coverage>,
     /// The round up to which it was tested that what is forgotten makes no difference.
     pub tested_round: Option<i64>,
-    /// What liars have tried, if there are any.
+    /// The lies that were tried, if there are liars.
     pub lying: Option<Lying>,
-    /// What they can send.
+    /// The messages that they can send.
     pub lies: Option<Arc<Lies<Message>>>,
     /// The runs in which no step faults.
     faults: Environment,
@@ -246,13 +246,15 @@ impl Findings {
                 self.limit = limit;
             }
             Role::Forgetting { tested_round } => {
-                self.survey = Some(coverage);
+                self.liveness_coverage = Some(coverage);
                 self.limit = limit;
                 self.tested_round = tested_round;
             }
             Role::Liveness => {
-                self.survey =
-                    self.survey.filter(|own| own.states > coverage.states).or(Some(coverage));
+                self.liveness_coverage = self
+                    .liveness_coverage
+                    .filter(|own| own.states > coverage.states)
+                    .or(Some(coverage));
                 self.limit = self.limit.or(limit);
             }
         }
@@ -289,7 +291,7 @@ impl Findings {
     /// reason.
     pub(crate) fn miss(&mut self, reason: Option<Limit>) {
         let Some(limit) = reason else { return };
-        self.limit = Some((limit, self.survey.unwrap_or(self.coverage)));
+        self.limit = Some((limit, self.liveness_coverage.unwrap_or(self.coverage)));
         for own in self.claims.iter_mut().filter(|own| own.environment != Environment::AnyNetwork) {
             own.status = own.status.clone().max(Status::Covered);
         }
@@ -300,14 +302,14 @@ impl Findings {
     pub fn environment(&self) -> Environment {
         let all = self.claims.iter().map(|own| own.environment);
         match all.filter(|own| *own != Environment::CompleteRuns).max() {
-            _ if self.found.is_some() && self.survey.is_none() => Environment::Searched,
+            _ if self.found.is_some() && self.liveness_coverage.is_none() => Environment::Searched,
             None if self.claims.is_empty() => self.faults,
             None => Environment::Searched,
             Some(weakest) => weakest.max(self.faults),
         }
     }
 
-    /// What was shown in all: no more than for the weakest claim.
+    /// The overall result: no more than for the weakest claim.
     pub fn conclusion(&self) -> Conclusion {
         let weakest = self.claims.iter().map(|own| &own.status).max();
         match (weakest, self.limit) {

@@ -20,13 +20,13 @@ use evc_runtime::Schema;
 use evc_runtime::rng::Rng;
 
 use crate::counterexample::{End, Found, Length, Refuted, Suspect};
+use crate::error::{Outcome, input};
 use crate::findings::{Environment, Evidence, Role, Searched};
 use crate::liveness;
 use crate::monitor::{ClaimMonitor, Goal};
 use crate::round::Round;
 use crate::supervisor::Meter;
 use crate::task::{Observable, Task};
-use crate::trouble::{Outcome, input};
 use view::{Moment, NO_ROUND, View, Views};
 
 mod view;
@@ -325,7 +325,7 @@ impl Stepper<'_> {
         for _ in 0..COMPARED_ROUNDS_MAX {
             let Some(&round) = waiting.keys().next() else { break };
             while let Some(moment) = waiting.get_mut(&round).and_then(Vec::pop) {
-                graph.limit = meter.heed().is_break().then(|| meter.reason(Limit::Stopped));
+                graph.limit = meter.poll().is_break().then(|| meter.reason(Limit::Stopped));
                 if graph.limit.is_some() || reached.len() > COMPARED_STATES_MAX {
                     return Ok(());
                 }

@@ -15,12 +15,12 @@ use evc_interp::{Message, Messages};
 use evc_runtime::rng::Rng;
 use evc_runtime::{Header, Loc, Process, Schema, Value};
 
+use crate::error::Outcome;
 use crate::process::DifferentialProcess;
 use crate::round::Round;
 use crate::supervisor::Meter;
 use crate::system::Setup;
 use crate::task::Task;
-use crate::trouble::Outcome;
 
 /// The number of runs, and of those with growth after which no further one is made.
 const RUNS: u64 = 10;
@@ -120,7 +120,7 @@ struct Grown {
     is_longer: bool,
 }
 
-/// What grows in long runs, and what bounds it: a sentence for each part.
+/// The parts that grow in long runs, and their bounds: a sentence for each part.
 pub(crate) fn find(task: &Task<'_>, meter: &mut dyn Meter) -> Outcome<Vec<String>> {
     let mut all = BTreeMap::new();
     let mut with_growth = 0;
@@ -323,7 +323,7 @@ fn sentence(task: &Task<'_>, part: &Part, Grown { size, steps, is_longer }: &Gro
 pub(crate) struct Probing<'a> {
     pub(crate) meter: &'a mut dyn Meter,
     pub(crate) task: &'a Task<'a>,
-    /// What grows, once this is known.
+    /// The parts that grow, once they are known.
     pub(crate) growth: &'a mut Option<Outcome<Vec<String>>>,
 }
 
@@ -341,8 +341,8 @@ impl Meter for Probing<'_> {
         self.meter.round(round);
     }
 
-    fn heed(&mut self) -> ControlFlow<()> {
-        self.meter.heed()
+    fn poll(&mut self) -> ControlFlow<()> {
+        self.meter.poll()
     }
 
     fn reason(&self, limit: Limit) -> Limit {

@@ -15,10 +15,10 @@ use evc_runtime::Value;
 
 use crate::bounds::ReductionKind;
 use crate::counterexample::{End, Found, Length};
+use crate::error::Outcome;
 use crate::findings::{Environment, Findings, Judgement, Status};
 use crate::observations::Occurring;
 use crate::task::Task;
-use crate::trouble::Outcome;
 
 /// The maximum number of instances of a claim.
 const INSTANCES_MAX: usize = 64;

@@ -20,6 +20,33 @@
 //!
 //! `monitor` gives the residuals of `evc_claims` to a search as marks. In an `upgrade`, nodes
 //! begin with another version. `growth` finds out why a search does not end.
+//!
+//! # From the text of a claim to its verdict
+//!
+//! | in `compiler` | does |
+//! |---|---|
+//! | `claims/src/statement.rs` | states what violates the claim |
+//! | `claims/src/normal.rs` | replaces names, predicates, `if`, `let` and `case` |
+//! | `claims/src/formula.rs` | keeps formulas in a normal form |
+//! | `claims/src/residual.rs` | computes the residual after a step |
+//! | `claims/src/decision.rs` | says whether a residual is a violation |
+//! | `verify/src/monitor/residuals.rs` | turns residuals into the marks of a search |
+//! | `verify/src/plan.rs` | lists the rounds, and takes them |
+//! | `verify/src/safety.rs` | searches; `liveness.rs` does so for complete runs |
+//! | `verify/src/counterexample.rs` | replays a violation, which the definition confirms |
+//! | `verify/src/findings.rs` | makes the verdicts, each with its environment |
+//!
+//! The observed classes are lowered together with the main class. Searches read `before` as
+//! "earlier in the run" where the form of a claim shows that no violation is lost. A claim about a
+//! class with arguments is checked as one instance for each value that occurs (`instances`).
+//!
+//! For a refinement, the other specification is explored first and kept as a minimal table; the
+//! search then visits pairs of a state of the system and one of that table. For `linearizable`, the
+//! states of the table are sets of linearizations, computed on demand. With liars, searches are
+//! repeated with all values that they have learned, and share `memory`.
+//!
+//! Generated Rust is stepped over pipes. A search of millions of states needs only some thousand
+//! local transitions, so generated programs contain no checker.
 
 #![expect(
     clippy::indexing_slicing,
@@ -32,6 +59,7 @@ mod causal;
 mod convergence;
 mod counterexample;
 mod distributed;
+mod error;
 mod findings;
 mod forgetting;
 mod growth;
@@ -54,11 +82,11 @@ mod supervisor;
 mod symmetry_report;
 mod system;
 mod task;
-mod trouble;
 mod upgrade;
 
 pub use bounds::{Bounds, ReductionKind};
 pub use counterexample::{End, Found, Length};
+pub use error::{Outcome, VerifyError};
 pub use evc_liars::Lying;
 pub use findings::{Conclusion, Environment, Findings, Judgement, Status};
 pub use plan::verify;
@@ -70,5 +98,4 @@ pub use supervisor::{Meter, Supervisor};
 pub use symmetry_report::listed;
 pub use system::Setup;
 pub use task::Engines;
-pub use trouble::{Outcome, Trouble};
 pub use upgrade::Upgrade;

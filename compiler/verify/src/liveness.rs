@@ -11,13 +11,13 @@ use evc_reference::Claim;
 
 use crate::bounds::Bounds;
 use crate::counterexample::{Found, Length, Refuted};
+use crate::error::Outcome;
 use crate::findings::{Ending, Environment, Evidence, Role, Searched};
 use crate::local::Local;
 use crate::monitor::{ClaimMonitor, Goal, MonitoredClaim};
 use crate::round::{Method, Reason, Round};
 use crate::supervisor::Meter;
 use crate::task::Task;
-use crate::trouble::Outcome;
 
 /// Why some claims cannot be violated by runs that end.
 const AFTER_SOME_EVENT: &str = "it says what holds after some event, which is true of every run \
@@ -46,7 +46,7 @@ pub(crate) fn round(
     let mut claims = monitor.evidence(|_| Evidence::NeedsCauses(None));
     let mut found = None;
     for (claim, (_, evidence)) in monitor.claims.iter_mut().zip(&mut claims) {
-        if meter.heed().is_continue() {
+        if meter.poll().is_continue() {
             let mut confirm =
                 |claim, breach: &_| task.confirm_breach(claim, breach, bounds.lossy());
             *evidence = judge(task, claim, &mut check.runs, &mut confirm, &mut found)?;
@@ -55,7 +55,7 @@ pub(crate) fn round(
     if check.runs.is_tired() {
         found.iter_mut().for_each(|found| found.length = Length::Any);
     }
-    let limit = check.limit().or_else(|| meter.heed().is_break().then_some(Limit::Stopped));
+    let limit = check.limit().or_else(|| meter.poll().is_break().then_some(Limit::Stopped));
     let mut searched = Searched {
         claims,
         environment: Environment::CompleteRuns,
@@ -80,7 +80,8 @@ pub(crate) fn round(
 /// Makes a counterexample of a path through a graph that seems to violate a claim.
 type Confirm<'a> = dyn FnMut(Claim, &Breach<Message>) -> Outcome<Result<Found, Refuted>> + 'a;
 
-/// What the runs of a graph show of a claim. `found` is the shortest counterexample of any claim.
+/// The evidence of the runs of a graph about a claim. `found` is the shortest counterexample of any
+/// claim.
 pub(crate) fn judge(
     task: &Task<'_>,
     claim: &mut MonitoredClaim,

@@ -40,7 +40,7 @@ pub(crate) const BYTES_MAX: u64 = 128 << 20;
 /// Visiting this many states is faster than analysing the processes.
 const FEW_STATES: u64 = 500;
 
-/// What each process can do on its own, with the observations of claims there.
+/// The local reachability of each process, with the observations of claims there.
 pub(crate) struct Local {
     pub(crate) reachability: Rc<LocalReachability<DifferentialProcess>>,
     pub(crate) monitor: ClaimMonitor,
@@ -53,7 +53,7 @@ pub(crate) fn within(
     meter: &mut dyn Meter,
 ) -> impl FnMut(u64) -> ControlFlow<()> {
     let bytes_max = bytes_max.min(bounds.memory_max_bytes / 4);
-    move |bytes| if bytes > bytes_max { ControlFlow::Break(()) } else { meter.heed() }
+    move |bytes| if bytes > bytes_max { ControlFlow::Break(()) } else { meter.poll() }
 }
 
 impl Local {
@@ -169,7 +169,7 @@ fn has_few_states(
     let memory_max_bytes = BYTES_MAX.min(bounds.memory_max_bytes);
     let few = Options { states_max: Some(FEW_STATES), memory_max_bytes, ..Options::SAFE };
     let mut blind = Unobserving::new(Some(monitor.observations.clone()));
-    let mut on = |_: &Progress| meter.heed();
+    let mut on = |_: &Progress| meter.poll();
     let report = evc_check::watch(system, &mut blind, Reduction::NONE, &few, &mut on);
     report.is_ok_and(|report| report.verdict == Verdict::Verified)
 }

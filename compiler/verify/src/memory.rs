@@ -1,4 +1,4 @@
-//! What several searches for one verdict share.
+//! The caches that several searches for one verdict share.
 //!
 //! With liars, a search is repeated with what they have learned. Most steps of processes are then
 //! the same again.
@@ -10,8 +10,8 @@ use evc_interp::Program;
 use evc_ir::System;
 use evc_runtime::Loc;
 
+use crate::error::Outcome;
 use crate::process::DifferentialProcess;
-use crate::trouble::Outcome;
 
 /// The initial processes of a program at each location.
 pub(crate) type Nodes = Vec<(Loc, Option<DifferentialProcess>)>;
@@ -31,12 +31,12 @@ struct Compiled {
 
 impl Memory {
     /// The program of a system, which is compiled if it is new.
-    pub(crate) fn program(&self, session: &Deployment, system: &System) -> Outcome<Program> {
+    pub(crate) fn program(&self, deployment: &Deployment, system: &System) -> Outcome<Program> {
         let mut programs = lock(&self.programs);
         if let Some(known) = programs.iter().find(|known| known.system == *system) {
             return Ok(known.program.clone());
         }
-        let program = session.program(system)?;
+        let program = deployment.program(system)?;
         programs.push(Compiled { system: system.clone(), program: program.clone(), nodes: None });
         Ok(program)
     }

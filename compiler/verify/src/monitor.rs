@@ -10,11 +10,11 @@ use evc_interp::Message;
 use evc_reference::Claim;
 use evc_runtime::{Loc, Send};
 
+use crate::error::{Outcome, input};
 use crate::findings::Evidence;
 use crate::observations::{Observations, Occurring};
 use crate::process::DifferentialProcess;
 use crate::task::{Observable, Task};
-use crate::trouble::{Outcome, input};
 pub(crate) use claim::MonitoredClaim;
 pub(crate) use residuals::Goal;
 

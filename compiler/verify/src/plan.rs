@@ -12,6 +12,7 @@ use evc_interp::Program;
 use evc_liars::Liars;
 use evc_reference::{Claim, Reference};
 
+use crate::error::{Outcome, VerifyError};
 use crate::findings::{Conclusion, Ending, Evidence, Findings, Searched};
 use crate::growth::{self, Probing};
 use crate::instances::Instances;
@@ -21,7 +22,6 @@ use crate::round::{Method, Question, Reason, Round};
 use crate::safety::Safety;
 use crate::supervisor::Meter;
 use crate::task::{Engines, Task, observation};
-use crate::trouble::{Outcome, Trouble};
 use crate::{causal, convergence, forgetting, liveness, random_runs};
 
 /// The number of states of a trial with liars. It finds most values that occur, and shortest
@@ -51,7 +51,7 @@ pub fn verify(
     reference: &Reference,
     claims: &[Claim],
 ) -> Outcome<(Findings, Program)> {
-    let system = evc_analysis::lower(&deployment.analysis).map_err(Trouble::NotLowered)?;
+    let system = evc_analysis::lower(&deployment.analysis).map_err(VerifyError::NotLowered)?;
     reference.at_ease(|reference| {
         let whole = Task::new(engines, deployment.clone(), reference.clone(), &system)?;
         let obstacle = |claim| engines.upgrade.and_then(|own| own.obstacle(reference, claim));
@@ -118,12 +118,12 @@ struct Plan<'a> {
     new_lies: [usize; 2],
     /// The values that have occurred since the plan began.
     occurring: Occurring,
-    /// What grows, if a search was large.
+    /// The parts that grow, if a search was large.
     growth: Option<Outcome<Vec<String>>>,
     kept: Kept,
 }
 
-/// What the rounds for one question share.
+/// The data that the rounds for one question share.
 #[derive(Default)]
 struct Kept {
     refinement: Option<Refinement>,

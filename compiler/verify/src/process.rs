@@ -16,10 +16,10 @@ use evc_interp::{Machine, Message, Messages, Program};
 use evc_net::remote::{self, Remote, RemoteState};
 use evc_runtime::{Effects, Fault, FaultKind, Header, Loc, Process, Schema, Send, Site, Value};
 
+use crate::error::{Outcome, input};
 use crate::interpreted::Interpreted;
-use crate::trouble::{Outcome, input};
 
-/// What happens to messages that no process handles, because there is none at the node, or it has
+/// The treatment of messages that no process handles, because there is none at the node, or it has
 /// halted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unhandled {
@@ -30,7 +30,7 @@ pub enum Unhandled {
 }
 
 impl Unhandled {
-    /// What a search for violations of claims needs, if there are any.
+    /// The treatment that a search needs, depending on whether there are claims.
     pub fn with_claims(are_there: bool) -> Self {
         if are_there { Self::Observed } else { Self::Dropped }
     }
@@ -86,7 +86,8 @@ impl EnginePair {
         declared: usize,
         is_comparison: bool,
     ) -> Arc<Self> {
-        let (interpreted, generated) = (program.schema(), remote.schema());
+        let interpreted = program.schema();
+        let generated = remote.schema();
         Arc::new(Self { interpreted, generated, declared, is_comparison, known: Mutex::default() })
     }
 
@@ -131,7 +132,8 @@ impl Generated {
         &mut self,
         msg: &Message,
         machine: &Interpreted,
-        (done, sent): (&Result<(), Fault>, &[Send<Message>]),
+        done: &Result<(), Fault>,
+        sent: &[Send<Message>],
     ) -> Option<String> {
         let pair = self.pair.clone();
         let mut fx = Effects::new();
@@ -150,7 +152,8 @@ impl Generated {
             (Err(_), Err(_)) => return None,
             (Ok(()), Ok(())) => {}
             _ => {
-                let (own, done) = (what(&own), what(done));
+                let own = what(&own);
+                let done = what(done);
                 return Some(format!("generated Rust {own}, but the interpreter {done}"));
             }
         }
@@ -229,7 +232,8 @@ fn differ<T: PartialEq + Display>(
         [] => "nothing".to_owned(),
         _ => format!("`{}`", list.iter().map(T::to_string).collect::<Vec<_>>().join("; ")),
     };
-    let (own, other) = (words(generated), words(interpreted));
+    let own = words(generated);
+    let other = words(interpreted);
     Some(format!("generated Rust {what} {own}, but the interpreter {what} {other}"))
 }
 
@@ -308,7 +312,7 @@ impl DifferentialProcess {
         self.machine.as_ref().is_none_or(Process::halted)
     }
 
-    /// What the interpreted process would send after a message.
+    /// The messages that the interpreted process would send after a message.
     pub(crate) fn sends_after(&self, msg: Message) -> Result<Vec<Send<Message>>, Fault> {
         let mut fx = Effects::new();
         let machine = self.machine.clone();
@@ -325,7 +329,7 @@ impl DifferentialProcess {
         let Some(machine) = &mut self.machine else { return Ok(()) };
         let Some(generated) = &mut self.generated else { return machine.step(msg, fx) };
         let done = machine.step(msg.clone(), fx);
-        let difference = generated.follow(&msg, machine, (&done, fx.sends()));
+        let difference = generated.follow(&msg, machine, &done, fx.sends());
         generated.pair.note(difference)?;
         if generated.pair.is_comparison && done.is_err() {
             fx.clear();

@@ -12,11 +12,11 @@ use evc_reference::{Claim, Run, Verdict};
 use evc_runtime::rng::Rng;
 
 use crate::counterexample::{End, Suspect};
+use crate::error::Outcome;
 use crate::findings::{Environment, Findings, Judgement, Status};
 use crate::replay::Stage;
 use crate::system::Setup;
 use crate::task::Task;
-use crate::trouble::Outcome;
 
 /// The number of random runs.
 const RUNS: u64 = 50;

@@ -64,7 +64,8 @@ fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
     // A later definition hides earlier ones of its name.
     let own = defs.filter(|(_, def)| def.include.is_none() && def.name == name).last();
     if let Some((id, def)) = own {
-        let (ty, span) = (def.scheme.ty, def.span);
+        let ty = def.scheme.ty;
+        let span = def.span;
         let expr = |kind| Expr { kind, ty, span };
         return match hir.types.view(ty) {
             View::Con(Con::Prop, _) => Ok(def.body.clone()),
@@ -78,7 +79,8 @@ fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
     let mut messages = (0..).map(MessageId).zip(&hir.messages);
     if let Some((id, message)) = messages.find(|(_, own)| own.include.is_none() && own.name == base)
     {
-        let (value, span) = (message.ty, message.span);
+        let value = message.ty;
+        let span = message.span;
         let ty = hir.types.con(Con::Class, [value]);
         let kind = ExprKind::Component(id, Component::Base);
         return Ok(observed(hir, Expr { kind, ty, span }, value));
@@ -96,7 +98,8 @@ fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
 
 /// The proposition that a class produces a value at some event.
 fn observed(hir: &mut Hir, class: Expr, value: TyId) -> Expr {
-    let (prop, span) = (hir.types.atom(Con::Prop), class.span);
+    let prop = hir.types.atom(Con::Prop);
+    let span = class.span;
     let event = hir.types.atom(Con::Event);
     let mut variable = |name: &str, ty| {
         let scheme = Scheme { generics: Vec::new(), ty };

@@ -23,6 +23,7 @@ use evc_runtime::{Header, Loc, Send};
 use crate::bounds::ReductionKind;
 use crate::counterexample::{End, Suspect};
 use crate::distributed::{Distributed, taken};
+use crate::error::{Outcome, input};
 use crate::findings::{Ending, Evidence, Role, Searched};
 use crate::local::within;
 use crate::observations::Observations;
@@ -30,7 +31,6 @@ use crate::process::DifferentialProcess;
 use crate::round::{Method, Reason, Round};
 use crate::supervisor::Meter;
 use crate::task::{Observable, Task};
-use crate::trouble::{Outcome, input};
 
 /// The maximum number of states of a refined specification.
 const STATES_MAX: u64 = 4_000_000;
@@ -44,7 +44,7 @@ const ALONE_MAX_OF_TRIAL: u64 = 4_000;
 /// The maximum memory for that, in bytes.
 const ALONE_BYTES_MAX: u64 = 512 << 20;
 
-/// What the rounds share.
+/// The data that the rounds share.
 pub(crate) struct Refinement {
     observable: Observable,
     steps: Steps,
@@ -68,7 +68,7 @@ struct Steps {
 /// The numbers of the actions of an automaton, with their values.
 type ActionNumbers = BTreeMap<Message, u32>;
 
-/// What says which steps are allowed.
+/// The specification of the allowed steps.
 enum Specification {
     /// One process, whose automaton is in the monitor: the action for each observed class, and
     /// their numbers.

@@ -14,10 +14,10 @@ use evc_runtime::sim::{Options, Pending, Schedule, Step, World};
 use evc_runtime::trace::{self, Happening, Posted, Trace};
 use evc_runtime::{Header, Loc, Process, Schema, Send, Value};
 
+use crate::error::{Outcome, input};
 use crate::interpreted::Interpreted;
 use crate::process::DifferentialProcess;
 use crate::system::Setup;
-use crate::trouble::{Outcome, input};
 
 /// A run of the simulator.
 pub struct Replayed {
@@ -87,7 +87,7 @@ impl Setup<'_> {
     ) -> Outcome<Replayed> {
         let mut stage = Stage::new(self, copies)?;
         choices.iter().for_each(|choice| stage.reserve(choice));
-        let mut journal = Journal::new(stage.world.states(), self.session.remembered());
+        let mut journal = Journal::new(stage.world.states(), self.deployment.remembered());
         let is_timed = self.network.delays == Delays::Timed;
         let mut made = Vec::new();
         let mut first_steps = Vec::new();
@@ -125,7 +125,7 @@ impl Setup<'_> {
 /// A simulated world that follows given choices, with the system that says which are possible.
 pub(crate) struct Stage<'a> {
     setup: Setup<'a>,
-    /// What processes have sent, if there are lies.
+    /// The messages that processes have sent, if there are lies.
     said: BTreeSet<Message>,
     system: System<DifferentialProcess>,
     state: State<DifferentialProcess>,
@@ -149,8 +149,8 @@ pub(crate) struct Stage<'a> {
 impl<'a> Stage<'a> {
     /// The world before any step. `copies` is as for [`Setup::replay_with`].
     pub(crate) fn new(setup: &Setup<'a>, copies: &'a [usize]) -> Outcome<Self> {
-        let Setup { session, program, network, .. } = *setup;
-        let config = &session.config;
+        let Setup { deployment, program, network, .. } = *setup;
+        let config = &deployment.config;
         let plain = |(loc, own): (Loc, Option<Machine>)| {
             (loc, own.map(|machine| Interpreted::Machine(machine.into())))
         };
@@ -228,7 +228,7 @@ impl<'a> Stage<'a> {
             }
         }
         let trace = Trace::new(records, self.world.summary()).with_incidents(incidents);
-        trace.with_liars(self.setup.session.liars.clone()).with_posted(self.posted.clone())
+        trace.with_liars(self.setup.deployment.liars.clone()).with_posted(self.posted.clone())
     }
 
     /// The state variables at a location; without a process, it has none.
@@ -305,7 +305,8 @@ impl<'a> Stage<'a> {
             Choice::Deliver(flight) => vec![trace::Choice::Deliver(self.find(flight))],
             Choice::Act(loc, action) => {
                 let schema = self.world.schema();
-                let (header, body) = (schema.header(action), schema.body(action));
+                let header = schema.header(action);
+                let body = schema.body(action);
                 let mut offered = self.world.offered().into_iter();
                 let own = offered
                     .find(|own| own.at == *loc && own.header == *header && own.value == body);
@@ -334,7 +335,7 @@ impl<'a> Stage<'a> {
         let schema = self.world.schema();
         let mut gone =
             self.world.pending().into_iter().filter(|own| self.gone.contains(&own.message));
-        // What a node sends to itself, it forgets when it restarts.
+        // A node that restarts forgets its messages to itself.
         let is_meant = |own: &Pending| own.to == to && own.from != Some(to) && is(schema, msg, own);
         gone.find(is_meant).map(|own| own.message)
     }

@@ -20,7 +20,7 @@ pub struct Round {
     pub(crate) trial: Option<u64>,
 }
 
-/// What a round finds out.
+/// The question that a round answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Question {
     /// Whether each run is one of another specification, or of a linearizable object.
@@ -86,7 +86,7 @@ impl Round {
     }
 }
 
-/// What the round looks for and why, as a part of a sentence.
+/// The question and the reason of the round, as a part of a sentence.
 impl fmt::Display for Round {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self.question {

@@ -16,6 +16,7 @@ use evc_runtime::Fault;
 
 use crate::bounds::{Bounds, ReductionKind};
 use crate::counterexample::{End, Found, Length, Suspect};
+use crate::error::{Outcome, input};
 use crate::findings::{Ending, Environment, Evidence, Remarks, Role, Searched};
 use crate::local::{BYTES_MAX, Local, within};
 use crate::monitor::{ClaimMonitor, Goal};
@@ -24,12 +25,11 @@ use crate::round::{Method, Question, Reason, Round};
 use crate::supervisor::Meter;
 use crate::symmetry_report;
 use crate::task::{Observable, Task};
-use crate::trouble::{Outcome, input};
 
 /// The maximum number of states visited to find out whether proved claims are vacuous.
-const GLANCE_MAX: u64 = 2_000;
+const VACUITY_STATES_MAX: u64 = 2_000;
 
-/// What the rounds share.
+/// The data that the rounds share.
 pub(crate) struct Safety {
     observable: Observable,
     monitor: ClaimMonitor,
@@ -60,7 +60,7 @@ impl Safety {
             let coverage = Coverage { states: 1, ..Coverage::default() };
             return own.done(task, coverage, None, Some(found));
         }
-        if let Some(coverage) = own.glance(task, meter) {
+        if let Some(coverage) = own.probe_vacuity(task, meter) {
             return own.done(task, coverage, Some(Limit::Observer), None);
         }
         own.reduce(&task.bounds, round, meter);
@@ -126,21 +126,21 @@ impl Safety {
 
     /// Visits a few states depth first to find out whether the proved claims are vacuous. Returns
     /// the coverage if none is and no violation is possible, so that no search is needed.
-    fn glance(&mut self, task: &Task<'_>, meter: &mut dyn Meter) -> Option<Coverage> {
+    fn probe_vacuity(&mut self, task: &Task<'_>, meter: &mut dyn Meter) -> Option<Coverage> {
         let bounds = &task.bounds;
         if !self.monitor.claims.iter().any(|claim| claim.is_proved) || bounds.route.is_some() {
             return None;
         }
-        let states_max = bounds.states_max.unwrap_or(GLANCE_MAX).min(GLANCE_MAX);
+        let states_max = bounds.states_max.unwrap_or(VACUITY_STATES_MAX).min(VACUITY_STATES_MAX);
         let options = Options { states_max: Some(states_max), ..bounds.options() };
-        let mut on = |_: &Progress| meter.heed();
+        let mut on = |_: &Progress| meter.poll();
         let system = &self.observable.system;
-        let route = (Strategy::Depth, 0);
         let report = evc_check::explore_with(
             system,
             &mut self.monitor,
             Reduction::NONE,
-            route,
+            Strategy::Depth,
+            0,
             &options,
             &mut on,
         );
@@ -169,8 +169,15 @@ impl Safety {
                 let orders = Orders::Reduced(self.ample.as_mut());
                 let reduction =
                     Reduction { quotient: self.quotient.as_deref(), symmetry: None, orders };
-                let route = (strategy, seed);
-                evc_check::explore_with(system, monitor, reduction, route, &options, &mut progress)
+                evc_check::explore_with(
+                    system,
+                    monitor,
+                    reduction,
+                    strategy,
+                    seed,
+                    &options,
+                    &mut progress,
+                )
             }
         };
         let report = match (&report.verdict, round.method) {

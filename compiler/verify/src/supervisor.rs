@@ -31,7 +31,7 @@ pub trait Meter {
     fn watch(&mut self, progress: &Progress) -> ControlFlow<()>;
 
     /// Whether analyses that only shorten the search may continue.
-    fn heed(&mut self) -> ControlFlow<()>;
+    fn poll(&mut self) -> ControlFlow<()>;
 
     /// Replaces the limit that ended a search by the actual reason, such as the time.
     fn reason(&self, limit: Limit) -> Limit;

@@ -40,7 +40,8 @@ fn why(obstacle: &Obstacle<Message>, schema: &Messages) -> String {
     match obstacle {
         Obstacle::Beginning(one, other) => format!("{one} and {other} start differently"),
         Obstacle::Step { one: (one, msg), other: (other, image) } => {
-            let (msg, image) = (quoted(msg, schema), quoted(image, schema));
+            let msg = quoted(msg, schema);
+            let image = quoted(image, schema);
             if (one, &msg) == (other, &image) {
                 return format!("{one} tells locations apart when it handles {msg}");
             }

@@ -8,26 +8,26 @@ use evc_interp::{Message, Program};
 use evc_net::remote::Remote;
 use evc_runtime::{Loc, Schema};
 
+use crate::error::{Outcome, input};
 use crate::interpreted::Interpreted;
 use crate::memory::Memory;
 use crate::process::{DifferentialProcess, EnginePair, Unhandled, processes};
-use crate::trouble::{Outcome, input};
 use crate::upgrade::{Mixed, Shadow, Upgrade};
 
 /// The processes of a program at the nodes of a deployment, in an environment.
 #[derive(Clone, Copy)]
 pub struct Setup<'a> {
     /// The deployment.
-    pub session: &'a Deployment,
+    pub deployment: &'a Deployment,
     /// Its program, compiled with or without observations.
     pub program: &'a Program,
-    /// What the environment may do.
+    /// The failures that the environment may cause.
     pub network: Network,
-    /// What happens to messages that no process handles.
+    /// The treatment of messages that no process handles.
     pub unhandled: Unhandled,
-    /// What liars can send, if there are any.
+    /// The messages that liars can send, if there are any.
     pub lies: Option<&'a Lies<Message>>,
-    /// What several searches share, if there are several.
+    /// The caches that several searches share, if there are several.
     pub memory: Option<&'a Memory>,
     /// The upgrade that the nodes go through, if any.
     pub upgrade: Option<Upgrading<'a>>,
@@ -37,7 +37,7 @@ pub struct Setup<'a> {
 #[derive(Clone, Copy)]
 pub struct Upgrading<'a> {
     pub(crate) upgrade: &'a Arc<Upgrade>,
-    /// What makes observations, if the search needs any.
+    /// The processes that make observations, if the search needs any.
     pub(crate) shadow: Option<&'a Arc<Shadow>>,
 }
 
@@ -59,14 +59,14 @@ impl Setup<'_> {
         &self,
         generated: Option<&(&Remote, Arc<EnginePair>)>,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
-        let Self { session, program, network, unhandled, lies, memory, upgrade } = *self;
+        let Self { deployment, program, network, unhandled, lies, memory, upgrade } = *self;
         let schema = program.schema();
-        let followed = MessageFilter::new(session, program.schema())?;
-        let create = || processes(program, session.config.internal(), generated, unhandled);
+        let followed = MessageFilter::new(deployment, program.schema())?;
+        let create = || processes(program, deployment.config.internal(), generated, unhandled);
         let mixed = |(loc, node)| (loc, Some(DifferentialProcess::mixed(node, unhandled)));
         let nodes = match (upgrade, memory.filter(|_| generated.is_none())) {
             (Some(upgrade), _) => {
-                upgrade.nodes(session.config.internal())?.into_iter().map(mixed).collect()
+                upgrade.nodes(deployment.config.internal())?.into_iter().map(mixed).collect()
             }
             (None, Some(memory)) => memory.nodes(program, create)?,
             (None, None) => create()?,
@@ -75,7 +75,7 @@ impl Setup<'_> {
         let model = Model {
             nodes: nodes.into_iter().map(|(loc, node)| (loc, node.map(within))).collect(),
             initial: Vec::new(),
-            boot: session.config.boot.then(|| schema.boot()),
+            boot: deployment.config.boot.then(|| schema.boot()),
             network,
             outputs: Outputs::Forgotten,
         };
@@ -92,11 +92,11 @@ impl Setup<'_> {
         &self,
         system: System<DifferentialProcess>,
     ) -> Outcome<System<DifferentialProcess>> {
-        let Environment { crashes, kept, cuts, .. } = self.session.environment.clone();
+        let Environment { crashes, kept, cuts, .. } = self.deployment.environment.clone();
         let client =
             |own: evc_deployment::Client<_>| Client { requests: own.requests, times: own.times };
         let clients =
-            self.session.clients(&self.program.schema())?.into_iter().map(client).collect();
+            self.deployment.clients(&self.program.schema())?.into_iter().map(client).collect();
         let system = system.with_failures(Failures { crashing: crashes.nodes, kept, cuts });
         let system = system.with_late(self.first_messages()?).map_err(input)?;
         system.with_clients(clients).map_err(input)
@@ -108,7 +108,7 @@ impl Setup<'_> {
     /// # Errors
     /// If delays are timed, and a message has a range of times.
     pub fn first_messages(&self) -> Outcome<Vec<(Loc, Message, u64)>> {
-        let messages = self.session.messages(&self.program.schema())?;
+        let messages = self.deployment.messages(&self.program.schema())?;
         let timed = |((to, msg), at): ((Loc, Message), Interval)| match self.network.delays {
             Delays::Any => Ok((to, msg, 0)),
             Delays::Timed if at.start() == at.end() => Ok((to, msg, *at.start())),
@@ -119,6 +119,6 @@ impl Setup<'_> {
                 at.end()
             ))),
         };
-        messages.into_iter().zip(self.session.arrivals()).map(timed).collect()
+        messages.into_iter().zip(self.deployment.arrivals()).map(timed).collect()
     }
 }

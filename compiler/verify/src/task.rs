@@ -1,4 +1,4 @@
-//! What all rounds share: a deployment, and its processes with the observations that claims need.
+//! The input of all rounds: a deployment, and its processes with the observations that claims need.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -18,18 +18,18 @@ use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Schema, Send};
 
 use crate::bounds::{Bounds, ReductionKind};
+use crate::error::{Outcome, VerifyError, input};
 use crate::memory::Memory;
 use crate::observations::{Observations, told};
 use crate::process::{DifferentialProcess, EnginePair, Unhandled};
 use crate::supervisor::{Meter, Supervisor};
 use crate::system::{Setup, Upgrading};
-use crate::trouble::{Outcome, Trouble, input};
 use crate::upgrade::{Shadow, Upgrade};
 
 /// Why liveness properties cannot be judged with `[verify.only]`.
 const CUT_SHORT: &str = "it is a liveness property, and `[verify.only]` cuts runs short";
 
-/// What a verification uses: bounds, supervisor and engines.
+/// The settings of a verification: bounds, supervisor and engines.
 #[derive(Clone, Copy)]
 pub struct Engines<'a> {
     /// The bounds of the searches.
@@ -39,7 +39,7 @@ pub struct Engines<'a> {
     /// The program generated from the specification, if its processes are to be stepped together
     /// with the interpreted ones.
     pub generated: Option<&'a Remote>,
-    /// What happens to messages that no process handles.
+    /// The treatment of messages that no process handles.
     pub unhandled: Unhandled,
     /// The upgrade that the nodes go through, if any.
     pub upgrade: Option<&'a Arc<Upgrade>>,
@@ -61,7 +61,7 @@ pub(crate) struct Task<'a> {
     /// Whether searches also observe the fields that no claim reads. Their values can be arguments
     /// of classes.
     pub(crate) observes_whole_values: bool,
-    /// What the searches with liars share.
+    /// The caches that the searches with liars share.
     memory: Option<Memory>,
 }
 
@@ -105,7 +105,7 @@ impl<'a> Task<'a> {
 
     /// The same verification for a deployment to which instances of claims were added.
     pub(crate) fn with_instances(&self, deployment: Deployment) -> Outcome<Self> {
-        let system = evc_analysis::lower(&deployment.analysis).map_err(Trouble::NotLowered)?;
+        let system = evc_analysis::lower(&deployment.analysis).map_err(VerifyError::NotLowered)?;
         Ok(Self {
             reference: deployment.reference().map_err(input)?,
             plain: deployment.program(&system)?,
@@ -150,7 +150,7 @@ impl<'a> Task<'a> {
         };
         let declared = self.deployment.analysis.hir.messages.len();
         let mut external: BTreeSet<Loc> = self.deployment.config.external().collect();
-        // What liars receive is no output.
+        // A message to a liar is no output.
         external.retain(|loc| !self.deployment.liars.contains(loc));
         let observations = Observations {
             schema: program.schema(),
@@ -174,7 +174,7 @@ impl<'a> Task<'a> {
     /// The processes without observations on a network.
     pub(crate) fn setup(&self, network: Network) -> Setup<'_> {
         Setup {
-            session: &self.deployment,
+            deployment: &self.deployment,
             program: &self.plain,
             network,
             unhandled: self.unhandled,
@@ -288,7 +288,7 @@ impl Observable {
     pub(crate) fn check(&self) -> Outcome {
         self.filter.iter().try_for_each(|filter| filter.check())?;
         match self.pair.as_ref().and_then(|pair| pair.outcome().1) {
-            Some(difference) => Err(Trouble::Difference(difference)),
+            Some(difference) => Err(VerifyError::Difference(difference)),
             None => Ok(()),
         }
     }

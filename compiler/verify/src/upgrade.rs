@@ -20,7 +20,7 @@ use evc_runtime::sim::Recovery;
 use evc_runtime::trace::{Happening, Trace};
 use evc_runtime::{Effects, Header, Loc, Schema};
 
-use crate::trouble::{Outcome, input};
+use crate::error::{Outcome, input};
 use mixed::Handled;
 
 pub(crate) use mixed::Mixed;
@@ -64,7 +64,7 @@ impl Upgrade {
         changed.map(|id| hir[id].name.to_string()).collect()
     }
 
-    /// What the definition of the language has to know besides a trace.
+    /// The facts that the definition of the language needs besides a trace.
     pub(crate) fn of_trace(
         self: &Arc<Self>,
         trace: &Trace,

@@ -13,7 +13,7 @@ use crate::script::Script;
 use crate::service::{Service, spec::Messages};
 use crate::trouble::{ServiceError, Trouble};
 
-/// Runs the nodes that the command line asks for, until somebody stops the program; or acts as the
+/// Runs the nodes that the command line asks for, until the program is stopped; or acts as the
 /// monitor.
 ///
 /// # Errors

@@ -1,7 +1,7 @@
 //! Connections with Redis clients.
 //!
-//! What a client sends together is done together: commands on the data go to the replica in one
-//! order, and the replies go back in one piece. Everything else is answered here.
+//! The commands that a client sends together are handled together: commands on the data go to the
+//! replica in one order, and the replies go back in one piece. Everything else is answered here.
 //!
 //! A web page can have its reader's browser send requests of HTTP to any address that the browser
 //! reaches, with a body of the page's choice. Their first lines would be mistakes and the body
@@ -41,7 +41,7 @@ pub async fn listen(address: &str, number: usize) -> Result<TcpListener, Trouble
     let port = port.parse::<u16>().ok().and_then(|port| port.checked_add(number as u16));
     let port = port.ok_or_else(|| failed(std::io::ErrorKind::InvalidInput.into()))?;
     let socket = TcpListener::bind((host, port)).await.map_err(failed)?;
-    // Whoever has started the program may be gone.
+    // Standard output may be closed.
     drop(writeln!(std::io::stdout(), "redis-cli -h {host} -p {port}"));
     Ok(socket)
 }
@@ -99,7 +99,7 @@ struct Session {
     stream: TcpStream,
     orders: mpsc::Sender<Order>,
     version: Version,
-    /// What has been read and is not handled.
+    /// The bytes that have been read and not handled.
     input: Vec<u8>,
     /// Commands that are to be ordered.
     requests: Vec<u8>,
@@ -111,7 +111,9 @@ struct Session {
 
 impl Session {
     fn new(stream: TcpStream, orders: mpsc::Sender<Order>) -> Self {
-        let (input, requests, output) = (Vec::new(), Vec::new(), Vec::new());
+        let input = Vec::new();
+        let requests = Vec::new();
+        let output = Vec::new();
         let version = Version::default();
         Self { stream, orders, version, input, requests, transaction: None, output }
     }
@@ -182,7 +184,7 @@ impl Session {
             self.gather(request).await?;
             return Ok(Next::Read);
         }
-        // What comes now is answered behind what has come before.
+        // Earlier commands are answered first.
         self.order().await?;
         let name = name.to_ascii_lowercase();
         let reply = match (&name[..], arguments, &mut self.transaction) {

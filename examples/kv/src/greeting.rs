@@ -1,9 +1,9 @@
-//! What clients ask a server beside its data, mostly when they connect.
+//! The commands that do not concern the data, which clients mostly send when they connect.
 
 use crate::resp::{Reply, Version};
 use crate::store::wrong_number;
 
-/// What `INFO` tells.
+/// The reply to `INFO`.
 const INFO: &str = concat!("# Server\r\nkv_version:", env!("CARGO_PKG_VERSION"), "\r\n");
 
 /// The settings that `redis-benchmark` asks for.

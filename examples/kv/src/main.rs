@@ -42,7 +42,7 @@ fn main() -> ExitCode {
             block_on(run(request)).map_err(Trouble::from).flatten()
         }
         Ok(None) => {
-            // Whoever asked may be gone.
+            // Standard output may be closed.
             drop(std::io::stdout().write_all(HELP.as_bytes()));
             Ok(())
         }

@@ -9,7 +9,7 @@ use lexopt::prelude::{Long, Short, ValueExt};
 
 use crate::service::Protocol;
 
-/// What `--help` prints.
+/// The text of `--help`.
 pub const HELP: &str = "\
 Runs nodes of a replicated key-value server.
 
@@ -41,9 +41,9 @@ Options:
 /// How servers agree on what clients want.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Agreement {
-    /// Ordered broadcast, which bears crashes.
+    /// Ordered broadcast, which tolerates crashes.
     Aneris,
-    /// Practical Byzantine fault tolerance, which bears lies, too.
+    /// Practical Byzantine fault tolerance, which tolerates lies, too.
     Pbft,
 }
 
@@ -59,15 +59,15 @@ impl FromStr for Agreement {
     }
 }
 
-/// What the monitor of Aneris asks for.
+/// A request of the monitor of Aneris to change the protocol.
 pub struct Swap {
     /// Its number among these requests, from 1.
     pub number: i64,
-    /// What is to decide from then on.
+    /// The protocol that decides from then on.
     pub protocol: Protocol,
 }
 
-/// What the command line asks for.
+/// The options of the command line.
 pub struct Request {
     /// The built-in configuration if there is no file.
     pub config: Option<PathBuf>,
@@ -77,7 +77,7 @@ pub struct Request {
     pub nodes: Vec<String>,
     /// Where the clients of the first replica connect.
     pub listen: String,
-    /// What the monitor asks for.
+    /// The request of the monitor.
     pub swap: Option<Swap>,
     /// The names of the replicas that lie.
     pub liars: Vec<String>,
@@ -85,7 +85,7 @@ pub struct Request {
     pub metrics: Option<String>,
     /// Where the nodes keep their state.
     pub data: Option<PathBuf>,
-    /// What is logged.
+    /// The settings of the log.
     pub log: Log,
 }
 
@@ -118,7 +118,8 @@ impl Request {
                 Long("node") | Short('n') => request.nodes.push(parser.value()?.string()?),
                 Long("listen") | Short('l') => request.listen = parser.value()?.string()?,
                 Long("swap") => {
-                    let (number, protocol) = (parser.value()?.parse()?, parser.value()?.parse()?);
+                    let number = parser.value()?.parse()?;
+                    let protocol = parser.value()?.parse()?;
                     request.swap = Some(Swap { number, protocol });
                 }
                 Long("liar") => request.liars.push(parser.value()?.string()?),

@@ -1,4 +1,4 @@
-//! What a connection asks of the part that has the data.
+//! The requests of a connection to the part that has the data.
 
 use tokio::sync::oneshot;
 
@@ -7,7 +7,7 @@ use crate::resp::Version;
 /// How many orders of connections are taken at a time.
 pub const ORDERS_MAX: usize = 64;
 
-/// What one connection wants done.
+/// The request of one connection.
 pub struct Order {
     /// Requests in the form of a [`Script`](crate::script::Script), with commands on the data. They
     /// have as many bytes as one request may have, at most.

@@ -1,5 +1,5 @@
-//! The server on `pbft`, which bears replicas that lie: each program has a replica, and a proxy
-//! that asks for its clients, and believes what f + 1 replicas reply.
+//! The server on `pbft`, which tolerates lying replicas: each program has a replica, and a proxy
+//! that asks for its clients, and accepts a reply of f + 1 replicas.
 
 mod client;
 mod data;
@@ -12,7 +12,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use evc_net::addresses::is_of_this_machine;
-use evc_net::handshake::Serial;
+use evc_net::handshake::MessageId;
 use evc_net::{Cluster, Config, Options, Silent};
 use evc_runtime::Loc;
 use tokio::task::JoinSet;
@@ -24,7 +24,7 @@ use crate::pbft::liar::Server;
 use crate::pbft::service::{Messages, Service};
 use crate::trouble::Trouble;
 
-/// Runs the nodes that the command line asks for, until somebody stops the program.
+/// Runs the nodes that the command line asks for, until the program is stopped.
 ///
 /// # Errors
 /// If the configuration is wrong, or the nodes cannot run.
@@ -45,7 +45,8 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
         let server = |node| Server::new(*loc, node, liars.contains(loc));
         nodes.push((*loc, service.at(*loc)?.map(server)));
     }
-    let (metrics, data) = (request.metrics.clone(), request.data.clone());
+    let metrics = request.metrics.clone();
+    let data = request.data.clone();
     let options = Options { metrics, data, ..Options::watched(Arc::new(Silent)) };
     let mut cluster = Cluster::bind(&config, Messages::new(), nodes, options).await?;
 
@@ -81,7 +82,7 @@ fn demo(data: Option<&Path>) -> Result<Config, Trouble> {
     let mut config = Config::parse("pbft.toml", include_str!("../pbft.toml"))?;
     let folder = match data {
         Some(data) => data.join("keys"),
-        None => std::env::temp_dir().join(format!("kv-keys-{:x}", Serial::begin().run)),
+        None => std::env::temp_dir().join(format!("kv-keys-{:x}", MessageId::begin().run)),
     };
     keys::make(&mut config, &folder)?;
     Ok(config)

@@ -1,9 +1,9 @@
 //! A replica of the store: performs what aneris delivers, and answers the clients of its own.
 //!
-//! It is the client of the aneris replica beside it. What its own clients ask for, reads too, it
-//! broadcasts to all replicas; when the replica beside it delivers that, the store has performed
-//! all that comes before it in the order, and the answer is what the store says then. So all
-//! clients of all replicas see one store that does one command after the other.
+//! It is the client of the aneris replica beside it. It broadcasts the commands of its own clients,
+//! reads too, to all replicas. When one is delivered, the store has performed all earlier commands,
+//! and gives the answer. So all clients of all replicas see one store that does one command after
+//! the other.
 //!
 //! With a data folder, the store is kept with the state of the aneris replica. A replica that is
 //! started again does not know which of its last broadcasts are on their way. It broadcasts
@@ -39,7 +39,7 @@ const FLIGHTS_MAX: usize = 64;
 /// After what time a broadcast is repeated that is not delivered.
 const REPEAT_AFTER: Duration = Duration::from_millis(250);
 
-/// Who waits for replies to a part of a broadcast.
+/// A connection that waits for replies to a part of a broadcast.
 struct Waiter {
     /// How many bytes the requests have.
     length: usize,
@@ -50,7 +50,7 @@ struct Waiter {
 /// A broadcast that is not delivered yet.
 struct Flight {
     script: Script,
-    /// Who waits for the replies, in the order of the requests.
+    /// The connections that wait for the replies, in the order of the requests.
     waiting: Vec<Waiter>,
     sent: Instant,
 }
@@ -96,7 +96,7 @@ impl Delivered {
     }
 }
 
-/// What a replica keeps in the data folder.
+/// The state that a replica keeps in the data folder.
 #[derive(Default)]
 struct Kept {
     store: Store,
@@ -107,7 +107,8 @@ struct Kept {
 impl Kept {
     fn read(bytes: &[u8]) -> Result<Self, WireError> {
         let mut input = Reader::trusting(bytes);
-        let (last, before) = (input.take_i64()?, input.take_i64()?);
+        let last = input.take_i64()?;
+        let before = input.take_i64()?;
         let behind = Vec::<i64>::decode(&mut input)?.into_iter().collect();
         let store = Store::decode(&mut input)?;
         input.finish()?;
@@ -225,14 +226,15 @@ impl Replica {
         self.broadcasts = self.delivered.count() + FLIGHTS_MAX as i64;
         for number in 1 + self.delivered.before..=self.broadcasts {
             if !self.delivered.has(number) {
-                let (script, waiting) = (Script::new(&[]), Vec::new());
+                let script = Script::new(&[]);
+                let waiting = Vec::new();
                 self.tell(number, script.clone());
                 self.flights.insert(number, Flight { script, waiting, sent: Instant::now() });
             }
         }
     }
 
-    /// What [`Kept::read`] reads.
+    /// The bytes that [`Kept::read`] reads.
     fn kept(&self) -> Vec<u8> {
         let mut out = Vec::new();
         for number in [self.last, self.delivered.before] {
@@ -245,7 +247,8 @@ impl Replica {
 
     /// Broadcasts what is ordered, together, as far as there is room.
     fn broadcast(&mut self) {
-        let (mut requests, mut waiting) = (Vec::new(), Vec::new());
+        let mut requests = Vec::new();
+        let mut waiting = Vec::new();
         while self.flights.len() < FLIGHTS_MAX
             && let Some(order) = self.queue.pop_front_if(|next| {
                 self.flying + requests.len() + next.requests.len() <= FLIGHT_BYTES_MAX
@@ -268,7 +271,7 @@ impl Replica {
     fn tell(&mut self, number: i64, script: Script) {
         let msg = Msg::Broadcast((self.at, number), script);
         for to in &self.replicas {
-            // What is lost is repeated.
+            // A lost message is repeated.
             drop(self.client.send(*to, &msg));
         }
     }

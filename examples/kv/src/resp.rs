@@ -4,8 +4,8 @@
 //! words for people at a terminal, `GET a`. Strings are any bytes. Replies are those of version 2
 //! of the protocol, which every client speaks, or of version 3 if a client asks for it.
 //!
-//! What clients send is bounded before memory is reserved for it, and whatever they send is a
-//! request, the beginning of one, or a mistake that is said to them.
+//! Input is bounded before memory is reserved for it. Any input is a request, the beginning of one,
+//! or an error that the client is told.
 
 mod line;
 #[cfg(test)]
@@ -143,7 +143,7 @@ pub enum Version {
     Three,
 }
 
-/// What a client is answered.
+/// A reply to a client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reply<'a> {
     /// One of the words that say that something is done.

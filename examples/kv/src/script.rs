@@ -1,4 +1,4 @@
-//! What replicas agree on: commands as clients have sent them, one behind the other.
+//! The operations on which replicas agree: sequences of commands as clients have sent them.
 //!
 //! It is the type `Op` of the specification. The protocols only pass it on and compare it, so it is
 //! kept as the bytes that it is, which cost the same to copy however many there are.
@@ -30,14 +30,14 @@ impl Script {
         self.0.len()
     }
 
-    /// The strings of each request, and how many bytes the request has. It ends early at what is no
-    /// request, which only somebody who is no server of this cluster can send.
+    /// The strings of each request, and how many bytes the request has. It ends early at bytes that
+    /// are no request, which no server of this cluster sends.
     pub fn requests(&self) -> impl Iterator<Item = resp::Request<'_>> {
         requests(&self.0)
     }
 }
 
-/// The same for the bytes alone.
+/// The requests in some bytes.
 pub fn requests(mut rest: &[u8]) -> impl Iterator<Item = resp::Request<'_>> {
     std::iter::from_fn(move || {
         let (arguments, length) = resp::read(rest).ok()??;

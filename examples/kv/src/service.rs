@@ -96,7 +96,8 @@ impl Service {
         let schema = spec::Messages::<Script>::new();
         let monitor = Client::open(config, self.0.monitor, schema).await?;
         let msg = spec::Msg::Swap(number, Tok::new(name));
-        let (mut taken, mut refused) = (false, None);
+        let mut taken = false;
+        let mut refused = None;
         for to in self.replicas() {
             match monitor.send_signed(to, &msg, SWAP_TIME_MAX).await {
                 Ok(()) => taken = true,

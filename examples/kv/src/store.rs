@@ -12,7 +12,7 @@ use evc_runtime::wire::{self, Reader, WireError};
 
 use crate::resp::{Reply, integer};
 
-/// What clients call the commands on the data.
+/// The names of the commands on the data.
 const NAMES: [&[u8]; 11] = [
     b"get", b"set", b"mget", b"mset", b"exists", b"del", b"unlink", b"incr", b"decr", b"incrby",
     b"decrby",
@@ -47,7 +47,7 @@ impl<'a> Command<'a> {
     /// The command that a request asks for; nothing if it asks for none on the data.
     ///
     /// # Errors
-    /// What is wrong with its arguments.
+    /// The mistake in its arguments.
     pub fn read(request: &'a [&'a [u8]]) -> Result<Option<Self>, String> {
         let Some((name, arguments)) = request.split_first() else { return Ok(None) };
         let lower = name.to_ascii_lowercase();
@@ -75,7 +75,7 @@ impl<'a> Command<'a> {
     }
 }
 
-/// What a client is told who gives a command too many arguments or too few.
+/// The error for a command with too many or too few arguments.
 pub fn wrong_number(name: &[u8]) -> String {
     let name = String::from_utf8_lossy(name).to_lowercase();
     format!("ERR wrong number of arguments for '{name}' command")

@@ -34,7 +34,7 @@ pub enum Trouble {
     Listen {
         /// Where.
         address: String,
-        /// What the system says.
+        /// The operating system's error.
         source: std::io::Error,
     },
     /// Replicas may lie only where all nodes run on this machine.
@@ -54,7 +54,7 @@ pub enum Trouble {
     Keys {
         /// Where they should be.
         folder: String,
-        /// What the system says.
+        /// The operating system's error.
         source: std::io::Error,
     },
     /// A replica must not go on.
@@ -79,7 +79,7 @@ pub enum ServiceError {
     Parameters {
         /// The configuration.
         file: String,
-        /// What is wrong.
+        /// The description of the problem.
         problem: String,
     },
     /// No process can be installed.

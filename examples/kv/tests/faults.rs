@@ -31,7 +31,8 @@ use store::{Reader, Worker, judge};
 /// and a hundred more calls have been answered.
 fn endure(name: &str, clients: usize, pause: Duration) {
     let mut cluster = Cluster::start(name);
-    let (work, answered) = (cluster.work(), cluster.answered());
+    let work = cluster.work();
+    let answered = cluster.answered();
     let workers: Vec<_> = (0..clients).map(|number| Worker::new(number, &work)).collect();
     let clients = spawn(move || {
         let mut history = History::begin();

@@ -42,8 +42,10 @@ const CLUSTERS: u64 = 8;
 
 /// Kills processes while clients work, at moments that `seed` determines. Returns how many.
 fn endure(name: &str, kills: usize, seed: u64) -> usize {
-    let (mut cluster, mut chance) = (Cluster::start(name, true), Rng::new(seed));
-    let (mut killed, mut round) = (0, 0);
+    let mut cluster = Cluster::start(name, true);
+    let mut chance = Rng::new(seed);
+    let mut killed = 0;
+    let mut round = 0;
     while killed < kills {
         let work = Arc::new(Work::new(cluster.ports(), round));
         let workers: Vec<_> = (0..3).map(|number| Worker::new(number, &work)).collect();
@@ -102,7 +104,8 @@ impl Speed {
         let clients = spawn(move || History::begin().run(workers));
         // They connect first.
         sleep(TURN / 2);
-        let (answers, time) = (work.answered.load(Ordering::Relaxed), cluster.processor_time());
+        let answers = work.answered.load(Ordering::Relaxed);
+        let time = cluster.processor_time();
         sleep(TURN);
         self.answers += work.answered.load(Ordering::Relaxed) - answers;
         self.processor_time += cluster.processor_time() - time;
@@ -149,7 +152,8 @@ fn setting(name: &str, usual: u64) -> u64 {
 #[test]
 #[ignore = "takes many minutes"]
 fn ten_thousand_killed_servers_lose_nothing() {
-    let (kills, seed) = (setting("EVC_KILLS", 10_000), setting("EVC_SEED", 1));
+    let kills = setting("EVC_KILLS", 10_000);
+    let seed = setting("EVC_SEED", 1);
     let killed: usize = scope(|scope| {
         let endure = |number| {
             let kills = kills.div_ceil(CLUSTERS) as usize;

@@ -15,14 +15,14 @@ pub fn unix_socket(address: &str) -> Option<&str> {
 /// Why a text is no address.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Fault {
-    /// What it is instead.
+    /// The label for the wrong address.
     pub here: &'static str,
-    /// What an address looks like.
+    /// The hint with the form of an address.
     pub help: &'static str,
 }
 
-/// What is wrong with an address; `None` if nothing is. Hosts and folders are only looked up when
-/// the address is used.
+/// The mistake in an address, if there is one. Hosts and folders are only looked up when the
+/// address is used.
 pub(crate) fn fault(address: &str) -> Option<Fault> {
     const PATH: &str = "a Unix socket has an absolute path, as in \"unix:/run/n1.sock\"";
     let (here, help) = match unix_socket(address) {

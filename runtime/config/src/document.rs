@@ -152,7 +152,7 @@ pub struct Connection {
 pub struct Parameter {
     /// The parameter.
     pub name: Word,
-    /// What it is given.
+    /// Its value.
     pub given: Given,
 }
 
@@ -176,7 +176,7 @@ pub struct Message {
     pub span: Span,
     /// Its destination.
     pub to: Option<Word>,
-    /// What it contains.
+    /// Its content.
     pub content: Content,
     /// The place where it is marked as signed, if it is.
     pub signed: Option<Span>,

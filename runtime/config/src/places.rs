@@ -167,7 +167,8 @@ impl Resolver {
             if let Some(address) = &location.address
                 && self.address(name, address, &mut addresses)
             {
-                let (name, address) = (name.clone(), address.text.clone());
+                let name = name.clone();
+                let address = address.text.clone();
                 let location = Location { name, address, external: false, span: *span };
                 self.places.locations.push(location);
             }
@@ -235,7 +236,8 @@ impl Resolver {
             if group.external {
                 members.iter().for_each(|member| self.external(member));
             }
-            let (name, external) = (group.name.clone(), group.external);
+            let name = group.name.clone();
+            let external = group.external;
             self.places.groups.push(Group { name, external, members });
         }
     }
@@ -293,7 +295,8 @@ impl Resolver {
             if !self.is_known(name) {
                 continue;
             }
-            let (name, span) = (name.text.clone(), key.span);
+            let name = name.text.clone();
+            let span = key.span;
             if let Some(key) = bytes(&key.text) {
                 self.places.signers.push(Signer { name, key, span });
                 continue;

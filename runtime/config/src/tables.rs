@@ -16,7 +16,7 @@ use crate::{literal, syntax};
 
 mod environment;
 
-/// Who reads a configuration.
+/// The reader of a configuration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reader {
     /// The compiler.

@@ -37,7 +37,8 @@ impl Text {
 
     /// The place in the file of a byte range of the text.
     pub fn place(&self, start: usize, end: usize) -> Span {
-        let (start, end) = (self.at(start), self.at(end));
+        let start = self.at(start);
+        let end = self.at(end);
         Span::new(self.file, start as u32, end.max(start) as u32)
     }
 

@@ -23,7 +23,8 @@ impl Byzantine {
         if let Ok(count) = text.trim().parse() {
             return Self::Any(count);
         }
-        let (mut names, mut start) = (Vec::new(), 0);
+        let mut names = Vec::new();
+        let mut start = 0;
         for part in text.split(['{', '}', ';', ',']) {
             let name = part.trim();
             let name =

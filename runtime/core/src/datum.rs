@@ -28,7 +28,7 @@ pub use real::Real;
 
 /// A Rust type that stands for an evml type.
 pub trait Datum: Clone + Eq + Ord + Hash + Debug + Send + Sync + 'static {
-    /// The same as a value.
+    /// Converts it to a value.
     fn to_value(&self) -> Value;
 
     /// Converts `value`, if it is of this type.

@@ -15,7 +15,7 @@ mod tests;
 /// How many applications of recursive functions can nest.
 pub const CALLS_MAX: u32 = 10_000;
 
-/// The same for function values, which can recur without a name. A recursive function may call
+/// The limit for function values, which can recur without a name. A recursive function may call
 /// itself through some of them.
 const VALUES_MAX: u32 = 40_000;
 
@@ -131,7 +131,7 @@ fn inside<T: Send>(depth: Depth, apply: impl FnOnce() -> T + Send) -> T {
     result
 }
 
-/// The same on a sufficiently large stack.
+/// Applies a function on a sufficiently large stack.
 #[cold]
 #[inline(never)]
 fn elsewhere<T: Send>(depth: Depth, apply: impl FnOnce() -> T + Send) -> T {

@@ -1,7 +1,7 @@
 //! Digests of values, which replace them where only equality matters.
 //!
 //! A digest is the SHA-256 (FIPS 180-4) of the [canonical form](crate::canonical) of a value. All
-//! engines compute the same one, and nobody can find two values with equal digests.
+//! engines compute the same one, and it is infeasible to find two values with equal digests.
 
 use std::fmt;
 use std::sync::Arc;

@@ -44,7 +44,7 @@ pub struct NotText {
     pub line: usize,
     /// The column in characters, from 1.
     pub column: usize,
-    /// What is wrong there.
+    /// The problem at that place.
     pub problem: NotTextProblem,
 }
 

@@ -48,7 +48,7 @@ impl fmt::Display for Site {
     }
 }
 
-/// What went wrong.
+/// The kind of a fault.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum FaultKind {
     /// An integer operation whose result does not fit in 64 bits.
@@ -96,7 +96,7 @@ pub struct Fault(Box<Details>);
 /// The details of a fault.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Details {
-    /// What went wrong.
+    /// The kind of a fault.
     pub kind: FaultKind,
     /// Where in the specification.
     pub site: Site,

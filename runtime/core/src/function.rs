@@ -15,7 +15,7 @@ type Body<A, B> = dyn Fn(A) -> Result<B, Fault> + Send + Sync;
 /// states that contain functions can be stored and compared within one run.
 pub struct Function<A, B> {
     body: Arc<Body<A, B>>,
-    /// The same if it is the equality of `A`, which needs no function per value.
+    /// The function, if it is the equality of `A`, which needs no function per value.
     equality: Option<fn(&A, &A) -> bool>,
 }
 

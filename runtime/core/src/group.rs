@@ -33,7 +33,7 @@ pub enum Concerned<K = ()> {
     Any(Risk),
 }
 
-/// What can fault in an event after a machine has handled it.
+/// The faults that are possible in an event after a machine has handled it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Risk {
     /// Nothing.
@@ -289,7 +289,8 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
         while let Some((place, machine)) = self.before.pop() {
             self.machines.set(place, machine);
         }
-        let (first, index) = (self.first_new, &mut self.index);
+        let first = self.first_new;
+        let index = &mut self.index;
         for (place, machine) in (first..).zip(self.machines.truncate(first)) {
             if let Some(key) = machine.key() {
                 index.remove(&key, place);

@@ -13,6 +13,13 @@
 //!
 //! The crate needs no dependencies, so that generated code is self-contained. Only in programs with
 //! nodes it has one, for faster hashes.
+//!
+//! - Maps are persistent trees, because the old state must exist until a step has ended without a
+//!   fault.
+//! - Locations are interned for the life of the program. Only names that the program itself chose
+//!   are interned, so peers cannot make the table grow.
+//! - The wire format is that of `postcard`, with our own encoder, because the interpreter knows
+//!   types only at run time. A property test compares the bytes.
 
 pub mod datum;
 pub mod depth;

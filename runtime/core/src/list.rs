@@ -83,7 +83,7 @@ pub fn same_bags<T: Clone>(
 /// Whether two lists have the same elements in the same order.
 ///
 /// # Errors
-/// What `same` faults with.
+/// The fault of `same`.
 pub fn lists_agree<T>(
     these: &[T],
     those: &[T],
@@ -103,7 +103,7 @@ pub fn lists_agree<T>(
 /// Whether two bags have the same elements, each as many times.
 ///
 /// # Errors
-/// What `same` faults with.
+/// The fault of `same`.
 pub fn bags_agree<T>(
     these: &[T],
     those: &[T],

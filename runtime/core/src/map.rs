@@ -38,7 +38,7 @@ impl<K, V> Map<K, V> {
     /// The map without entries.
     pub const EMPTY: Self = Self { len: 0, root: Root::Few(None) };
 
-    /// The same.
+    /// An empty map.
     pub const fn new() -> Self {
         Self::EMPTY
     }
@@ -253,7 +253,7 @@ impl<K: Clone, V: Clone> IntoIterator for Map<K, V> {
 /// The entries of a [`Map`] in the order of their keys, by reference.
 #[derive(Debug)]
 pub struct Iter<'a, K, V> {
-    /// What is left of a leaf.
+    /// The remaining entries of a leaf.
     entries: std::slice::Iter<'a, (K, V)>,
     /// The remaining parts of the branches above it, the lowest last.
     path: Vec<node::Children<'a, K, V>>,
@@ -298,7 +298,7 @@ type Rest<K, V> = std::vec::IntoIter<(K, Arc<Node<K, V>>)>;
 /// The entries of a [`Map`] in the order of their keys. Shared entries are copied.
 #[derive(Debug)]
 pub struct IntoIter<K, V> {
-    /// What is left of a leaf.
+    /// The remaining entries of a leaf.
     entries: std::vec::IntoIter<(K, V)>,
     /// The remaining parts of the branches above it, the lowest last.
     path: Vec<Rest<K, V>>,

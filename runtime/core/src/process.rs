@@ -26,9 +26,9 @@ pub trait Process: Clone + Eq + Ord + Hash + std::marker::Send + 'static {
     /// Records the actions that may happen now, each as a send of its message to the process's own
     /// location. The delay is the pace of the action: how long the process waits before it.
     ///
-    /// An action is a message that nobody sends. It happens if the caller chooses it and gives it
-    /// to [`step`](Self::step), which does not test whether it was offered. The process may offer
-    /// an action several times; callers keep the first.
+    /// An action is a message without a sender. It happens if the caller chooses it and gives it to
+    /// [`step`](Self::step), which does not test whether it was offered. The process may offer an
+    /// action several times; callers keep the first.
     ///
     /// # Errors
     /// A [`Fault`] as in [`step`](Self::step). The caller clears `fx`.
@@ -42,8 +42,8 @@ pub trait Process: Clone + Eq + Ord + Hash + std::marker::Send + 'static {
         false
     }
 
-    /// What its stored states consist of. States that cannot be stored are restored from the events
-    /// of the process.
+    /// The description of its stored states. States that cannot be stored are restored from the
+    /// events of the process.
     fn storage(&self) -> Storage {
         Storage::unknown()
     }

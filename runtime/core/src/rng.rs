@@ -28,7 +28,8 @@ impl Rng {
     /// The next 64 bits.
     pub fn next_u64(&mut self) -> u64 {
         let [a, b, c, d] = self.state;
-        let (c, d) = (c ^ a, d ^ b);
+        let c = c ^ a;
+        let d = d ^ b;
         self.state = [a ^ d, b ^ c, c ^ (b << 17), d.rotate_left(45)];
         b.wrapping_mul(5).rotate_left(7).wrapping_mul(9)
     }
@@ -72,7 +73,8 @@ impl Rng {
             // The first number of a descending sequence of fractions is kept if the length of the
             // sequence is odd.
             let first = self.next_u64();
-            let (mut least, mut odd) = (first, true);
+            let mut least = first;
+            let mut odd = true;
             loop {
                 let next = self.next_u64();
                 if next >= least {
@@ -114,9 +116,9 @@ const SHARE_BITS: u32 = 53;
 pub struct Probability(u64);
 
 impl Probability {
-    /// What cannot happen.
+    /// The probability 0.
     pub const NEVER: Self = Self(0);
-    /// What must happen.
+    /// The probability 1.
     pub const ALWAYS: Self = Self(1 << SHARE_BITS);
 
     /// The probability `share`, if that is a number from 0 to 1.

@@ -5,7 +5,7 @@ use crate::schema::other_types;
 use crate::upgrade::{Codec, Description};
 use crate::wire::{Reader, WireError};
 
-/// What the stored states of a process consist of.
+/// The description of the stored states of a process.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Storage {
     /// A digest of everything that determines what the process does at an event, except its
@@ -32,7 +32,7 @@ impl Storage {
         Self { behaviour, shape, description: None }
     }
 
-    /// The same for a module with type parameters, `Types`, a tuple.
+    /// The description for a module with type parameters, `Types`, a tuple.
     pub fn typed<Types: 'static>(behaviour: u128, parts: &[&str]) -> Self {
         let mut storage = Self::new(behaviour, parts);
         // Other types than `Value` have their own bytes.
@@ -42,12 +42,12 @@ impl Storage {
         storage
     }
 
-    /// The same for states that cannot be stored.
+    /// The description of states that cannot be stored.
     pub fn none(behaviour: u128, why: &str) -> Self {
         Self { behaviour, shape: Err(why.to_owned()), description: None }
     }
 
-    /// The same with the lines of a description, and the codecs of the module's type parameters.
+    /// Adds the lines of a description, and the codecs of the module's type parameters.
     #[must_use]
     pub fn described(self, lines: &[&str], codecs: &[Codec]) -> Self {
         Self { description: Some(Description::new(lines, codecs)), ..self }

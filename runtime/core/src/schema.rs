@@ -50,7 +50,7 @@ pub trait Schema: std::marker::Send + Sync + 'static {
         each_signed(&self.body(msg), visit);
     }
 
-    /// Whether the message is an action: a process takes it by itself, so nobody can send it.
+    /// Whether the message is an action: a process takes it by itself, so it cannot be sent.
     fn is_action(&self, _msg: &Self::Msg) -> bool {
         false
     }
@@ -189,7 +189,8 @@ pub fn distinct(messages: &[(&str, &Header)]) -> Result<(), String> {
 
 /// A message as a value.
 pub fn to_value<S: Schema>(schema: &S, msg: &S::Msg, authentic: bool) -> Value {
-    let (header, body) = (schema.header(msg).clone(), schema.body(msg));
+    let header = schema.header(msg).clone();
+    let body = schema.body(msg);
     Value::Msg(Arc::new(Msg { header, body, authentic }))
 }
 

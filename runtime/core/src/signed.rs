@@ -19,11 +19,10 @@ pub const SIGNATURE_BYTES: usize = 64;
 /// The length of a hash in bytes.
 pub const HASH_BYTES: usize = 32;
 
-/// The length in bytes of what is hashed with a value, so that nobody can guess the value from the
-/// hash.
+/// The length in bytes of the salt of a value, which prevents guessing the value from its hash.
 pub const SALT_BYTES: usize = 16;
 
-/// What proves that a location has signed a value.
+/// The proof that a location has signed a value.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Proof {
     /// The signature.
@@ -35,7 +34,7 @@ pub struct Proof {
 /// The place of a value in a hash tree, whose root is signed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Place {
-    /// What is hashed with the digest of the value.
+    /// The salt, which is hashed with the digest of the value.
     pub salt: [u8; SALT_BYTES],
     /// The hash beside each node on the way to the root.
     pub beside: Vec<[u8; HASH_BYTES]>,
@@ -60,7 +59,7 @@ struct Parts<T> {
     known: Arc<dyn Known>,
 }
 
-/// What a program knows of a signed value, as far as it has needed it. Order and equality do not
+/// The facts about a signed value that a program has computed so far. Order and equality do not
 /// depend on it, so signed values can be keys of maps. It is behind a trait because lints take any
 /// other form of it for a part of the key.
 trait Known: Send + Sync {
@@ -92,12 +91,12 @@ impl<T> Signed<T> {
         Self(Arc::new(Parts { signer, content, known: Arc::new(Facts::default()) }))
     }
 
-    /// Who has signed it.
+    /// Its signer.
     pub fn signer(&self) -> &Loc {
         &self.0.signer
     }
 
-    /// What is signed.
+    /// Its content.
     pub fn content(&self) -> &T {
         &self.0.content
     }
@@ -112,7 +111,7 @@ impl<T> Signed<T> {
         *self.0.known.proof() = Some(proof.into());
     }
 
-    /// The digest of the content, which `compute` computes if nobody has done so before.
+    /// The digest of the content, which `compute` computes on first use.
     pub(crate) fn digest_or(&self, compute: impl FnOnce(&T) -> Digest) -> &Digest {
         self.0.known.digest().get_or_init(|| compute(self.content()))
     }

@@ -49,7 +49,7 @@ pub struct Options {
     pub seed: u64,
     /// Which message is delivered next.
     pub schedule: Schedule,
-    /// What happens to messages in the network.
+    /// The failures of the network.
     pub network: Network,
     /// Which nodes crash, and when. A crash is a step of its own.
     pub crashes: Vec<Crash>,
@@ -61,12 +61,13 @@ impl Options {
     /// An environment without faults: the oldest message is next, nothing is lost, duplicated or
     /// delayed, no node crashes, and nodes boot if `boot` is set.
     pub fn calm(boot: bool) -> Self {
-        let (network, crashes) = (Network::PERFECT, Vec::new());
+        let network = Network::PERFECT;
+        let crashes = Vec::new();
         Self { seed: 0, schedule: Schedule::Fifo, network, crashes, boot }
     }
 }
 
-/// What one step of the world was.
+/// A step of the world.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
     /// A message was received.
@@ -235,7 +236,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
 
     /// Takes and records up to `steps_max` steps, until nothing more can happen.
     pub fn run(&mut self, steps_max: u64) -> Trace {
-        let (mut records, mut incidents) = (Vec::new(), Vec::new());
+        let mut records = Vec::new();
+        let mut incidents = Vec::new();
         let end = self.steps.saturating_add(steps_max);
         while self.steps < end {
             match self.advance(Some(&mut |made| records.push(made))) {
@@ -360,7 +362,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         self.tick(self.now_ms);
         let original = self.in_flight.get(ticket).expect("nothing is taken before it is copied");
         let mut copy = original.clone();
-        let (message, cause) = (original.id, original.cause);
+        let message = original.id;
+        let cause = original.cause;
         copy.departs_ms = copy.departs_ms.max(self.now_ms);
         let to = self.node(copy.to).loc;
         self.send_off(&mut copy);
@@ -404,7 +407,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
     /// Lets a node handle a message. For an action, `action` is its place among those offered.
     fn deliver(&mut self, flight: Flight<P::Msg>, action: Option<usize>, record: Recorder<'_>) {
         let Flight { id, to, cause, msg, .. } = flight;
-        let (step, event) = (self.steps, self.totals.events);
+        let step = self.steps;
+        let event = self.totals.events;
         self.steps += 1;
         self.totals.events += 1;
         let loc = self.node(to).loc;
@@ -504,7 +508,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         let departs_ms =
             if self.is_timed() { self.now_ms.saturating_add(delay_ms) } else { self.now_ms };
         let life = self.node(to).life;
-        let (local, lost) = (from == Some(to), false);
+        let local = from == Some(to);
+        let lost = false;
         let linked = from.is_some() && delay_ms == 0;
         let due_ms = departs_ms;
         Flight { id: 0, from, to, cause, departs_ms, due_ms, life, local, linked, lost, msg }
@@ -534,7 +539,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         if flight.local || self.network.layers().is_empty() {
             return 0;
         }
-        let (from, to) = (flight.from.map(|from| self.node(from).loc), self.node(flight.to).loc);
+        let from = flight.from.map(|from| self.node(from).loc);
+        let to = self.node(flight.to).loc;
         let link = Link { from, to, departs_ms: flight.departs_ms, timed: self.is_timed() };
         let passage = self.network.pass(link, &mut self.rng);
         flight.lost = passage.lost;

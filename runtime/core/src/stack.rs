@@ -32,7 +32,7 @@ const STACKS_MAX: usize = 16;
 pub struct Floor(usize);
 
 impl Floor {
-    /// Where nobody knows.
+    /// An unknown position.
     pub const UNKNOWN: Self = Self(0);
 
     /// Whether the caller is beyond that limit, on that stack.
@@ -134,7 +134,8 @@ fn within(limit: Option<usize>) -> usize {
 
 /// Does something on a stack of its own, and tells it how many bytes that has.
 fn sized<T: Send>(act: impl FnOnce(usize) -> T + Send) -> T {
-    let (mut act, mut bytes) = (Some(act), largest());
+    let mut act = Some(act);
+    let mut bytes = largest();
     while bytes >= BYTES_MIN {
         let done = thread::scope(|scope| {
             let thread = thread::Builder::new().name("main".to_owned()).stack_size(bytes);

@@ -8,7 +8,7 @@ use crate::upgrade::state::{Content, Machine};
 use crate::value::Value;
 use crate::wire::{self, Reader, WireError};
 
-/// What is known about the old version, besides its layout.
+/// The facts about the old version, besides its layout.
 #[derive(Clone, Copy)]
 pub struct Takeover<'t> {
     /// The plan.

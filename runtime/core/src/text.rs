@@ -33,7 +33,7 @@ pub struct TextError {
     pub line: u32,
     /// Column in characters, from 1.
     pub column: u32,
-    /// What was expected and found.
+    /// The message, with the expected and the found text.
     pub message: String,
 }
 

@@ -27,11 +27,11 @@
 //! without a process to handle the message has `"halted":true`; one that faulted has the reason in
 //! `fault`. Values are written as in [`json`](crate::json).
 //!
-//! An action is an event whose message nobody has sent: after its cause, which is `null`, it has
-//! its place among the actions that the process offered, from 0, such as `"action":1`. Its message
-//! gets the next number when it happens. If the event leads to a state in which the process cannot
-//! say which actions may happen, the fault is in `offering`. The process then offers none until its
-//! next event.
+//! An action is an event without a sender: after its cause, which is `null`, it has its place among
+//! the actions that the process offered, from 0, such as `"action":1`. Its message gets the next
+//! number when it happens. If the event leads to a state in which the process cannot say which
+//! actions may happen, the fault is in `offering`. The process then offers none until its next
+//! event.
 //!
 //! The other steps are not events. They name the message or the node:
 //!
@@ -165,7 +165,7 @@ pub struct Record {
     pub value: Value,
     /// Whether a process has signed the message received.
     pub signed: bool,
-    /// What was sent, in order.
+    /// The sent messages, in order.
     pub sends: Vec<SendRecord>,
     /// Whether no process handled it: it had halted or crashed, or never existed.
     pub halted: bool,
@@ -182,7 +182,7 @@ pub struct Incident {
     pub step: u64,
     /// When it happened, in virtual milliseconds.
     pub time_ms: u64,
-    /// What happened.
+    /// The event.
     pub happening: Happening,
 }
 

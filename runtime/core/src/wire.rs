@@ -52,7 +52,7 @@ mod tests;
 /// has.
 pub const DEPTH_MAX: u32 = 500;
 
-/// The same in bytes that are trusted: as far as that stack goes.
+/// The limit in bytes that are trusted: as far as that stack goes.
 const TRUSTED_DEPTH_MAX: u32 = 2_500;
 
 /// How deep they may nest on an [ample](stack::ample) stack.

@@ -34,7 +34,7 @@ pub(crate) fn after(start: Instant, delay_ms: u64) -> Instant {
 /// The actions of one process.
 pub(crate) struct Actions<M> {
     offered: BTreeMap<M, Offer>,
-    /// What the process offers; reused for all events.
+    /// The actions that the process offers; reused for all events.
     fx: Effects<M>,
     rng: Rng,
     /// How many actions have happened since the last message of another location.
@@ -59,7 +59,9 @@ impl<M: Clone + Ord> Actions<M> {
     pub fn new(at: Loc, run: u64) -> Self {
         let mix = |seed: u64, byte: u8| seed.rotate_left(8) ^ u64::from(byte);
         let seed = at.name().bytes().fold(run, mix);
-        let (offered, fx, rng) = (BTreeMap::new(), Effects::new(), Rng::new(seed));
+        let offered = BTreeMap::new();
+        let fx = Effects::new();
+        let rng = Rng::new(seed);
         Self { offered, fx, rng, in_a_row: 0, ready: None }
     }
 
@@ -76,7 +78,8 @@ impl<M: Clone + Ord> Actions<M> {
             self.offered.clear();
             return offered;
         }
-        let (now, mut before) = (Instant::now(), std::mem::take(&mut self.offered));
+        let now = Instant::now();
+        let mut before = std::mem::take(&mut self.offered);
         for offer in self.fx.drain() {
             if !self.offered.contains_key(&offer.msg) {
                 let since = before.remove(&offer.msg).map_or(now, |offer| offer.since);

@@ -51,7 +51,7 @@ impl Addresses {
     }
 }
 
-/// What a new configuration changes for running nodes.
+/// The addresses that a new configuration changes for running nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Moves {
     /// The locations that have another address now.
@@ -93,7 +93,7 @@ impl Address {
     /// Completes when the address has changed.
     pub async fn changed(&mut self) {
         if self.0.changed().await.is_err() {
-            // Nobody can change it any more.
+            // The sender is gone, so the address cannot change any more.
             std::future::pending::<()>().await;
         }
     }

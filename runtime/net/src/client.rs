@@ -14,10 +14,11 @@ use tokio::time::{Instant, sleep, timeout};
 
 use crate::addresses::Address;
 use crate::config::{Config, ConfigError};
-use crate::connection::{Connection, Door};
+use crate::connection::{Connection, LocalDialer};
+use crate::counters::Counters;
 use crate::dialect::Dialect;
 use crate::frame::{self, FrameError};
-use crate::handshake::{self, Hello, Lasting, Met, Serial, TAKEN, Welcome};
+use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Met, RestartGuard, TAKEN};
 use crate::inbox::{Delivery, Inbox, inbox};
 use crate::link::{BACK_OFF, Route, Speaker, dial};
 use crate::listener::Listener;
@@ -26,7 +27,6 @@ use crate::security::Security;
 use crate::signing::{LazySigner, PublicKeys, SignatureError, Signers};
 use crate::socket::Acceptor;
 use crate::stop::{Stopper, Stopping};
-use crate::tally::Tally;
 use crate::versions::{Introduction, Purpose, Versions};
 
 /// Why a client failed.
@@ -51,7 +51,7 @@ pub enum ClientError {
         loc: Loc,
         /// Its address.
         address: String,
-        /// What the system says.
+        /// The operating system's error.
         source: std::io::Error,
     },
     /// The destination cannot be reached, or refuses the client.
@@ -61,7 +61,7 @@ pub enum ClientError {
         to: Loc,
         /// Its address.
         address: String,
-        /// What happened last.
+        /// The last error.
         source: DialError,
     },
     /// The message is longer than the greatest frame.
@@ -83,7 +83,7 @@ pub enum ClientError {
     NotTaken {
         /// The destination.
         to: Loc,
-        /// What happened.
+        /// The operating system's error.
         source: std::io::Error,
     },
 }
@@ -143,7 +143,7 @@ pub struct Client<S: Schema> {
     security: Security,
     pub(crate) schema: Arc<S>,
     inbox: Inbox<S::Msg>,
-    tally: Arc<Tally>,
+    counters: Arc<Counters>,
     /// Keeps the listener running, which ends when its last stopper is dropped.
     _stopper: Stopper,
     /// The listener's task; it ends with the client.
@@ -159,13 +159,18 @@ impl<S: Schema> Client<S> {
     pub async fn open(config: &Config, at: Loc, schema: S) -> Result<Self, ClientError> {
         let schema = Arc::new(schema);
         let stopper = Stopper::new();
-        let tally = Arc::new(Tally::default());
-        let watch =
-            Watch { at, tally: Arc::clone(&tally), observer: Arc::new(Silent), recorder: None };
+        let counters = Arc::new(Counters::default());
+        let watch = Watch {
+            at,
+            counters: Arc::clone(&counters),
+            observer: Arc::new(Silent),
+            recorder: None,
+        };
         let keys = PublicKeys::of(config, schema.fingerprint())?;
         // Never used: the task ends when the client is dropped.
         let (listener, inbox) = listen(config, &schema, &keys, watch, stopper.stopping()).await?;
-        let (security, signers) = (listener.security.clone(), Arc::clone(&listener.signers));
+        let security = listener.security.clone();
+        let signers = Arc::clone(&listener.signers);
         let versions = Arc::clone(&listener.versions);
         let mut listening = JoinSet::new();
         listening.spawn(listener.run());
@@ -178,15 +183,15 @@ impl<S: Schema> Client<S> {
             security,
             schema,
             inbox,
-            tally,
+            counters,
             _stopper: stopper,
             _listening: listening,
         })
     }
 
     /// Its counters.
-    pub fn tally(&self) -> &Tally {
-        &self.tally
+    pub fn counters(&self) -> &Counters {
+        &self.counters
     }
 
     /// Sends `msg` to the node `to` and waits until the node has accepted it. Signed values in it
@@ -201,7 +206,7 @@ impl<S: Schema> Client<S> {
         self.deliver(errand, msg, false).await
     }
 
-    /// The same, signed with the private key of the client's location.
+    /// Sends a message that is signed with the private key of the client's location.
     ///
     /// # Errors
     /// If the location does not sign, or its key cannot be used, or as for [`Client::send`].
@@ -275,11 +280,11 @@ impl<S: Schema> Client<S> {
         let version = handshake::version(self.schema.has_signed_values());
         let keys = Arc::clone(&self.signers.keys);
         let route = Route {
-            hello: Hello { version, fingerprint, from: self.at, to, first: Serial::begin() },
+            hello: Hello { version, fingerprint, from: self.at, to, first: MessageId::begin() },
             speaker: Speaker { versions: Arc::clone(versions), keys, signer: None },
             address: Address::fixed(&place.address),
             security: self.security.clone(),
-            door: None,
+            local_dialer: None,
             at_once: false,
             stays_connected: false,
         };
@@ -302,7 +307,8 @@ impl<S: Schema> Client<S> {
     /// [`INBOX_MAX`](crate::INBOX_MAX).
     pub async fn receive(&mut self, patience: Duration) -> Option<(Loc, Header, Value)> {
         let Delivery { from, msg, .. } = timeout(patience, self.inbox.next()).await.ok()??;
-        let (header, body) = (self.schema.header(&msg).clone(), self.schema.body(&msg));
+        let header = self.schema.header(&msg).clone();
+        let body = self.schema.body(&msg);
         // A listener always knows the sender.
         from.map(|(from, _)| (from, header, body))
     }
@@ -327,16 +333,22 @@ pub(crate) async fn listen<S: Schema>(
         let address = address.clone();
         ClientError::Bind { loc: at, address, source }
     })?;
-    let (version, fingerprint) =
-        (handshake::version(schema.has_signed_values()), schema.fingerprint());
+    let version = handshake::version(schema.has_signed_values());
+    let fingerprint = schema.fingerprint();
     let signers = Arc::new(Signers::new(at, Arc::clone(keys)));
     let (slot, inbox) = inbox();
     let known = config.locations();
     let listener = Listener {
         socket,
         address: Address::fixed(address),
-        near: Door::new().1,
-        welcome: Welcome { version, fingerprint, at, known, lasting: Lasting::default() },
+        local: LocalDialer::new().1,
+        policy: AcceptPolicy {
+            version,
+            fingerprint,
+            at,
+            known,
+            restart_guard: RestartGuard::default(),
+        },
         versions: Arc::new(Versions::of_client(Table::of(&**schema), None)),
         security,
         signers,
@@ -344,7 +356,7 @@ pub(crate) async fn listen<S: Schema>(
         inbox: slot,
         watch,
         stopping,
-        leaves_doubts: false,
+        defers_verification: false,
     };
     Ok((listener, inbox))
 }

@@ -2,6 +2,7 @@
 
 mod error;
 mod foreground;
+mod reload;
 mod upgrade;
 
 use std::collections::BTreeMap;
@@ -19,18 +20,18 @@ use crate::addresses::{Address, Addresses};
 use crate::client::ClientError;
 use crate::companion::Companion;
 use crate::config::{Config, ConfigError, Place};
-use crate::connection::Door;
-use crate::doubt::Copier;
+use crate::connection::LocalDialer;
+use crate::counters::Counters;
 use crate::embedded::{EmbeddedClient, Reach, Sender};
 use crate::gateway::{self, Gateways};
-use crate::handshake::{self, Hello, Lasting, Serial, Welcome};
-use crate::inbox::{Near, inbox};
+use crate::handshake::{self, AcceptPolicy, Hello, MessageId, RestartGuard};
+use crate::inbox::{LocalClient, inbox};
 use crate::journal::restore::Restorer;
 use crate::journal::{Asked, DataError, Predecessor};
 use crate::link::{Link, Route, Speaker};
 use crate::listener::Listener;
 use crate::metrics::{self, Gauges};
-use crate::node::{Node, Outlet};
+use crate::node::{Destination, Node};
 use crate::observe::{Observer, Watch};
 use crate::recorder::Recorder;
 use crate::security::Security;
@@ -40,7 +41,7 @@ use crate::socket::{Acceptor, bind_tcp};
 use crate::start::{Forgotten, Start};
 use crate::stop::Stopper;
 use crate::streams;
-use crate::tally::Tally;
+use crate::unverified::ProcessCopier;
 use crate::versions::Versions;
 
 pub use error::RunError;
@@ -51,7 +52,7 @@ pub use foreground::{block_on, run, run_from, run_with_gateways, run_with_liars}
 pub struct Options {
     /// Stops the run when one of its nodes has sent an output with this header.
     pub until: Option<Header>,
-    /// Who watches.
+    /// The observer of the nodes.
     pub observer: Arc<dyn Observer>,
     /// Where the node listens, `host:port`, instead of its address in the configuration: the only
     /// node of the run. It does not follow [changes](Cluster::addresses) then.
@@ -85,10 +86,10 @@ pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     old: Option<Table>,
     observer: Arc<dyn Observer>,
     /// Connections to the clients in this program.
-    clients: BTreeMap<Loc, Near<P::Msg>>,
+    clients: BTreeMap<Loc, LocalClient<P::Msg>>,
     gateways: Vec<(Loc, gateway::Server<S>)>,
     /// The number of this run, for the numbers of messages.
-    first: Serial,
+    first: MessageId,
     metrics: Option<metrics::Server>,
     recorder: Option<Arc<Recorder>>,
 }
@@ -97,10 +98,10 @@ pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
 struct Prepared<P: Process, S: Schema<Msg = P::Msg>> {
     node: Node<P, S>,
     listener: Listener<S>,
-    door: Door,
+    local_dialer: LocalDialer,
     routes: Vec<(Route, bool)>,
     first: Vec<P::Msg>,
-    /// What clients in this program have forgotten.
+    /// The states and messages that clients in this program have to restore.
     forgotten: Forgotten<P::Msg>,
 }
 
@@ -154,7 +155,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         }
         survive_file_size_limit().map_err(RunError::System)?;
         let stopper = Stopper::new();
-        let first = Serial::begin();
+        let first = MessageId::begin();
         let metrics = match &options.metrics {
             Some(address) => Some(serve_metrics(address, &stopper).await?),
             None => None,
@@ -186,19 +187,20 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             let boot = config.boot.then(|| schema.boot());
             let posted = initial.iter().filter(|(to, _)| *to == loc).map(|(_, msg)| msg.clone());
             let first = boot.into_iter().chain(posted).collect();
-            let prepared = cluster.prepare(config, &schema, (loc, process), first, &options);
+            let prepared = cluster.prepare(config, &schema, loc, process, first, &options);
             let prepared = prepared.await?;
             cluster.nodes.push(prepared);
         }
         Ok(cluster)
     }
 
-    /// What a node begins with, from its folder if it has one, and what it knows about versions.
+    /// The initial state of a node, from its folder if it has one, and its versions.
     fn start(
         &mut self,
         config: &Config,
         schema: &S,
-        (at, process): (Loc, Option<P>),
+        at: Loc,
+        process: Option<P>,
         first: Vec<P::Msg>,
         options: &Options,
     ) -> Result<(Start<P>, Arc<Versions>), DataError> {
@@ -219,34 +221,37 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         &mut self,
         config: &Config,
         schema: &Arc<S>,
-        (loc, process): (Loc, Option<P>),
+        loc: Loc,
+        process: Option<P>,
         first: Vec<P::Msg>,
         options: &Options,
     ) -> Result<Prepared<P, S>, RunError> {
         if config.named(loc.name())?.external {
             return Err(RunError::External(loc));
         }
-        let (security, fingerprint) = (Security::of(config, loc)?, schema.fingerprint());
+        let security = Security::of(config, loc)?;
+        let fingerprint = schema.fingerprint();
         let signers = Arc::new(Signers::new(loc, Arc::clone(&self.keys)));
         let signer = Signer::of(config, loc, fingerprint)?.map(Arc::new);
         let address = options.listen.as_deref().map(Address::fixed);
         let address = address.unwrap_or_else(|| self.addresses.follow(loc));
         let socket = listen(loc, address.now()).await?;
         let watch = self.watch(config, loc, options);
-        let ((sender, inbox), (door, near)) = (inbox(), Door::new());
-        let started = self.start(config, schema, (loc, process), first, options);
+        let (sender, inbox) = inbox();
+        let (local_dialer, local) = LocalDialer::new();
+        let started = self.start(config, schema, loc, process, first, options);
         let (start, versions) = started.map_err(|source| RunError::Data { loc, source })?;
         let keys = Arc::clone(&self.keys);
         let speaker = Speaker { versions: Arc::clone(&versions), keys, signer: signer.clone() };
-        let welcome = self.welcome(config, loc, &start.contacts.met);
-        let hello = welcome.hello(start.serial);
+        let policy = self.policy(config, loc, &start.contacts.met);
+        let hello = policy.hello(start.message_id);
         // Logs and traces contain every message, and need all signatures.
         let keeps_all = start.journal.is_some() || watch.sees_events();
         let listener = Listener {
             socket,
             address,
-            near,
-            welcome,
+            local,
+            policy,
             versions,
             security: security.clone(),
             signers: Arc::clone(&signers),
@@ -254,7 +259,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             inbox: sender,
             watch: watch.clone(),
             stopping: self.stopper.stopping(),
-            leaves_doubts: schema.has_signed_values() && !keeps_all,
+            defers_verification: schema.has_signed_values() && !keeps_all,
         };
         let routes = routes(config, &self.addresses, hello, &security, &speaker, &start);
         let node = Node {
@@ -263,14 +268,14 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             schema: Arc::clone(schema),
             signer,
             signers: schema.has_signed_values().then_some(signers),
-            copier: Copier::default(),
+            copier: ProcessCopier::default(),
             inbox,
-            outlets: BTreeMap::new(),
+            destinations: BTreeMap::new(),
             links: JoinSet::new(),
             stopper: self.stopper.clone(),
             stopping: self.stopper.stopping(),
-            actions: Actions::new(loc, start.serial.run),
-            serial: start.serial,
+            actions: Actions::new(loc, start.message_id.run),
+            message_id: start.message_id,
             events: start.events,
             until: options.until.clone(),
             last: false,
@@ -279,28 +284,32 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             journal: start.journal,
             companion: None,
         };
-        let (first, forgotten) = (start.first, start.forgotten);
-        Ok(Prepared { node, listener, door, routes, first, forgotten })
+        let first = start.first;
+        let forgotten = start.forgotten;
+        Ok(Prepared { node, listener, local_dialer, routes, first, forgotten })
     }
 
-    /// What the node at `at` requires of its peers. It has met some before this program started.
-    fn welcome(&self, config: &Config, at: Loc, met: &BTreeMap<Loc, Serial>) -> Welcome {
-        let lasting = Lasting::new(config.internal(), config.restart);
-        met.iter().for_each(|(peer, next)| lasting.remember(*peer, *next));
+    /// The requirements of the node at `at` on its peers. It has met some before this program
+    /// started.
+    fn policy(&self, config: &Config, at: Loc, met: &BTreeMap<Loc, MessageId>) -> AcceptPolicy {
+        let restart_guard = RestartGuard::new(config.internal(), config.restart);
+        met.iter().for_each(|(peer, next)| restart_guard.remember(*peer, *next));
         let version = handshake::version(self.schema.has_signed_values());
-        let (fingerprint, known) = (self.schema.fingerprint(), config.locations());
-        Welcome { version, fingerprint, at, known, lasting }
+        let fingerprint = self.schema.fingerprint();
+        let known = config.locations();
+        AcceptPolicy { version, fingerprint, at, known, restart_guard }
     }
 
-    /// What observes the node at `at`.
+    /// The observer of the node at `at`.
     fn watch(&self, config: &Config, at: Loc, options: &Options) -> Watch {
-        let from_zero = || Tally::from_zero(self.schema.headers(), config.others(at));
-        let tally = options.metrics.as_ref().map_or_else(Tally::default, |_| from_zero());
-        let (observer, recorder) = (Arc::clone(&options.observer), self.recorder.clone());
-        Watch { at, tally: Arc::new(tally), observer, recorder }
+        let from_zero = || Counters::from_zero(self.schema.headers(), config.others(at));
+        let counters = options.metrics.as_ref().map_or_else(Counters::default, |_| from_zero());
+        let observer = Arc::clone(&options.observer);
+        let recorder = self.recorder.clone();
+        Watch { at, counters: Arc::new(counters), observer, recorder }
     }
 
-    /// What ends the run.
+    /// A handle that ends the run.
     pub fn stopper(&self) -> Stopper {
         self.stopper.clone()
     }
@@ -319,8 +328,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         config: &Config,
         at: Loc,
     ) -> Result<EmbeddedClient<S>, ClientError> {
-        let (client, near) = EmbeddedClient::open(self.reach(config, at)).await?;
-        self.clients.insert(at, near);
+        let (client, local) = EmbeddedClient::open(self.reach(config, at)).await?;
+        self.clients.insert(at, local);
         Ok(client)
     }
 
@@ -369,38 +378,44 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let Forgotten { has_run, sent, states, messages } = &mut prepared.forgotten;
         let forgotten = messages.remove(&at).unwrap_or_default();
         let received = sent.get(&at).copied().unwrap_or(0) - forgotten.len() as u64;
-        let (state, has_run, request) = (states.remove(&at), *has_run, None);
+        let state = states.remove(&at);
+        let has_run = *has_run;
+        let request = None;
         Ok(Companion { sender, inbox, state, forgotten, has_run, received, requests, request })
     }
 
-    /// What a client at that location needs to reach the nodes.
+    /// The data that a client at that location needs to reach the nodes.
     fn reach<'a>(
         &'a self,
         config: &'a Config,
         at: Loc,
-    ) -> Reach<'a, S, impl Fn(Loc) -> (Hello, Option<Door>) + use<P, S>> {
-        let (tally, observer) = (Arc::new(Tally::default()), Arc::clone(&self.observer));
-        let watch = Watch { at, tally, observer, recorder: None };
-        let (doors, first) = (self.doors(), self.first);
+    ) -> Reach<'a, S, impl Fn(Loc) -> (Hello, Option<LocalDialer>) + use<P, S>> {
+        let counters = Arc::new(Counters::default());
+        let observer = Arc::clone(&self.observer);
+        let watch = Watch { at, counters, observer, recorder: None };
+        let local_dialers = self.local_dialers();
+        let first = self.first;
         let version = handshake::version(self.schema.has_signed_values());
         let fingerprint = self.schema.fingerprint();
         let hello = move |to| Hello { version, fingerprint, from: at, to, first };
-        let route = move |to| (hello(to), doors.get(&to).cloned());
-        let (schema, stopping) = (&self.schema, self.stopper.stopping());
-        let (addresses, keys) = (&self.addresses, &self.keys);
+        let route = move |to| (hello(to), local_dialers.get(&to).cloned());
+        let schema = &self.schema;
+        let stopping = self.stopper.stopping();
+        let addresses = &self.addresses;
+        let keys = &self.keys;
         Reach { config, schema, keys, old: self.old.as_ref(), watch, stopping, addresses, route }
     }
 
     /// How nodes of this program reach each node.
-    fn doors(&self) -> BTreeMap<Loc, Door> {
+    fn local_dialers(&self) -> BTreeMap<Loc, LocalDialer> {
         let nodes = self.nodes.iter();
-        nodes.map(|prepared| (prepared.node.watch.at, prepared.door.clone())).collect()
+        nodes.map(|prepared| (prepared.node.watch.at, prepared.local_dialer.clone())).collect()
     }
 
     /// The counters of each node.
-    pub fn tallies(&self) -> BTreeMap<Loc, Arc<Tally>> {
+    pub fn tallies(&self) -> BTreeMap<Loc, Arc<Counters>> {
         let watches = self.nodes.iter().map(|prepared| &prepared.node.watch);
-        watches.map(|watch| (watch.at, Arc::clone(&watch.tally))).collect()
+        watches.map(|watch| (watch.at, Arc::clone(&watch.counters))).collect()
     }
 
     /// Runs the nodes until [`Stopper::stop`] is called or the output of [`Options::until`] has
@@ -411,24 +426,26 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     /// this program; the others are stopped.
     pub async fn run(self) -> Result<(), RunError> {
         let mut tasks = JoinSet::new();
-        let (mut places, mut gauges) = (BTreeMap::new(), Vec::new());
-        let doors = self.doors();
+        let mut places = BTreeMap::new();
+        let mut gauges = Vec::new();
+        let local_dialers = self.local_dialers();
         for Prepared { mut node, listener, routes, first, .. } in self.nodes {
             let loc = node.watch.at;
             let mut queues = Vec::new();
             for (mut route, external) in routes {
                 let to = route.hello.to;
-                route.door = doors.get(&to).cloned();
+                route.local_dialer = local_dialers.get(&to).cloned();
                 let (link, work) = Link::new(route, node.watch.clone(), node.stopping.clone());
                 node.links.spawn(work);
                 queues.push((to, link.waiting()));
                 let own = node.companion.as_ref().filter(|(asked, _)| asked.at == to);
-                let near = own.map(|(_, slot)| slot.near());
-                let near = near.or_else(|| self.clients.get(&to).cloned());
-                node.outlets.insert(to, Outlet { link, near, external });
+                let local = own.map(|(_, slot)| slot.local());
+                let local = local.or_else(|| self.clients.get(&to).cloned());
+                node.destinations.insert(to, Destination { link, local, external });
             }
-            let (tally, inbox) = (Arc::clone(&node.watch.tally), listener.waiting());
-            gauges.push(Gauges { at: loc, tally, inbox, queues });
+            let counters = Arc::clone(&node.watch.counters);
+            let inbox = listener.waiting();
+            gauges.push(Gauges { at: loc, counters, inbox, queues });
             let listening = async {
                 listener.run().await;
                 Ok(())
@@ -518,14 +535,22 @@ fn routes<P: Process>(
     let is_lasting = !config.restart || start.journal.is_some();
     let route = |place: &Place| {
         let number = start.contacts.sent.get(&place.loc).copied().unwrap_or(0);
-        let first = Serial { number, ..hello.first };
+        let first = MessageId { number, ..hello.first };
         let hello = Hello { to: place.loc, first, ..hello };
-        let (address, security) = (addresses.follow(place.loc), security.clone());
+        let address = addresses.follow(place.loc);
+        let security = security.clone();
         let stays_connected = !place.external;
         let at_once = is_lasting && stays_connected;
         let speaker = speaker.clone();
-        let route =
-            Route { hello, speaker, address, security, door: None, at_once, stays_connected };
+        let route = Route {
+            hello,
+            speaker,
+            address,
+            security,
+            local_dialer: None,
+            at_once,
+            stays_connected,
+        };
         (route, place.external)
     };
     config.places.iter().filter(|place| place.loc != hello.from).map(route).collect()

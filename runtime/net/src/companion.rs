@@ -34,7 +34,7 @@ pub struct Companion<S: Schema> {
     pub(crate) request: Option<Request>,
 }
 
-/// What happens next for a [`Companion`].
+/// The next input of a [`Companion`].
 pub enum Turn<M> {
     /// The node has sent a message.
     Message(M),
@@ -59,7 +59,7 @@ impl<S: Schema> Companion<S> {
         self.state.take()
     }
 
-    /// Whether the node goes on with its data folder. What the client had sent before may still
+    /// Whether the node goes on with its data folder. Earlier messages of the client may still
     /// arrive then.
     pub fn has_run(&self) -> bool {
         self.has_run
@@ -78,7 +78,7 @@ impl<S: Schema> Companion<S> {
         self.sender.send(to, msg)
     }
 
-    /// What happens next; `None` when the node has stopped. Cancelling the future loses nothing.
+    /// The next input; `None` when the node has stopped. Cancelling the future loses nothing.
     pub async fn next(&mut self) -> Option<Turn<S::Msg>> {
         loop {
             if let Some(request) = self.request.take_if(|request| request.after <= self.received) {

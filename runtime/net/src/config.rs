@@ -181,7 +181,7 @@ pub enum ConfigError {
     Read {
         /// The file.
         file: String,
-        /// What the system says.
+        /// The operating system's error.
         source: std::io::Error,
     },
     /// Only the compiler reads this format.
@@ -198,7 +198,7 @@ pub enum ConfigError {
     Invalid {
         /// The file.
         file: String,
-        /// What is wrong, in the order of the file.
+        /// The mistakes, in the order of the file.
         findings: Vec<Finding>,
     },
     /// A value or a key in the file cannot be used.
@@ -208,7 +208,7 @@ pub enum ConfigError {
         file: String,
         /// The line, from 1.
         line: usize,
-        /// What is wrong.
+        /// The mistake.
         problem: Problem,
     },
     /// A parameter of the specification has no value.
@@ -245,7 +245,7 @@ pub enum ConfigError {
     Certificate {
         /// The file.
         path: String,
-        /// What is wrong with it.
+        /// The mistake in it.
         problem: String,
     },
     /// The private key of a location that signs cannot be used.
@@ -253,7 +253,7 @@ pub enum ConfigError {
     Key {
         /// The file.
         path: String,
-        /// What is wrong with it.
+        /// The mistake in it.
         problem: String,
     },
     /// A location that should sign has no key in `[signers]`.
@@ -289,7 +289,7 @@ pub enum ConfigError {
 pub struct Finding {
     /// The line, from 1.
     pub line: usize,
-    /// What is wrong, and what to write instead.
+    /// The mistake, with a hint.
     pub text: String,
 }
 
@@ -310,7 +310,7 @@ pub enum Problem {
     /// A value that cannot be evaluated.
     #[error("in the value of {what}: {error}")]
     Value {
-        /// Whose value it is.
+        /// The name of the value.
         what: String,
         /// The place in the value, and the error.
         error: String,
@@ -322,7 +322,7 @@ pub enum Problem {
     )]
     PublicKey(String),
     /// An initial message that only the process itself can take.
-    #[error("`{0}` is an action: nobody can send it")]
+    #[error("`{0}` is an action, which cannot be sent")]
     Action(Header),
     /// An initial message that the specification does not declare.
     #[error("{0}")]
@@ -380,7 +380,8 @@ impl Config {
     /// [`ConfigError::MissingNumber`] if there are fewer.
     pub fn numbered(&self, number: usize) -> Result<Loc, ConfigError> {
         self.internal().nth(number).ok_or_else(|| {
-            let (file, nodes) = (self.file.clone(), self.internal().count());
+            let file = self.file.clone();
+            let nodes = self.internal().count();
             ConfigError::MissingNumber { file, number, nodes }
         })
     }
@@ -409,14 +410,15 @@ impl Config {
     /// All that have no value, and all values that cannot be evaluated.
     pub fn values(&self, names: &[&str]) -> Result<Vec<Value>, ConfigError> {
         let mut known: Vec<(&str, Value)> = Vec::new();
-        let (mut unknown, mut wrong) = (BTreeSet::new(), Vec::new());
+        let mut unknown = BTreeSet::new();
+        let mut wrong = Vec::new();
         let wanted = |parameter: &&Parameter| names.contains(&parameter.name.as_str());
         for Parameter { name, text, line } in self.parameters.iter().filter(wanted) {
             let value = self.evaluate(&format!("the parameter `{name}`"), text, *line, &known);
             match value {
                 Ok(value) => known.push((name.as_str(), value)),
                 Err(error) => {
-                    // What only depends on a wrong value may be right.
+                    // A value that only depends on a wrong one may be right.
                     let is_own = !words(text).any(|word| unknown.contains(word));
                     wrong.extend(is_own.then_some(error));
                     unknown.insert(name.as_str());
@@ -425,7 +427,8 @@ impl Config {
         }
         let value = |name: &&str| known.iter().find(|(own, _)| own == name);
         for name in names.iter().filter(|name| value(name).is_none() && !unknown.contains(**name)) {
-            let (file, name) = (self.file.clone(), (*name).to_owned());
+            let file = self.file.clone();
+            let name = (*name).to_owned();
             wrong.push(ConfigError::MissingParameter { file, name });
         }
         let own = |name| value(name).expect("it has one, or it is reported").1.clone();
@@ -445,7 +448,7 @@ impl Config {
         self.messages.iter().map(|initial| self.message(schema, initial, &[])).collect()
     }
 
-    /// The same for messages that clients have sent in a recorded run. They may contain values that
+    /// The messages that clients have sent in a recorded run. They may contain values that
     /// processes have signed.
     ///
     /// # Errors

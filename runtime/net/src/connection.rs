@@ -14,20 +14,20 @@ use tokio::sync::mpsc;
 pub(crate) const GONE: &str = "the peer closed it";
 
 /// The capacity of an in-memory connection in bytes, for each direction.
-const NEAR_BYTES: usize = 1 << 16;
+const LOCAL_BYTES: usize = 1 << 16;
 
 /// The capacity of a record of TLS in bytes.
 const RECORD_BYTES: usize = 1 << 14;
 
 /// Connects other nodes of the program to a node.
 #[derive(Clone, Debug)]
-pub(crate) struct Door(mpsc::UnboundedSender<Connection>);
+pub(crate) struct LocalDialer(mpsc::UnboundedSender<Connection>);
 
-impl Door {
+impl LocalDialer {
     /// A dialer, and the receiver of its connections.
     pub fn new() -> (Self, mpsc::UnboundedReceiver<Connection>) {
-        let (door, dialled) = mpsc::unbounded_channel();
-        (Self(door), dialled)
+        let (local_dialer, dialled) = mpsc::unbounded_channel();
+        (Self(local_dialer), dialled)
     }
 
     /// A new connection to the node.
@@ -35,10 +35,10 @@ impl Door {
     /// # Errors
     /// If the node has stopped listening.
     pub fn dial(&self) -> io::Result<Connection> {
-        let (near, far) = duplex(NEAR_BYTES);
+        let (local, far) = duplex(LOCAL_BYTES);
         let dialled = self.0.send(Connection::over(far));
         dialled.map_err(|_| io::ErrorKind::ConnectionRefused)?;
-        Ok(Connection::over(near))
+        Ok(Connection::over(local))
     }
 }
 

@@ -33,7 +33,8 @@ impl<'d> Dialect<'d> {
 
     /// Translates whole frames. `lost` is called for each message that the peer cannot get.
     pub fn translate(&self, mut frames: &[u8], lost: &mut dyn FnMut(Loss)) -> Vec<u8> {
-        let (mut out, mut message) = (Vec::with_capacity(frames.len()), Vec::new());
+        let mut out = Vec::with_capacity(frames.len());
+        let mut message = Vec::new();
         while let Some((payload, rest)) = frame::split(frames) {
             frames = rest;
             let sealed = signing::unsealed(payload);

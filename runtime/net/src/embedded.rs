@@ -18,10 +18,10 @@ use tokio::task::JoinSet;
 use crate::addresses::Addresses;
 use crate::client::{ClientError, listen};
 use crate::config::Config;
-use crate::connection::Door;
+use crate::connection::LocalDialer;
 use crate::frame;
 use crate::handshake::Hello;
-use crate::inbox::{Delivery, Inbox, Near};
+use crate::inbox::{Delivery, Inbox, LocalClient};
 use crate::link::{Link, Route, Speaker};
 use crate::observe::{Loss, Watch};
 use crate::security::Security;
@@ -47,7 +47,7 @@ pub(crate) struct Receiver<M> {
 pub(crate) struct Sender<S: Schema> {
     pub schema: Arc<S>,
     links: BTreeMap<Loc, Link>,
-    /// What it signs values with, if messages contain signed ones.
+    /// The keys for signed values, if messages contain signed ones.
     keys: Option<(Signers, Option<Signer>)>,
     /// The last frame that was written; the next one reuses its memory.
     frame: Vec<u8>,
@@ -55,7 +55,7 @@ pub(crate) struct Sender<S: Schema> {
     _tasks: JoinSet<()>,
 }
 
-/// What a client needs to create its links.
+/// The data that a client needs to create its links.
 pub(crate) struct Reach<'a, S, F> {
     pub config: &'a Config,
     pub schema: &'a Arc<S>,
@@ -79,9 +79,11 @@ impl<S: Schema> Sender<S> {
     /// Creates links to all nodes.
     pub fn open<F>(reach: &Reach<'_, S, F>) -> Result<Self, ClientError>
     where
-        F: Fn(Loc) -> (Hello, Option<Door>),
+        F: Fn(Loc) -> (Hello, Option<LocalDialer>),
     {
-        let (config, at, fingerprint) = (reach.config, reach.watch.at, reach.schema.fingerprint());
+        let config = reach.config;
+        let at = reach.watch.at;
+        let fingerprint = reach.schema.fingerprint();
         let security = Security::of(config, at)?;
         let keys = match reach.schema.has_signed_values() {
             true => {
@@ -92,16 +94,18 @@ impl<S: Schema> Sender<S> {
         };
         let versions = Arc::new(reach.versions());
         let speaker = Speaker { versions, keys: Arc::clone(reach.keys), signer: None };
-        let (mut tasks, mut links) = (JoinSet::new(), BTreeMap::new());
+        let mut tasks = JoinSet::new();
+        let mut links = BTreeMap::new();
         for place in reach.config.places.iter().filter(|place| !place.external) {
-            let (hello, door) = (reach.route)(place.loc);
-            let (address, security) = (reach.addresses.follow(place.loc), security.clone());
+            let (hello, local_dialer) = (reach.route)(place.loc);
+            let address = reach.addresses.follow(place.loc);
+            let security = security.clone();
             let route = Route {
                 hello,
                 speaker: speaker.clone(),
                 address,
                 security,
-                door,
+                local_dialer,
                 at_once: false,
                 stays_connected: false,
             };
@@ -109,7 +113,8 @@ impl<S: Schema> Sender<S> {
             tasks.spawn(work);
             links.insert(place.loc, link);
         }
-        let (schema, frame) = (Arc::clone(reach.schema), Vec::new());
+        let schema = Arc::clone(reach.schema);
+        let frame = Vec::new();
         Ok(Self { schema, links, keys, frame, _tasks: tasks })
     }
 
@@ -136,18 +141,22 @@ impl<M> Receiver<M> {
 
 impl<S: Schema> EmbeddedClient<S> {
     /// Creates a client, and the connection to it for nodes of this program.
-    pub(crate) async fn open<F>(reach: Reach<'_, S, F>) -> Result<(Self, Near<S::Msg>), ClientError>
+    pub(crate) async fn open<F>(
+        reach: Reach<'_, S, F>,
+    ) -> Result<(Self, LocalClient<S::Msg>), ClientError>
     where
-        F: Fn(Loc) -> (Hello, Option<Door>),
+        F: Fn(Loc) -> (Hello, Option<LocalDialer>),
     {
-        let (watch, stopping) = (reach.watch.clone(), reach.stopping.clone());
+        let watch = reach.watch.clone();
+        let stopping = reach.stopping.clone();
         let (mut listener, inbox) =
             listen(reach.config, reach.schema, reach.keys, watch, stopping).await?;
         listener.versions = Arc::new(reach.versions());
-        let (near, mut listening) = (listener.inbox.near(), JoinSet::new());
+        let local = listener.inbox.local();
+        let mut listening = JoinSet::new();
         listening.spawn(listener.run());
         let receiver = Receiver { inbox, _listening: listening };
-        Ok((Self { sender: Sender::open(&reach)?, receiver }, near))
+        Ok((Self { sender: Sender::open(&reach)?, receiver }, local))
     }
 
     /// Its two halves, for separate tasks.

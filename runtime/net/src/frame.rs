@@ -110,7 +110,8 @@ pub(crate) fn split(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
 
 /// The total length and the number of the complete frames in these bytes.
 pub(crate) fn whole(bytes: &[u8]) -> (usize, usize) {
-    let (mut rest, mut frames) = (bytes, 0);
+    let mut rest = bytes;
+    let mut frames = 0;
     while let Some((_, behind)) = split(rest) {
         rest = behind;
         frames += 1;

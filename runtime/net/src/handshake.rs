@@ -56,7 +56,7 @@
 //! without TLS answers a TLS handshake with the alert `handshake_failure`.
 
 mod error;
-mod lasting;
+mod restart_guard;
 #[cfg(test)]
 mod tests;
 #[cfg(feature = "tls")]
@@ -76,7 +76,7 @@ use crate::versions::{Introduction, Purpose, Versions};
 use error::shown;
 
 pub use error::{HANDSHAKE_TIME_MAX, HandshakeError};
-pub use lasting::{Lasting, Serial};
+pub use restart_guard::{MessageId, RestartGuard};
 
 /// The first bytes of a connection.
 pub const MAGIC: [u8; 4] = *b"evml";
@@ -127,12 +127,12 @@ pub struct Hello {
     /// The location it wants to reach.
     pub to: Loc,
     /// The number of its first message.
-    pub first: Serial,
+    pub first: MessageId,
 }
 
-/// What the accepting side requires.
+/// The requirements of the accepting side.
 #[derive(Clone, Debug)]
-pub struct Welcome {
+pub struct AcceptPolicy {
     /// The [version] of the plain handshake.
     pub version: u16,
     /// The fingerprint of its messages.
@@ -142,12 +142,12 @@ pub struct Welcome {
     /// The locations that may connect: all of the configuration.
     pub known: Vec<Loc>,
     /// The locations that must not restart.
-    pub lasting: Lasting,
+    pub restart_guard: RestartGuard,
 }
 
-impl Welcome {
+impl AcceptPolicy {
     /// The hello of this side, whose next message is `first`. Still without another place to reach.
-    pub(crate) fn hello(&self, first: Serial) -> Hello {
+    pub(crate) fn hello(&self, first: MessageId) -> Hello {
         let Self { version, fingerprint, at, .. } = *self;
         Hello { version, fingerprint, from: at, to: at, first }
     }
@@ -164,7 +164,7 @@ pub enum Proof {
     Of(Vec<Loc>),
 }
 
-/// What a handshake has found out about the peer.
+/// The peer of a completed handshake.
 #[derive(Clone, Debug)]
 pub(crate) struct Met {
     pub introduction: Introduction,
@@ -245,10 +245,12 @@ async fn read_answer(
     stream: &mut (impl AsyncRead + Unpin),
     hello: Hello,
 ) -> Result<u8, HandshakeError> {
-    let (theirs, ours) = (read_start(stream).await?, hello.version);
+    let theirs = read_start(stream).await?;
+    let ours = hello.version;
     match stream.read_u8().await? {
         REFUSED => {
-            let (fingerprint, reason) = (hello.fingerprint, shown(&read_reason(stream).await?));
+            let fingerprint = hello.fingerprint;
+            let reason = shown(&read_reason(stream).await?);
             Err(HandshakeError::Refused { theirs, ours, fingerprint, reason })
         }
         ACCEPTED if theirs != ours => Err(HandshakeError::Version { theirs, ours }),
@@ -263,23 +265,23 @@ async fn read_answer(
 /// If the peer cannot be accepted, is not a node, fails, or takes too long.
 pub async fn accept(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
-    welcome: &Welcome,
+    policy: &AcceptPolicy,
     proof: &Proof,
 ) -> Result<Hello, HandshakeError> {
-    let table = Table { fingerprint: welcome.fingerprint, messages: Vec::new() };
-    let (hello, _) = greet(stream, welcome, &Versions::of_client(table, None), proof).await?;
+    let table = Table { fingerprint: policy.fingerprint, messages: Vec::new() };
+    let (hello, _) = greet(stream, policy, &Versions::of_client(table, None), proof).await?;
     Ok(hello)
 }
 
 /// Handshake of the accepting side. Otherwise the same as [`accept`].
 pub(crate) async fn greet(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
-    welcome: &Welcome,
+    policy: &AcceptPolicy,
     versions: &Versions,
     proof: &Proof,
 ) -> Result<(Hello, Met), HandshakeError> {
     let judged = in_time(async {
-        let judged = judge(stream, welcome, versions, proof).await;
+        let judged = check_hello(stream, policy, versions, proof).await;
         let mut answer = start(judged.as_ref().map_or(VERSION, |(hello, _)| hello.version));
         match &judged {
             Ok((_, met)) if met.is_plain => answer.push(ACCEPTED),
@@ -313,9 +315,9 @@ pub(crate) async fn linger(stream: &mut (impl AsyncRead + AsyncWrite + Unpin)) {
     drop(timeout(LINGER_TIME_MAX, end).await);
 }
 
-async fn judge(
+async fn check_hello(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
-    welcome: &Welcome,
+    policy: &AcceptPolicy,
     versions: &Versions,
     proof: &Proof,
 ) -> Result<(Hello, Met), HandshakeError> {
@@ -328,22 +330,23 @@ async fn judge(
         return Err(HandshakeError::Version { theirs: spoken, ours: VERSION });
     }
     let fingerprint = stream.read_u128().await?;
-    let first = Serial { run: stream.read_u64().await?, number: stream.read_u64().await? };
+    let first = MessageId { run: stream.read_u64().await?, number: stream.read_u64().await? };
     let from = read_name(stream).await?;
     let wanted = read_name(stream).await?;
     let (purpose, met) = match spoken {
         VERSION => {
             let purpose =
                 Purpose::numbered(stream.read_u8().await?).ok_or(HandshakeError::Magic)?;
-            let (introduction, table) = (read_introduction(stream).await?, &versions.table);
+            let introduction = read_introduction(stream).await?;
+            let table = &versions.table;
             (purpose, Met { introduction, table: Arc::clone(table), is_plain: false })
         }
-        _ => (Purpose::Messages, Met::plain(plain_table(welcome, versions, spoken, fingerprint)?)),
+        _ => (Purpose::Messages, Met::plain(plain_table(policy, versions, spoken, fingerprint)?)),
     };
-    if wanted != welcome.at.name() {
-        return Err(HandshakeError::WrongPlace { wanted: shown(&wanted), here: welcome.at });
+    if wanted != policy.at.name() {
+        return Err(HandshakeError::WrongPlace { wanted: shown(&wanted), here: policy.at });
     }
-    let known = welcome.known.iter().find(|loc| loc.name() == from);
+    let known = policy.known.iter().find(|loc| loc.name() == from);
     let from = *known.ok_or_else(|| HandshakeError::UnknownPeer(shown(&from)))?;
     match proof {
         Proof::NotAsked => {}
@@ -354,7 +357,7 @@ async fn judge(
         if versions.table.messages.is_empty() {
             return Err(HandshakeError::Fingerprint {
                 theirs: fingerprint,
-                ours: welcome.fingerprint,
+                ours: policy.fingerprint,
             });
         }
         send(stream, &[start(VERSION), vec![COMPARE], table_bytes(&versions.table)].concat())
@@ -362,25 +365,25 @@ async fn judge(
         compare(&versions.table, &read_table(stream).await?)?;
     }
     versions.admit(from, met.introduction).map_err(HandshakeError::Incompatible)?;
-    welcome.lasting.admit(from, first)?;
+    policy.restart_guard.admit(from, first)?;
     versions.serve(purpose, from, met.introduction).await.map_err(HandshakeError::Incompatible)?;
-    Ok((Hello { version: spoken, fingerprint, from, to: welcome.at, first }, met))
+    Ok((Hello { version: spoken, fingerprint, from, to: policy.at, first }, met))
 }
 
 /// The table that a plain hello stands for.
 fn plain_table(
-    welcome: &Welcome,
+    policy: &AcceptPolicy,
     versions: &Versions,
     spoken: u16,
     fingerprint: u128,
 ) -> Result<Arc<Table>, HandshakeError> {
     let (table, expected) = match &versions.old {
-        _ if fingerprint == welcome.fingerprint => (&versions.table, welcome.version),
+        _ if fingerprint == policy.fingerprint => (&versions.table, policy.version),
         Some(old) if fingerprint == old.fingerprint => (old, version(old.has_signed_values())),
         _ => {
             return Err(HandshakeError::Fingerprint {
                 theirs: fingerprint,
-                ours: welcome.fingerprint,
+                ours: policy.fingerprint,
             });
         }
     };

@@ -17,10 +17,10 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use evc_runtime::Loc;
 use tokio::sync::Notify;
 
-use crate::doubt::Doubt;
-use crate::handshake::Serial;
+use crate::handshake::MessageId;
 use crate::metrics::Gauge;
 use crate::signing::values::Claim;
+use crate::unverified::Unverified;
 
 /// How many messages may wait for one node before it stops reading. It takes them all at once, and
 /// the same number may arrive while it handles them.
@@ -31,10 +31,10 @@ pub(crate) const SIZE_MAX: usize = 1 << 20;
 
 /// A message with its sender and number; `None` for initial messages.
 pub(crate) struct Delivery<M> {
-    pub from: Option<(Loc, Serial)>,
+    pub from: Option<(Loc, MessageId)>,
     pub msg: M,
-    /// What the node has to verify; `None` if it is verified.
-    pub doubt: Option<Doubt>,
+    /// The signatures that the node has to verify; `None` if all are verified.
+    pub unverified: Option<Unverified>,
 }
 
 struct Shared<M> {
@@ -150,8 +150,8 @@ impl<M> Slot<M> {
 
 impl<M> Slot<M> {
     /// Delivers messages from nodes of the same program.
-    pub fn near(&self) -> Near<M> {
-        Near(Arc::clone(&self.0))
+    pub fn local(&self) -> LocalClient<M> {
+        LocalClient(Arc::clone(&self.0))
     }
 }
 
@@ -170,9 +170,9 @@ impl<M> Drop for Slot<M> {
 }
 
 /// An unbounded sender, for those that must neither wait nor lose messages.
-pub(crate) struct Near<M>(Arc<Shared<M>>);
+pub(crate) struct LocalClient<M>(Arc<Shared<M>>);
 
-impl<M> Near<M> {
+impl<M> LocalClient<M> {
     /// Delivers a message; `false` if the inbox is closed.
     pub fn push(&self, delivery: Delivery<M>) -> bool {
         let mut waiting = self.0.lock();
@@ -189,7 +189,7 @@ impl<M> Near<M> {
     }
 }
 
-impl<M> Clone for Near<M> {
+impl<M> Clone for LocalClient<M> {
     fn clone(&self) -> Self {
         Self(Arc::clone(&self.0))
     }
@@ -212,7 +212,7 @@ impl<M> Inbox<M> {
                 self.refill();
             }
             let delivery = self.taken.pop_front()?;
-            if !delivery.doubt.as_ref().is_some_and(Doubt::is_refused) {
+            if !delivery.unverified.as_ref().is_some_and(Unverified::is_refused) {
                 return Some(delivery);
             }
         }
@@ -236,9 +236,9 @@ impl<M> Inbox<M> {
     }
 
     /// The signatures that the node has to verify for messages that it has taken.
-    pub fn doubts(&self) -> impl Iterator<Item = &Claim> {
-        let doubts = self.taken.iter().filter_map(|delivery| delivery.doubt.as_ref());
-        doubts.flat_map(Doubt::claims)
+    pub fn unverified_claims(&self) -> impl Iterator<Item = &Claim> {
+        let unverified = self.taken.iter().filter_map(|delivery| delivery.unverified.as_ref());
+        unverified.flat_map(Unverified::claims)
     }
 
     /// Waits for the next message; `None` if the inbox has ended. Cancelling the future loses

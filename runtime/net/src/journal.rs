@@ -1,4 +1,4 @@
-//! What a node with a data folder remembers, so that it goes on after it was killed.
+//! The journal of a node with a data folder, from which it continues after a kill.
 //!
 //! The node notes each event before its process handles it (`entry`), and threads write the
 //! notes to a store (`writer`). Messages that follow from an event are held back until the
@@ -29,7 +29,7 @@ use tokio::time::Instant;
 use tracing::{info, warn};
 
 use crate::config::file_name;
-use crate::handshake::Serial;
+use crate::handshake::MessageId;
 use crate::lineage::Lineage;
 use entry::Entry;
 use past::{Contacts, Past};
@@ -53,8 +53,9 @@ const LAZY_TIME_MAX: Duration = Duration::from_millis(20);
 /// A log that has this many events and is longer than the last state is replaced by a state.
 const EVENTS_MAX: u64 = 20_000;
 
-/// The same for fewer events, in bytes. While the state is written, the next log can become as
-/// long; then the node waits. So the time in which a node starts does not depend on its age.
+/// The length of the log in bytes at which that happens after fewer events. While the state is
+/// written, the next log can become as long; then the node waits. So the time in which a node
+/// starts does not depend on its age.
 pub(crate) const BYTES_MAX: usize = 16 << 20;
 
 /// How many messages may wait for the disk before the node waits, too.
@@ -83,7 +84,7 @@ pub(crate) struct Journal<M> {
     is_urgent: bool,
     /// When they have to be written in any case.
     due: Option<Instant>,
-    /// What waits, each with the number of the last note before it.
+    /// The waiting messages, each with the number of the last note before it.
     held: VecDeque<(u64, Held<M>)>,
     pub contacts: Contacts,
     /// When the node started, and how long it had run before.
@@ -106,7 +107,7 @@ pub(crate) struct Reopened<P: Process> {
     pub run: u64,
     pub is_new: bool,
     pub lineage: Lineage,
-    /// What writes the [`Lineage::agreement`].
+    /// The writer of the [`Lineage::agreement`].
     pub notes: Notes<Disk>,
 }
 
@@ -119,7 +120,9 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     folder: &Path,
     restorer: Restorer<'_, P, S>,
 ) -> Result<Reopened<P>, DataError> {
-    let (at, schema, started) = (restorer.at, restorer.schema, Instant::now());
+    let at = restorer.at;
+    let schema = restorer.schema;
+    let started = Instant::now();
     let folder = folder.join(file_name(at));
     let shown = folder.display().to_string();
     let disk = Disk::open(&folder).map_err(|source| match source.kind() {
@@ -130,7 +133,7 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     let storage = restorer.process.storage();
     let Restored { past, head, lineage, comprised, takeover } =
         restorer.restore(&shown, &kept, None)?;
-    let mut store = untouched.open(Serial::lasting().run)?;
+    let mut store = untouched.open(MessageId::restart_guard().run)?;
     kept.notices.iter().for_each(|notice| warn!("{at}: {notice}"));
     let head = head.bytes();
     let log = store.begin(&head)?;
@@ -155,7 +158,8 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
         );
     }
     store.notices().iter().for_each(|notice| warn!("{at}: {notice}"));
-    let (run, notes) = (store.run(), store.notes());
+    let run = store.run();
+    let notes = store.notes();
     let writer = Writer::start(at, head, store)
         .map_err(|source| DataError::Folder { folder: shown, source })?;
     let batches = kept.logs.iter().flat_map(|log| &log.batches).filter(|_| takeover.is_none());
@@ -200,10 +204,11 @@ impl<M> Journal<M> {
         self.entries += 1;
         self.since += 1;
         match entry {
-            // Who sent a message relies on it. The node alone can repeat what it does by itself.
-            Entry::Received(from, serial, _) => {
+            // The sender of a message relies on it. The node alone can repeat what it does by
+            // itself.
+            Entry::Received(from, message_id, _) => {
                 self.due.get_or_insert_with(|| Instant::now() + LAZY_TIME_MAX);
-                self.contacts.meet(*from, *serial);
+                self.contacts.meet(*from, *message_id);
             }
             Entry::Initial(_) => {
                 self.due.get_or_insert_with(|| Instant::now() + LAZY_TIME_MAX);
@@ -306,10 +311,11 @@ impl<M> Journal<M> {
             saving.finish(|| state(BTreeMap::new()));
             return;
         };
-        let (at, ask) = (*at, ask.clone());
+        let at = *at;
+        let ask = ask.clone();
         let after = self.contacts.sent.get(&at).copied().unwrap_or(0);
         let finish = Box::new(move |own| saving.finish(move || state(BTreeMap::from([(at, own)]))));
-        // Nobody needs the state if the client has ended.
+        // The state is not needed if the client has ended.
         let tell = move || drop(ask.send(Request { after, finish }));
         self.held.push_back((self.entries, Held::Client(Box::new(tell))));
     }

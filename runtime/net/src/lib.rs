@@ -9,7 +9,7 @@
 //! a process; [`cluster`] runs nodes, [`client`] communicates with them, [`embedded`] and
 //! [`companion`] do so from within their program, a [`gateway`] for programs in other languages,
 //! and [`mod@program`] is the `main` of a generated program, whose processes a simulator may step
-//! through [`remote`]. [`observe`], [`tally`] and [`metrics`] report what happens. In an upgrade,
+//! through [`remote`]. [`observe`], [`counters`] and [`metrics`] report what happens. In an upgrade,
 //! `versions` says which peers a node works with, `dialect` translates frames for them, and
 //! [`switch`] leaves the old ones behind.
 //!
@@ -18,18 +18,38 @@
 //! configuration, both ends of every connection authenticate themselves; this needs the cargo
 //! feature `tls`. Messages between nodes of one program stay in memory. Specifications can also
 //! [sign](signing) single messages, which needs the feature `signing`.
+//!
+//! # Where things happen
+//!
+//! | behaviour | module |
+//! |---|---|
+//! | reconnecting with back-off, and the bounded queue of a destination | `link`, `queue` |
+//! | refusing a node that has lost its state | `handshake::restart_guard` |
+//! | keeping the order of messages across the connections of a peer | `connection_order` |
+//! | limits for unfinished frames, and for decoded messages | `reassembly`, `inbox` |
+//! | timers and messages to oneself; actions | `timers`; `actions` |
+//! | logging events, and holding messages until they are on disk | `journal` |
+//! | taking over the state of another version | `journal::takeover` |
+//! | verifying signatures only if a message has an effect | `unverified` |
+//! | output, log and trace that never block a node | `spool` |
+//! | rereading addresses at SIGHUP | `cluster::reload` |
+//! | signals and health pages on a thread of their own | `background` |
+//!
+//! The nodes of a program step on one thread, which never waits for a file. A process is a
+//! deterministic function of its events, so a data folder needs only their log. The handshake
+//! transfers the number of the first message, so a trace can say which message each event received.
 
 mod actions;
 pub mod addresses;
-mod alarm;
 mod background;
 pub mod client;
 pub mod cluster;
 pub mod companion;
 pub mod config;
 mod connection;
+mod connection_order;
+pub mod counters;
 mod dialect;
-mod doubt;
 pub mod embedded;
 mod files;
 pub mod frame;
@@ -59,12 +79,12 @@ mod start;
 mod stop;
 mod streams;
 pub mod switch;
-pub mod tally;
+mod timers;
 #[cfg(feature = "tls")]
 pub mod tls;
-mod turns;
+mod unverified;
 mod versions;
-mod waiting;
+mod wakeup;
 
 #[cfg(test)]
 mod tests;
@@ -80,6 +100,7 @@ pub use cluster::{
 };
 pub use companion::Companion;
 pub use config::{Config, ConfigError};
+pub use counters::{Counters, Counters as Tally};
 pub use embedded::EmbeddedClient;
 pub use gateway::{GatewayError, Gateways};
 pub use inbox::INBOX_MAX;
@@ -87,5 +108,4 @@ pub use journal::{DataError, Predecessor};
 pub use observe::{Console, DialError, Loss, Observer, Rejection, Silent};
 pub use program::{LOG_LEVELS, Log, Program, node_main, node_main_from, node_main_with, start_log};
 pub use stop::Stopper;
-pub use tally::Tally;
 pub use tracing::level_filters::LevelFilter;

@@ -1,4 +1,4 @@
-//! What a node remembers of the versions that it has run, and which of them it refuses.
+//! The versions that a node has run, and those that it refuses.
 
 use evc_runtime::Storage;
 use evc_runtime::wire::{self, Reader, WireError};
@@ -45,7 +45,7 @@ impl Stage {
     }
 }
 
-/// What a node has agreed to. Its data folder keeps it as the note.
+/// The agreement of a node to a switch. Its data folder keeps it as the note.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Agreement {
     /// The version that has agreed, and the one before it.
@@ -66,8 +66,8 @@ impl Agreement {
         refused
     }
 
-    /// The agreement of a node that starts with a version. What an earlier version has agreed to
-    /// can no longer be withdrawn.
+    /// The agreement of a node that starts with a version. The agreement of an earlier version can
+    /// no longer be withdrawn.
     pub fn inherited(self, version: u128, predecessor: u128) -> Self {
         match self.version == version && self.stage > Stage::Open {
             true => self,

@@ -4,11 +4,11 @@
 //! restarts. It keeps its connection. When the connection is cut, it connects again: after 20 ms at
 //! first, then after twice as long each time, up to a second, and as soon as the peer has another
 //! address. To another node it does so also without a message, so that the log tells when the peer
-//! is back. A connection also counts as cut when the peer is [silent](SILENCE_MAX) for too long.
+//! is back. A connection also counts as cut when the peer is [silent](PEER_TIMEOUT) for too long.
 //! Between two nodes of one program, the connection is in memory. Messages that are sent while a
 //! connection is busy are written together; a link never delays a write to collect more.
 //!
-//! What is guaranteed:
+//! Guarantees:
 //! - a message arrives at most once;
 //! - messages arrive in the order they were sent, and the next connection continues with what is
 //!   sent next;
@@ -36,7 +36,7 @@ use tokio::task::yield_now;
 use tokio::time::{sleep, timeout};
 
 use crate::addresses::Address;
-use crate::connection::{Connection, Door, GONE};
+use crate::connection::{Connection, GONE, LocalDialer};
 use crate::dialect::Dialect;
 use crate::frame;
 use crate::handshake::{self, HandshakeError, Hello, Met, TAKEN};
@@ -50,7 +50,7 @@ use crate::stop::Stopping;
 use crate::versions::{Introduction, Purpose, Versions};
 
 pub use crate::queue::{QUEUE_BYTES_MAX, QUEUE_MAX};
-pub use crate::socket::SILENCE_MAX;
+pub use crate::socket::PEER_TIMEOUT;
 
 /// The delay after the first failed connection attempt, and the greatest one.
 pub const BACK_OFF: (Duration, Duration) = (Duration::from_millis(20), Duration::from_secs(1));
@@ -61,7 +61,7 @@ pub const FLUSH_TIME_MAX: Duration = Duration::from_secs(1);
 /// How often other tasks may run before a message for a full queue is lost.
 const TURNS_WHEN_FULL: u32 = 8;
 
-/// What the links of a location need to speak with other versions.
+/// The data that the links of a location need to speak with other versions.
 #[derive(Clone)]
 pub(crate) struct Speaker {
     pub versions: Arc<Versions>,
@@ -78,7 +78,7 @@ pub(crate) struct Route {
     pub address: Address,
     pub security: Security,
     /// The connection to a node of the same program.
-    pub door: Option<Door>,
+    pub local_dialer: Option<LocalDialer>,
     /// Whether to connect before there is anything to send, so that the peer knows this run.
     pub at_once: bool,
     /// Whether to connect again after a cut even if there is nothing to send.
@@ -179,8 +179,8 @@ async fn dial_plainly(route: &Route) -> Result<(Connection, Met), DialError> {
 }
 
 async fn connect(route: &Route) -> Result<Connection, DialError> {
-    if let Some(door) = &route.door {
-        return door.dial().map_err(DialError::Connect);
+    if let Some(local_dialer) = &route.local_dialer {
+        return local_dialer.dial().map_err(DialError::Connect);
     }
     let stream = socket::connect(&route.address.now()).await.map_err(DialError::Connect)?;
     let secured = route.security.dial(stream, route.hello.to).await;
@@ -306,7 +306,7 @@ impl Worker {
                     },
                     end = next_byte(connection) => return End::Cut(unexpected(end)),
                 }
-                if self.route.door.is_none() {
+                if self.route.local_dialer.is_none() {
                     // Writing to a socket takes longer than most events. So the node first handles
                     // what it can, and the resulting messages are written together.
                     yield_now().await;
@@ -330,14 +330,15 @@ impl Worker {
         if !Arc::ptr_eq(&self.table, &self.route.speaker.versions.table) {
             self.table = Arc::clone(&self.route.speaker.versions.table);
         }
-        if self.route.door.is_none() {
+        if self.route.local_dialer.is_none() {
             self.watch.flush_trace();
         }
     }
 
     /// Encodes the pending messages by the table of a connection.
     fn translate(&mut self, table: &Arc<Table>) {
-        let (to, signer) = (self.to(), self.route.speaker.signer.as_deref());
+        let to = self.to();
+        let signer = self.route.speaker.signer.as_deref();
         let Some(dialect) = Dialect::new(&self.table, table, to, signer) else { return };
         let frames = self.pending.get(self.begin..).unwrap_or_default();
         self.pending = dialect.translate(frames, &mut |loss| self.watch.lost(to, &loss));
@@ -366,7 +367,7 @@ impl Worker {
             self.queue.written(bytes);
             // The next connection starts after them.
             self.route.hello.first.number += messages as u64;
-            self.watch.tally.sent(messages);
+            self.watch.counters.sent(messages);
         }
         self.pending.clear();
         self.begin = 0;
@@ -377,11 +378,11 @@ impl Worker {
     /// Waits for a write, unless the peer reads nothing for too long. A node of this program may,
     /// because it cannot fail alone.
     async fn in_time<T>(&self, written: impl Future<Output = io::Result<T>>) -> io::Result<T> {
-        if self.route.door.is_some() {
+        if self.route.local_dialer.is_some() {
             return written.await;
         }
-        timeout(SILENCE_MAX, written).await.unwrap_or_else(|_| {
-            let why = format!("the peer has read nothing for {} s", SILENCE_MAX.as_secs());
+        timeout(PEER_TIMEOUT, written).await.unwrap_or_else(|_| {
+            let why = format!("the peer has read nothing for {} s", PEER_TIMEOUT.as_secs());
             Err(io::Error::new(io::ErrorKind::TimedOut, why))
         })
     }

@@ -23,9 +23,9 @@ use tracing::{error, info, warn};
 
 use crate::addresses::Address;
 use crate::connection::Connection;
-use crate::doubt::Origin;
+use crate::connection_order::ConnectionOrder;
 use crate::frame::{self, FrameError};
-use crate::handshake::{self, HandshakeError, Hello, Met, Proof, TAKEN, Welcome};
+use crate::handshake::{self, AcceptPolicy, HandshakeError, Hello, Met, Proof, TAKEN};
 use crate::inbox::{Delivery, SIZE_MAX, Slot};
 use crate::link::BACK_OFF;
 use crate::metrics::Gauge;
@@ -37,7 +37,7 @@ use crate::signing::values::{Claim, is_few};
 use crate::signing::{SignatureError, Signers};
 use crate::socket::{Acceptor, Peer};
 use crate::stop::Stopping;
-use crate::turns::Turns;
+use crate::unverified::ConnectionState;
 use crate::versions::Versions;
 
 /// The greatest number of connections to one node, or two for each location of the configuration if
@@ -57,8 +57,8 @@ pub(crate) struct Listener<S: Schema> {
     /// Where it has to listen.
     pub address: Address,
     /// Connections from nodes of the same program.
-    pub near: mpsc::UnboundedReceiver<Connection>,
-    pub welcome: Welcome,
+    pub local: mpsc::UnboundedReceiver<Connection>,
+    pub policy: AcceptPolicy,
     pub versions: Arc<Versions>,
     pub security: Security,
     pub signers: Arc<Signers>,
@@ -67,7 +67,7 @@ pub(crate) struct Listener<S: Schema> {
     pub watch: Watch,
     pub stopping: Stopping,
     /// Whether the node verifies messages with few signatures itself.
-    pub leaves_doubts: bool,
+    pub defers_verification: bool,
 }
 
 impl<S: Schema> Listener<S> {
@@ -81,8 +81,8 @@ impl<S: Schema> Listener<S> {
         let Self {
             mut socket,
             address,
-            mut near,
-            welcome,
+            mut local,
+            policy,
             versions,
             security,
             signers,
@@ -90,22 +90,22 @@ impl<S: Schema> Listener<S> {
             inbox,
             watch,
             mut stopping,
-            leaves_doubts,
+            defers_verification,
         } = self;
-        let connections_max = CONNECTIONS_MAX.max(2 * welcome.known.len());
-        let turns = Turns::new(connections_max / welcome.known.len().max(1));
-        let budget = Budget::new(&welcome.known);
+        let connections_max = CONNECTIONS_MAX.max(2 * policy.known.len());
+        let connection_order = ConnectionOrder::new(connections_max / policy.known.len().max(1));
+        let budget = Budget::new(&policy.known);
         let shared = Arc::new(Shared {
-            welcome,
+            policy,
             versions,
             security,
             signers,
             schema,
             inbox,
             watch,
-            turns,
+            connection_order,
             budget,
-            leaves_doubts,
+            defers_verification,
         });
         let mut connections = JoinSet::new();
         let mut handshakes = VecDeque::<Handshake>::new();
@@ -115,13 +115,13 @@ impl<S: Schema> Listener<S> {
         let mut moving = JoinSet::new();
         moving.spawn(move_along(shared.watch.at, address, here.clone(), sender));
         loop {
-            shared.watch.tally.connected(connections.len());
+            shared.watch.counters.connected(connections.len());
             tokio::select! {
                 () = stopping.wait() => break,
                 () = shared.inbox.closed() => break,
                 Some(ended) = connections.join_next() => report_panic(ended),
-                Some(connection) = near.recv() => {
-                    connections.spawn(Arc::clone(&shared).serve_near(connection, here.clone()));
+                Some(connection) = local.recv() => {
+                    connections.spawn(Arc::clone(&shared).serve_local(connection, here.clone()));
                 }
                 Some(moved) = moves.recv() => socket = moved,
                 accepted = socket.accept() => match accepted {
@@ -140,7 +140,7 @@ impl<S: Schema> Listener<S> {
                         }
                     }
                     Err(error) => {
-                        shared.watch.deaf(&error);
+                        shared.watch.accept_failed(&error);
                         sleep(ACCEPT_PAUSE).await;
                     }
                 },
@@ -206,20 +206,20 @@ pub(crate) fn report_panic(ended: Result<(), JoinError>) {
 
 /// The shared data of the connections of one listener.
 struct Shared<S: Schema> {
-    welcome: Welcome,
+    policy: AcceptPolicy,
     versions: Arc<Versions>,
     security: Security,
     signers: Arc<Signers>,
     schema: Arc<S>,
     inbox: Slot<S::Msg>,
     watch: Watch,
-    turns: Turns,
+    connection_order: ConnectionOrder,
     budget: Budget,
-    leaves_doubts: bool,
+    defers_verification: bool,
 }
 
 /// Waits until the node has refused a message, for ever if it does not verify messages.
-async fn refusal(origin: Option<&Origin>) -> SignatureError {
+async fn refusal(origin: Option<&ConnectionState>) -> SignatureError {
     match origin {
         Some(origin) => origin.refusal().await,
         None => std::future::pending().await,
@@ -241,7 +241,7 @@ struct Decoded<M> {
 impl<S: Schema> Shared<S> {
     /// Serves a connection from another program.
     async fn serve(self: Arc<Self>, stream: Connection, peer: Peer, pending: Arc<()>) {
-        let accepted = match self.security.accept(stream, &self.welcome.known).await {
+        let accepted = match self.security.accept(stream, &self.policy.known).await {
             Ok((connection, proof)) => self.accept(connection, &proof).await,
             Err(error) => Err(error),
         };
@@ -250,25 +250,25 @@ impl<S: Schema> Shared<S> {
     }
 
     /// Serves a connection from a node of this program.
-    async fn serve_near(self: Arc<Self>, connection: Connection, here: Peer) {
+    async fn serve_local(self: Arc<Self>, connection: Connection, here: Peer) {
         let accepted = self.accept(connection, &Proof::NotAsked).await;
         self.receive(accepted, &here, true).await;
     }
 
     async fn accept(&self, connection: Connection, proof: &Proof) -> Accepted {
         let mut stream = BufReader::new(connection);
-        let greeted = handshake::greet(&mut stream, &self.welcome, &self.versions, proof);
+        let greeted = handshake::greet(&mut stream, &self.policy, &self.versions, proof);
         let (hello, met) = greeted.await?;
         self.signers.keys.scopes.meet(hello.from, met.is_plain.then_some(met.table.fingerprint));
         Ok((stream, hello, met))
     }
 
     /// Receives the messages of a connection, and reports why it is closed.
-    async fn receive(&self, accepted: Accepted, peer: &Peer, is_near: bool) {
+    async fn receive(&self, accepted: Accepted, peer: &Peer, is_local: bool) {
         match accepted {
             Err(error) => self.watch.rejected(peer, None, &Rejection::Handshake(error)),
             Ok((stream, hello, met)) => {
-                if let Err(rejection) = self.take_frames(stream, hello, &met, is_near).await {
+                if let Err(rejection) = self.take_frames(stream, hello, &met, is_local).await {
                     self.watch.rejected(peer, Some(hello.from), &rejection);
                 }
             }
@@ -279,32 +279,34 @@ impl<S: Schema> Shared<S> {
     async fn take_frames(
         &self,
         mut stream: BufReader<Connection>,
-        Hello { from, first: mut serial, .. }: Hello,
+        Hello { from, first: mut message_id, .. }: Hello,
         met: &Met,
-        is_near: bool,
+        is_local: bool,
     ) -> Result<(), Rejection> {
-        let mut turn = self.turns.wait(from, serial.run).await;
-        let mut duplicates = self.welcome.lasting.duplicates(from, serial);
-        let reassembly = Reassembly { budget: &self.budget, from, is_near };
-        let (mut payload, mut batch, mut claims) = (Vec::new(), Vec::new(), Vec::new());
+        let mut lease = self.connection_order.wait(from, message_id.run).await;
+        let mut duplicates = self.policy.restart_guard.duplicates(from, message_id);
+        let reassembly = Reassembly { budget: &self.budget, from, is_local };
+        let mut payload = Vec::new();
+        let mut batch = Vec::new();
+        let mut claims = Vec::new();
         let numbers = Renumbering::between(&met.table, &self.versions.table);
-        let origin = self.leaves_doubts.then(Arc::<Origin>::default);
+        let origin = self.defers_verification.then(Arc::<ConnectionState>::default);
         loop {
             let read = tokio::select! {
                 biased;
                 read = reassembly.read(&mut stream, &mut payload) => read,
-                () = turn.over() => return Ok(()),
+                () = lease.over() => return Ok(()),
                 error = refusal(origin.as_deref()) => return Err(Rejection::Signature(error)),
             };
             let Some(share) = read.map_err(Rejection::Frame)? else { break };
-            turn.used();
+            lease.used();
             self.inbox.room().await;
             // Messages that arrived together are delivered together, before waiting for more.
             let mut size = 0;
             let decoded = loop {
-                let number = serial;
+                let number = message_id;
                 // The first number can be arbitrary.
-                serial.number = serial.number.wrapping_add(1);
+                message_id.number = message_id.number.wrapping_add(1);
                 if duplicates > 0 {
                     duplicates -= 1;
                 } else {
@@ -312,7 +314,11 @@ impl<S: Schema> Shared<S> {
                         Ok(Some(Decoded { msg, claims: own, size: more })) => {
                             size += more;
                             claims.extend(own.into_iter().map(|claim| (batch.len(), claim)));
-                            batch.push(Delivery { from: Some((from, number)), msg, doubt: None });
+                            batch.push(Delivery {
+                                from: Some((from, number)),
+                                msg,
+                                unverified: None,
+                            });
                         }
                         Ok(None) => {}
                         Err(rejection) => break Err(rejection),
@@ -332,7 +338,7 @@ impl<S: Schema> Shared<S> {
                 // The node has stopped. Closing without the last byte informs the peer.
                 return Ok(());
             }
-            self.welcome.lasting.note(from, serial);
+            self.policy.restart_guard.note(from, message_id);
             verified.and(decoded)?;
         }
         if let Some(origin) = origin {
@@ -351,7 +357,7 @@ impl<S: Schema> Shared<S> {
         &self,
         claims: &mut Vec<(usize, Claim)>,
         batch: &mut Vec<Delivery<S::Msg>>,
-        origin: Option<&Arc<Origin>>,
+        origin: Option<&Arc<ConnectionState>>,
     ) -> Result<(), Rejection> {
         let mut verified = Ok(());
         if !claims.is_empty() && (origin.is_none() || !is_few(claims.len())) {
@@ -364,7 +370,8 @@ impl<S: Schema> Shared<S> {
             let mut claims = claims.drain(..).peekable();
             for (place, delivery) in batch.iter_mut().enumerate() {
                 let own = std::iter::from_fn(|| claims.next_if(|(of, _)| *of == place));
-                delivery.doubt = Some(origin.doubt(own.map(|(_, claim)| claim).collect()));
+                delivery.unverified =
+                    Some(origin.unverified(own.map(|(_, claim)| claim).collect()));
             }
         }
         verified.map_err(|(_, error)| Rejection::Signature(error))

@@ -27,7 +27,7 @@ use std::sync::Arc;
 
 use evc_runtime::Loc;
 
-use crate::tally::Tally;
+use crate::counters::Counters;
 
 pub(crate) use page::Server;
 
@@ -37,7 +37,7 @@ pub(crate) type Gauge = Box<dyn Fn() -> usize + Send + Sync>;
 /// The source of one node's metrics.
 pub(crate) struct Gauges {
     pub at: Loc,
-    pub tally: Arc<Tally>,
+    pub counters: Arc<Counters>,
     pub inbox: Gauge,
     /// The queue of each link.
     pub queues: Vec<(Loc, Gauge)>,
@@ -54,7 +54,7 @@ pub(crate) fn text(nodes: &[Gauges]) -> String {
     let mut text = String::new();
     let by_header = |which: fn(&(u64, u64)) -> u64| {
         move |node: &Gauges| {
-            let counted = node.tally.headers_counted().into_iter();
+            let counted = node.counters.headers_counted().into_iter();
             let counted = counted.map(|(header, counts)| (header.to_string(), which(&counts)));
             counted.map(|(header, count)| (vec![("header", header)], count)).collect()
         }
@@ -77,7 +77,7 @@ pub(crate) fn text(nodes: &[Gauges]) -> String {
         ),
     ];
     for (kind, metric) in causes {
-        family(&mut text, metric, nodes, |node| of_kind(&node.tally, kind));
+        family(&mut text, metric, nodes, |node| of_kind(&node.counters, kind));
     }
     let queued = ("queued_messages", false, "Messages waiting to be written to a connection.");
     family(&mut text, queued, nodes, |node| {
@@ -88,7 +88,7 @@ pub(crate) fn text(nodes: &[Gauges]) -> String {
     let inbox = ("inbox_messages", false, "Messages waiting to be handled.");
     family(&mut text, inbox, nodes, |node| vec![(Vec::new(), (node.inbox)() as u64)]);
     let connections = ("connections", false, "Connections opened by peers.");
-    family(&mut text, connections, nodes, |node| vec![(Vec::new(), node.tally.connections())]);
+    family(&mut text, connections, nodes, |node| vec![(Vec::new(), node.counters.connections())]);
     text
 }
 
@@ -118,12 +118,12 @@ fn escaped(value: &str) -> String {
 }
 
 /// The counts of all causes that start with that word.
-fn of_kind(tally: &Tally, kind: &str) -> Vec<Sample> {
+fn of_kind(counters: &Counters, kind: &str) -> Vec<Sample> {
     let sample = |(cause, to, count): (&'static str, Option<Loc>, u64)| {
         let (of, why) = cause.split_once(": ").map_or((cause, None), |(of, why)| (of, Some(why)));
         let to = to.map(|to| ("to", to.name().to_owned()));
         let why = why.map(|why| ("cause", why.to_owned()));
         (of == kind).then(|| (to.into_iter().chain(why).collect(), count))
     };
-    tally.causes_located().into_iter().filter_map(sample).collect()
+    counters.causes_located().into_iter().filter_map(sample).collect()
 }

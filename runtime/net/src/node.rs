@@ -26,10 +26,9 @@ use tokio::time::{Instant, timeout_at};
 use tracing::{trace, trace_span, warn};
 
 use crate::actions::Actions;
-use crate::doubt::{Copier, Doubt};
 use crate::frame;
-use crate::handshake::Serial;
-use crate::inbox::{Delivery, Inbox, Near, Slot};
+use crate::handshake::MessageId;
+use crate::inbox::{Delivery, Inbox, LocalClient, Slot};
 use crate::journal::entry::Entry;
 use crate::journal::past::{Past, Timer};
 use crate::journal::{Asked, Held, Journal};
@@ -38,7 +37,8 @@ use crate::observe::{Loss, Watch};
 use crate::recorder::Recorder;
 use crate::signing::{SignatureError, Signer, Signers};
 use crate::stop::{Stopper, Stopping};
-use crate::waiting::{Delayed, Queues};
+use crate::timers::{Delayed, Queues};
+use crate::unverified::{ProcessCopier, Unverified};
 
 /// After this number of consecutive events, a node lets other tasks of the program run.
 const EVENTS_IN_A_ROW: u32 = 64;
@@ -47,10 +47,10 @@ const EVENTS_IN_A_ROW: u32 = 64;
 pub(crate) const OWN_MAX: usize = 1024;
 
 /// Where messages to another location go.
-pub(crate) struct Outlet<M> {
+pub(crate) struct Destination<M> {
     pub link: Link,
     /// The direct connection to a client in this program.
-    pub near: Option<Near<M>>,
+    pub local: Option<LocalClient<M>>,
     /// Whether messages to it are outputs.
     pub external: bool,
 }
@@ -65,15 +65,15 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub signer: Option<Arc<Signer>>,
     /// The public keys of all; `None` if its messages contain no signed values.
     pub signers: Option<Arc<Signers>>,
-    pub copier: Copier,
+    pub copier: ProcessCopier,
     pub inbox: Inbox<P::Msg>,
-    pub outlets: BTreeMap<Loc, Outlet<P::Msg>>,
+    pub destinations: BTreeMap<Loc, Destination<P::Msg>>,
     /// The tasks of the links, which run until queued messages are written.
     pub links: JoinSet<()>,
     pub stopper: Stopper,
     pub stopping: Stopping,
     /// The next message that the node receives from itself.
-    pub serial: Serial,
+    pub message_id: MessageId,
     /// How many events there have been.
     pub events: u64,
     /// The output after which the run stops.
@@ -90,11 +90,11 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub companion: Option<(Asked, Slot<P::Msg>)>,
 }
 
-/// What causes an event.
+/// The cause of an event.
 #[derive(Clone, Copy)]
 enum Cause {
     /// The receipt of a message, with its sender and number; `None` for initial messages.
-    Message(Option<(Loc, Serial)>),
+    Message(Option<(Loc, MessageId)>),
     /// An action, with its place among those that the process offered.
     Action(usize),
 }
@@ -104,32 +104,32 @@ fn entry<M>(at: Loc, cause: Cause, msg: &M) -> Entry<&M> {
     match cause {
         Cause::Message(None) => Entry::Initial(msg),
         Cause::Message(Some((from, _))) if from == at => Entry::Own,
-        Cause::Message(Some((from, serial))) => Entry::Received(from, serial, msg),
+        Cause::Message(Some((from, message_id))) => Entry::Received(from, message_id, msg),
         Cause::Action(_) => Entry::Action(msg),
     }
 }
 
-/// What a node handles next.
+/// The next input of a node.
 struct Input<M> {
     cause: Cause,
     msg: M,
-    /// What has to be verified; `None` if nothing.
-    doubt: Option<Doubt>,
+    /// The signatures that have to be verified, if any.
+    unverified: Option<Unverified>,
 }
 
 impl<M> Input<M> {
     fn new(cause: Cause, msg: M) -> Self {
-        Self { cause, msg, doubt: None }
+        Self { cause, msg, unverified: None }
     }
 }
 
 impl<M> From<Delivery<M>> for Input<M> {
-    fn from(Delivery { from, msg, doubt }: Delivery<M>) -> Self {
-        Self { cause: Cause::Message(from), msg, doubt }
+    fn from(Delivery { from, msg, unverified }: Delivery<M>) -> Self {
+        Self { cause: Cause::Message(from), msg, unverified }
     }
 }
 
-/// What came of an event.
+/// The result of an event.
 enum Step {
     /// The process has changed; perhaps it could not say what it offers now.
     Done(Option<Fault>),
@@ -195,7 +195,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
         if let Some(journal) = self.journal.take() {
             for held in journal.close().await? {
-                self.depart(held).await;
+                self.release_one(held).await;
             }
         }
         Ok(())
@@ -243,7 +243,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             delays: self.queues.delays,
             age: journal.age_at(Instant::now()),
             events: self.events,
-            received: self.serial.number,
+            received: self.message_id.number,
             contacts: journal.contacts.clone(),
             clients: BTreeMap::new(),
             outputs: BTreeMap::new(),
@@ -257,15 +257,15 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// Sends what follows from events that would survive a crash.
     async fn release(&mut self) {
         while let Some(held) = self.journal.as_mut().and_then(Journal::release) {
-            self.depart(held).await;
+            self.release_one(held).await;
         }
     }
 
-    async fn depart(&mut self, held: Held<P::Msg>) {
+    async fn release_one(&mut self, held: Held<P::Msg>) {
         match held {
             Held::Message(to, msg, sent) => {
                 if let Posted::Full = self.post(to, msg, sent) {
-                    self.insist(to, sent).await;
+                    self.retry_full_queue(to, sent).await;
                 }
             }
             Held::Client(ask) => ask(),
@@ -278,7 +278,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             Some(journal) if to != self.watch.at => journal.hold(to, msg, sent),
             _ => {
                 if let Posted::Full = self.post(to, msg, sent) {
-                    self.insist(to, sent).await;
+                    self.retry_full_queue(to, sent).await;
                 }
             }
         }
@@ -319,7 +319,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 return next;
             }
             if !has_yielded && self.journal.as_ref().is_some_and(Journal::is_urgent) {
-                // What has reached this machine in the meantime is written together with the rest.
+                // Messages that have arrived in the meantime are written together with the rest.
                 has_yielded = true;
                 yield_now().await;
                 continue;
@@ -342,7 +342,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             let due = due.into_iter().flatten().min();
             tokio::select! {
                 () = self.stopping.wait() => return None,
-                () = self.queues.alarm.ring(due) => {}
+                () = self.queues.wakeup.ring(due) => {}
                 () = kept => if self.journal.as_ref().is_some_and(Journal::has_ended) {
                     return None;
                 },
@@ -367,8 +367,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
         let msg = own.pop_front()?;
         *own_first = own_first.saturating_sub(1);
-        let from = Some((self.watch.at, self.serial));
-        self.serial.number += 1;
+        let from = Some((self.watch.at, self.message_id));
+        self.message_id.number += 1;
         Some(Input::new(Cause::Message(from), msg))
     }
 
@@ -402,10 +402,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
 
     /// Lets the process handle a message or an action, and returns the result.
     fn step(&mut self, input: Input<P::Msg>, fx: &mut Effects<P::Msg>) -> Step {
-        let Input { cause, msg, doubt } = input;
-        self.watch.tally.event(|| self.schema.header(&msg));
+        let Input { cause, msg, unverified } = input;
+        self.watch.counters.event(|| self.schema.header(&msg));
         if self.watch.observer.wants_events() {
-            let (header, body) = (self.schema.header(&msg), self.schema.body(&msg));
+            let header = self.schema.header(&msg);
+            let body = self.schema.body(&msg);
             let from = match cause {
                 Cause::Message(from) => from.map(|(from, _)| from),
                 Cause::Action(_) => None,
@@ -418,10 +419,15 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         let header = self.schema.header(&msg);
         trace!("{}: {header} {}", self.watch.at, self.schema.body(&msg));
         let span = trace_span!("step", node = %self.watch.at, header = %header);
-        let stepped = span.in_scope(|| match (&doubt, &self.signers) {
-            (Some(doubt), Some(signers)) => {
-                doubt.step(signers, self.inbox.doubts(), &mut self.copier, process, msg, fx)
-            }
+        let stepped = span.in_scope(|| match (&unverified, &self.signers) {
+            (Some(unverified), Some(signers)) => unverified.step(
+                signers,
+                self.inbox.unverified_claims(),
+                &mut self.copier,
+                process,
+                msg,
+                fx,
+            ),
             _ => Some(process.step(msg, fx)),
         });
         let Some(stepped) = stepped else { return Step::Refused };
@@ -446,7 +452,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         input: Input<P::Msg>,
         fx: &mut Effects<P::Msg>,
     ) {
-        let (origin, mut record) = (self.origin(input.cause), self.record(recorder, &input.msg));
+        let origin = self.origin(input.cause);
+        let mut record = self.record(recorder, &input.msg);
         match self.step(input, fx) {
             Step::Done(fault) => record.offer_fault = fault,
             Step::Halted => record.halted = true,
@@ -479,15 +486,15 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     }
 
     fn send_record(&self, send: &Send<P::Msg>) -> SendRecord {
-        let outlet = self.outlets.get(&send.to);
+        let destination = self.destinations.get(&send.to);
         SendRecord {
             to: send.to,
             delay_ms: send.delay_ms,
             header: self.schema.header(&send.msg).clone(),
             value: self.schema.body(&send.msg),
             signed: self.schema.authentic(&send.msg),
-            external: outlet.is_some_and(|outlet| outlet.external),
-            unknown: outlet.is_none() && send.to != self.watch.at,
+            external: destination.is_some_and(|destination| destination.external),
+            unknown: destination.is_none() && send.to != self.watch.at,
         }
     }
 
@@ -499,10 +506,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         };
         match from {
             None => Origin::Start,
-            Some((from, _)) if self.outlets.get(&from).is_some_and(|outlet| outlet.external) => {
+            Some((from, _))
+                if self.destinations.get(&from).is_some_and(|destination| destination.external) =>
+            {
                 Origin::Client(from)
             }
-            Some((from, Serial { run, number })) => Origin::Node { from, run, number },
+            Some((from, MessageId { run, number })) => Origin::Node { from, run, number },
         }
     }
 
@@ -524,7 +533,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
 
     /// Sends a message if its link has space. Otherwise its frame remains in `self.frame`.
     fn post(&mut self, to: Loc, msg: P::Msg, sent: Sent) -> Posted {
-        self.watch.tally.sending(|| self.schema.header(&msg));
+        self.watch.counters.sending(|| self.schema.header(&msg));
         let authentic = self.schema.authentic(&msg);
         let msg = if authentic && self.signer.is_none() {
             self.watch.unsigned(to);
@@ -533,15 +542,15 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             msg
         };
         if to == self.watch.at {
-            self.watch.tally.sent(1);
+            self.watch.counters.sent(1);
             self.queues.own.push_back(msg);
             return Posted::Done;
         }
-        let Some(outlet) = self.outlets.get(&to) else {
+        let Some(destination) = self.destinations.get(&to) else {
             self.lost(to, &Loss::NoPlace, sent);
             return Posted::Done;
         };
-        if outlet.external {
+        if destination.external {
             self.watch.flush_trace();
             let header = self.schema.header(&msg);
             if self.watch.observer.wants_outputs() {
@@ -549,13 +558,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             }
             self.last = self.until.as_ref() == Some(header);
         }
-        if let Err(error) = self.prove(&msg) {
+        if let Err(error) = self.sign_values(&msg) {
             self.lost(to, &Loss::Signature(error), sent);
             self.stop_if_last();
             return Posted::Done;
         }
-        if let Some(near) = &outlet.near {
-            self.hand_over(near, to, msg, sent);
+        if let Some(local) = &destination.local {
+            self.hand_over(local, to, msg, sent);
             self.stop_if_last();
             return Posted::Done;
         }
@@ -564,7 +573,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             Some(signer) => frame::write(&mut self.frame, |out| signer.seal(to, out, encode)),
             None => frame::write(&mut self.frame, encode),
         };
-        match written.map_err(Loss::TooLong).and_then(|()| outlet.link.push(&self.frame)) {
+        match written.map_err(Loss::TooLong).and_then(|()| destination.link.push(&self.frame)) {
             Err(Loss::QueueFull) => return Posted::Full,
             Err(loss) => self.lost(to, &loss, sent),
             Ok(()) => {}
@@ -577,32 +586,36 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     fn sign_together(&self, fx: &Effects<P::Msg>) {
         let (Some(signers), Some(signer)) = (&self.signers, &self.signer) else { return };
         if fx.sends().len() > 1 {
-            // What a node sends to itself is never signed.
+            // A node never signs a message to itself.
             let others = fx.sends().iter().filter(|send| send.to != self.watch.at);
             signers.prove_together(signer, &*self.schema, others.map(|send| &send.msg));
         }
     }
 
     /// Signs the values in a message that the process has signed.
-    fn prove(&self, msg: &P::Msg) -> Result<(), SignatureError> {
+    fn sign_values(&self, msg: &P::Msg) -> Result<(), SignatureError> {
         let Some(signers) = &self.signers else { return Ok(()) };
         signers.prove(&*self.schema, msg, || self.signer.as_deref().ok_or(signers.nobody()))
     }
 
     /// Gives a message to a client in this program.
-    fn hand_over(&self, near: &Near<P::Msg>, to: Loc, msg: P::Msg, sent: Sent) {
+    fn hand_over(&self, local: &LocalClient<P::Msg>, to: Loc, msg: P::Msg, sent: Sent) {
         // Clients do not record traces, so the number does not matter.
-        if near.push(Delivery { from: Some((self.watch.at, self.serial)), msg, doubt: None }) {
-            self.watch.tally.sent(1);
+        if local.push(Delivery {
+            from: Some((self.watch.at, self.message_id)),
+            msg,
+            unverified: None,
+        }) {
+            self.watch.counters.sent(1);
         } else {
             self.lost(to, &Loss::Stopped, sent);
         }
     }
 
     /// Sends the frame whose link was full.
-    async fn insist(&mut self, to: Loc, sent: Sent) {
-        if let Some(outlet) = self.outlets.get(&to)
-            && let Err(loss) = outlet.link.send(&self.frame).await
+    async fn retry_full_queue(&mut self, to: Loc, sent: Sent) {
+        if let Some(destination) = self.destinations.get(&to)
+            && let Err(loss) = destination.link.send(&self.frame).await
         {
             self.lost(to, &loss, sent);
         }
@@ -627,8 +640,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// Stops accepting messages, and waits until the links have written queued messages or given
     /// up.
     async fn finish(self) {
-        let Self { watch, mut inbox, outlets, mut links, queues, .. } = self;
-        drop(outlets);
+        let Self { watch, mut inbox, destinations, mut links, queues, .. } = self;
+        drop(destinations);
         inbox.close();
         let mut left = BTreeMap::from([(watch.at, queues.own.len())]);
         while inbox.take().is_some() {

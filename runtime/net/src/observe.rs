@@ -1,6 +1,6 @@
 //! Reports of a run: outputs, events and errors.
 //!
-//! A node reports to an [`Observer`] and, for errors, also to its [`Tally`] and the log. The
+//! A node reports to an [`Observer`] and, for errors, also to its [`Counters`] and the log. The
 //! observer is a trait rather than a channel, so that it costs nothing if it is unused.
 
 use std::net::SocketAddr;
@@ -10,13 +10,13 @@ use evc_runtime::wire::WireError;
 use evc_runtime::{Fault, Header, Loc, Value};
 use tracing::{debug, error, info, warn};
 
+use crate::counters::{CAUSES, Counters};
 use crate::frame::FrameError;
 use crate::handshake::HandshakeError;
 use crate::recorder::Recorder;
 use crate::signing::SignatureError;
 use crate::socket::Peer;
 use crate::streams;
-use crate::tally::{CAUSES, Tally};
 
 pub use crate::queue::Loss;
 
@@ -39,7 +39,7 @@ pub trait Observer: Send + Sync + 'static {
     }
 
     /// A message arrives at the node `at`; `from` is `None` for boot and initial messages, and for
-    /// actions, which nobody sends.
+    /// actions, which have no sender.
     fn event(&self, at: Loc, from: Option<Loc>, header: &Header, body: &Value) {
         let _ = (at, from, header, body);
     }
@@ -108,7 +108,7 @@ pub enum DialError {
 }
 
 impl DialError {
-    /// The cause under which the [`Tally`] counts it.
+    /// The cause under which the [`Counters`] counts it.
     pub fn cause(&self) -> &'static str {
         match self {
             Self::Connect(_) => "unreached: no connection",
@@ -134,7 +134,7 @@ pub enum Rejection {
     #[error("not a message of this specification: {0}")]
     Message(WireError),
     /// It is an action, which only the process itself can take.
-    #[error("`{0}` is an action: nobody can send it")]
+    #[error("`{0}` is an action, which cannot be sent")]
     Action(Header),
     /// A message has an invalid signature.
     #[error("{0}")]
@@ -142,7 +142,7 @@ pub enum Rejection {
 }
 
 impl Rejection {
-    /// The cause under which the [`Tally`] counts it.
+    /// The cause under which the [`Counters`] counts it.
     pub fn cause(&self) -> &'static str {
         match self {
             Self::TooManyConnections(_) => "rejected: too many connections",
@@ -160,9 +160,9 @@ impl Rejection {
                 | HandshakeError::UnwantedTls
                 | HandshakeError::WithoutTls => "rejected: TLS",
                 HandshakeError::NotCertified(_) => "rejected: certificate",
-                HandshakeError::Restarted(_) | HandshakeError::Lost(_) | HandshakeError::Old(_) => {
-                    "rejected: restarted"
-                }
+                HandshakeError::Restarted(_)
+                | HandshakeError::FolderLost(_)
+                | HandshakeError::StaleFolder(_) => "rejected: restarted",
             },
             Self::Frame(FrameError::Cut(_)) => "rejected: cut",
             Self::Frame(FrameError::Truncated) => "rejected: truncated frame",
@@ -177,14 +177,14 @@ impl Rejection {
 #[derive(Clone)]
 pub(crate) struct Watch {
     pub at: Loc,
-    pub tally: Arc<Tally>,
+    pub counters: Arc<Counters>,
     pub observer: Arc<dyn Observer>,
     /// The recorder of the trace, if there is one.
     pub recorder: Option<Arc<Recorder>>,
 }
 
 impl Watch {
-    /// Whether somebody wants to know every event.
+    /// Whether the observer needs every event.
     pub fn sees_events(&self) -> bool {
         self.recorder.is_some() || self.observer.wants_events()
     }
@@ -199,25 +199,25 @@ impl Watch {
     /// Counts a cause. Returns the number of omitted log lines if the log should have a line now.
     fn count(&self, cause: &'static str, of: Option<Loc>) -> Option<u64> {
         debug_assert!(CAUSES.iter().any(|(known, _)| *known == cause), "`{cause}` is no cause");
-        self.tally.add(cause, of)
+        self.counters.add(cause, of)
     }
 
     /// The system cannot accept connections.
-    pub fn deaf(&self, error: &std::io::Error) {
-        if let Some(hushed) = self.count("rejected: cannot accept", None) {
-            warn!("{}: cannot accept connections: {error}{}", self.at, Hushed(hushed));
+    pub fn accept_failed(&self, error: &std::io::Error) {
+        if let Some(suppressed) = self.count("rejected: cannot accept", None) {
+            warn!("{}: cannot accept connections: {error}{}", self.at, Suppressed(suppressed));
         }
     }
 
     pub fn lost(&self, to: Loc, loss: &Loss) {
-        if let Some(hushed) = self.count(loss.cause(), Some(to)) {
-            let hushed = Hushed(hushed);
+        if let Some(suppressed) = self.count(loss.cause(), Some(to)) {
+            let suppressed = Suppressed(suppressed);
             match loss {
                 // Messages that a stopping run or an upgrade leaves out are not an error.
                 Loss::Stopped | Loss::Version(_) => {
-                    info!("{}: a message to {to} is not sent: {loss}{hushed}", self.at)
+                    info!("{}: a message to {to} is not sent: {loss}{suppressed}", self.at)
                 }
-                _ => warn!("{}: a message to {to} is lost: {loss}{hushed}", self.at),
+                _ => warn!("{}: a message to {to} is lost: {loss}{suppressed}", self.at),
             }
         }
         self.observer.lost(self.at, to, loss);
@@ -225,9 +225,12 @@ impl Watch {
 
     /// Reports a message that this version lacks, from a peer that could not know that.
     pub fn skipped(&self, from: Loc, header: &Header) {
-        if let Some(hushed) = self.count(Loss::Version(header.clone()).cause(), Some(from)) {
-            let (at, hushed) = (self.at, Hushed(hushed));
-            info!("{at}: a message from {from} is skipped: this version has no `{header}`{hushed}");
+        if let Some(suppressed) = self.count(Loss::Version(header.clone()).cause(), Some(from)) {
+            let at = self.at;
+            let suppressed = Suppressed(suppressed);
+            info!(
+                "{at}: a message from {from} is skipped: this version has no `{header}`{suppressed}"
+            );
         }
     }
 
@@ -246,30 +249,31 @@ impl Watch {
     }
 
     pub fn unsigned(&self, to: Loc) {
-        if let Some(hushed) = self.count("unsigned", Some(to)) {
-            let hushed = Hushed(hushed);
+        if let Some(suppressed) = self.count("unsigned", Some(to)) {
+            let suppressed = Suppressed(suppressed);
             let why = "[signers] has no key of this node";
-            warn!("{}: a message to {to} is sent without a signature: {why}{hushed}", self.at);
+            warn!("{}: a message to {to} is sent without a signature: {why}{suppressed}", self.at);
         }
     }
 
     /// `from` is the accepted location of the peer.
     pub fn rejected(&self, peer: &Peer, from: Option<Loc>, rejection: &Rejection) {
-        if let Some(hushed) = self.count(rejection.cause(), None) {
-            let (at, hushed) = (self.at, Hushed(hushed));
+        if let Some(suppressed) = self.count(rejection.cause(), None) {
+            let at = self.at;
+            let suppressed = Suppressed(suppressed);
             match from {
                 Some(from) => {
-                    warn!("{at}: connection from {from} at {peer} closed: {rejection}{hushed}");
+                    warn!("{at}: connection from {from} at {peer} closed: {rejection}{suppressed}");
                 }
-                None => warn!("{at}: connection from {peer} closed: {rejection}{hushed}"),
+                None => warn!("{at}: connection from {peer} closed: {rejection}{suppressed}"),
             }
         }
         self.observer.rejected(self.at, peer.address(), rejection);
     }
 
     pub fn fault(&self, fault: &Fault) {
-        if let Some(hushed) = self.count("fault", None) {
-            error!("{}: {fault}; the message has no effect{}", self.at, Hushed(hushed));
+        if let Some(suppressed) = self.count("fault", None) {
+            error!("{}: {fault}; the message has no effect{}", self.at, Suppressed(suppressed));
         }
         self.observer.fault(self.at, fault);
     }
@@ -279,16 +283,16 @@ impl Watch {
     pub fn unreached(&self, to: Loc, address: &str, error: &DialError, news: bool) {
         let line = self.count(error.cause(), Some(to));
         match (error, line) {
-            (DialError::Handshake(error), Some(hushed)) if news && !error.is_passing() => {
+            (DialError::Handshake(error), Some(suppressed)) if news && !error.is_passing() => {
                 error!(
                     "{}: cannot communicate with {to} at {address}: {error}{}",
                     self.at,
-                    Hushed(hushed)
+                    Suppressed(suppressed)
                 );
             }
-            (_, Some(hushed)) if news => {
-                let hushed = Hushed(hushed);
-                info!("{}: {to} at {address} is not reached: {error}{hushed}", self.at);
+            (_, Some(suppressed)) if news => {
+                let suppressed = Suppressed(suppressed);
+                info!("{}: {to} at {address} is not reached: {error}{suppressed}", self.at);
             }
             (_, Some(_) | None) => {
                 debug!("{}: {to} at {address} is not reached: {error}", self.at);
@@ -309,13 +313,13 @@ impl Watch {
 }
 
 /// The number of omitted lines about the same cause.
-pub(crate) struct Hushed(pub u64);
+pub(crate) struct Suppressed(pub u64);
 
-impl std::fmt::Display for Hushed {
+impl std::fmt::Display for Suppressed {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         match self.0 {
             0 => Ok(()),
-            hushed => write!(f, " ({hushed} more not shown)"),
+            suppressed => write!(f, " ({suppressed} more not shown)"),
         }
     }
 }

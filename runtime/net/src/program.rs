@@ -118,7 +118,7 @@ pub fn node_main_with<P: Program>(configuration: &str) -> ExitCode {
     run::<P>(Some(configuration), None)
 }
 
-/// What gives the version that a program takes over from, for its configuration.
+/// A function that gives the version that a program takes over from, for its configuration.
 type Before = Option<fn(&Config) -> Predecessor>;
 
 fn run<P: Program>(usual: Option<&str>, from: Before) -> ExitCode {
@@ -262,10 +262,15 @@ fn parse(
     usual: Option<&str>,
 ) -> Result<Command, lexopt::Error> {
     let mut parser = lexopt::Parser::from_iter(arguments);
-    let (mut config, mut nodes, mut until) = (None, Vec::new(), None);
+    let mut config = None;
+    let mut nodes = Vec::new();
+    let mut until = None;
     let mut log = Log::new(LevelFilter::INFO);
-    let (mut number, mut listen) = (None, None);
-    let (mut metrics, mut trace, mut data) = (None, None, None);
+    let mut number = None;
+    let mut listen = None;
+    let mut metrics = None;
+    let mut trace = None;
+    let mut data = None;
     let mut gateways = Vec::new();
     let mut stepped = false;
     while let Some(argument) = parser.next()? {
@@ -348,7 +353,8 @@ fn configured<P: Program>(mut config: Config) -> Result<(Config, P), ProgramErro
 /// Lets the program at standard input and output step the processes.
 fn be_stepped<P: Program>(config: &Path) -> Result<(), ProgramError> {
     let (_, program) = configured::<P>(Config::read(config)?)?;
-    let (input, output) = (std::io::stdin().lock(), std::io::stdout().lock());
+    let input = std::io::stdin().lock();
+    let output = std::io::stdout().lock();
     remote::serve(&program, input, output).map_err(ProgramError::Stepped)
 }
 

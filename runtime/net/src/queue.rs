@@ -39,7 +39,7 @@ pub enum Loss {
 }
 
 impl Loss {
-    /// The cause under which the [`Tally`](crate::Tally) counts it.
+    /// The cause under which the [`Counters`](crate::Counters) counts it.
     pub fn cause(&self) -> &'static str {
         match self {
             Self::QueueFull => "lost: queue full",

@@ -16,12 +16,12 @@ use tokio::sync::{Mutex, MutexGuard, Semaphore, SemaphorePermit};
 use tokio::time::timeout;
 
 use crate::frame::{self, FrameError, PAYLOAD_BYTES_MAX};
-use crate::socket::SILENCE_MAX;
+use crate::socket::PEER_TIMEOUT;
 
 /// The total length of the long frames that a listener reads at one time.
 const BUDGET_BYTES: usize = 4 * PAYLOAD_BYTES_MAX;
 
-/// How much of a frame has to arrive within [`SILENCE_MAX`]. Frames beyond this length are long.
+/// How much of a frame has to arrive within [`PEER_TIMEOUT`]. Frames beyond this length are long.
 const PIECE_BYTES: usize = 1 << 16;
 
 /// The memory for the long frames of one listener.
@@ -61,7 +61,7 @@ pub(crate) struct Reassembly<'b> {
     pub budget: &'b Budget,
     pub from: Loc,
     /// Whether the peer is a node of this program, which pauses during the steps of any node.
-    pub is_near: bool,
+    pub is_local: bool,
 }
 
 impl<'b> Reassembly<'b> {
@@ -96,12 +96,12 @@ impl<'b> Reassembly<'b> {
         &self,
         read: impl Future<Output = Result<T, FrameError>>,
     ) -> Result<T, FrameError> {
-        if self.is_near {
+        if self.is_local {
             return read.await;
         }
-        timeout(SILENCE_MAX, read).await.unwrap_or_else(|_| {
+        timeout(PEER_TIMEOUT, read).await.unwrap_or_else(|_| {
             let why =
-                format!("the peer has stalled within a frame for {} s", SILENCE_MAX.as_secs());
+                format!("the peer has stalled within a frame for {} s", PEER_TIMEOUT.as_secs());
             Err(io::Error::new(io::ErrorKind::TimedOut, why).into())
         })
     }

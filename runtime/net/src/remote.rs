@@ -89,7 +89,7 @@ fn fault((words, file, line, column): Complaint) -> Fault {
     Fault::new(FaultKind::Raised(words), site)
 }
 
-/// What a process offers, as its program has told it.
+/// The actions that a process offers, as its program has reported them.
 fn offered(offers: Offers) -> Result<Arc<[Send<Msg>]>, Fault> {
     match offers {
         Sum::Inl(sends) => Ok(sends.into_iter().map(sent).collect()),
@@ -164,14 +164,15 @@ fn read(input: &mut impl BufRead) -> io::Result<Option<Vec<u8>>> {
     }
     let mut length = [0; 8];
     input.read_exact(&mut length)?;
-    let (length, mut payload) = (u64::from_le_bytes(length), Vec::new());
+    let length = u64::from_le_bytes(length);
+    let mut payload = Vec::new();
     match input.take(length).read_to_end(&mut payload)? as u64 == length {
         true => Ok(Some(payload)),
         false => Err(io::ErrorKind::UnexpectedEof.into()),
     }
 }
 
-/// What a payload says.
+/// Decodes a payload.
 fn decoded<T>(
     payload: &[u8],
     decode: impl FnOnce(&mut Reader<'_>) -> Result<T, WireError>,

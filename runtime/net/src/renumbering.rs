@@ -14,7 +14,7 @@ pub(crate) struct Renumbering {
     numbers: Vec<Option<u32>>,
 }
 
-/// What has become of a message.
+/// The result of renumbering a message.
 pub(crate) enum Renumbered<'r> {
     Written,
     /// The other table lacks the message with this header.

@@ -129,8 +129,10 @@ struct Source {
 impl Source {
     fn new() -> io::Result<Self> {
         use tokio::signal::unix::{SignalKind, signal};
-        let (terminate, interrupt) = (SignalKind::terminate(), SignalKind::interrupt());
-        let (terminate, interrupt) = (signal(terminate)?, signal(interrupt)?);
+        let terminate = SignalKind::terminate();
+        let interrupt = SignalKind::interrupt();
+        let terminate = signal(terminate)?;
+        let interrupt = signal(interrupt)?;
         Ok(Self { terminate, interrupt, hangup: signal(SignalKind::hangup())? })
     }
 

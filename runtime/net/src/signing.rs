@@ -125,7 +125,7 @@ impl Signer {
         self.seal_for(self.fingerprint, to, out, encode);
     }
 
-    /// The same for the messages of another version, which have that fingerprint.
+    /// Signs for the messages of another version, which have that fingerprint.
     pub fn seal_for(
         &self,
         fingerprint: u128,

@@ -1,7 +1,7 @@
 //! Sockets: [TCP](tcp) between machines, or [Unix sockets](unix) within one.
 //!
-//! What travels over them is the same. A Unix socket costs about a third of the processor time, and
-//! the permissions of its file say who may connect.
+//! Both carry the same bytes. A Unix socket costs about a third of the processor time, and the
+//! permissions of its file say who may connect.
 
 mod tcp;
 #[cfg(unix)]
@@ -19,7 +19,7 @@ use tracing::debug;
 
 use crate::connection::Connection;
 
-pub use tcp::SILENCE_MAX;
+pub use tcp::PEER_TIMEOUT;
 pub(crate) use tcp::bind as bind_tcp;
 
 /// Connects to an address of a configuration.

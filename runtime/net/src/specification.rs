@@ -1,4 +1,4 @@
-//! What a generated package defines: the processes and messages of its specification.
+//! The interface of a generated package: the processes and messages of its specification.
 
 use evc_runtime::{Fault, Loc, Process, Schema, Value};
 

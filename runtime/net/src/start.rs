@@ -9,18 +9,18 @@ use evc_store::{Disk, Notes};
 use tokio::time::Instant;
 
 use crate::actions::after;
-use crate::handshake::Serial;
+use crate::handshake::MessageId;
 use crate::journal::past::{Contacts, Timer};
 use crate::journal::restore::Restorer;
 use crate::journal::{self, DataError, Journal, Reopened};
 use crate::lineage::Lineage;
-use crate::waiting::{Delayed, Queues};
+use crate::timers::{Delayed, Queues};
 
 /// The state in which a node starts.
 pub(crate) struct Start<P: Process> {
     pub process: Option<P>,
     /// The next message that it receives from itself.
-    pub serial: Serial,
+    pub message_id: MessageId,
     /// How many events there have been.
     pub events: u64,
     pub queues: Queues<P::Msg>,
@@ -29,13 +29,14 @@ pub(crate) struct Start<P: Process> {
     pub first: Vec<P::Msg>,
     /// Its memory on disk, if it has a data folder.
     pub journal: Option<Journal<P::Msg>>,
-    /// What clients in this program have forgotten.
+    /// The states and messages that clients in this program have to restore.
     pub forgotten: Forgotten<P::Msg>,
-    /// What its folder says about its versions, and what writes agreements there.
+    /// The versions in its folder, and the writer of its agreements.
     pub lineage: Option<(Lineage, Notes<Disk>)>,
 }
 
-/// What clients in this program have forgotten: their last states, and the messages since then.
+/// The data that clients in this program have to restore: their last states, and the messages since
+/// then.
 pub(crate) struct Forgotten<M> {
     /// Whether the node has run before.
     pub has_run: bool,
@@ -47,11 +48,13 @@ pub(crate) struct Forgotten<M> {
 
 impl<P: Process> Start<P> {
     /// Starts for the first time, without a data folder.
-    pub fn new(process: Option<P>, first: Vec<P::Msg>, serial: Serial) -> Self {
-        let (sent, states, messages) = (BTreeMap::new(), BTreeMap::new(), BTreeMap::new());
+    pub fn new(process: Option<P>, first: Vec<P::Msg>, message_id: MessageId) -> Self {
+        let sent = BTreeMap::new();
+        let states = BTreeMap::new();
+        let messages = BTreeMap::new();
         Self {
             process,
-            serial,
+            message_id,
             events: 0,
             queues: Queues::new(),
             contacts: Contacts::default(),
@@ -80,10 +83,12 @@ impl<P: Process> Start<P> {
             Reverse(Delayed { due, number, to, msg, sent })
         });
         let sent = past.contacts.sent.clone();
-        let (own, delayed, delays) = (past.own, timers.collect(), past.delays);
+        let own = past.own;
+        let delayed = timers.collect();
+        let delays = past.delays;
         Ok(Self {
             process: Some(past.process),
-            serial: Serial { run, number: past.received },
+            message_id: MessageId { run, number: past.received },
             events: past.events,
             queues: Queues { own, delayed, delays, ..Queues::new() },
             first: first.into_iter().skip(past.contacts.initial).collect(),

@@ -13,7 +13,7 @@ pub struct Stopper(Arc<Switch>);
 struct Switch {
     /// Notifies the waiting tasks.
     thrown: watch::Sender<bool>,
-    /// The same, for a quick check at every event.
+    /// The same signal as a flag, for a quick check at every event.
     is_thrown: Arc<AtomicBool>,
     /// The number of nodes that have stopped and are storing their state.
     storing: AtomicUsize,

@@ -29,7 +29,7 @@ pub enum SwitchError {
     /// A node has not answered, or has not agreed.
     #[error("{source}; so the message is not sent{}", still_refusing(agreed))]
     NotAgreed {
-        /// What happened.
+        /// The error of the client.
         source: Box<ClientError>,
         /// The nodes that may still refuse older versions.
         agreed: Vec<Loc>,

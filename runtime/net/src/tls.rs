@@ -56,7 +56,8 @@ impl Identity {
             problem: problem.to_string(),
         };
         let name = file_name(at);
-        let (certificate, key) = (files.certificate_of(&name), files.key_of(&name));
+        let certificate = files.certificate_of(&name);
+        let key = files.key_of(&name);
         let mut roots = RootCertStore::empty();
         for root in certificates(&files.authority)? {
             roots.add(root).map_err(|error| unusable(&files.authority, &error))?;

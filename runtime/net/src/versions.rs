@@ -14,7 +14,7 @@ use evc_store::{Disk, Notes};
 
 use crate::lineage::{ANY, Agreement, Stage, UNKNOWN};
 
-/// What one side of a connection says about its specification.
+/// The description that one side of a connection gives of its specification.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Introduction {
     pub stage: Stage,
@@ -23,7 +23,7 @@ pub(crate) struct Introduction {
     pub predecessor: u128,
 }
 
-/// What a connection is for.
+/// The purpose of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Purpose {
     Messages,
@@ -44,7 +44,7 @@ impl Purpose {
     }
 }
 
-/// What a node or a client knows about versions.
+/// The versions that a node or a client knows.
 #[derive(Debug)]
 pub(crate) struct Versions {
     /// Its messages.
@@ -56,11 +56,12 @@ pub(crate) struct Versions {
     /// Whether it was told its predecessor.
     is_told: bool,
     agreement: Mutex<Agreement>,
-    /// What keeps the agreement in a data folder. Changes of the agreement hold its lock.
+    /// The writer that keeps the agreement in a data folder. Changes of the agreement hold its
+    /// lock.
     notes: Arc<tokio::sync::Mutex<Option<Notes<Disk>>>>,
 }
 
-/// What a node knows when it starts.
+/// The versions that a node knows when it starts.
 pub(crate) struct Knowledge {
     pub table: Table,
     /// The messages of the version after `--from`.
@@ -76,7 +77,8 @@ impl Versions {
     pub fn new(knowledge: Knowledge) -> Self {
         let Knowledge { table, old, is_told, nodes, agreement, notes } = knowledge;
         let old = old.filter(|old| old.fingerprint != table.fingerprint).map(Arc::new);
-        let (agreement, notes) = (Mutex::new(agreement), Arc::new(notes.into()));
+        let agreement = Mutex::new(agreement);
+        let notes = Arc::new(notes.into());
         Self { table: Arc::new(table), old, nodes, is_told, agreement, notes }
     }
 
@@ -98,7 +100,7 @@ impl Versions {
         self.agreement.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// What it says about itself.
+    /// Its description of itself.
     pub fn introduction(&self) -> Introduction {
         let Agreement { stage, version, predecessor, .. } = *self.agreement();
         Introduction { stage, version, predecessor }

@@ -18,7 +18,7 @@ pub struct Disk {
     folder: PathBuf,
     /// The one that is being written.
     open: Option<(String, File)>,
-    /// The same for whole blocks.
+    /// The open file for writes of whole blocks.
     direct: Option<(String, Direct)>,
     /// Whether the file system does not support that; the same for all clones.
     is_indirect: Arc<AtomicBool>,
@@ -57,7 +57,8 @@ impl Disk {
 
     /// Opens a folder for reading, also while a program uses it.
     pub fn reader(folder: &Path) -> Self {
-        let (folder, is_indirect) = (folder.to_owned(), Arc::default());
+        let folder = folder.to_owned();
+        let is_indirect = Arc::default();
         Self { folder, open: None, direct: None, is_indirect, lock: None }
     }
 
@@ -82,7 +83,7 @@ impl Disk {
             Some((_, direct)) => direct,
             None => match Direct::open(&self.at(name)) {
                 Ok(direct) => direct,
-                // What is wrong with the file itself, the usual way reports.
+                // The buffered write reports errors of the file itself.
                 Err(_) => return Ok(false),
             },
         };

@@ -1,4 +1,4 @@
-//! What a store needs from a file system.
+//! The interface that a store needs from a file system.
 
 use std::io;
 
@@ -24,62 +24,62 @@ pub trait Files: Clone + Send + 'static {
     /// The names of all files.
     ///
     /// # Errors
-    /// What the system says.
+    /// The operating system's error.
     fn names(&self) -> io::Result<Vec<String>>;
 
     /// The bytes of a file.
     ///
     /// # Errors
-    /// What the system says.
+    /// The operating system's error.
     fn read(&self, name: &str) -> io::Result<Vec<u8>>;
 
     /// Creates an empty file, in place of an older one.
     ///
     /// # Errors
-    /// What the system says.
+    /// The operating system's error.
     fn create(&mut self, name: &str) -> io::Result<()>;
 
     /// Shortens a file.
     ///
     /// # Errors
-    /// What the system says.
+    /// The operating system's error.
     fn cut(&mut self, name: &str, length: u64) -> io::Result<()>;
 
     /// Writes at that place of a file, which may be its end. After an error, the file may contain a
     /// part of the bytes.
     ///
     /// # Errors
-    /// What the system says.
+    /// The operating system's error.
     fn write(&mut self, name: &str, place: u64, bytes: &[u8]) -> io::Result<()>;
 
     /// Waits until the bytes of a file would survive a crash.
     ///
     /// # Errors
-    /// What the system says. It is then unknown what the file contains.
+    /// The operating system's error. It is then unknown what the file contains.
     fn sync(&mut self, name: &str) -> io::Result<()>;
 
     /// Writes whole blocks into a file, which does not grow, and waits until they would survive a
     /// crash. At the same time, clones may write other blocks.
     ///
     /// # Errors
-    /// What the system says. It is then unknown what these blocks contain.
+    /// The operating system's error. It is then unknown what these blocks contain.
     fn fill(&mut self, name: &str, place: u64, blocks: &[u8]) -> io::Result<()>;
 
     /// Renames a file, in place of an older one.
     ///
     /// # Errors
-    /// What the system says.
+    /// The operating system's error.
     fn rename(&mut self, from: &str, to: &str) -> io::Result<()>;
 
     /// Removes a file.
     ///
     /// # Errors
-    /// What the system says.
+    /// The operating system's error.
     fn remove(&mut self, name: &str) -> io::Result<()>;
 
     /// Waits until created, renamed and removed names would survive a crash.
     ///
     /// # Errors
-    /// What the system says.
+    /// The operating system's error.
     fn sync_folder(&mut self) -> io::Result<()>;
 }

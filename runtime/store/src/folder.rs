@@ -19,7 +19,7 @@ pub(crate) const NEW: &str = ".new";
 pub(crate) struct Folder<F> {
     pub files: F,
     pub run: u64,
-    /// What the user should know.
+    /// Notices for the user.
     pub notices: Vec<Notice>,
     /// How often the reserve was given up, here or by [`Folder::another`], and how often this one
     /// knows of.
@@ -34,7 +34,8 @@ impl<F: Files> Folder<F> {
 
     /// The same folder, to be used at the same time for other files.
     pub fn another(&self) -> Self {
-        let (files, given_up) = (self.files.clone(), Arc::clone(&self.given_up));
+        let files = self.files.clone();
+        let given_up = Arc::clone(&self.given_up);
         Self { files, run: self.run, notices: Vec::new(), given_up, known: self.known }
     }
 

@@ -61,7 +61,7 @@ pub const START_BYTES: usize = 16;
 /// The first byte of a frame.
 const PLAIN: u8 = b'f';
 
-/// The same if its content is compressed.
+/// The mark of a frame if its content is compressed.
 const COMPRESSED: u8 = b'z';
 
 /// The number of bytes before the content of a frame.
@@ -76,7 +76,7 @@ pub const CONTENT_BYTES_MAX: usize = u32::MAX as usize;
 /// How many damaged frames may precede an intact one for it to be found.
 const DAMAGED_MAX: u64 = 1 << 16;
 
-/// What the start of an intact file says.
+/// The header of an intact file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Start {
     /// The version of the format, which this program reads.

@@ -1,11 +1,11 @@
 //! Keeps what a node has handled on disk, so that the node survives a crash.
 //!
 //! A [`Store`] is a folder with a *log*, to which batches of bytes are appended, and from time to
-//! time a *state*, which replaces all batches before it. What the bytes mean is up to the caller.
+//! time a *state*, which replaces all batches before it. The caller gives the bytes their meaning.
 //! [`format`](mod@format) describes the files.
 //!
-//! What is guaranteed, however a program or a machine ends:
-//! - a batch is there if it and all before it are [written](Pen::write);
+//! Guarantees, however a program or a machine ends:
+//! - a batch is there if it and all before it are [written](BatchWriter::write);
 //! - batches come back whole and in order, and none is missing before another one;
 //! - of the others, only those come back before which none is missing;
 //! - damage is an error, never an omission, unless it concerns the end of the log: damaged last
@@ -31,4 +31,4 @@ pub use disk::Disk;
 pub use files::Files;
 pub use problems::{Notice, StoreError};
 pub use reading::{Kept, Log, read};
-pub use store::{Notes, Pen, Placed, States, Store, Untouched};
+pub use store::{BatchWriter, Notes, Placed, States, Store, Untouched};

@@ -10,11 +10,11 @@ pub enum StoreError {
     /// The system refuses something.
     #[error("cannot {action} `{path}`: {source}")]
     System {
-        /// What was tried.
+        /// The operation that failed.
         action: &'static str,
         /// The file or folder.
         path: String,
-        /// What the system says.
+        /// The operating system's error.
         source: io::Error,
     },
     /// A file contains something else than was written.

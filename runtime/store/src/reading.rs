@@ -31,7 +31,7 @@ pub(crate) fn numbers(names: &[String], kind: &str) -> Vec<u64> {
 /// A log, as it comes back.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Log {
-    /// What [`Store::begin`](crate::Store::begin) was given.
+    /// The argument of [`Store::begin`](crate::Store::begin).
     pub head: Vec<u8>,
     /// The batches, in order.
     pub batches: Vec<Vec<u8>>,
@@ -44,11 +44,11 @@ pub struct Kept {
     pub run: Option<u64>,
     /// The newest state.
     pub state: Option<Vec<u8>>,
-    /// What has happened since, or since the beginning.
+    /// The logs since then, or since the beginning.
     pub logs: Vec<Log>,
-    /// What [`Notes::write`](crate::Notes::write) was given last.
+    /// The last argument of [`Notes::write`](crate::Notes::write).
     pub note: Option<Vec<u8>>,
-    /// What the user should know.
+    /// Notices for the user.
     pub notices: Vec<Notice>,
 }
 
@@ -74,7 +74,7 @@ pub fn read<F: Files>(files: &F) -> Result<Kept, StoreError> {
     }
 }
 
-/// What was found in a folder.
+/// The contents of a folder.
 pub(crate) struct Reading {
     pub kept: Kept,
     /// The last log, and the length of its intact part.
@@ -142,13 +142,15 @@ impl Reading {
     fn log<F: Files>(&mut self, files: &F, number: u64, is_last: bool) -> Result<(), StoreError> {
         let name = log(number);
         let (start, bytes) = self.open(files, &name)?;
-        let (mut rest, mut contents) = (&bytes[..], Vec::new());
+        let mut rest = &bytes[..];
+        let mut contents = Vec::new();
         while let Some(frame) = start.take(self.next, rest) {
             contents.push(frame.content.into_owned());
             rest = frame.rest;
             self.next += 1;
         }
-        let (path, place) = (files.path(&name), START_BYTES + bytes.len() - rest.len());
+        let path = files.path(&name);
+        let place = START_BYTES + bytes.len() - rest.len();
         let rest = format::without_space(rest);
         let is_whole = rest.is_empty();
         let is_torn = is_last && !contents.is_empty() && !start.knows(self.next, rest);

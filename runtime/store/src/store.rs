@@ -8,8 +8,8 @@ use crate::format::{self, CONTENT_BYTES_MAX};
 use crate::problems::{Notice, StoreError, is_full, system};
 use crate::reading::{Kept, NOTE, Reading, log, numbers, state};
 
-/// A folder to which batches are appended. The store gives each its place, and [`Pens`](Pen) write
-/// them, several at the same time.
+/// A folder to which batches are appended. The store gives each its place, and a [`BatchWriter`]
+/// writes it. Several can write at the same time.
 #[derive(Debug)]
 pub struct Store<F> {
     folder: Folder<F>,
@@ -110,28 +110,28 @@ impl<F: Files> Store<F> {
         self.folder.run
     }
 
-    /// What the user should know since the last call.
+    /// The notices for the user since the last call.
     pub fn notices(&mut self) -> Vec<Notice> {
         std::mem::take(&mut self.folder.notices)
     }
 
-    /// What writes states, while this goes on with the log.
+    /// A writer of states, which works while this one continues the log.
     pub fn states(&self) -> States<F> {
         States(self.folder.another())
     }
 
-    /// What writes the note, while this goes on with the log.
+    /// A writer of the note, which works while this one continues the log.
     pub fn notes(&self) -> Notes<F> {
         Notes(self.folder.another())
     }
 
-    /// What writes batches that have a place. Each thread needs its own.
-    pub fn pen(&self) -> Pen<F> {
-        Pen(self.folder.another())
+    /// A writer of batches that have a place. Each thread needs its own.
+    pub fn batch_writer(&self) -> BatchWriter<F> {
+        BatchWriter(self.folder.another())
     }
 
     /// Whether no batch is being written. Only then can another log begin.
-    pub fn is_calm(&self) -> bool {
+    pub fn is_idle(&self) -> bool {
         self.under_way.is_empty()
     }
 
@@ -149,17 +149,18 @@ impl<F: Files> Store<F> {
     }
 
     /// Begins another log, and returns its number; `head` describes who writes it. The store must
-    /// be [calm](Self::is_calm).
+    /// be [calm](Self::is_idle).
     ///
     /// # Errors
     /// If the system refuses something.
     pub fn begin(&mut self, head: &[u8]) -> Result<u64, StoreError> {
-        assert!(self.is_calm(), "a log ends when everything in it is written");
+        assert!(self.is_idle(), "a log ends when everything in it is written");
         self.folder.reserve()?;
         if self.space > self.length {
             self.end()?;
         }
-        let (number, name) = (self.next, log(self.next));
+        let number = self.next;
+        let name = log(self.next);
         let bytes = self.folder.place(&name, number, head)?;
         self.length = bytes.len() as u64;
         (self.log, self.space) = (name, self.length);
@@ -168,11 +169,11 @@ impl<F: Files> Store<F> {
         Ok(number)
     }
 
-    /// Gives a batch its place behind all others. It has to be [written](Pen::write), and the store
-    /// has to be [told](Self::written).
+    /// Gives a batch its place behind all others. It has to be [written](BatchWriter::write), and
+    /// the store has to be [told](Self::written).
     ///
     /// Returns nothing if the file has to grow first, for which the store must be
-    /// [calm](Self::is_calm).
+    /// [calm](Self::is_idle).
     ///
     /// # Errors
     /// If the system refuses something.
@@ -182,13 +183,14 @@ impl<F: Files> Store<F> {
             return Err(StoreError::TooLong(batch.len(), path));
         }
         // A block that is being written must not be written again.
-        let is_alone = self.is_calm();
+        let is_alone = self.is_idle();
         let begun = if is_alone { self.last_block.len() } else { 0 };
         let place = self.length.next_multiple_of(F::BLOCK_BYTES as u64);
         let place = if begun > 0 { self.length - begun as u64 } else { place };
         let mut blocks = self.last_block.get(..begun).unwrap_or_default().to_vec();
         format::put(self.folder.run, self.next, self.synced(), batch, &mut blocks);
-        let (length, last_block) = (blocks.len(), last_block::<F>(&blocks));
+        let length = blocks.len();
+        let last_block = last_block::<F>(&blocks);
         blocks.resize(length.next_multiple_of(F::BLOCK_BYTES), 0);
         let end = place + blocks.len() as u64;
         if end > self.space {
@@ -240,11 +242,11 @@ fn last_block<F: Files>(bytes: &[u8]) -> Vec<u8> {
     bytes.get(start..).unwrap_or_default().to_vec()
 }
 
-/// What writes the batches of a [`Store`].
+/// A writer of the batches of a [`Store`].
 #[derive(Debug)]
-pub struct Pen<F>(Folder<F>);
+pub struct BatchWriter<F>(Folder<F>);
 
-impl<F: Files> Pen<F> {
+impl<F: Files> BatchWriter<F> {
     /// Writes a batch. It would survive a crash as soon as all before it are written, too.
     ///
     /// # Errors
@@ -261,13 +263,13 @@ impl<F: Files> Pen<F> {
         Ok(())
     }
 
-    /// What the user should know since the last call.
+    /// The notices for the user since the last call.
     pub fn notices(&mut self) -> Vec<Notice> {
         std::mem::take(&mut self.0.notices)
     }
 }
 
-/// What writes the note of a [`Store`]: a few bytes that are independent of logs and states.
+/// A writer of the note of a [`Store`]: a few bytes that are independent of logs and states.
 #[derive(Debug)]
 pub struct Notes<F>(Folder<F>);
 
@@ -281,7 +283,7 @@ impl<F: Files> Notes<F> {
     }
 }
 
-/// What writes the states of a [`Store`].
+/// A writer of the states of a [`Store`].
 #[derive(Debug)]
 pub struct States<F>(Folder<F>);
 
@@ -301,7 +303,7 @@ impl<F: Files> States<F> {
         Ok(())
     }
 
-    /// What the user should know since the last call.
+    /// The notices for the user since the last call.
     pub fn notices(&mut self) -> Vec<Notice> {
         std::mem::take(&mut self.0.notices)
     }

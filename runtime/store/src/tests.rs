@@ -10,7 +10,7 @@ use crate::{Store, StoreError};
 /// Appends a batch, and waits until it would survive a crash.
 fn append<F: Files>(store: &mut Store<F>, batch: &[u8]) -> Result<(), StoreError> {
     let placed = store.place(batch)?.expect("nothing is being written");
-    store.pen().write(&placed)?;
+    store.batch_writer().write(&placed)?;
     store.written(&placed);
     Ok(())
 }

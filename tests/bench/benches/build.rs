@@ -54,7 +54,8 @@ fn module(path: &str) -> String {
 /// What is measured: a file, and how many lines it has and becomes.
 fn size(path: &str) -> String {
     let file = Path::new(path).file_name().unwrap_or_default().to_string_lossy();
-    let (spec, rust) = (lines(path.as_ref()), module(path).lines().count());
+    let spec = lines(path.as_ref());
+    let rust = module(path).lines().count();
     format!("`{file}`: {spec} lines, {rust} of Rust")
 }
 
@@ -75,7 +76,8 @@ fn compiler(path: &str, evc: &Path) -> Vec<[String; 3]> {
     let [check, emit, check_program, emit_program] = times[..] else {
         unreachable!("four tasks give four times")
     };
-    let (check_program, emit_program) = (check_program / STARTS, emit_program / STARTS);
+    let check_program = check_program / STARTS;
+    let emit_program = emit_program / STARTS;
     vec![
         row("`evc check`, as a program", check_program, check_program),
         row("`evc build --emit rust`, as a program", emit_program, check_program),
@@ -89,7 +91,8 @@ fn compiler(path: &str, evc: &Path) -> Vec<[String; 3]> {
 fn package(ring: &Path, evc: &Path) -> Vec<[String; 3]> {
     let folder = std::env::temp_dir().join(format!("evc-bench-{}", std::process::id()));
     fs::create_dir_all(&folder).expect("there is a folder for temporary files");
-    let (spec, out) = (folder.join("leader-ring.evml"), folder.join("package"));
+    let spec = folder.join("leader-ring.evml");
+    let out = folder.join("package");
     fs::copy(ring, &spec).expect("the specification can be copied");
     let mut build = || {
         let mut build = Command::new(evc);

@@ -98,7 +98,8 @@ impl<'s, P: Process, S: Schema<Msg = P::Msg>> Desk<'s, P, S> {
 
 /// How many sub-processes there are early and late in a run in which each ends soon.
 fn living<P: Process, S: Schema<Msg = P::Msg>>(mut desk: Desk<'_, P, S>) -> [String; 2] {
-    let (ask, settle) = (Header::new(["ask"]), Header::new(["settle"]));
+    let ask = Header::new(["ask"]);
+    let settle = Header::new(["settle"]);
     let mut counts = Vec::new();
     for number in 0..MESSAGES / 2 {
         assert_eq!(desk.receive(&ask, number), 0);
@@ -115,13 +116,15 @@ fn living<P: Process, S: Schema<Msg = P::Msg>>(mut desk: Desk<'_, P, S>) -> [Str
 
 /// The times of some calls with few sub-processes and with many.
 fn compared<P: Process, S: Schema<Msg = P::Msg>>(at: &dyn Fn() -> P, schema: &S) -> Vec<Duration> {
-    let (watch, call) = (Header::new(["watch"]), Header::new(["call"]));
+    let watch = Header::new(["watch"]);
+    let call = Header::new(["call"]);
     let with = |count: i64| {
         let mut desk = Desk::new(at(), schema);
         (0..count).for_each(|number| assert_eq!(desk.receive(&watch, number), 0));
         desk
     };
-    let (mut few, mut many) = (with(FEW), with(MANY));
+    let mut few = with(FEW);
+    let mut many = with(MANY);
     let calls = |desk: &mut Desk<'_, P, S>, count: i64| {
         // Spread over all of them.
         let number = |index: i64| (index * 7919) % count;

@@ -29,9 +29,12 @@ fn main() {
     if std::env::args().any(|argument| argument == CHILD) {
         return child();
     }
-    let (small, large) = (specification(SMALL), specification(LARGE));
-    let (few_unreadable, many_unreadable) = (unreadable(SMALL), unreadable(LARGE));
-    let (few_wrong, many_wrong) = (wrong(SMALL), wrong(LARGE));
+    let small = specification(SMALL);
+    let large = specification(LARGE);
+    let few_unreadable = unreadable(SMALL);
+    let many_unreadable = unreadable(LARGE);
+    let few_wrong = wrong(SMALL);
+    let many_wrong = wrong(LARGE);
     let formatted: String = large.lines().take(FORMATTED_LINES).map(|l| format!("{l}\n")).collect();
     let times = in_turn(&mut [
         &mut || {
@@ -59,7 +62,8 @@ fn main() {
     };
     // A ratio of 1 is a time that grows as the text does.
     let grows = |what: &str, (short, less): (&str, Duration), (long, more): (&str, Duration)| {
-        let (text, time) = (long.len() as f64 / short.len() as f64, more.div_duration_f64(less));
+        let text = long.len() as f64 / short.len() as f64;
+        let time = more.div_duration_f64(less);
         let what = format!("time for {text:.1} times {what}");
         [what, format!("{time:.1} times"), format!("{:.2}", time / text)]
     };

@@ -30,7 +30,8 @@ const MESSAGE_LIMIT: Duration = Duration::from_nanos(20);
 const MESSAGES: u32 = 1_000_000;
 
 fn main() -> ExitCode {
-    let (mut rows, mut is_fast) = (Vec::new(), true);
+    let mut rows = Vec::new();
+    let mut is_fast = true;
     for (r, limit) in LIMITS {
         let mut sizes = (0, 0);
         let time = fastest(&mut || sizes = sizes_with(r));

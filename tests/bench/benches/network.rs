@@ -67,15 +67,16 @@ fn main() {
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.expect("the system gives a runtime");
     let mut systems: [Box<dyn Measured>; 4] = [
-        Box::new(Running::start(&runtime, (BY_HAND, Beginning::Frame), Paxos::new(), ROLES)),
-        Box::new(Running::start(&runtime, (PAXOS, Beginning::Handshake), Paxos::new(), ROLES)),
+        Box::new(Running::start(&runtime, BY_HAND, Beginning::Frame, Paxos::new(), ROLES)),
+        Box::new(Running::start(&runtime, PAXOS, Beginning::Handshake, Paxos::new(), ROLES)),
         Box::new(Running::start(
             &runtime,
-            (TWO_THIRDS, Beginning::Handshake),
+            TWO_THIRDS,
+            Beginning::Handshake,
             TwoThirds::new(),
             FOUR,
         )),
-        Box::new(Running::start(&runtime, (ANERIS, Beginning::Handshake), Aneris::new(), SERVERS)),
+        Box::new(Running::start(&runtime, ANERIS, Beginning::Handshake, Aneris::new(), SERVERS)),
     ];
     println!("| over TCP | decisions/s | p50 | p99 |\n|---|---:|---:|---:|");
     for (outstanding, commands) in LOADS {
@@ -133,7 +134,8 @@ struct Running<S: System> {
 impl<S: System> Running<S> {
     fn start(
         runtime: &Runtime,
-        (name, beginning): (&'static str, Beginning),
+        name: &'static str,
+        beginning: Beginning,
         system: S,
         processes: &[&[&str]],
     ) -> Self {
@@ -143,13 +145,16 @@ impl<S: System> Running<S> {
         let mut to = Vec::new();
         system.ask(0, &mut |loc, _| to.push(loc));
         let client = Client::open(&config, system.schema(), beginning, &to);
-        let (client, decided) = (runtime.block_on(client), BTreeMap::new());
+        let client = runtime.block_on(client);
+        let decided = BTreeMap::new();
         Self { name, system, client, asked: 0, decided, _processes: processes }
     }
 
     async fn work(&mut self, commands: i64, outstanding: usize) -> Taken {
-        let (start, last) = (Instant::now(), self.asked + commands);
-        let (mut open, mut latencies) = (BTreeMap::new(), Vec::new());
+        let start = Instant::now();
+        let last = self.asked + commands;
+        let mut open = BTreeMap::new();
+        let mut latencies = Vec::new();
         loop {
             while open.len() < outstanding && self.asked < last {
                 self.asked += 1;

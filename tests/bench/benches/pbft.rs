@@ -93,7 +93,8 @@ async fn cluster(config: &Config, locs: &[String]) -> Cluster<pbft::Node<Op, i64
         let loc = Loc::new(name);
         (loc, pbft::at(&params, loc).expect("all parameters are defined there"))
     };
-    let (nodes, options) = (locs.iter().map(at).collect(), Options::watched(Arc::new(Silent)));
+    let nodes = locs.iter().map(at).collect();
+    let options = Options::watched(Arc::new(Silent));
     Cluster::bind(config, Messages::new(), nodes, options).await.expect("its ports are free")
 }
 
@@ -132,7 +133,9 @@ impl Turns {
     fn measure(system: &System, clients: u8, time: Duration) -> Self {
         system.clients.work(clients, time / 10);
         let mut work = Work::default();
-        let (mut checks, mut spent, mut processors) = (Duration::ZERO, Duration::ZERO, 0);
+        let mut checks = Duration::ZERO;
+        let mut spent = Duration::ZERO;
+        let mut processors = 0;
         for _ in 0..TURNS {
             let measured = Checks::measure();
             (checks, processors) = (checks + measured.each, measured.processors);
@@ -153,15 +156,19 @@ fn measure(sockets: Sockets, time: Duration) {
     println!("|---|---:|---:|---:|---:|---:|");
     for clients in [CLIENTS, 1] {
         let Turns { checks, processors, work, each } = Turns::measure(&system, clients, time);
-        let (rate, limit) = (work.rate(), processors as f64 / checks.as_secs_f64());
-        let (half, most, each) = (work.quantile(0.5), work.quantile(0.99), each.as_micros());
+        let rate = work.rate();
+        let limit = processors as f64 / checks.as_secs_f64();
+        let half = work.quantile(0.5);
+        let most = work.quantile(0.99);
+        let each = each.as_micros();
         println!(
             "| {clients} | {rate:.0} | {limit:.0} | {half:.2} ms | {most:.2} ms | {each} µs |"
         );
     }
     drop(system.replicas.remove(0));
     let silence = system.clients.work(CLIENTS, time).silence().as_millis();
-    let (view, rate) = (2 * PATIENCE_MS, system.clients.work(CLIENTS, time).rate());
+    let view = 2 * PATIENCE_MS;
+    let rate = system.clients.work(CLIENTS, time).rate();
     println!("\nWithout the primary, there was no answer for {silence} ms. A view has {view} ms.");
     println!("In the next view, there were {rate:.0} answers/s.\n");
 }

@@ -11,7 +11,9 @@ use std::sync::Arc;
 use std::thread;
 
 use evc_bench::processor_time;
-use evc_net::handshake::{self, Hello, Lasting, Proof, Serial, TAKEN, Welcome, version};
+use evc_net::handshake::{
+    self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, TAKEN, version,
+};
 use evc_net::{Cluster, Config, Options, Silent, frame, signing};
 use evc_runtime::{Effects, Fault, Loc, Process, Schema, Signed, Value};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
@@ -77,7 +79,8 @@ fn main() {
     thread::spawn(move || {
         let running = async {
             let node = |name| (Loc::new(name), Some(Node(Loc::new(name))));
-            let (nodes, options) = (vec![node("a"), node("b")], Options::watched(Arc::new(Silent)));
+            let nodes = vec![node("a"), node("b")];
+            let options = Options::watched(Arc::new(Silent));
             let config = &config;
             let cluster = Cluster::bind(config, Messages::new(), nodes, options).await;
             cluster.expect("its ports are free").run().await.expect("it runs");
@@ -114,7 +117,8 @@ async fn measure(config: &Config) {
 /// Prints the median rate of some rounds, and the processor time of all threads, which does not
 /// depend on what else the machine does.
 async fn report(what: &str, messages: i64, rounds: Vec<Vec<u8>>, config: &Config) {
-    let (mut times, before) = (Vec::new(), processor_time());
+    let mut times = Vec::new();
+    let before = processor_time();
     for round in rounds {
         let start = Instant::now();
         take(config, &round).await;
@@ -151,16 +155,17 @@ async fn make(config: &Config, numbers: Range<i64>, together: i64) -> Vec<Vec<u8
     let mut stream = BufReader::new(stream);
     let known = config.places.iter().map(|place| place.loc).collect();
     let fingerprint = Messages::new().fingerprint();
-    let welcome = Welcome {
+    let policy = AcceptPolicy {
         version: version(true),
         fingerprint,
         at: own.loc,
         known,
-        lasting: Lasting::default(),
+        restart_guard: RestartGuard::default(),
     };
-    let accepted = handshake::accept(&mut stream, &welcome, &Proof::NotAsked).await;
+    let accepted = handshake::accept(&mut stream, &policy, &Proof::NotAsked).await;
     accepted.expect("the node is one of the configuration");
-    let (mut frames, mut payload) = (Vec::new(), Vec::new());
+    let mut frames = Vec::new();
+    let mut payload = Vec::new();
     while numbers.start + (frames.len() as i64) < numbers.end {
         let more = frame::read(&mut stream, &mut payload).await;
         assert!(matches!(more, Ok(true)), "the node sends all: {more:?}");
@@ -187,9 +192,10 @@ async fn introduce(config: &Config, to: &str) -> TcpStream {
             Err(_) => tokio::task::yield_now().await,
         }
     };
-    let (fingerprint, from) = (Messages::new().fingerprint(), Loc::new("client"));
+    let fingerprint = Messages::new().fingerprint();
+    let from = Loc::new("client");
     let hello =
-        Hello { version: version(true), fingerprint, from, to: to.loc, first: Serial::begin() };
+        Hello { version: version(true), fingerprint, from, to: to.loc, first: MessageId::begin() };
     handshake::dial(&mut stream, hello).await.expect("the node accepts");
     stream
 }

@@ -135,8 +135,11 @@ fn ring_rows() -> Vec<[String; 3]> {
     let params = Fixed::new(params);
     let by_hand = |own| {
         let uid = params.uid.call_at(own, Site::UNKNOWN).expect("every process has one");
-        let (client, successor) = (params.client, own);
-        let (epoch, voted, elected) = (0, false, false);
+        let client = params.client;
+        let successor = own;
+        let epoch = 0;
+        let voted = false;
+        let elected = false;
         Some(Candidate { own, uid, client, epoch, successor, voted, elected })
     };
     let interpreted =

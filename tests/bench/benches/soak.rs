@@ -78,9 +78,11 @@ async fn soak(duration: Duration) -> Vec<[u64; 3]> {
         client.send(*to, &Msg::Write(number, -number));
     };
     println!("| time | decisions | {} |\n|---:|---:|---:|---:|---:|", NODES.join(" | "));
-    let (start, mut looks) = (Instant::now(), Vec::new());
+    let start = Instant::now();
+    let mut looks = Vec::new();
     (1..=OUTSTANDING).for_each(|number| write(&mut client, number));
-    let (mut asked, mut written) = (OUTSTANDING, 0_u64);
+    let mut asked = OUTSTANDING;
+    let mut written = 0_u64;
     while looks.len() < LOOKS as usize {
         client.flush().await;
         let mut next = Some(client.receive().await);

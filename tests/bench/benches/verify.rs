@@ -66,7 +66,7 @@ fn main() {
         rows(
             "Paxos",
             [&|| synod.interpreted(), &|| synod.synod(), &|| {
-                theirs(synod_by_hand::synod((acceptors, proposers), majority, false))
+                theirs(synod_by_hand::synod(acceptors, proposers, majority, false))
             }],
         ),
     ];
@@ -83,21 +83,16 @@ fn savings() -> Vec<[String; 3]> {
         let config = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("{name}.toml"));
         let text = format!("{}[verify]\ndup = {repeated}\n", ring_by_hand::configuration(ring));
         std::fs::write(&config, text).expect("it can be written");
-        saved("leader-ring", &config, (&["--plain"], 0), name)
+        saved("leader-ring", &config, &["--plain"], 0, name)
     });
     let some = ["--plain", "--max-states", "30000000"];
-    let paxos = saved("paxos", Path::new("duel.toml"), (&some, 3), "Paxos");
+    let paxos = saved("paxos", Path::new("duel.toml"), &some, 3, "Paxos");
     [rings.concat(), paxos.to_vec()].concat()
 }
 
 /// How long it takes to verify an example with all reductions, and with other options, which end
 /// with that status: the shortest of some times.
-fn saved(
-    name: &str,
-    config: &Path,
-    (options, status): (&[&str], i32),
-    what: &str,
-) -> [[String; 3]; 2] {
+fn saved(name: &str, config: &Path, options: &[&str], status: i32, what: &str) -> [[String; 3]; 2] {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
     let evc = std::env::var("EVC").map_or_else(|_| root.join("target/release/evc"), Into::into);
     let folder = root.join("examples").join(name);
@@ -113,7 +108,8 @@ fn saved(
         assert_eq!(ended.status.code(), Some(status));
         taken
     };
-    let (fast, slow) = (verified(&[], 0), verified(options, status));
+    let fast = verified(&[], 0);
+    let slow = verified(options, status);
     let row = |what: &str, taken: f64| {
         [what.to_owned(), format!("{taken:.2} s"), format!("{:.1}", taken / fast)]
     };
@@ -181,7 +177,8 @@ impl Example {
 
     /// The first ten million states, where the network repeats a message.
     fn ten_million(&self) -> u64 {
-        let (network, max) = (Network { duplicate: 1, ..Network::RELIABLE }, 10_000_000);
+        let network = Network { duplicate: 1, ..Network::RELIABLE };
+        let max = 10_000_000;
         let at = |loc| self.program.at(loc);
         let (verdict, states) = self.explore_some(&self.program.schema(), at, network, Some(max));
         assert_eq!((verdict, states), (Verdict::Incomplete(Limit::States(max)), max));

@@ -10,7 +10,8 @@ fuzz_target!(|text: &str| {
     let (tokens, findings) = evc_syntax::tokens(FileId(0), text);
     let mut at = 0;
     for (span, _) in &tokens {
-        let (start, end) = (span.start as usize, span.end as usize);
+        let start = span.start as usize;
+        let end = span.end as usize;
         assert!(at <= start && start < end, "tokens overlap or are empty");
         check_gap(&text[at..start]);
         at = end;
@@ -39,7 +40,8 @@ fn check_gap(gap: &str) {
 
 /// What follows the comment at the start of a text.
 fn after_comment(text: &str) -> &str {
-    let (mut depth, mut at) = (0_usize, 0);
+    let mut depth = 0_usize;
+    let mut at = 0;
     while let Some(rest) = text.get(at..).filter(|rest| !rest.is_empty()) {
         if rest.starts_with("(*") {
             depth += 1;

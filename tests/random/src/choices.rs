@@ -28,7 +28,8 @@ impl Writer<'_> {
                 format!("(case {subject} {})", arms.join(" "))
             }
             _ => {
-                let (subject, none) = (self.expr(&Ty::Ints, depth), self.expr(ty, depth));
+                let subject = self.expr(&Ty::Ints, depth);
+                let none = self.expr(ty, depth);
                 let some = self.scoped(|this| {
                     this.env.extend([("head".to_owned(), Ty::Int), ("rest".to_owned(), Ty::Ints)]);
                     this.expr(ty, depth)
@@ -65,31 +66,35 @@ impl Writer<'_> {
                 _ => format!("(filter {} {})", self.on_elements(&Ty::Bool, depth), list(self)),
             },
             Ty::Ages => {
-                let (key, ages) = (self.expr(&Ty::Int, depth), self.expr(&Ty::Ages, depth));
+                let key = self.expr(&Ty::Int, depth);
+                let ages = self.expr(&Ty::Ages, depth);
                 match self.below(3) {
                     0 => format!("(map-remove {key} {ages})"),
                     _ => format!("(map-put {key} {} {ages})", self.expr(&Ty::Loc, depth)),
                 }
             }
             Ty::Votes => {
-                let (note, votes) = (self.expr(&note_type(), depth), self.expr(ty, depth));
+                let note = self.expr(&note_type(), depth);
+                let votes = self.expr(ty, depth);
                 format!("(set-add {note} {votes})")
             }
             Ty::Bool => match self.below(3) {
                 1 => {
-                    let (note, votes) =
-                        (self.expr(&note_type(), depth), self.expr(&Ty::Votes, depth));
+                    let note = self.expr(&note_type(), depth);
+                    let votes = self.expr(&Ty::Votes, depth);
                     format!("(set-has {note} {votes})")
                 }
                 0 => format!("(bl-exists {} {})", list(self), self.on_elements(ty, depth)),
                 _ => {
-                    let (key, ages) = (self.expr(&Ty::Int, depth), self.expr(&Ty::Ages, depth));
+                    let key = self.expr(&Ty::Int, depth);
+                    let ages = self.expr(&Ty::Ages, depth);
                     format!("(map-has {key} {ages})")
                 }
             },
             Ty::Loc if self.below(2) == 0 => format!("(signer {})", self.expr(&note_type(), depth)),
             Ty::Loc => {
-                let (key, ages) = (self.expr(&Ty::Int, depth), self.expr(&Ty::Ages, depth));
+                let key = self.expr(&Ty::Int, depth);
+                let ages = self.expr(&Ty::Ages, depth);
                 let otherwise = self.expr(ty, depth);
                 format!("(case map-find {key} {ages} of inl l => l of inr () => {otherwise})")
             }
@@ -102,9 +107,11 @@ impl Writer<'_> {
 
     /// A fold over a list.
     fn accumulation(&mut self, ty: &Ty, depth: u32) -> String {
-        let (first, list) = (self.expr(ty, depth), self.expr(&Ty::Ints, depth));
+        let first = self.expr(ty, depth);
+        let list = self.expr(&Ty::Ints, depth);
         let step = self.scoped(|this| {
-            let (state, element) = (this.pat(ty), this.pat(&Ty::Int));
+            let state = this.pat(ty);
+            let element = this.pat(&Ty::Int);
             format!("(\\{state}. \\{element}. {})", this.expr(ty, depth))
         });
         format!("(list_accum {step} {first} {list})")

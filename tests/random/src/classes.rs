@@ -33,8 +33,9 @@ pub fn specification(rng: &mut Rng) -> String {
     let env = env.map(|(name, ty)| (name.to_owned(), ty)).collect();
     let writer = Writer { rng, env, helpers: Vec::new(), sendable };
     let recursive = ("Again".to_owned(), Ty::random(writer.rng, 1), Ty::Int);
-    let (text, classes, memories) =
-        (HEAD.to_owned() + &records::declarations(), Vec::new(), Vec::new());
+    let text = HEAD.to_owned() + &records::declarations();
+    let classes = Vec::new();
+    let memories = Vec::new();
     let mut maker = Maker { writer, messages, text, classes, memories, recursive };
     maker.write();
     maker.text
@@ -131,7 +132,8 @@ impl Maker<'_> {
             2 => format!("({} || {})", self.earlier(ty, less), self.earlier(ty, less)),
             3 => format!("({} ?? {})", self.earlier(ty, less), self.earlier(ty, less)),
             4 => {
-                let (class, locations) = (self.earlier(ty, less), self.writer.expr(&Ty::Locs, 1));
+                let class = self.earlier(ty, less);
+                let locations = self.writer.expr(&Ty::Locs, 1);
                 format!("({class} @ {locations})")
             }
             5 => {
@@ -258,7 +260,8 @@ impl Maker<'_> {
             10 => self.recursive(ty),
             11 => {
                 let condition = self.writer.expr(&Ty::Bool, 1);
-                let (yes, no) = (self.class_of(ty, less), self.class_of(ty, less));
+                let yes = self.class_of(ty, less);
+                let no = self.class_of(ty, less);
                 format!("(if {condition} then {yes} else {no})")
             }
             _ => self.composition(less, &mut |this| this.bag(ty, 2)),
@@ -318,7 +321,8 @@ impl Maker<'_> {
         let (source, of) = self.any_class(depth);
         let function = self.writer.scoped(|writer| {
             writer.env.push(("slf".to_owned(), Ty::Loc));
-            let (value, last) = (writer.pat(&of), writer.pat(ty));
+            let value = writer.pat(&of);
+            let last = writer.pat(ty);
             format!("(\\slf. \\{value}. \\{last}. {})", writer.bag(ty, 2))
         });
         let default = match self.writer.below(4) {
@@ -331,7 +335,8 @@ impl Maker<'_> {
     /// `F O (X, Y)`
     fn of_bags(&mut self, ty: &Ty, depth: u32) -> String {
         let (one, of) = self.any_class(depth);
-        let (yes, no) = (self.writer.bag(ty, 1), self.writer.bag(ty, 1));
+        let yes = self.writer.bag(ty, 1);
+        let no = self.writer.bag(ty, 1);
         let is_empty = match of.is_comparable() {
             true => format!("all = ({{}} : {} Bag)", of.text()),
             false => "bag-size all = 0".to_owned(),
@@ -373,7 +378,8 @@ impl Maker<'_> {
             };
             let transition = self.writer.scoped(|writer| {
                 writer.env.push(("slf".to_owned(), Ty::Loc));
-                let (value, old) = (writer.pat(&of), writer.pat(ty));
+                let value = writer.pat(&of);
+                let old = writer.pat(ty);
                 format!("(\\slf. \\{value}. \\{old}. {})", writer.expr(ty, 3))
             });
             parts.push(transition);
@@ -412,7 +418,8 @@ impl Maker<'_> {
     fn instructions(&mut self, depth: u32) -> String {
         match self.writer.below(6) {
             0 | 1 if depth > 0 => {
-                let (a, b) = (self.instructions(depth - 1), self.instructions(depth - 1));
+                let a = self.instructions(depth - 1);
+                let b = self.instructions(depth - 1);
                 format!("({a} || {b})")
             }
             2 if depth > 0 => {
@@ -502,7 +509,8 @@ impl Writer<'_> {
     fn send(&mut self, depth: u32) -> String {
         let nth = self.below(self.sendable.len() as u64) as usize;
         let (name, ty) = self.sendable[nth].clone();
-        let (to, body) = (self.expr(&Ty::Loc, depth), self.expr(&ty, depth));
+        let to = self.expr(&Ty::Loc, depth);
+        let body = self.expr(&ty, depth);
         match self.below(4) {
             0 => format!("({name}''send {} {to} {body})", self.expr(&Ty::Int, depth)),
             1 => format!("(let instruction = {name}'send {to} {body} in instruction)"),

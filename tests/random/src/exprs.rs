@@ -168,7 +168,8 @@ impl Writer<'_> {
 
     fn conditional(&mut self, ty: &Ty, depth: u32) -> String {
         let condition = self.expr(&Ty::Bool, depth);
-        let (yes, no) = (self.expr(ty, depth), self.expr(ty, depth));
+        let yes = self.expr(ty, depth);
+        let no = self.expr(ty, depth);
         format!("(if {condition} then {yes} else {no})")
     }
 
@@ -211,13 +212,15 @@ impl Writer<'_> {
         let other = Ty::random(self.rng, 1);
         match (self.coin(), ty) {
             (true, ty) => {
-                let (first, second) = (self.expr(ty, depth), self.expr(&other, depth));
+                let first = self.expr(ty, depth);
+                let second = self.expr(&other, depth);
                 format!("(fst ({first}, {second}))")
             }
             (false, Ty::Int) => format!("(fst {})", self.expr(&q_type(), depth)),
             (false, Ty::Bool) => format!("(snd {})", self.expr(&q_type(), depth)),
             (false, ty) => {
-                let (first, second) = (self.expr(&other, depth), self.expr(ty, depth));
+                let first = self.expr(&other, depth);
+                let second = self.expr(ty, depth);
                 format!("(snd ({first}, {second}))")
             }
         }
@@ -246,7 +249,8 @@ impl Writer<'_> {
                 format!("(swap ({rest}, {}))", self.expr(&parts[0], depth))
             }
             (1, ty) => {
-                let (first, second) = (self.expr(ty, depth), self.expr(&other, depth));
+                let first = self.expr(ty, depth);
+                let second = self.expr(&other, depth);
                 format!("(keep {first} {second})")
             }
             (_, ty) => {
@@ -276,14 +280,16 @@ impl Writer<'_> {
                 2 => format!("(!({}))", self.expr(ty, depth)),
                 3 => {
                     let op = ["<", "<=", ">", ">="][self.below(4) as usize];
-                    let (a, b) = (self.expr(&Ty::Int, depth), self.expr(&Ty::Int, depth));
+                    let a = self.expr(&Ty::Int, depth);
+                    let b = self.expr(&Ty::Int, depth);
                     format!("({a} {op} {b})")
                 }
                 n => {
                     let op = if n == 4 { "=" } else { "<>" };
                     let of = Ty::random(self.rng, 1);
                     let of = if of.is_comparable() { of } else { Ty::Ints };
-                    let (a, b) = (self.expr(&of, depth), self.expr(&of, depth));
+                    let a = self.expr(&of, depth);
+                    let b = self.expr(&of, depth);
                     format!("(({a} : {}) {op} {b})", of.text())
                 }
             },

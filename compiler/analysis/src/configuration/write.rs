@@ -54,7 +54,8 @@ impl Configuration {
         }
         for message in &self.messages {
             let Some(to) = &message.to else { continue };
-            let (header, body) = (self.header_of(message).join(" "), body(message));
+            let header = self.header_of(message).join(" ");
+            let body = body(message);
             writeln!(out, "\n[[messages]]\nto = {}", string(to))?;
             writeln!(out, "header = {}\nvalue = {}", string(&header), string(body))?;
             if message.signed {

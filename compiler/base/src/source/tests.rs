@@ -53,7 +53,8 @@ fn bounds_of_lines() {
 #[test]
 fn spans_belong_to_their_file() {
     let mut sources = SourceMap::new();
-    let (a, b) = (sources.add("a", "one"), sources.add("b", "zwéi"));
+    let a = sources.add("a", "one");
+    let b = sources.add("b", "zwéi");
     assert_eq!(sources.text(Span::new(a, 1, 3)), "ne");
     assert_eq!(sources.text(Span::new(b, 1, 4)), "wé");
     assert_eq!(sources.text(Span::new(b, 1, 3)), "", "half a character is no text");
@@ -65,7 +66,8 @@ fn spans_belong_to_their_file() {
 fn spans_are_joined() {
     let mut sources = SourceMap::new();
     let file = sources.add("a", "abcdef");
-    let (left, right) = (Span::new(file, 1, 2), Span::new(file, 4, 5));
+    let left = Span::new(file, 1, 2);
+    let right = Span::new(file, 4, 5);
     assert_eq!((left.to(right), right.to(left)), (Span::new(file, 1, 5), Span::new(file, 1, 5)));
     assert_eq!(left.after(), Span::new(file, 2, 2));
 }

@@ -18,7 +18,7 @@ use crate::roles::{Constants, alternatives};
 /// The number of characters after which a list in a box continues on the next line.
 const LIST_COLUMNS: usize = 44;
 
-/// What the processes of a role do, with the machines that they spawn.
+/// The behaviour of the processes of a role, and of the machines that they spawn.
 #[derive(Clone, Default)]
 struct Role {
     handles: BTreeSet<MessageId>,
@@ -39,7 +39,7 @@ impl Role {
             let mut analysis = Analysis::new(system, machine, known);
             let relevant = relevant(machine, &|condition| analysis.holds(condition));
             let matters = |it: &Effect| !matches!(it, Effect::Set(var) if !relevant.contains(var));
-            // What happens at every event is not a reaction to a message.
+            // An action for every event is not a reaction to a message.
             let always = machine.action(Trigger::Other).map(|it| analysis.later_effects(it));
             let always = always.unwrap_or_default();
             for action in machine.actions.iter().filter(|it| it.trigger != Trigger::Offer) {

@@ -29,7 +29,7 @@ pub struct Spot {
     pub block: Option<Size>,
     /// The spots of the previous layer to which arrows join it, once for each arrow.
     pub above: Vec<usize>,
-    /// The same for the next layer.
+    /// Its neighbours in the next layer.
     pub below: Vec<usize>,
 }
 

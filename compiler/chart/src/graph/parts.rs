@@ -42,7 +42,8 @@ impl Part<'_> {
     pub fn start(&self) -> Reach {
         let mut start = Reach::default();
         for action in self.actions() {
-            let (all, later) = (self.reach(action), self.later(action));
+            let all = self.reach(action);
+            let later = self.later(action);
             start.changes.extend(all.changes.difference(&later.changes));
             start.sends.extend(all.sends.difference(&later.sends));
             start.spawns.extend(all.spawns.difference(&later.spawns));
@@ -78,7 +79,8 @@ pub fn parts<'a>(system: &'a System) -> Vec<Part<'a>> {
         let id = MachineId(at as u32);
         let roles = alternatives(&machine.placement);
         if id != system.root || roles.len() < 2 {
-            let (title, known) = (machine.name.to_string(), Vec::new());
+            let title = machine.name.to_string();
+            let known = Vec::new();
             let constants = Constants::of(system, machine);
             parts.push(Part { machine, id, title, known, constants });
             continue;

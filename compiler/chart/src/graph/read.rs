@@ -64,7 +64,8 @@ pub fn flow(system: &System) -> Graph {
     let mut graph = Graph { title: system.name.to_string(), ..Graph::default() };
     for part in &parts(system) {
         for action in part.actions() {
-            let (reach, later) = (part.reach(action), part.later(action));
+            let reach = part.reach(action);
+            let later = part.later(action);
             if later.acts {
                 let from = cause(&mut graph, system, action.trigger);
                 graph.boxes.get_mut(from).into_iter().for_each(|own| own.handled_by(&part.title));

@@ -137,7 +137,8 @@ fn what_texts_must_not_contain_is_escaped() {
 fn graph(count: usize, arrows: &[(usize, usize)]) -> Graph {
     let mut graph = Graph::default();
     for at in 0..count {
-        let (title, lines) = (format!("box {at}"), vec![String::new(); at % 4]);
+        let title = format!("box {at}");
+        let lines = vec![String::new(); at % 4];
         graph.boxes.push(super::Block { title, lines, outside: false });
     }
     arrows.iter().for_each(|(from, to)| graph.connect(*from, *to, "label"));

@@ -115,7 +115,8 @@ fn hash(header: &Header) -> usize {
 
 /// A colour for light and for dark backgrounds, in CSS syntax.
 pub fn on_paper(colour: usize) -> (&'static str, &'static str) {
-    let (hue, tone) = (HUES.get(colour % HUES.len()), colour / HUES.len());
+    let hue = HUES.get(colour % HUES.len());
+    let tone = colour / HUES.len();
     let of = |tones: &[&'static str; TONES]| tones.get(tone).copied();
     let found = hue.and_then(|hue| of(&hue.light).zip(of(&hue.dark)));
     found.unwrap_or(("#57606a", "#9aa6b2"))

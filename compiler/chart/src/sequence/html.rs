@@ -64,7 +64,8 @@ fn colours() -> String {
         };
         (0..=COUNT).map(class).collect()
     };
-    let (light, dark) = (all(|(light, _)| light), all(|(_, dark)| dark));
+    let light = all(|(light, _)| light);
+    let dark = all(|(_, dark)| dark);
     format!("{light}\n@media (prefers-color-scheme:dark){{{dark}}}\n")
 }
 

@@ -79,7 +79,8 @@ struct Picture<'a> {
 impl Display for Picture<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let Placement { width, height, .. } = self.placement;
-        let (spec, about) = (Escaped(&self.chart.spec), Escaped(&self.chart.circumstances));
+        let spec = Escaped(&self.chart.spec);
+        let about = Escaped(&self.chart.circumstances);
         writeln!(
             f,
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
@@ -155,7 +156,8 @@ impl Picture<'_> {
         let Some((lane, x)) = lanes.find(|(lane, _)| lane.external) else { return Ok(()) };
         let left = x - name_width(&lane.name) / 2 - GROUND_EDGE;
         let (top, bottom) = self.ends();
-        let (right, height) = (self.placement.width - left - MARGIN / 2, bottom - top);
+        let right = self.placement.width - left - MARGIN / 2;
+        let height = bottom - top;
         writeln!(
             f,
             "<rect class=\"outside\" x=\"{left}\" y=\"{}\" width=\"{right}\" height=\"{}\" \
@@ -186,7 +188,8 @@ impl Picture<'_> {
     fn downs(&self, f: &mut Formatter<'_>) -> fmt::Result {
         for (lane, row, end) in self.chart.downs() {
             let Some(x) = self.placement.lanes.get(lane) else { continue };
-            let (y, bottom) = (self.y_of(row), self.height_of(end));
+            let y = self.y_of(row);
+            let bottom = self.height_of(end);
             writeln!(
                 f,
                 "<path class=\"paper\" d=\"M{} {y}h4V{bottom}h-4z\"/>\
@@ -199,9 +202,11 @@ impl Picture<'_> {
 
     /// Draws the backgrounds of the periods in which the network was partitioned.
     fn partitions(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let (left, right) = (MARGIN + NUMBERS - 8, self.placement.width - MARGIN / 2);
+        let left = MARGIN + NUMBERS - 8;
+        let right = self.placement.width - MARGIN / 2;
         for (row, end) in self.chart.partitions() {
-            let (y, bottom) = (self.y_of(row), self.height_of(end));
+            let y = self.y_of(row);
+            let bottom = self.height_of(end);
             writeln!(
                 f,
                 "<rect class=\"parted\" x=\"{left}\" y=\"{y}\" width=\"{}\" height=\"{}\"/>",
@@ -262,7 +267,8 @@ impl Picture<'_> {
     /// Draws a text across all lanes.
     fn banner(&self, class: &str, words: &str, y: i64, f: &mut Formatter<'_>) -> fmt::Result {
         let left = MARGIN + NUMBERS - 8;
-        let (top, height) = (y - ROW / 2 + 3, ROW - 6);
+        let top = y - ROW / 2 + 3;
+        let height = ROW - 6;
         let width = self.placement.width - MARGIN / 2 - left;
         writeln!(
             f,
@@ -309,7 +315,8 @@ impl Picture<'_> {
             writeln!(f, "<text class=\"{class}\" x=\"46\" y=\"{}\">{number}</text>", y + 4)?;
             if let Some(mark) = mark {
                 let mark = shortened(&mark, MARK_COLUMNS_MAX);
-                let (y, mark) = (y + 15, Escaped(&mark));
+                let y = y + 15;
+                let mark = Escaped(&mark);
                 writeln!(f, "<text class=\"no alarm\" x=\"46\" y=\"{y}\">{mark}</text>")?;
             }
             if fault.is_some()
@@ -358,7 +365,8 @@ impl Picture<'_> {
         let (label_x, label_width) = label.map_or((0, 0), |label| (label.x, label.width));
         match (Side::of(arrow), arrow.from) {
             (Some(Side::CloseLeft(to)), _) => {
-                let (x, start) = (x_of(to), label_x - 6);
+                let x = x_of(to);
+                let start = label_x - 6;
                 writeln!(f, "<circle class=\"head\" cx=\"{start}\" cy=\"{y}\" r=\"3\"/>")?;
                 if !arrow.arrives() {
                     let end = x - (GUTTER - 10);
@@ -369,7 +377,8 @@ impl Picture<'_> {
                 head(x - 4, y, 1, f)?;
             }
             (Some(Side::CloseRight(_)), Some(from)) => {
-                let (x, y_from) = (x_of(from.lane), self.y_of(from.row));
+                let x = x_of(from.lane);
+                let y_from = self.y_of(from.row);
                 if arrow.returns() {
                     return loop_back(x, y_from, y, f);
                 }
@@ -453,7 +462,9 @@ fn head(x: i64, y: i64, dir: i64, f: &mut Formatter<'_>) -> fmt::Result {
 }
 
 fn cross(x: i64, y: i64, arm: i64, f: &mut Formatter<'_>) -> fmt::Result {
-    let (left, top, both) = (x - arm, y - arm, 2 * arm);
+    let left = x - arm;
+    let top = y - arm;
+    let both = 2 * arm;
     writeln!(
         f,
         "<path class=\"cross\" d=\"M{left} {top}l{both} {both}m0 -{both}l-{both} {both}\"/>"
@@ -462,7 +473,9 @@ fn cross(x: i64, y: i64, arm: i64, f: &mut Formatter<'_>) -> fmt::Result {
 
 /// Draws a message that a node sent to itself.
 fn loop_back(x: i64, from: i64, y: i64, f: &mut Formatter<'_>) -> fmt::Result {
-    let (side, top, bottom) = (x + GUTTER - 6, from + 8, y - 8);
+    let side = x + GUTTER - 6;
+    let top = from + 8;
+    let bottom = y - 8;
     writeln!(
         f,
         "<path class=\"line\" d=\"M{x} {from}Q{side} {from} {side} {top}V{bottom}\

@@ -358,7 +358,8 @@ fn labels_are_apart_and_inside() {
 
 #[test]
 fn equal_runs_give_equal_bytes() {
-    let (one, other) = (jumble(&SEVEN, 2000), jumble(&SEVEN, 2000));
+    let one = jumble(&SEVEN, 2000);
+    let other = jumble(&SEVEN, 2000);
     assert_eq!(svg(&one), svg(&other));
     assert_eq!(text(&one, Some(120)), text(&other, Some(120)));
     assert_well_formed(&svg(&one));

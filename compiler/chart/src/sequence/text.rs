@@ -35,7 +35,7 @@ pub fn text(chart: &Chart, width: Option<usize>) -> String {
     painted(chart, width, &Palette::PLAIN)
 }
 
-/// The same with the styles of a terminal.
+/// The chart as text with the styles of a terminal.
 pub fn painted(chart: &Chart, width: Option<usize>, palette: &Palette) -> String {
     let Palette { strong, bad, .. } = palette;
     let mut out = format!("{strong}{}{strong:#}: {}\n", chart.spec, chart.circumstances);
@@ -243,7 +243,8 @@ impl Drawing<'_> {
         }
         let label = arrow.label.line();
         let Some(stroke) = self.stroke(arrow, columns(&label)) else { return };
-        let (left, right) = (stroke.from.min(stroke.to), stroke.from.max(stroke.to));
+        let left = stroke.from.min(stroke.to);
+        let right = stroke.from.max(stroke.to);
         let mut line = self.lifelines();
         self.draw(&stroke, &mut line);
         // Between the ends, there must be room for the label, a blank on either side, a part of the
@@ -314,7 +315,8 @@ impl Drawing<'_> {
     fn draw(&self, stroke: &Stroke, line: &mut Line) {
         let Stroke { from, to, start, body, head, ink } = *stroke;
         line.pen = ink;
-        let (left, right) = (from.min(to) + 1, from.max(to));
+        let left = from.min(to) + 1;
+        let right = from.max(to);
         for x in left..right {
             let crossed = self.columns.lanes.contains(&x) && body == '─';
             line.set(x, if crossed { '┼' } else { body });

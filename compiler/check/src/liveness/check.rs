@@ -33,7 +33,7 @@ const PROGRESS_STATES: u64 = 1024;
 
 /// The states of a system that were explored within the limits.
 pub struct LivenessCheck<P: Process> {
-    ground: StateExpander<'static, P>,
+    expander: StateExpander<'static, P>,
     /// The runs through these states. If the check [is reduced](LivenessCheck::is_reduced), no node
     /// may stop in them.
     pub runs: StateGraph<P::Msg>,
@@ -58,7 +58,7 @@ impl<P: Process> LivenessCheck<P> {
         options: &Options,
         progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
     ) -> Self {
-        let (ground, row) = StateExpander::new(system);
+        let (expander, row) = StateExpander::new(system);
         let runs = StateGraph::new(system.initial().nodes.iter().map(|node| node.loc).collect());
         let rows = StateTable::new(row.len());
         let network = Network { links: Links::Unordered, expects: false, ..system.network };
@@ -67,10 +67,10 @@ impl<P: Process> LivenessCheck<P> {
         ample.iter_mut().for_each(|ample| ample.begin());
         let is_reduced = ample.is_some();
         let coverage = Coverage::default();
-        let mut survey = Self { ground, runs, coverage, limit: None, rows, is_reduced };
-        let ended = survey.explore(&row, watcher, ample, options, progress);
-        survey.limit = ended.break_value();
-        survey
+        let mut liveness = Self { expander, runs, coverage, limit: None, rows, is_reduced };
+        let ended = liveness.explore(&row, watcher, ample, options, progress);
+        liveness.limit = ended.break_value();
+        liveness
     }
 
     /// Why not every state was visited, if so.
@@ -103,14 +103,14 @@ impl<P: Process> LivenessCheck<P> {
         })
     }
 
-    /// What is observed in each state.
+    /// The observations in each state.
     fn standings(&mut self, judge: &mut dyn StateJudge<P>) -> Standings {
-        let (known, places) = self.ground.parts();
+        let (known, collapsed) = self.expander.parts();
         let mut standings = Standings::new(&self.runs.nodes);
         for state in 0..self.rows.len() {
             let row = self.rows.get(state as u32);
             let process = |node: NodeId| {
-                let place = places.place(node, component(row, node.column()));
+                let place = collapsed.place(node, component(row, node.column()));
                 NodeState::of(place).process()
             };
             standings
@@ -130,7 +130,8 @@ impl<P: Process> LivenessCheck<P> {
         let mut found = Successors::default();
         self.rows.number(first);
         // The depth of the state, and the number of the first state of the next depth.
-        let (mut depth, mut level_end) = (0, 1);
+        let mut depth = 0;
+        let mut level_end = 1;
         for state in 0.. {
             self.runs.graph.resize(self.rows.len() as usize);
             self.coverage.states = self.rows.len();
@@ -143,9 +144,9 @@ impl<P: Process> LivenessCheck<P> {
                 self.coverage.depth_covered = depth;
             }
             let row = self.rows.get(state as u32);
-            self.ground.successors(row, watcher, &mut found);
+            self.expander.successors(row, watcher, &mut found);
             if let Some(ample) = &mut ample {
-                ample.reduce(&mut self.ground, row, watcher, &mut found);
+                ample.reduce(&mut self.expander, row, watcher, &mut found);
             }
             if let Some(limit) = self.limit_at(options, depth, &found) {
                 return ControlFlow::Break(limit);
@@ -175,9 +176,9 @@ impl<P: Process> LivenessCheck<P> {
             transitions.push((event.number(), self.rows.number(row)));
             while self.runs.graph.events.len() <= event.index() {
                 let next = EventId::new(self.runs.graph.events.len() as u32);
-                let due = self.ground.due(next, watcher).map(|message| message.number());
-                let sights = self.ground.sights(next).to_vec();
-                self.runs.add_event(self.ground.choice(next), due, sights);
+                let due = self.expander.due(next, watcher).map(|message| message.number());
+                let sights = self.expander.sights(next).to_vec();
+                self.runs.add_event(self.expander.choice(next), due, sights);
             }
         }
         self.coverage.transitions += transitions.len() as u64;
@@ -196,7 +197,7 @@ impl<P: Process> LivenessCheck<P> {
             let is_new = |row: &&[u32]| self.rows.find(row).is_none();
             let new = found.rows.chunks_exact(self.rows.width()).filter(is_new).count() as u64;
             (self.rows.len() + new > states_max).then_some(Limit::States(states_max))
-        } else if !self.ground.has_room()
+        } else if !self.expander.has_room()
             || !self.rows.has_room(more)
             || !self.runs.graph.has_room(more)
         {
@@ -211,6 +212,6 @@ impl<P: Process> LivenessCheck<P> {
     /// The memory in use, with what the search for violating runs needs for each state.
     fn bytes(&self) -> u64 {
         let later = self.rows.len() * 40;
-        self.runs.graph.bytes() + self.ground.bytes() + self.rows.bytes() + later
+        self.runs.graph.bytes() + self.expander.bytes() + self.rows.bytes() + later
     }
 }

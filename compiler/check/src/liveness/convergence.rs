@@ -27,11 +27,11 @@ pub trait StateJudge<P: Process> {
     fn is_right(&mut self, observed: &[(Loc, u32)]) -> bool;
 }
 
-/// What is observed in each state.
+/// The observations in each state.
 pub(super) struct Standings {
     nodes: Vec<Loc>,
     /// The observations of the processes of each node.
-    known: BTreeMap<(NodeId, ProcessId), Option<u32>>,
+    cache: BTreeMap<(NodeId, ProcessId), Option<u32>>,
     /// The distinct observations of whole states, one for each node, with their numbers.
     all: BTreeMap<Vec<Option<u32>>, u32>,
     /// For each state, the number of its observations.
@@ -40,8 +40,10 @@ pub(super) struct Standings {
 
 impl Standings {
     pub(super) fn new(nodes: &[Loc]) -> Self {
-        let (known, all, of) = (BTreeMap::new(), BTreeMap::new(), Vec::new());
-        Self { nodes: nodes.to_vec(), known, all, of }
+        let known = BTreeMap::new();
+        let all = BTreeMap::new();
+        let of = Vec::new();
+        Self { nodes: nodes.to_vec(), cache: known, all, of }
     }
 
     /// Adds the next state, whose processes are given by node.
@@ -50,11 +52,11 @@ impl Standings {
         process: impl Fn(NodeId) -> ProcessId,
         mut observe: impl FnMut(Loc, ProcessId) -> Option<u32>,
     ) {
-        let Self { nodes, known, all, of } = self;
+        let Self { nodes, cache, all, of } = self;
         let observed = nodes.iter().enumerate().map(|(at, loc)| {
             let node = NodeId::new(at as u32);
             let process = process(node);
-            *known.entry((node, process)).or_insert_with(|| observe(*loc, process))
+            *cache.entry((node, process)).or_insert_with(|| observe(*loc, process))
         });
         let next = all.len() as u32;
         of.push(*all.entry(observed.collect()).or_insert(next));

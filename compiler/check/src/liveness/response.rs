@@ -241,7 +241,8 @@ impl<'a> Open<'a> {
     /// handles the messages one by one, each by the shortest path.
     fn roundabout(&self, groups: &SccMap, start: u32) -> Option<Vec<u32>> {
         let mut due: BTreeSet<MessageId> = self.graph.arrivals(start).collect();
-        let (mut at, mut circle) = (start, Vec::new());
+        let mut at = start;
+        let mut circle = Vec::new();
         while !due.is_empty() || at != start || circle.is_empty() {
             let is_step = |edge: Edge| match due.is_empty() {
                 true => edge.to == start,

@@ -15,7 +15,7 @@ pub(crate) struct Edge {
     pub(crate) event: EventId,
 }
 
-/// What happens at an edge.
+/// The label of an edge.
 #[derive(Clone, Debug)]
 pub(crate) struct Event {
     /// The message that is delivered, if one in flight is. Fairness: a delivery cannot be postponed

@@ -39,9 +39,11 @@ pub fn has_zeno_run<P: Process>(
     options: &Options,
     progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
 ) -> Result<bool, Limit> {
-    let (mut ground, first) = StateExpander::new(system);
-    let (mut rows, mut steps) = (StateTable::new(first.len()), Steps::default());
-    let (mut all, mut soon) = (Successors::default(), Successors::default());
+    let (mut expander, first) = StateExpander::new(system);
+    let mut rows = StateTable::new(first.len());
+    let mut steps = Steps::default();
+    let mut all = Successors::default();
+    let mut soon = Successors::default();
     soon.is_hasty = true;
     rows.number(&first);
     let mut transitions = 0;
@@ -50,8 +52,8 @@ pub fn has_zeno_run<P: Process>(
             break;
         }
         let row = rows.get(state as u32).to_vec();
-        ground.successors(&row, watcher, &mut all);
-        ground.successors(&row, watcher, &mut soon);
+        expander.successors(&row, watcher, &mut all);
+        expander.successors(&row, watcher, &mut soon);
         for next in all.rows.chunks_exact(row.len()) {
             rows.number(next);
         }
@@ -60,25 +62,26 @@ pub fn has_zeno_run<P: Process>(
         steps.ends.push(steps.to.len());
         transitions += all.events.len() as u64;
         let known = (steps.to.capacity() + steps.ends.capacity() * 2) * size_of::<u32>();
-        let memory_bytes = rows.bytes() + ground.bytes() + known as u64;
+        let memory_bytes = rows.bytes() + expander.bytes() + known as u64;
         if memory_bytes > options.memory_max_bytes {
             return Err(Limit::Memory(options.memory_max_bytes));
         }
         if let Some(max) = options.states_max.filter(|max| rows.len() > *max) {
             return Err(Limit::States(max));
         }
-        if !ground.has_room() || !rows.has_room(1 << 16) {
+        if !expander.has_room() || !rows.has_room(1 << 16) {
             return Err(Limit::States(rows.len()));
         }
         if state.is_multiple_of(PROGRESS_STATES) {
-            let (states, waiting) = (rows.len(), rows.len() - state);
+            let states = rows.len();
+            let waiting = rows.len() - state;
             let now = Progress { states, transitions, depth: 0, waiting, memory_bytes };
             if progress(&now).is_break() {
                 return Err(Limit::Stopped);
             }
         }
     }
-    Ok(steps.returns().into_iter().any(|state| ground.waits(rows.get(state))))
+    Ok(steps.returns().into_iter().any(|state| expander.waits(rows.get(state))))
 }
 
 impl Steps {
@@ -87,8 +90,10 @@ impl Steps {
     fn returns(&self) -> Vec<u32> {
         let start =
             |state: u32| (state as usize).checked_sub(1).map_or(0, |before| self.ends[before]);
-        let (mut is_new, mut is_open) = (vec![true; self.ends.len()], vec![false; self.ends.len()]);
-        let (mut way, mut found) = (Vec::new(), Vec::new());
+        let mut is_new = vec![true; self.ends.len()];
+        let mut is_open = vec![false; self.ends.len()];
+        let mut way = Vec::new();
+        let mut found = Vec::new();
         for first in 0..self.ends.len() as u32 {
             if is_new[first as usize] {
                 way.push((first, start(first)));

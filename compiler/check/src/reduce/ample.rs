@@ -41,18 +41,18 @@ const MESSAGES_MAX: usize = 3_000;
 
 /// Computes which messages may be handled first.
 pub struct Ample<P: Process> {
-    soup: Rc<LocalReachability<P>>,
+    reachability: Rc<LocalReachability<P>>,
     /// The equivalence of processes, if it is known.
     quotient: Option<Rc<Bisimulation<P>>>,
     links: Links,
-    /// For each message of the soup, the messages that can result from it.
+    /// For each message of the local analysis, the messages that can result from it.
     descendants: IdVec<MessageId, FixedBitSet>,
     /// For each message, those that do not commute with it, computed when first needed. The inner
     /// `None` means that the message can never be the only choice.
     conflicts: IdVec<MessageId, Option<Option<FixedBitSet>>>,
-    /// For each sight of the soup, its visibility.
+    /// For each sight of the local analysis, its visibility.
     order: IdVec<SightId, Visibility>,
-    /// For each message of the search, its number in the soup.
+    /// For each message of the search, its number in the local analysis.
     numbers: IdVec<MessageId, Option<MessageId>>,
     /// Buffers for a state and its choices.
     room: (PackedState, Vec<Chosen>),
@@ -61,24 +61,25 @@ pub struct Ample<P: Process> {
 impl<P: Process> Ample<P> {
     /// Prepares the reduction. Returns `None` if there are too many messages, if there are liars,
     /// or if delays are timed: then all messages on their way must arrive before time passes.
-    /// `order` gives the visibility of each sight of the soup. With a quotient of the same soup,
-    /// more messages commute.
+    /// `order` gives the visibility of each sight of the local analysis. With a quotient of the
+    /// same local analysis, more messages commute.
     pub fn new(
-        soup: &Rc<LocalReachability<P>>,
+        reachability: &Rc<LocalReachability<P>>,
         quotient: Option<Rc<Bisimulation<P>>>,
         order: Vec<Visibility>,
     ) -> Option<Self> {
-        let count = soup.known.messages().len();
-        let Network { links, delays, .. } = soup.known.environment().0;
-        if count > MESSAGES_MAX || delays == Delays::Timed || soup.known.has_lies() {
+        let count = reachability.cache.messages().len();
+        let Network { links, delays, .. } = reachability.cache.environment().0;
+        if count > MESSAGES_MAX || delays == Delays::Timed || reachability.cache.has_lies() {
             return None;
         }
         let mut descendants = vec![FixedBitSet::with_capacity(count); count];
-        for (node, processes) in soup.processes.entries() {
-            for message in &soup.messages[node].all {
-                for outcome in processes.all.iter().filter_map(|own| outcome(soup, *own, *message))
+        for (node, processes) in reachability.processes.entries() {
+            for message in &reachability.messages[node].all {
+                for outcome in
+                    processes.all.iter().filter_map(|own| outcome(reachability, *own, *message))
                 {
-                    let offered = &soup.known.offered(outcome.process).actions;
+                    let offered = &reachability.cache.offered(outcome.process).actions;
                     for next in outcome.effect.flights.iter().chain(offered) {
                         descendants[message.index()].insert(next.index());
                     }
@@ -87,11 +88,12 @@ impl<P: Process> Ample<P> {
         }
         close(&mut descendants);
         let descendants = descendants.into_iter().collect();
-        let conflicts = soup.known.messages().map(|_| None).collect();
-        let (numbers, room) = (IdVec::new(), Default::default());
+        let conflicts = reachability.cache.messages().map(|_| None).collect();
+        let numbers = IdVec::new();
+        let room = Default::default();
         let order = order.into_iter().collect();
-        let soup = soup.clone();
-        Some(Self { soup, quotient, links, descendants, conflicts, order, numbers, room })
+        let reachability = reachability.clone();
+        Some(Self { reachability, quotient, links, descendants, conflicts, order, numbers, room })
     }
 
     /// Prepares the reduction for another search, which may number messages differently.
@@ -103,23 +105,24 @@ impl<P: Process> Ample<P> {
     /// there are no actions, which need not happen.
     pub(crate) fn is_finite(&self) -> bool {
         let mut all = self.descendants.ids();
-        !self.soup.has_actions && all.all(|own| !self.descendants[own].contains(own.index()))
+        !self.reachability.has_actions
+            && all.all(|own| !self.descendants[own].contains(own.index()))
     }
 
     /// A sufficient subset of the choices in the state of a row; `None` if all are needed.
     pub(crate) fn enough(
         &mut self,
-        known: &mut TransitionCache<'_, P>,
-        places: &CollapsedStates,
+        cache: &mut TransitionCache<'_, P>,
+        collapsed: &CollapsedStates,
         row: &[u32],
         watcher: &mut dyn Observer<P>,
     ) -> Option<Vec<Chosen>> {
         let (mut state, mut moves) = std::mem::take(&mut self.room);
-        places.unfold(row, &mut state);
-        known.moves(&state, &mut moves);
-        let is_determined = !self.soup.has_actions || known.actions_of(&state, &mut moves);
+        collapsed.unfold(row, &mut state);
+        cache.moves(&state, &mut moves);
+        let is_determined = !self.reachability.has_actions || cache.actions_of(&state, &mut moves);
         let is_choice = is_determined && moves.len() > 1;
-        let enough = is_choice.then(|| self.choose(known, &state, &moves, watcher)).flatten();
+        let enough = is_choice.then(|| self.choose(cache, &state, &moves, watcher)).flatten();
         self.room = (state, moves);
         enough
     }
@@ -127,21 +130,21 @@ impl<P: Process> Ample<P> {
     /// Removes the successors of a state that need not be explored.
     pub(crate) fn reduce(
         &mut self,
-        ground: &mut StateExpander<'_, P>,
+        expander: &mut StateExpander<'_, P>,
         row: &[u32],
         watcher: &mut dyn Observer<P>,
         found: &mut Successors,
     ) {
-        let (known, places) = ground.parts();
-        if let Some(only) = self.enough(known, places, row, watcher) {
-            keep(found, 0, row.len(), places, &only);
+        let (known, collapsed) = expander.parts();
+        if let Some(only) = self.enough(known, collapsed, row, watcher) {
+            keep(found, 0, row.len(), collapsed, &only);
         }
     }
 
     /// Selects a sufficient subset of the choices; `None` if all are needed.
     fn choose(
         &mut self,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         state: &PackedState,
         moves: &[Chosen],
         watcher: &mut dyn Observer<P>,
@@ -154,7 +157,7 @@ impl<P: Process> Ample<P> {
         }
         let actions = moves.iter().filter(|(kind, _)| *kind == Kind::Act).map(|(_, action)| action);
         for pending in state.flights.iter().map(|(flight, _)| flight).chain(actions) {
-            let pending = self.number(known, *pending)?;
+            let pending = self.number(cache, *pending)?;
             future.insert(pending.index());
             future.union_with(&self.descendants[pending]);
         }
@@ -164,12 +167,12 @@ impl<P: Process> Ample<P> {
                 Kind::Crash | Kind::Lose | Kind::Cut | Kind::Offer | Kind::Lie => return None,
                 Kind::Duplicate => continue,
                 // It need not arrive, and may prevent requests to other nodes.
-                Kind::Deliver if known.turn(*pending).is_request() => continue,
+                Kind::Deliver if cache.turn(*pending).is_request() => continue,
                 // It stays in flight, so nothing happens, and the others remain possible.
-                Kind::Deliver if known.changes_nothing(state, *pending, watcher) => continue,
+                Kind::Deliver if cache.changes_nothing(state, *pending, watcher) => continue,
                 Kind::Boot | Kind::Deliver | Kind::Act => {}
             }
-            let own = self.number(known, *pending)?;
+            let own = self.number(cache, *pending)?;
             let Some(conflicts) = self.conflicts(own) else { continue };
             if *kind == Kind::Boot || conflicts.is_disjoint(&future) {
                 return Some(moves.iter().copied().filter(|(_, other)| other == pending).collect());
@@ -178,11 +181,11 @@ impl<P: Process> Ample<P> {
         None
     }
 
-    /// The number in the soup of a message of the search.
-    fn number(&mut self, known: &TransitionCache<'_, P>, pending: MessageId) -> Option<MessageId> {
+    /// The number in the local analysis of a message of the search.
+    fn number(&mut self, cache: &TransitionCache<'_, P>, pending: MessageId) -> Option<MessageId> {
         while self.numbers.len() <= pending.index() {
             let next = MessageId::new(self.numbers.len() as u32);
-            self.numbers.push(self.soup.known.same_pending(known, next));
+            self.numbers.push(self.reachability.cache.same_pending(cache, next));
         }
         self.numbers[pending]
     }
@@ -196,12 +199,12 @@ impl<P: Process> Ample<P> {
     }
 
     fn find_conflicts(&self, message: MessageId) -> Option<FixedBitSet> {
-        let node = self.soup.known.destination(message);
-        let processes = &self.soup.processes[node].all;
-        let messages = &self.soup.messages[node].all;
+        let node = self.reachability.cache.destination(message);
+        let processes = &self.reachability.processes[node].all;
+        let messages = &self.reachability.messages[node].all;
         let mut conflicts = FixedBitSet::with_capacity(self.descendants.len());
         for process in processes {
-            let Some(outcome) = outcome(&self.soup, *process, message) else { continue };
+            let Some(outcome) = outcome(&self.reachability, *process, message) else { continue };
             if outcome.effect.sights.iter().any(|sight| self.worth(*sight) == Visibility::Global) {
                 return None;
             }
@@ -216,7 +219,7 @@ impl<P: Process> Ample<P> {
 
     /// Whether both orders of two messages have the same result in a process.
     fn commute(&self, process: ProcessId, one: MessageId, other: MessageId) -> bool {
-        let after = |process, message| outcome(&self.soup, process, message);
+        let after = |process, message| outcome(&self.reachability, process, message);
         let (Some(a), Some(b)) = (after(process, one), after(process, other)) else {
             // They are never both there.
             return true;
@@ -224,9 +227,9 @@ impl<P: Process> Ample<P> {
         let (Some(ab), Some(ba)) = (after(a.process, other), after(b.process, one)) else {
             return false;
         };
-        let known = &self.soup.known;
+        let cache = &self.reachability.cache;
         let faults = [a, b, ab, ba].iter().any(|outcome| {
-            outcome.effect.fault.is_some() || known.offered(outcome.process).fault.is_some()
+            outcome.effect.fault.is_some() || cache.offered(outcome.process).fault.is_some()
         });
         !faults
             && self.same(one, ab.process) == self.same(one, ba.process)
@@ -238,18 +241,18 @@ impl<P: Process> Ample<P> {
 
     /// Whether two steps of a node send over the same FIFO link, where their order matters.
     fn share_link(&self, one: &Outcome, other: &Outcome) -> bool {
-        let known = &self.soup.known;
+        let cache = &self.reachability.cache;
         let links = |outcome: &Outcome| -> BTreeSet<NodeId> {
             let linked =
-                outcome.effect.flights.iter().filter(|flight| known.link(**flight).is_some());
-            linked.map(|flight| known.destination(*flight)).collect()
+                outcome.effect.flights.iter().filter(|flight| cache.link(**flight).is_some());
+            linked.map(|flight| cache.destination(*flight)).collect()
         };
         self.links == Links::Fifo && !links(one).is_disjoint(&links(other))
     }
 
     /// The representative of the process that results from a message.
     fn same(&self, message: MessageId, process: ProcessId) -> ProcessId {
-        let node = self.soup.known.destination(message);
+        let node = self.reachability.cache.destination(message);
         match &self.quotient {
             Some(quotient) => quotient.same(node, process).expect("it is in the same soup"),
             None => process,
@@ -285,11 +288,11 @@ impl<P: Process> Ample<P> {
 }
 
 fn outcome<P: Process>(
-    soup: &LocalReachability<P>,
+    reachability: &LocalReachability<P>,
     process: ProcessId,
     message: MessageId,
 ) -> Option<&Outcome> {
-    soup.known.step_known(process, message).map(|step| soup.known.outcome(step))
+    reachability.cache.step_known(process, message).map(|step| reachability.cache.outcome(step))
 }
 
 /// Computes the transitive closure: all messages that can result from each message.

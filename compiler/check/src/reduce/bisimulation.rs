@@ -7,10 +7,9 @@
 //! later states; whether it is still in flight then does not matter. On a FIFO link it delays other
 //! messages, so removing it makes runs shorter but adds no behaviour.
 //!
-//! Both are computed from the [`LocalReachability`]; nobody has to declare which variables are
-//! dead. Partition refinement splits classes whose members behave differently until none is left
-//! (P. Kanellakis, S. Smolka, "CCS expressions, finite state processes, and three problems of
-//! equivalence", 1983).
+//! Both are computed from the [`LocalReachability`]; dead variables need no declaration. Partition
+//! refinement splits classes whose members behave differently until none is left (P. Kanellakis, S.
+//! Smolka, "CCS expressions, finite state processes, and three problems of equivalence", 1983).
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -30,7 +29,7 @@ const NEVER: u32 = u32::MAX;
 
 /// The bisimulation quotient of all processes, and the idle messages.
 pub struct Bisimulation<P: Process> {
-    soup: Rc<LocalReachability<P>>,
+    reachability: Rc<LocalReachability<P>>,
     nodes: IdVec<NodeId, Alike>,
 }
 
@@ -43,16 +42,19 @@ struct Alike {
 }
 
 impl<P: Process> Bisimulation<P> {
-    /// Computes the quotient. `worth` gives the visibility of each sight of the soup.
-    pub fn new(soup: &Rc<LocalReachability<P>>, worth: &[Visibility]) -> Self {
+    /// Computes the quotient. `worth` gives the visibility of each sight of the local analysis.
+    pub fn new(reachability: &Rc<LocalReachability<P>>, worth: &[Visibility]) -> Self {
         let worth = worth.iter().copied().collect();
         let mut shown = BTreeMap::new();
         let node = |node| {
-            let table = Table::new(soup, node, &worth, &mut shown);
+            let table = Table::new(reachability, node, &worth, &mut shown);
             let same = table.classes();
             Alike { idle: table.idle(&same), same }
         };
-        Self { soup: soup.clone(), nodes: soup.processes.ids().map(node).collect() }
+        Self {
+            reachability: reachability.clone(),
+            nodes: reachability.processes.ids().map(node).collect(),
+        }
     }
 
     /// The number of distinct processes, and the number of classes.
@@ -63,36 +65,36 @@ impl<P: Process> Bisimulation<P> {
         (all, self.nodes.iter().map(differs).sum())
     }
 
-    /// The representative of a process; `None` if the soup does not contain this process at the
-    /// node.
+    /// The representative of a process; `None` if the local analysis does not contain this process
+    /// at the node.
     pub(crate) fn same(&self, node: NodeId, process: ProcessId) -> Option<ProcessId> {
-        let same = self.nodes[node].same[self.soup.processes[node].place(process)?];
-        Some(self.soup.processes[node].all[same])
+        let same = self.nodes[node].same[self.reachability.processes[node].place(process)?];
+        Some(self.reachability.processes[node].all[same])
     }
 }
 
 impl<P: Process> Equivalence<P> for Bisimulation<P> {
     fn process(&self, process: &Option<P>) -> Option<ProcessId> {
-        self.soup.known.find_process(process)
+        self.reachability.cache.find_process(process)
     }
 
-    fn message(&self, known: &TransitionCache<'_, P>, pending: MessageId) -> Option<MessageId> {
-        self.soup.known.same_pending(known, pending)
+    fn message(&self, cache: &TransitionCache<'_, P>, pending: MessageId) -> Option<MessageId> {
+        self.reachability.cache.same_pending(cache, pending)
     }
 
     fn settled(&self, node: NodeId, process: ProcessId) -> Option<P> {
-        self.soup.known.process_of(self.same(node, process)?)
+        self.reachability.cache.process_of(self.same(node, process)?)
     }
 
     fn is_idle(&self, node: NodeId, process: ProcessId, message: MessageId) -> bool {
         let own = &self.nodes[node];
-        let process = self.soup.processes[node].place(process);
-        let both = process.zip(self.soup.messages[node].place(message));
+        let process = self.reachability.processes[node].place(process);
+        let both = process.zip(self.reachability.messages[node].place(message));
         both.is_some_and(|(process, at)| own.idle[own.same[process]].contains(at))
     }
 }
 
-/// What each process of a node does with each message.
+/// The step of each process of a node for each message.
 struct Table {
     /// How many messages there are.
     width: usize,
@@ -103,7 +105,7 @@ struct Table {
     firsts: Vec<usize>,
 }
 
-/// What a process does with a message.
+/// The reaction of a process to a message.
 #[derive(Clone, Copy)]
 struct Step {
     /// The number of its visible behaviour.
@@ -120,18 +122,19 @@ type Shown = (bool, Vec<MessageId>, Vec<OutputId>, Vec<Fact>, Vec<SightId>);
 
 impl Table {
     fn new<P: Process>(
-        soup: &LocalReachability<P>,
+        reachability: &LocalReachability<P>,
         node: NodeId,
         worth: &IdVec<SightId, Visibility>,
         shown: &mut BTreeMap<Shown, u32>,
     ) -> Self {
-        let (processes, messages) = (&soup.processes[node].all, &soup.messages[node].all);
-        let links = soup.known.environment().0.links;
+        let processes = &reachability.processes[node].all;
+        let messages = &reachability.messages[node].all;
+        let links = reachability.cache.environment().0.links;
         let mut steps = Vec::with_capacity(processes.len() * messages.len());
         for (at, process) in processes.iter().enumerate() {
             for message in messages {
-                let step = soup.known.step_known(*process, *message);
-                let Some(outcome) = step.map(|step| soup.known.outcome(step)) else {
+                let step = reachability.cache.step_known(*process, *message);
+                let Some(outcome) = step.map(|step| reachability.cache.outcome(step)) else {
                     steps.push(Step { shown: NEVER, is_silent: true, next: at });
                     continue;
                 };
@@ -140,12 +143,13 @@ impl Table {
                 steps.push(Step {
                     is_silent: is_silent(&seen),
                     shown: *shown.entry(seen).or_insert(number),
-                    next: soup.next(node, outcome),
+                    next: reachability.next(node, outcome),
                 });
             }
         }
         // The initial process of a node that boots may have no actions, and none like it.
-        let kind = |own: &ProcessId| (soup.known.listens(*own), soup.offer_fault(*own));
+        let kind =
+            |own: &ProcessId| (reachability.cache.listens(*own), reachability.offer_fault(*own));
         let kinds: Vec<_> = processes.iter().map(kind).collect();
         let first = |own| kinds.iter().position(|kind| kind == own);
         let firsts =
@@ -219,6 +223,7 @@ fn see(outcome: &Outcome, worth: &IdVec<SightId, Visibility>, links: Links) -> S
     }
     let sights = outcome.effect.sights.iter().copied();
     let sights = sights.filter(|sight| worth[*sight] != Visibility::Unseen).collect();
-    let (outputs, facts) = (outcome.effect.outputs.clone(), outcome.effect.facts.clone());
+    let outputs = outcome.effect.outputs.clone();
+    let facts = outcome.effect.facts.clone();
     (outcome.effect.fault.is_some(), flights, outputs, facts, sights)
 }

@@ -19,10 +19,10 @@ use crate::space::steps::Outcome;
 /// unless one that excuses them has occurred before: at the same location, or at an event that led
 /// to the message being sent.
 pub fn excused<P: Process>(
-    soup: &LocalReachability<P>,
+    reachability: &LocalReachability<P>,
     offences: &[(SightId, &BTreeSet<SightId>)],
 ) -> BTreeSet<SightId> {
-    PrecedenceAnalysis::new(soup, offences).excused()
+    PrecedenceAnalysis::new(reachability, offences).excused()
 }
 
 /// The excused offences, by index.
@@ -37,9 +37,9 @@ enum Place {
     Message(MessageId),
 }
 
-/// What has always happened before a process is in a state, and before a message is sent.
+/// The events that always precede a state of a process, or the sending of a message.
 pub(crate) struct PrecedenceAnalysis<'s, P: Process> {
-    soup: &'s LocalReachability<P>,
+    reachability: &'s LocalReachability<P>,
     /// Sights, each with those that excuse it.
     offences: &'s [(SightId, &'s BTreeSet<SightId>)],
     /// For each node, the sets of its processes.
@@ -50,23 +50,24 @@ pub(crate) struct PrecedenceAnalysis<'s, P: Process> {
 
 impl<'s, P: Process> PrecedenceAnalysis<'s, P> {
     pub(crate) fn new(
-        soup: &'s LocalReachability<P>,
+        reachability: &'s LocalReachability<P>,
         offences: &'s [(SightId, &'s BTreeSet<SightId>)],
     ) -> Self {
         let none = FixedBitSet::with_capacity(offences.len());
         let mut all = none.clone();
         all.insert_range(..);
         let mut processes: IdVec<NodeId, Vec<Excused>> = IdVec::new();
-        for own in soup.processes.iter() {
+        for own in reachability.processes.iter() {
             let mut pasts = vec![all.clone(); own.all.len()];
             pasts[0].clone_from(&none);
             processes.push(pasts);
         }
-        let mut messages: IdVec<_, _> = soup.known.messages().map(|_| all.clone()).collect();
-        for message in &soup.origins {
+        let mut messages: IdVec<_, _> =
+            reachability.cache.messages().map(|_| all.clone()).collect();
+        for message in &reachability.origins {
             messages[*message].clone_from(&none);
         }
-        let mut past = Self { soup, offences, processes, messages };
+        let mut past = Self { reachability, offences, processes, messages };
         while past.follow() {}
         past
     }
@@ -95,7 +96,7 @@ impl<'s, P: Process> PrecedenceAnalysis<'s, P> {
                     after.insert(at);
                 }
             }
-            let place = self.soup.next(node, outcome);
+            let place = self.reachability.next(node, outcome);
             if !self.processes[node][place].is_subset(&after) {
                 news.push((Place::Process(node, place), after.clone()));
             }
@@ -117,15 +118,15 @@ impl<'s, P: Process> PrecedenceAnalysis<'s, P> {
 
     /// Calls `look` for each possible step with the set of what has always happened before it.
     fn each_step(&self, look: &mut dyn FnMut(NodeId, &Outcome, &Excused)) {
-        for (node, own) in self.soup.processes.entries() {
+        for (node, own) in self.reachability.processes.entries() {
             for (process, past) in own.all.iter().zip(&self.processes[node]) {
-                for message in &self.soup.messages[node].all {
-                    let Some(step) = self.soup.known.step_known(*process, *message) else {
+                for message in &self.reachability.messages[node].all {
+                    let Some(step) = self.reachability.cache.step_known(*process, *message) else {
                         continue;
                     };
                     let mut before = past.clone();
                     before.union_with(&self.messages[*message]);
-                    look(node, self.soup.known.outcome(step), &before);
+                    look(node, self.reachability.cache.outcome(step), &before);
                 }
             }
         }

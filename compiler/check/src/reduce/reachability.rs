@@ -1,4 +1,5 @@
-//! Over-approximation of the reachable processes: each process alone in a *soup* of messages.
+//! Over-approximation of the reachable processes: each process alone with all messages that can
+//! exist.
 //!
 //! If every message that was ever sent may arrive at any time and any number of times, each process
 //! can be explored alone: its reachable states depend on the set of messages, not on the states of
@@ -6,9 +7,9 @@
 //! wrong here never does. It is also small: the states of a system are combinations of the states
 //! of its processes, while here their numbers are only added.
 //!
-//! In such a soup, some processes have infinitely many states, for example one that counts
+//! With these messages, some processes have infinitely many states, for example one that counts
 //! requests, or one that starts something whenever it sends itself a message. In an
-//! [exact](LocalReachability::exact) soup, messages to self and initial messages arrive only as
+//! [exact](LocalReachability::exact) analysis, messages to self and initial messages arrive only as
 //! often as they were sent. Its results are weaker: they hold only within the budgets of the
 //! network.
 
@@ -33,17 +34,17 @@ const REPEATED_MAX: u64 = 50;
 #[derive(Clone)]
 pub(crate) struct Members<I> {
     pub(crate) all: Vec<I>,
-    places: BTreeMap<I, usize>,
+    positions: BTreeMap<I, usize>,
 }
 
 impl<I: Copy + Ord> Members<I> {
     /// No members.
     fn new() -> Self {
-        Self { all: Vec::new(), places: BTreeMap::new() }
+        Self { all: Vec::new(), positions: BTreeMap::new() }
     }
 
     fn add(&mut self, number: I) {
-        self.places.entry(number).or_insert_with(|| {
+        self.positions.entry(number).or_insert_with(|| {
             self.all.push(number);
             self.all.len() - 1
         });
@@ -51,7 +52,7 @@ impl<I: Copy + Ord> Members<I> {
 
     /// The index of a process or message, if it is a member.
     pub(crate) fn place(&self, number: I) -> Option<usize> {
-        self.places.get(&number).copied()
+        self.positions.get(&number).copied()
     }
 }
 
@@ -76,12 +77,12 @@ impl Rows {
 
 /// Everything that each process can do on its own.
 pub struct LocalReachability<P: Process> {
-    pub(crate) known: TransitionCache<'static, P>,
+    pub(crate) cache: TransitionCache<'static, P>,
     /// For each node, its reachable processes; the initial one is first.
     pub(crate) processes: IdVec<NodeId, Members<ProcessId>>,
     /// For each node, the messages that it can handle, including its boot message.
     pub(crate) messages: IdVec<NodeId, Members<MessageId>>,
-    /// What no process has sent: boot messages, initial messages, actions and lies.
+    /// The messages that no process has sent: boot messages, initial messages, actions and lies.
     pub(crate) origins: BTreeSet<MessageId>,
     /// Whether a process offers actions, or cannot determine them.
     pub(crate) has_actions: bool,
@@ -107,7 +108,7 @@ impl<P: Process> LocalReachability<P> {
         steps_max: u64,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<Self> {
-        Self::stirred(system, watcher, (steps_max, false), goes_on)
+        Self::stirred(system, watcher, steps_max, false, goes_on)
     }
 
     /// Like [`LocalReachability::new`], but messages to self and initial messages arrive only as
@@ -121,25 +122,26 @@ impl<P: Process> LocalReachability<P> {
     ) -> Option<Self> {
         // A node that restarts has lost its messages to itself.
         let is_simple = !system.network.forgets();
-        is_simple.then(|| Self::stirred(system, watcher, (steps_max, true), goes_on))?
+        is_simple.then(|| Self::stirred(system, watcher, steps_max, true, goes_on))?
     }
 
     fn stirred(
         system: &System<P>,
         watcher: &mut dyn Observer<P>,
-        (steps_max, is_exact): (u64, bool),
+        steps_max: u64,
+        is_exact: bool,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<Self> {
-        let (known, initial) = TransitionCache::new(system);
+        let (cache, initial) = TransitionCache::new(system);
         let nodes = || initial.nodes.ids();
-        let mut soup = Self {
+        let mut reachability = Self {
             processes: nodes().map(|_| Members::new()).collect(),
             messages: nodes().map(|_| Members::new()).collect(),
             origins: nodes().map(MessageId::boot).collect(),
             common: nodes().map(|_| Members::new()).collect(),
             rows: nodes().map(|_| Rows::default()).collect(),
             has_actions: false,
-            known,
+            cache,
             is_exact,
             work: 0,
             steps: 0,
@@ -149,29 +151,29 @@ impl<P: Process> LocalReachability<P> {
         let mut first: IdVec<NodeId, Row> =
             initial.nodes.iter().map(|node| vec![node.number()]).collect();
         for (flight, count) in &initial.flights {
-            let to = soup.known.destination(*flight);
-            soup.origins.insert(*flight);
-            if is_exact && system.network.duplicate == 0 && !soup.known.keeps(*flight) {
+            let to = reachability.cache.destination(*flight);
+            reachability.origins.insert(*flight);
+            if is_exact && system.network.duplicate == 0 && !reachability.cache.keeps(*flight) {
                 (0..*count).for_each(|_| put(&mut first[to], *flight));
             } else {
-                soup.common[to].add(*flight);
+                reachability.common[to].add(*flight);
             }
         }
         for node in first.ids() {
-            for lie in soup.known.lies_to(node).collect::<Vec<_>>() {
-                soup.origins.insert(lie);
-                soup.common[node].add(lie);
+            for lie in reachability.cache.lies_to(node).collect::<Vec<_>>() {
+                reachability.origins.insert(lie);
+                reachability.common[node].add(lie);
             }
         }
-        first.entries().for_each(|(node, row)| soup.reach(node, row.clone()));
+        first.entries().for_each(|(node, row)| reachability.reach(node, row.clone()));
         // For each node, how many of its rows have been combined with how many messages.
         let mut met: IdVec<NodeId, (usize, usize)> = first.iter().map(|_| (0, 0)).collect();
-        while met != soup.sizes() {
+        while met != reachability.sizes() {
             for node in first.ids() {
-                met[node] = soup.stir(node, met[node], watcher, goes_on)?;
+                met[node] = reachability.stir(node, met[node], watcher, goes_on)?;
             }
         }
-        Some(soup)
+        Some(reachability)
     }
 
     /// The number of process steps.
@@ -186,7 +188,7 @@ impl<P: Process> LocalReachability<P> {
 
     /// The fault with which a process determines its actions, if it does.
     pub(crate) fn offer_fault(&self, process: ProcessId) -> Option<&Fault> {
-        self.known.offer_fault(process)
+        self.cache.offer_fault(process)
     }
 
     fn sizes(&self) -> IdVec<NodeId, (usize, usize)> {
@@ -245,7 +247,7 @@ impl<P: Process> LocalReachability<P> {
         watcher: &mut dyn Observer<P>,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<()> {
-        let offers = self.known.offers(node, NodeState::of(row).process());
+        let offers = self.cache.offers(node, NodeState::of(row).process());
         self.has_actions |= !offers.actions.is_empty() || offers.fault.is_some();
         self.faults += u64::from(offers.fault.is_some());
         for action in &offers.actions {
@@ -265,30 +267,31 @@ impl<P: Process> LocalReachability<P> {
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Option<()> {
         let process = NodeState::of(&row).process();
-        let is_new = self.known.step_known(process, message).is_none();
+        let is_new = self.cache.step_known(process, message).is_none();
         self.work += row.len() as u64;
         if self.work > self.steps_max * REPEATED_MAX || is_new && self.steps == self.steps_max {
             return None;
         }
-        if is_new && goes_on(self.known.bytes()).is_break() {
+        if is_new && goes_on(self.cache.bytes()).is_break() {
             return None;
         }
-        let Some(number) = self.known.alone(process, message, watcher) else { return Some(()) };
+        let Some(number) = self.cache.alone(process, message, watcher) else { return Some(()) };
         self.messages[node].add(message);
-        let outcome = self.known.outcome(number);
+        let outcome = self.cache.outcome(number);
         self.steps += u64::from(is_new);
         self.faults += u64::from(is_new && outcome.effect.fault.is_some());
-        let (after, sent) = (outcome.process, outcome.effect.flights.clone());
+        let after = outcome.process;
+        let sent = outcome.effect.flights.clone();
         row[0] = NodeState::new(after, false).number();
         for sent in sent {
-            let to = self.known.destination(sent);
+            let to = self.cache.destination(sent);
             if to == node && self.is_exact {
                 put(&mut row, sent);
             } else {
                 self.common[to].add(sent);
             }
         }
-        if !self.known.takes(after) {
+        if !self.cache.takes(after) {
             row.truncate(1);
         }
         self.reach(node, row);
@@ -302,7 +305,7 @@ impl<P: Process> LocalReachability<P> {
     }
 
     /// The alarms that can occur if only the sights of one node count, in an order that its process
-    /// allows on its own. Unless the soup is exact, the process may restart at any time.
+    /// allows on its own. Unless the analysis is exact, the process may restart at any time.
     pub fn alarms(&self, rules: &Monitor) -> BTreeSet<BadTransition> {
         let mut found = BTreeSet::new();
         for (node, own) in self.processes.entries() {
@@ -315,8 +318,8 @@ impl<P: Process> LocalReachability<P> {
                     // Past sights still count after a restart.
                     is_done &= self.is_exact || !join(&mut marks[0], &before);
                     for message in &self.messages[node].all {
-                        let step = self.known.step_known(*process, *message);
-                        let Some(outcome) = step.map(|step| self.known.outcome(step)) else {
+                        let step = self.cache.step_known(*process, *message);
+                        let Some(outcome) = step.map(|step| self.cache.outcome(step)) else {
                             continue;
                         };
                         let mut after = before.clone();

@@ -83,25 +83,29 @@ impl<P: Process> Symmetry<P> {
         watcher: &mut dyn Observer<P>,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
     ) -> Self {
-        let (mut known, initial) = TransitionCache::new(system);
-        quotient.into_iter().for_each(|quotient| known.reduce(quotient));
-        known.keep_actions();
-        let things = things(&known, &initial);
+        let (mut cache, initial) = TransitionCache::new(system);
+        quotient.into_iter().for_each(|quotient| cache.reduce(quotient));
+        cache.keep_actions();
+        let things = things(&cache, &initial);
         let mut symmetry = Self {
             orbits: Orbits::default(),
             locs: system.initial().nodes.iter().map(|node| node.loc).collect(),
-            messages: initial.flights.iter().map(|(flight, _)| known.message(*flight)).collect(),
+            messages: initial.flights.iter().map(|(flight, _)| cache.message(*flight)).collect(),
             obstacles: BTreeMap::new(),
         };
         let is_free = system.outputs == Outputs::Forgotten && !system.has_lies();
-        let tried = is_free.then(|| with_first_steps(known, &initial, watcher, goes_on)).flatten();
-        if let Some(mut known) = tried {
-            symmetry.orbits.mirrors = mirrors(&things);
-            symmetry.orbits.mirrors.iter_mut().for_each(|mirror| mirror.begin(&initial));
-            symmetry.orbits.follow(FIRST_STEPS, &mut known, watcher);
+        let tried = is_free.then(|| with_first_steps(cache, &initial, watcher, goes_on)).flatten();
+        if let Some(mut cache) = tried {
+            symmetry.orbits.automorphisms = automorphisms(&things);
+            symmetry
+                .orbits
+                .automorphisms
+                .iter_mut()
+                .for_each(|automorphism| automorphism.begin(&initial));
+            symmetry.orbits.follow(FIRST_STEPS, &mut cache, watcher);
             symmetry.orbits.choose(USED_MAX, things.ids());
-            symmetry.orbits.follow(usize::MAX, &mut known, watcher);
-            symmetry.note(&known);
+            symmetry.orbits.follow(usize::MAX, &mut cache, watcher);
+            symmetry.note(&cache);
         }
         symmetry
     }
@@ -110,30 +114,30 @@ impl<P: Process> Symmetry<P> {
     /// them are still valid.
     pub(crate) fn learn(
         &mut self,
-        known: &mut TransitionCache<'_, P>,
-        places: &mut CollapsedStates,
+        cache: &mut TransitionCache<'_, P>,
+        collapsed: &mut CollapsedStates,
         watcher: &mut dyn Observer<P>,
     ) -> bool {
-        let count = self.orbits.mirrors.len();
-        self.orbits.learn(known, places, watcher);
-        self.note(known);
-        self.orbits.mirrors.len() == count
+        let count = self.orbits.automorphisms.len();
+        self.orbits.learn(cache, collapsed, watcher);
+        self.note(cache);
+        self.orbits.automorphisms.len() == count
     }
 
     /// Records why automorphisms were rejected.
-    fn note(&mut self, known: &TransitionCache<'_, P>) {
+    fn note(&mut self, cache: &TransitionCache<'_, P>) {
         let loc = |node: NodeId| self.locs[node];
-        for (mirror, flaw) in self.orbits.lost() {
-            let moved = self.locs.ids().find(|node| mirror.node(*node) != *node);
+        for (automorphism, flaw) in self.orbits.lost() {
+            let moved = self.locs.ids().find(|node| automorphism.node(*node) != *node);
             // An automorphism that only exchanges messages says nothing about locations.
-            let Some(moved) = moved.map(|node| (node, mirror.node(node))) else { continue };
+            let Some(moved) = moved.map(|node| (node, automorphism.node(node))) else { continue };
             let obstacle = || match flaw {
                 Flaw::Step(step) => {
-                    let (_, message) = known.made(step);
-                    let node = known.destination(message);
-                    let other = known.message(mirror.message(message)?);
-                    let other = (loc(mirror.node(node)), other);
-                    Some(Obstacle::Step { one: (loc(node), known.message(message)), other })
+                    let (_, message) = cache.made(step);
+                    let node = cache.destination(message);
+                    let other = cache.message(automorphism.message(message)?);
+                    let other = (loc(automorphism.node(node)), other);
+                    Some(Obstacle::Step { one: (loc(node), cache.message(message)), other })
                 }
                 Flaw::Message => Some(Obstacle::Network),
                 Flaw::Beginning => Some(Obstacle::Beginning(loc(moved.0), loc(moved.1))),
@@ -164,7 +168,8 @@ impl<P: Process> Symmetry<P> {
     fn groups<T: Clone>(&self, first: usize, things: &[T]) -> Vec<Vec<T>> {
         let images = |own: usize| -> BTreeSet<MessageId> {
             let own = MessageId::new(own as u32);
-            let images = self.orbits.mirrors.iter().map(|mirror| mirror.first()[own]);
+            let images =
+                self.orbits.automorphisms.iter().map(|automorphism| automorphism.first()[own]);
             images.chain([own]).collect()
         };
         let groups: BTreeSet<_> = (first..first + things.len()).map(images).collect();
@@ -192,28 +197,29 @@ impl<P: Process> Symmetry<P> {
 
 /// Computes the process steps of the first states. Returns `None` if `goes_on` stops it.
 fn with_first_steps<'s, P: Process>(
-    known: TransitionCache<'s, P>,
+    cache: TransitionCache<'s, P>,
     initial: &PackedState,
     watcher: &mut dyn Observer<P>,
     goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
 ) -> Option<TransitionCache<'s, P>> {
-    let (mut ground, first) = StateExpander::of(known, initial);
-    let (mut rows, mut found) = (StateTable::new(first.len()), Successors::default());
+    let (mut expander, first) = StateExpander::of(cache, initial);
+    let mut rows = StateTable::new(first.len());
+    let mut found = Successors::default();
     rows.number(&first);
     for state in 0..TRIED_STATES {
         if u64::from(state) == rows.len() {
             break;
         }
-        if goes_on(ground.bytes()).is_break() {
+        if goes_on(expander.bytes()).is_break() {
             return None;
         }
         let row = rows.get(state).to_vec();
-        ground.successors(&row, watcher, &mut found);
+        expander.successors(&row, watcher, &mut found);
         for row in found.rows.chunks_exact(first.len().max(1)) {
             rows.number(row);
         }
     }
-    Some(ground.into_known())
+    Some(expander.into_known())
 }
 
 /// A node or an initial message, with what distinguishes it from others.
@@ -228,29 +234,29 @@ enum Thing {
 
 /// The nodes, which their boot messages stand for, and the initial messages.
 fn things<P: Process>(
-    known: &TransitionCache<'_, P>,
+    cache: &TransitionCache<'_, P>,
     initial: &PackedState,
 ) -> IdVec<MessageId, Thing> {
     let node = |(at, node): (NodeId, &NodeState)| {
-        let own = initial.flights.iter().filter(|(flight, _)| known.destination(*flight) == at);
+        let own = initial.flights.iter().filter(|(flight, _)| cache.destination(*flight) == at);
         let mut messages: Vec<u32> = own.map(|(_, count)| *count).collect();
         messages.sort_unstable();
-        let system = known.system();
-        let loc = known.loc(at);
-        let is_on_cut = initial.nodes.ids().any(|other| system.may_cut(loc, known.loc(other)));
-        let crashes = system.network.crash > 0 && known.may_crash(at);
+        let system = cache.system();
+        let loc = cache.loc(at);
+        let is_on_cut = initial.nodes.ids().any(|other| system.may_cut(loc, cache.loc(other)));
+        let crashes = system.network.crash > 0 && cache.may_crash(at);
         Thing::Node {
             boots: node.boots(),
             // Exchanging a node that handles no messages would change nothing.
-            is_fixed: is_on_cut || !known.listens(node.process()),
+            is_fixed: is_on_cut || !cache.listens(node.process()),
             messages,
             recovery: crashes.then(|| system.recovery(loc)),
         }
     };
     let message = |(flight, count): &(MessageId, u32)| Thing::Message {
-        to: known.destination(*flight),
+        to: cache.destination(*flight),
         count: *count,
-        turn: known.turn(*flight),
+        turn: cache.turn(*flight),
     };
     let nodes = initial.nodes.entries().map(node);
     nodes.chain(initial.flights.iter().map(message)).collect()
@@ -258,7 +264,7 @@ fn things<P: Process>(
 
 /// All permutations of nodes and messages that map each to a similar one. If there are too many,
 /// the last ones stay fixed.
-fn mirrors(things: &IdVec<MessageId, Thing>) -> Vec<Automorphism> {
+fn automorphisms(things: &IdVec<MessageId, Thing>) -> Vec<Automorphism> {
     for moving in (0..=things.len()).rev() {
         let mut found = Vec::new();
         if permute(things, moving, &mut IdVec::new(), &mut found) {

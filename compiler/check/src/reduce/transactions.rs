@@ -30,7 +30,7 @@ const QUIET_MAX: usize = 1 << 14;
 /// Whether steps with some sights change nothing for a search, wherever in a run they happen.
 pub(crate) type Ignores<'a> = dyn Fn(&Monitor, &[SightId]) -> bool + 'a;
 
-/// What a search knows of the paths to a state. It decides which sights matter there.
+/// The marks of the paths to a state. It decides which sights matter there.
 pub(crate) type View = Vec<u64>;
 
 /// A transaction of a component.
@@ -56,7 +56,7 @@ pub(crate) struct Transactions {
     /// The views, numbered.
     views: BTreeMap<View, u32>,
     /// For each node, the index of the transactions of each component in each view.
-    known: IdVec<NodeId, Pairs>,
+    cache: IdVec<NodeId, Pairs>,
     all: Vec<Known>,
     /// The facts that liars know in some state, and the number of components that were searched for
     /// them.
@@ -84,7 +84,7 @@ impl Transactions {
     pub(crate) fn new(nodes: usize) -> Self {
         Self {
             views: BTreeMap::new(),
-            known: (0..nodes).map(|_| Pairs::new()).collect(),
+            cache: (0..nodes).map(|_| Pairs::new()).collect(),
             all: Vec::new(),
             learned: (BTreeSet::new(), 0),
             are_too_many: false,
@@ -110,10 +110,10 @@ impl Transactions {
     }
 
     /// Takes the facts into account that liars know in the states that were reached.
-    pub(crate) fn learn(&mut self, places: &CollapsedStates) {
+    pub(crate) fn learn(&mut self, collapsed: &CollapsedStates) {
         let (learned, searched) = &mut self.learned;
         let mut new = BTreeSet::new();
-        *searched += places.facts_from(*searched, &mut |fact| {
+        *searched += collapsed.facts_from(*searched, &mut |fact| {
             if learned.insert(fact) {
                 new.insert(fact);
             }
@@ -125,31 +125,32 @@ impl Transactions {
 
     /// The memory it takes, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.bytes + self.known.iter().map(Pairs::bytes).sum::<u64>()
+        self.bytes + self.cache.iter().map(Pairs::bytes).sum::<u64>()
     }
 
     fn of(&self, node: NodeId, place: ComponentId, view: &[u64]) -> Option<&[Transaction]> {
         let view = self.views.get(view)?;
-        let own = &self.all[self.known[node].get((place.number(), *view))? as usize];
+        let own = &self.all[self.cache[node].get((place.number(), *view))? as usize];
         (!own.is_outdated).then_some(&own.all)
     }
 
     /// Appends the states to which transactions lead from a state.
     pub(crate) fn successors(
         &self,
-        places: &CollapsedStates,
-        (row, view): (&[u32], &[u64]),
+        collapsed: &CollapsedStates,
+        row: &[u32],
+        view: &[u64],
         found: &mut Successors,
     ) {
-        for (node, place) in places.nodes_of(row) {
+        for (node, place) in collapsed.nodes_of(row) {
             let Some(transactions) = self.of(node, place, view) else {
                 let what = Lack::Transactions;
                 found.missing.push(Missing { column: node.column(), place, what });
                 continue;
             };
             for Transaction { last, needs } in transactions {
-                if places.are_known(needs, row) {
-                    places.end(node, *last, row, found);
+                if collapsed.are_known(needs, row) {
+                    collapsed.end(node, *last, row, found);
                 }
             }
         }
@@ -161,8 +162,8 @@ impl Transactions {
         &mut self,
         (node, place, view): (NodeId, ComponentId, &[u64]),
         ignores: &Ignores<'_>,
-        places: &mut CollapsedStates,
-        known: &mut TransitionCache<'_, P>,
+        collapsed: &mut CollapsedStates,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) {
         if self.of(node, place, view).is_some() {
@@ -170,20 +171,23 @@ impl Transactions {
         }
         let own = loop {
             let changes = watcher.rules().changes();
-            let (passed, ended, lacks) = (Vec::new(), Vec::new(), BTreeSet::new());
-            let (learned, places) = (&self.learned.0, &mut *places);
-            let mut search = Quiet { node, ignores, learned, places, passed, ended, lacks };
-            search.run(place, known, watcher);
+            let passed = Vec::new();
+            let ended = Vec::new();
+            let lacks = BTreeSet::new();
+            let learned = &self.learned.0;
+            let collapsed = &mut *collapsed;
+            let mut search = Quiet { node, ignores, learned, collapsed, passed, ended, lacks };
+            search.run(place, cache, watcher);
             self.are_too_many |= search.passed.len() > QUIET_MAX;
-            let all = search.needed(known, watcher);
+            let all = search.needed(cache, watcher);
             // A step that was seen for the first time may have added rules for others, which were
             // judged before.
             if watcher.rules().changes() != changes {
                 continue;
             }
             for event in search.inside() {
-                for sight in search.places.sights(search.places.event(event)) {
-                    // What was ignored before, was so under the rules of that time.
+                for sight in search.collapsed.sights(search.collapsed.event(event)) {
+                    // Earlier decisions to ignore a sight were made under the rules of that time.
                     let count = || watcher.rules().rules_of(*sight);
                     self.ignored.entry(*sight).or_insert_with(count);
                 }
@@ -195,10 +199,10 @@ impl Transactions {
         let next = self.views.len() as u32;
         let view = *self.views.entry(view.to_vec()).or_insert(next);
         let key = (place.number(), view);
-        match self.known[node].get(key) {
+        match self.cache[node].get(key) {
             Some(index) => self.all[index as usize] = own,
             None => {
-                self.known[node].insert(key, self.all.len() as u32);
+                self.cache[node].insert(key, self.all.len() as u32);
                 self.all.push(own);
             }
         }
@@ -211,7 +215,7 @@ struct Quiet<'s> {
     ignores: &'s Ignores<'s>,
     /// The facts that liars know in some state.
     learned: &'s BTreeSet<Fact>,
-    places: &'s mut CollapsedStates,
+    collapsed: &'s mut CollapsedStates,
     passed: Vec<Passed>,
     /// The steps that others notice, each with the index of the component before it.
     ended: Vec<(usize, LocalTransition)>,
@@ -224,15 +228,15 @@ impl Quiet<'_> {
     fn run<P: Process>(
         &mut self,
         place: ComponentId,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) {
         self.passed.push(Passed { place, needs: Vec::new(), from: Vec::new() });
         let mut numbers = BTreeMap::from([(place, vec![0])]);
         let mut at = 0;
         while at < self.passed.len() && self.passed.len() <= QUIET_MAX {
-            for step in self.steps(self.passed[at].place, known, watcher) {
-                let facts = self.places.needs(step.event).to_vec();
+            for step in self.steps(self.passed[at].place, cache, watcher) {
+                let facts = self.collapsed.needs(step.event).to_vec();
                 let lacks: Vec<Fact> =
                     facts.iter().filter(|fact| !self.learned.contains(fact)).copied().collect();
                 if !lacks.is_empty() {
@@ -263,28 +267,28 @@ impl Quiet<'_> {
     fn steps<P: Process>(
         &mut self,
         place: ComponentId,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) -> Vec<LocalTransition> {
-        if self.places.known_steps(self.node, place).is_none() {
-            self.places.look((self.node, place), None, known, watcher);
+        if self.collapsed.known_steps(self.node, place).is_none() {
+            self.collapsed.look(self.node, place, None, cache, watcher);
         }
-        self.places.known_steps(self.node, place).expect("they were computed").to_vec()
+        self.collapsed.known_steps(self.node, place).expect("they were computed").to_vec()
     }
 
     fn is_quiet(&self, step: LocalTransition, rules: &Monitor) -> bool {
-        let event = self.places.event(step.event);
-        self.places.stays_inside(event) && (self.ignores)(rules, self.places.sights(event))
+        let event = self.collapsed.event(step.event);
+        self.collapsed.stays_inside(event) && (self.ignores)(rules, self.collapsed.sights(event))
     }
 
     /// The events with sights that change nothing outside the node, which include all quiet ones.
     fn inside(&self) -> Vec<EventId> {
         let mut events = Vec::new();
         for own in &self.passed {
-            let steps = self.places.known_steps(self.node, own.place).unwrap_or_default();
+            let steps = self.collapsed.known_steps(self.node, own.place).unwrap_or_default();
             let inside = steps.iter().filter(|step| {
-                let event = self.places.event(step.event);
-                self.places.stays_inside(event) && !self.places.sights(event).is_empty()
+                let event = self.collapsed.event(step.event);
+                self.collapsed.stays_inside(event) && !self.collapsed.sights(event).is_empty()
             });
             events.extend(inside.map(|step| step.event));
         }
@@ -296,13 +300,13 @@ impl Quiet<'_> {
     /// The transactions without quiet steps that make no difference to the last one.
     fn needed<P: Process>(
         &mut self,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) -> Vec<Transaction> {
         let mut found: BTreeMap<(u32, u32), Vec<Vec<Fact>>> = BTreeMap::new();
         for (at, last) in std::mem::take(&mut self.ended) {
-            let needs = union(&self.passed[at].needs, self.places.needs(last.event));
-            if self.is_postponed(at, last, &needs, known, watcher) {
+            let needs = union(&self.passed[at].needs, self.collapsed.needs(last.event));
+            if self.is_postponed(at, last, &needs, cache, watcher) {
                 continue;
             }
             let alike = found.entry((last.event.number(), last.after.number())).or_default();
@@ -325,7 +329,7 @@ impl Quiet<'_> {
         at: usize,
         last: LocalTransition,
         needs: &[Fact],
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) -> bool {
         for number in 0..self.passed[at].from.len() {
@@ -333,16 +337,17 @@ impl Quiet<'_> {
             if !is_subset(&facts, needs) || !is_subset(&self.passed[before].needs, needs) {
                 continue;
             }
-            let earlier = self.steps(self.passed[before].place, known, watcher);
-            let earlier = earlier.iter().find(|own| self.places.are_alike(own.event, last.event));
+            let earlier = self.steps(self.passed[before].place, cache, watcher);
+            let earlier =
+                earlier.iter().find(|own| self.collapsed.are_alike(own.event, last.event));
             let Some(earlier) = earlier.copied() else { continue };
-            if !is_subset(self.places.needs(earlier.event), needs) {
+            if !is_subset(self.collapsed.needs(earlier.event), needs) {
                 continue;
             }
-            let then = self.steps(earlier.after, known, watcher);
+            let then = self.steps(earlier.after, cache, watcher);
             let follows = |own: &LocalTransition| {
                 own.after == last.after
-                    && is_subset(self.places.needs(own.event), needs)
+                    && is_subset(self.collapsed.needs(own.event), needs)
                     && self.is_quiet(*own, watcher.rules())
             };
             if earlier.after == last.after || then.iter().any(follows) {

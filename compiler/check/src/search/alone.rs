@@ -22,7 +22,7 @@ pub enum Endless {
     Fault(Fault),
 }
 
-/// What a process can do, and the numbers of its actions there.
+/// The automaton of a process, and the numbers of its actions.
 type Described<M> = (Automaton, BTreeMap<M, u32>);
 
 /// Visits the states that a process reaches by its actions, whatever messages it sends.
@@ -43,7 +43,7 @@ pub fn alone<P: Process<Msg: Sync> + Sync>(
         outputs: Outputs::Forgotten,
     };
     let system = System::new(model).expect("a node without messages is a system");
-    let mut watcher = Deaf(Monitor::default());
+    let mut watcher = Discarding(Monitor::default());
     let mut search = Search::new(&system, None, &[], options, &mut watcher, progress);
     match search.run() {
         ControlFlow::Break(End::Limit(limit)) => {
@@ -51,16 +51,18 @@ pub fn alone<P: Process<Msg: Sync> + Sync>(
         }
         end => assert!(end.is_continue(), "nothing was to be found"),
     }
-    let (mut automaton, mut actions) = (Automaton::default(), BTreeMap::new());
-    let (known, places) = (&search.known, &search.places);
-    for own in places.transitions(NodeId::new(0)) {
+    let mut automaton = Automaton::default();
+    let mut actions = BTreeMap::new();
+    let known = &search.cache;
+    let collapsed = &search.collapsed;
+    for own in collapsed.transitions(NodeId::new(0)) {
         for transition in own {
-            if let Some(fault) = places.fault(transition.event) {
+            if let Some(fault) = collapsed.fault(transition.event) {
                 return Err(Endless::Fault(fault.clone()));
             }
         }
         let step = |transition: &crate::space::component::LocalTransition| {
-            (places.event(transition.event).pending.number(), transition.after.number())
+            (collapsed.event(transition.event).pending.number(), transition.after.number())
         };
         automaton.push(own.iter().map(step));
     }
@@ -70,10 +72,10 @@ pub fn alone<P: Process<Msg: Sync> + Sync>(
     Ok((automaton, actions))
 }
 
-/// Sees nothing, and lets nobody receive a message.
-struct Deaf(Monitor);
+/// An observer that sees nothing and discards all sent messages.
+struct Discarding(Monitor);
 
-impl<P: Process> Observer<P> for Deaf {
+impl<P: Process> Observer<P> for Discarding {
     fn see(&mut self, _: Loc, _: &P::Msg, sends: &mut Vec<Send<P::Msg>>) -> Vec<SightId> {
         sends.clear();
         Vec::new()

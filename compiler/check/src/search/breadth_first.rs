@@ -69,7 +69,7 @@ pub enum Orders<'a, P: Process> {
     /// Messages overtake idle ones on ordered links, and partial-order reduction leaves out
     /// equivalent orders, if it is given. A shorter run than the first one may violate something.
     Reduced(Option<&'a mut Ample<P>>),
-    /// What a node does until others can notice it counts as one step. The options must
+    /// The internal steps of a node count as one with its next visible step. The options must
     /// [allow](Options::allow_transactions) that, and there is no symmetry reduction.
     Transactions,
 }
@@ -118,7 +118,7 @@ pub fn watch<'a, P: Process<Msg: Sync> + Sync>(
     let mut search = Search::new(system, quotient, &[], options, observer, progress);
     match orders {
         Orders::All => {
-            search.known.hinder();
+            search.cache.hinder();
             search.reduce(None, symmetry);
         }
         Orders::Reduced(ample) => search.reduce(ample, symmetry),
@@ -145,8 +145,8 @@ pub(super) enum End {
 }
 
 pub(super) struct Search<'a, P: Process> {
-    pub(super) known: TransitionCache<'a, P>,
-    pub(super) places: CollapsedStates,
+    pub(super) cache: TransitionCache<'a, P>,
+    pub(super) collapsed: CollapsedStates,
     pub(super) visited: Visited,
     first: StateId,
     invariants: &'a [Invariant<P>],
@@ -154,7 +154,7 @@ pub(super) struct Search<'a, P: Process> {
     watcher: &'a mut dyn Observer<P>,
     ample: Option<&'a mut Ample<P>>,
     symmetry: Option<&'a mut Symmetry<P>>,
-    hunt: Option<WitnessSearch>,
+    witness_search: Option<WitnessSearch>,
     transactions: Option<Transactions>,
     progress: &'a mut dyn FnMut(&Progress) -> ControlFlow<()>,
     /// The states at the current depth, followed by earlier states that have new marks.
@@ -164,7 +164,7 @@ pub(super) struct Search<'a, P: Process> {
     /// The number of states in each shard before the current depth, and including it.
     bounds: ([u32; SHARDS], [u32; SHARDS]),
     /// The results of each thread; the last entry is for states that missed cache entries.
-    harvests: Vec<SuccessorBatch>,
+    successor_batches: Vec<SuccessorBatch>,
     /// The number of states in the next batch.
     size: usize,
     /// The number of explored states at the last progress report.
@@ -183,28 +183,28 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         watcher: &'a mut dyn Observer<P>,
         progress: &'a mut dyn FnMut(&Progress) -> ControlFlow<()>,
     ) -> Self {
-        let (mut known, initial) = TransitionCache::new(system);
-        quotient.into_iter().for_each(|quotient| known.reduce(quotient));
-        let (places, row) = CollapsedStates::new(&known, &initial);
+        let (mut cache, initial) = TransitionCache::new(system);
+        quotient.into_iter().for_each(|quotient| cache.reduce(quotient));
+        let (collapsed, row) = CollapsedStates::new(&cache, &initial);
         let threads = options.threads.clamp(1, THREADS_MAX);
-        known.share(threads);
+        cache.share(threads);
         let mut search = Self {
-            known,
-            visited: Visited::new(places.width(), watcher.rules().initial().len()),
-            places,
+            cache,
+            visited: Visited::new(collapsed.width(), watcher.rules().initial().len()),
+            collapsed,
             first: 0,
             invariants,
             options,
             watcher,
             ample: None,
             symmetry: None,
-            hunt: None,
+            witness_search: None,
             transactions: None,
             progress,
             level: Vec::new(),
             done: 0,
             bounds: ([0; SHARDS], [0; SHARDS]),
-            harvests: (0..=threads).map(|_| SuccessorBatch::default()).collect(),
+            successor_batches: (0..=threads).map(|_| SuccessorBatch::default()).collect(),
             size: FIRST,
             reported: None,
             last_progress: Progress::default(),
@@ -217,7 +217,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// Adds the initial state.
     fn begin(&mut self, row: &[u32]) {
-        let marks = if self.hunt.is_some() { vec![] } else { self.watcher.rules().initial() };
+        let marks =
+            if self.witness_search.is_some() { vec![] } else { self.watcher.rules().initial() };
         if self.states_max() > 0 {
             self.visited.add(Reached { row, hash: hash(row), from: 0, marks: &marks });
             self.first = self.visited.find(row).expect("it was added");
@@ -226,7 +227,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// The same search, in steps of [`Transactions`].
     fn in_transactions(self) -> Self {
-        Self { transactions: Some(Transactions::new(self.known.nodes())), ..self }
+        Self { transactions: Some(Transactions::new(self.cache.nodes())), ..self }
     }
 
     /// Enables reductions.
@@ -235,21 +236,21 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.ample.iter_mut().for_each(|ample| ample.begin());
         let Some(symmetry) = symmetry else { return };
         let mut initial = PackedState::default();
-        self.places.unfold(self.visited.row(self.first), &mut initial);
+        self.collapsed.unfold(self.visited.row(self.first), &mut initial);
         symmetry.orbits.begin(&initial);
-        while !symmetry.learn(&mut self.known, &mut self.places, self.watcher) {
+        while !symmetry.learn(&mut self.cache, &mut self.collapsed, self.watcher) {
             symmetry.orbits.begin(&initial);
         }
-        self.symmetry = Some(symmetry).filter(|own| !own.orbits.mirrors.is_empty());
+        self.symmetry = Some(symmetry).filter(|own| !own.orbits.automorphisms.is_empty());
         if self.symmetry.is_some() {
-            self.known.keep_actions();
+            self.cache.keep_actions();
         }
     }
 
     /// Whether the observer has added rules for sights that transactions ignore.
     fn are_transactions_outdated(&mut self) -> bool {
         // A witness search has rules of its own.
-        let transactions = self.transactions.as_mut().filter(|_| self.hunt.is_none());
+        let transactions = self.transactions.as_mut().filter(|_| self.witness_search.is_none());
         transactions.is_some_and(|own| own.are_outdated(self.watcher.rules()))
     }
 
@@ -260,7 +261,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     fn report(self, end: ControlFlow<End>) -> Result<Report<P::Msg>, Unrepeatable> {
         let coverage = self.coverage();
-        let is_reduced = self.ample.is_some() || self.known.skips_idle();
+        let is_reduced = self.ample.is_some() || self.cache.skips_idle();
         let verdict = match end {
             _ if self.has_many_transactions() => Verdict::Incomplete(Limit::Reduced),
             ControlFlow::Continue(()) => Verdict::Verified,
@@ -287,7 +288,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                     _ => None,
                 };
                 match goal {
-                    Some(goal) => self.hunt(goal, violation)?,
+                    Some(goal) => self.witness_search(goal, violation)?,
                     None => Verdict::Violated(self.told(violation, at, last)?),
                 }
             }
@@ -302,11 +303,15 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         // skipped, the path is not a run of the system.
         let is_marked =
             matches!(violation, Violation::BadTransition(alarm) if alarm.after.is_some());
-        !is_marked && self.symmetry.is_none() && !self.known.skips_idle()
+        !is_marked && self.symmetry.is_none() && !self.cache.skips_idle()
     }
 
     /// Searches for the shortest run to a violation that is known to exist.
-    fn hunt(mut self, goal: Goal, known: Violation) -> Result<Verdict<P::Msg>, Unrepeatable> {
+    fn witness_search(
+        mut self,
+        goal: Goal,
+        known: Violation,
+    ) -> Result<Verdict<P::Msg>, Unrepeatable> {
         self.pursue(goal);
         match self.run() {
             ControlFlow::Break(End::Violated { violation, at, last }) => {
@@ -322,13 +327,13 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn pursue(&mut self, goal: Goal) {
         let mut row = self.visited.row(self.first).to_vec();
         // If states have no component for the environment, this one is always 0.
-        row.resize(self.places.hunted_width() - 1, 0);
+        row.resize(self.collapsed.witness_width() - 1, 0);
         row.push(WitnessSearch::FIRST);
         self.visited = Visited::new(row.len(), 0);
         self.ample = None;
         self.symmetry = None;
-        self.hunt = Some(WitnessSearch::new(goal, self.watcher.rules()));
-        let nodes = self.known.nodes();
+        self.witness_search = Some(WitnessSearch::new(goal, self.watcher.rules()));
+        let nodes = self.cache.nodes();
         self.transactions = self.transactions.take().map(|_| Transactions::new(nodes));
         self.bounds = ([0; SHARDS], [0; SHARDS]);
         self.begin(&row);
@@ -340,10 +345,19 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         at: StateId,
         last: Option<EventId>,
     ) -> Result<Counterexample<P::Msg>, Unrepeatable> {
-        let Self { known, places, visited, first, .. } = self;
-        let (hunt, rules) = (self.hunt.as_ref(), self.watcher.rules());
+        let Self { cache, collapsed, visited, first, .. } = self;
+        let witness_search = self.witness_search.as_ref();
+        let rules = self.watcher.rules();
         let has_transactions = self.transactions.is_some();
-        let path = Path { known, places, visited, hunt, rules, first: *first, has_transactions };
+        let path = Path {
+            cache,
+            collapsed,
+            visited,
+            witness_search,
+            rules,
+            first: *first,
+            has_transactions,
+        };
         let choices = path.to(at, last).ok_or(Unrepeatable)?;
         Ok(Counterexample { violation, choices, is_shortest: !has_transactions })
     }
@@ -388,7 +402,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// Reports the progress from time to time, and ends the search if the observer asks to.
     fn watch(&mut self, depth: u32) -> ControlFlow<End> {
-        if self.hunt.is_none() && self.watcher.has_enough(self.visited.len()) {
+        if self.witness_search.is_none() && self.watcher.has_enough(self.visited.len()) {
             return ControlFlow::Break(End::Limit(Limit::Observer));
         }
         let is_due = |reported: u64| self.explored >= reported + PROGRESS_STATES;
@@ -413,7 +427,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let end = self.level.len().min(self.done + self.size);
         let sources = self.level[self.done..end].to_vec();
         if let Some(own) = &mut self.transactions {
-            own.learn(&self.places);
+            own.learn(&self.collapsed);
         }
         if self.has_many_transactions() || self.are_transactions_outdated() {
             return ControlFlow::Break(End::Limit(Limit::Misled));
@@ -421,25 +435,26 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.visited.begin(&sources);
         self.leap(&sources)?;
         let only = self.enough(&sources, depth);
-        let (late, harvests) = self.harvests.split_last_mut().expect("one is for what is late");
+        let (late, successor_batches) =
+            self.successor_batches.split_last_mut().expect("one is for what is late");
         let field = ExpansionContext {
-            places: &self.places,
+            collapsed: &self.collapsed,
             visited: &self.visited,
             rules: self.watcher.rules(),
             faults: self.options.faults,
             level: &self.bounds,
-            hunt: self.hunt.as_ref(),
+            witness_search: self.witness_search.as_ref(),
             orbits: self.symmetry.as_ref().map(|symmetry| &symmetry.orbits),
             transactions: self.transactions.as_ref(),
         };
-        workers::explore(&sources, only.as_deref(), field, harvests);
+        workers::explore(&sources, only.as_deref(), field, successor_batches);
         late.clear();
-        match harvests.iter().position(|harvest| harvest.wrong.is_some()) {
+        match successor_batches.iter().position(|successor_batch| successor_batch.wrong.is_some()) {
             // Results after a violation do not count.
-            Some(at) => harvests.iter_mut().skip(at + 1).for_each(SuccessorBatch::clear),
+            Some(at) => successor_batches.iter_mut().skip(at + 1).for_each(SuccessorBatch::clear),
             None => self.explore_late(&sources, only.as_deref())?,
         }
-        let reached: usize = self.harvests.iter().map(SuccessorBatch::len).sum();
+        let reached: usize = self.successor_batches.iter().map(SuccessorBatch::len).sum();
         if let Some(limit) = self.limit(reached) {
             if sources.len() == 1 {
                 return self.squeeze(depth, limit);
@@ -448,7 +463,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             return ControlFlow::Continue(());
         }
         let sizes = self.visited.sizes();
-        workers::add(&mut self.visited, &self.harvests, self.options.threads);
+        workers::add(&mut self.visited, &self.successor_batches, self.options.threads);
         self.note_depth(&sizes, depth);
         self.settle()?;
         self.judge(&sizes)?;
@@ -460,16 +475,16 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// Computes the actions of components that the search reaches for the first time.
     fn leap(&mut self, sources: &[StateId]) -> ControlFlow<End> {
-        if !self.places.has_leaps() {
+        if !self.collapsed.has_leaps() {
             return ControlFlow::Continue(());
         }
         let rows = sources.iter().map(|source| self.visited.row(*source));
-        let components: Vec<_> = self.places.leaping(rows, &self.known).into_iter().collect();
+        let components: Vec<_> = self.collapsed.leaping(rows, &self.cache).into_iter().collect();
         for part in components.chunks(LEAPS) {
-            let actions = Actions { known: self.known.interned(), places: &self.places };
-            let steps = workers::leap(part, &actions, self.harvests.len() - 1);
-            for (own, steps) in part.iter().zip(steps) {
-                self.places.look(*own, Some(steps), &mut self.known, self.watcher);
+            let actions = Actions { cache: self.cache.interned(), collapsed: &self.collapsed };
+            let steps = workers::leap(part, &actions, self.successor_batches.len() - 1);
+            for (&(node, component), steps) in part.iter().zip(steps) {
+                self.collapsed.look(node, component, Some(steps), &mut self.cache, self.watcher);
             }
             self.check_memory()?;
         }
@@ -478,7 +493,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// Ends the search if it has exceeded the memory limit.
     fn check_memory(&self) -> ControlFlow<End> {
-        let bytes = self.visited.bytes() + self.places.bytes() + self.known.bytes();
+        let bytes = self.visited.bytes() + self.collapsed.bytes() + self.cache.bytes();
         let max = self.options.memory_max_bytes;
         match bytes > max {
             true => ControlFlow::Break(End::Limit(Limit::Memory(max))),
@@ -493,7 +508,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let ample = self.ample.as_mut().filter(|_| !(depth + 1).is_multiple_of(POSTPONED_MAX))?;
         let enough = |source: &StateId| {
             let row = self.visited.row(*source);
-            ample.enough(&mut self.known, &self.places, row, &mut *self.watcher)
+            ample.enough(&mut self.cache, &self.collapsed, row, &mut *self.watcher)
         };
         Some(sources.iter().map(enough).collect())
     }
@@ -505,18 +520,19 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         sources: &[StateId],
         only: Option<&[Option<Vec<Chosen>>]>,
     ) -> ControlFlow<End> {
-        let (own, others) = self.harvests.split_last_mut().expect("one is for what is late");
-        for at in others.iter().flat_map(|harvest| &harvest.late) {
+        let (own, others) =
+            self.successor_batches.split_last_mut().expect("one is for what is late");
+        for at in others.iter().flat_map(|successor_batch| &successor_batch.late) {
             let source = sources[*at];
             let only = only.and_then(|only| only[*at].as_deref());
             loop {
                 let field = ExpansionContext {
-                    places: &self.places,
+                    collapsed: &self.collapsed,
                     visited: &self.visited,
                     rules: self.watcher.rules(),
                     faults: self.options.faults,
                     level: &self.bounds,
-                    hunt: self.hunt.as_ref(),
+                    witness_search: self.witness_search.as_ref(),
                     orbits: self.symmetry.as_ref().map(|symmetry| &symmetry.orbits),
                     transactions: self.transactions.as_ref(),
                 };
@@ -528,16 +544,20 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                 for missing in missing {
                     match (missing.what, &mut self.transactions) {
                         (Lack::Transactions, Some(transactions)) => {
-                            let hunt = self.hunt.as_ref();
+                            let witness_search = self.witness_search.as_ref();
                             let stage = || view.last().map_or(0, |stage| *stage as u32);
-                            let ignores = |rules: &Monitor, sights: &[SightId]| match hunt {
-                                Some(hunt) => hunt.ignores(stage(), sights, rules),
+                            let ignores = |rules: &Monitor, sights: &[SightId]| match witness_search
+                            {
+                                Some(witness_search) => {
+                                    witness_search.ignores(stage(), sights, rules)
+                                }
                                 None => rules.ignores(sights, &view),
                             };
                             let node = NodeId::new(missing.column.number());
-                            let (places, known) = (&mut self.places, &mut self.known);
+                            let places = &mut self.collapsed;
+                            let cache = &mut self.cache;
                             let own = (node, missing.place, &view[..]);
-                            transactions.find(own, &ignores, places, known, self.watcher);
+                            transactions.find(own, &ignores, places, cache, self.watcher);
                             // This can take as long as many states.
                             let progress =
                                 Progress { states: self.visited.len(), ..self.last_progress };
@@ -545,16 +565,16 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                                 .map_break(|()| End::Limit(Limit::Stopped))?;
                         }
                         (Lack::Stage(stage, sight), _) => self.watcher.extend(stage, sight),
-                        _ => self.places.work_out(missing, &mut self.known, self.watcher),
+                        _ => self.collapsed.work_out(missing, &mut self.cache, self.watcher),
                     }
-                    let bytes = self.visited.bytes() + self.places.bytes() + self.known.bytes();
+                    let bytes = self.visited.bytes() + self.collapsed.bytes() + self.cache.bytes();
                     if bytes > self.options.memory_max_bytes {
                         let limit = Limit::Memory(self.options.memory_max_bytes);
                         return ControlFlow::Break(End::Limit(limit));
                     }
                 }
                 if let Some(symmetry) = &mut self.symmetry
-                    && !symmetry.learn(&mut self.known, &mut self.places, self.watcher)
+                    && !symmetry.learn(&mut self.cache, &mut self.collapsed, self.watcher)
                 {
                     return ControlFlow::Break(End::Limit(Limit::Misled));
                 }
@@ -568,11 +588,12 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// The limit that adding `more` states would exceed, if any.
     fn limit(&self, more: usize) -> Option<Limit> {
-        let (states, more) = (self.visited.len(), more as u64);
+        let states = self.visited.len();
+        let more = more as u64;
         let memory_max = self.options.memory_max_bytes;
         if states + more > self.states_max() {
             Some(Limit::States(self.states_max()))
-        } else if !(self.places.has_room() && self.known.has_room()) {
+        } else if !(self.collapsed.has_room() && self.cache.has_room()) {
             Some(Limit::States(states))
         } else if self.visited.bytes_with(more) + self.other_bytes() > memory_max {
             Some(Limit::Memory(memory_max))
@@ -584,12 +605,12 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     /// Adds the successors of a single state until the limit of states is reached.
     fn squeeze(&mut self, depth: u32, limit: Limit) -> ControlFlow<End> {
         let Limit::States(max) = limit else { return ControlFlow::Break(End::Limit(limit)) };
-        let (sizes, size) = (self.visited.sizes(), self.visited.size());
+        let sizes = self.visited.sizes();
+        let size = self.visited.size();
         let mut taken = 0;
-        let all = self
-            .harvests
-            .iter()
-            .flat_map(|harvest| (0..harvest.len()).map(move |at| harvest.reached(at, size)));
+        let all = self.successor_batches.iter().flat_map(|successor_batch| {
+            (0..successor_batch.len()).map(move |at| successor_batch.reached(at, size))
+        });
         let fits = all.into_iter().all(|reached| {
             taken += 1;
             let fits = self.visited.len() < max || self.visited.find(reached.row).is_some();
@@ -619,19 +640,19 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// Adds up the statistics of a batch, and ends the search if it found a violation.
     fn settle(&mut self) -> ControlFlow<End> {
-        for harvest in &self.harvests {
-            self.coverage.transitions += harvest.tally.transitions;
-            self.coverage.faults += harvest.tally.faults;
-            self.coverage.quiescent += harvest.tally.quiescent;
-            harvest.reduced.iter().for_each(|id| self.visited.reduce(*id));
+        for successor_batch in &self.successor_batches {
+            self.coverage.transitions += successor_batch.tally.transitions;
+            self.coverage.faults += successor_batch.tally.faults;
+            self.coverage.quiescent += successor_batch.tally.quiescent;
+            successor_batch.reduced.iter().for_each(|id| self.visited.reduce(*id));
         }
-        let wrong = self.harvests.iter().find_map(|harvest| harvest.wrong);
+        let wrong = self.successor_batches.iter().find_map(|successor_batch| successor_batch.wrong);
         let Some((at, event, wrong)) = wrong else { return ControlFlow::Continue(()) };
         let violation = match wrong {
             Wrong::BadTransition(alarm) => Violation::BadTransition(alarm),
             Wrong::Refusal => Violation::Refusal,
             Wrong::Fault => {
-                let fault = self.places.fault(event).expect("a step that faults has a fault");
+                let fault = self.collapsed.fault(event).expect("a step that faults has a fault");
                 Violation::Fault(fault.clone())
             }
         };
@@ -646,8 +667,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let mut packed = PackedState::default();
         for (shard, (from, to)) in sizes.iter().zip(&self.visited.sizes()).enumerate() {
             for at in (*from..*to).map(|number| visited::id(shard, number)) {
-                self.places.unfold(self.visited.row(at), &mut packed);
-                let state = self.known.state(&packed);
+                self.collapsed.unfold(self.visited.row(at), &mut packed);
+                let state = self.cache.state(&packed);
                 let broken = self.invariants.iter().find(|invariant| !(invariant.holds)(&state));
                 if let Some(broken) = broken {
                     let violation = Violation::Invariant(broken.name.clone());
@@ -670,7 +691,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     }
 
     fn has_choice(&self, id: StateId) -> bool {
-        self.places.has_choice(&self.known, self.visited.row(id))
+        self.collapsed.has_choice(&self.cache, self.visited.row(id))
     }
 
     /// The coverage, including the states that were visited but not explored.
@@ -697,10 +718,15 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// The memory in use without the table of visited states.
     fn other_bytes(&self) -> u64 {
-        let harvests: u64 = self.harvests.iter().map(SuccessorBatch::bytes).sum();
+        let successor_batches: u64 = self.successor_batches.iter().map(SuccessorBatch::bytes).sum();
         let level = self.level.len() * size_of::<StateId>();
         let orbits = self.symmetry.as_ref().map_or(0, |symmetry| symmetry.orbits.bytes());
         let transactions = self.transactions.as_ref().map_or(0, Transactions::bytes);
-        harvests + level as u64 + orbits + transactions + self.places.bytes() + self.known.bytes()
+        successor_batches
+            + level as u64
+            + orbits
+            + transactions
+            + self.collapsed.bytes()
+            + self.cache.bytes()
     }
 }

@@ -21,7 +21,8 @@ pub fn shorten<C: Clone, E>(
     let mut size = left.len().div_ceil(2);
     while size > 0 {
         // Start from the end: what depends on a part comes after it and has been tried before.
-        let (mut end, before) = (left.len(), left.len());
+        let mut end = left.len();
+        let before = left.len();
         while end > 0 {
             let start = end.saturating_sub(size);
             let mut fewer = left.clone();

@@ -17,12 +17,12 @@ use crate::space::collapse::{CollapsedStates, Successors};
 use crate::space::steps::TransitionCache;
 use crate::system::Choice;
 
-/// What is needed to reconstruct a path.
+/// The data from which a path is reconstructed.
 pub(crate) struct Path<'a, 's, P: Process> {
-    pub(crate) known: &'a TransitionCache<'s, P>,
-    pub(crate) places: &'a CollapsedStates,
+    pub(crate) cache: &'a TransitionCache<'s, P>,
+    pub(crate) collapsed: &'a CollapsedStates,
     pub(crate) visited: &'a Visited,
-    pub(crate) hunt: Option<&'a WitnessSearch>,
+    pub(crate) witness_search: Option<&'a WitnessSearch>,
     pub(crate) rules: &'a Monitor,
     /// The initial state.
     pub(crate) first: StateId,
@@ -48,9 +48,9 @@ impl<P: Process> Path<'_, '_, P> {
             row = after;
         }
         if let Some(last) = last {
-            let event = self.places.event(last);
+            let event = self.collapsed.event(last);
             if self.has_transactions {
-                let node = self.known.destination(event.pending);
+                let node = self.cache.destination(event.pending);
                 let before = self.within(node, &row, |_, own| own == last)?;
                 for event in before.into_iter().filter(|own| *own != last) {
                     let after = self.after(&row, event)?;
@@ -58,36 +58,37 @@ impl<P: Process> Path<'_, '_, P> {
                     row = after;
                 }
             }
-            choices.push(self.known.chosen(event.kind, event.pending));
+            choices.push(self.cache.chosen(event.kind, event.pending));
         }
         Some(choices)
     }
 
     /// A row without the stage that a witness search appends.
     fn place<'r>(&self, row: &'r [u32]) -> &'r [u32] {
-        if self.hunt.is_some() { &row[..row.len() - 1] } else { row }
+        if self.witness_search.is_some() { &row[..row.len() - 1] } else { row }
     }
 
     /// The events that lead from one state to another.
     fn events(&self, from: StateId, to: StateId) -> Option<Vec<EventId>> {
-        let (from, to) = (self.visited.row(from), self.visited.row(to));
+        let from = self.visited.row(from);
+        let to = self.visited.row(to);
         let stage = |row: &[u32]| row[row.len() - 1];
         let has_seen = |event: EventId| {
-            let leads = |hunt: &WitnessSearch| {
+            let leads = |witness_search: &WitnessSearch| {
                 let mut after = Vec::new();
-                hunt.after(stage(from), self.sights(event), self.rules, &mut after);
+                witness_search.after(stage(from), self.sights(event), self.rules, &mut after);
                 after.contains(&stage(to))
             };
-            self.hunt.is_none_or(leads)
+            self.witness_search.is_none_or(leads)
         };
         let is_it =
             |row: &[u32], event: EventId| self.place(row) == self.place(to) && has_seen(event);
         if self.has_transactions {
-            let mut nodes = self.places.nodes_of(from);
+            let mut nodes = self.collapsed.nodes_of(from);
             return nodes.find_map(|(node, _)| self.within(node, from, is_it));
         }
         let mut found = Successors::default();
-        self.places.successors(from, &mut found);
+        self.collapsed.successors(from, &mut found);
         let mut rows = found.rows.chunks_exact(from.len()).zip(&found.events);
         rows.find(|(row, event)| is_it(row, **event)).map(|(_, event)| vec![*event])
     }
@@ -106,13 +107,13 @@ impl<P: Process> Path<'_, '_, P> {
         let mut at = 0;
         while let Some((row, events)) = passed.get(at).cloned() {
             let mut found = Successors::default();
-            self.places.successors_at(node, &row, &mut found);
+            self.collapsed.successors_at(node, &row, &mut found);
             for (row, event) in found.rows.chunks_exact(row.len()).zip(&found.events) {
                 let events = || [&events[..], &[*event]].concat();
                 if is_last(row, *event) {
                     return Some(events());
                 }
-                let is_inside = self.places.stays_inside(self.places.event(*event));
+                let is_inside = self.collapsed.stays_inside(self.collapsed.event(*event));
                 if is_inside && seen.insert(place(row)) {
                     passed.push((row.to_vec(), events()));
                 }
@@ -123,13 +124,13 @@ impl<P: Process> Path<'_, '_, P> {
     }
 
     fn sights(&self, event: EventId) -> &[SightId] {
-        self.places.sights(self.places.event(event))
+        self.collapsed.sights(self.collapsed.event(event))
     }
 
     /// The state after an event.
     fn after(&self, row: &[u32], event: EventId) -> Option<Vec<u32>> {
         let mut found = Successors::default();
-        self.places.successors(row, &mut found);
+        self.collapsed.successors(row, &mut found);
         let mut rows = found.rows.chunks_exact(row.len()).zip(&found.events);
         rows.find(|(_, own)| **own == event).map(|(row, _)| row.to_vec())
     }
@@ -137,7 +138,7 @@ impl<P: Process> Path<'_, '_, P> {
     /// The same events, where neighbours that commute are sorted.
     fn ordered(&self, mut events: Vec<EventId>, first: &[u32]) -> Vec<EventId> {
         let key = |event: EventId| {
-            let event = self.places.event(event);
+            let event = self.collapsed.event(event);
             (event.kind, event.pending)
         };
         let mut is_done = false;
@@ -145,7 +146,8 @@ impl<P: Process> Path<'_, '_, P> {
             is_done = true;
             let mut row = first.to_vec();
             for at in 1..events.len() {
-                let (one, other) = (events[at - 1], events[at]);
+                let one = events[at - 1];
+                let other = events[at];
                 if key(other) < key(one) && self.commute(&row, one, other) {
                     events.swap(at - 1, at);
                     is_done = false;
@@ -167,17 +169,17 @@ impl<P: Process> Path<'_, '_, P> {
     /// The choice of an event that leads from a state to the state `after`; `None` if the process
     /// does not repeat its step.
     fn choice(&self, row: &[u32], number: EventId, after: &[u32]) -> Option<Choice<P::Msg>> {
-        let event = self.places.event(number);
-        let node = self.known.destination(event.pending);
+        let event = self.collapsed.event(number);
+        let node = self.cache.destination(event.pending);
         let process = |row| {
             let place = component(row, node.column());
-            NodeState::of(self.places.place(node, place)).process()
+            NodeState::of(self.collapsed.place(node, place)).process()
         };
         let repeats = || {
-            let result = self.places.fault(number).map_or(Ok(process(after)), Err);
-            self.known.repeats_step(process(row), event.pending, result)
+            let result = self.collapsed.fault(number).map_or(Ok(process(after)), Err);
+            self.cache.repeats_step(process(row), event.pending, result)
         };
         let is_sure = !event.kind.is_step() || repeats();
-        is_sure.then(|| self.known.chosen(event.kind, event.pending))
+        is_sure.then(|| self.cache.chosen(event.kind, event.pending))
     }
 }

@@ -73,14 +73,15 @@ pub fn explore_with<P: Process>(
     system: &System<P>,
     watcher: &mut dyn Observer<P>,
     Reduction { quotient, orders, .. }: Reduction<'_, P>,
-    (route, seed): (Strategy, u64),
+    route: Strategy,
+    seed: u64,
     options: &Options,
     progress: &mut dyn FnMut(&Progress) -> ControlFlow<()>,
 ) -> Report<P::Msg> {
-    let (mut known, initial) = TransitionCache::new(system);
-    quotient.into_iter().for_each(|quotient| known.reduce(quotient));
-    known.hinder();
-    let (ground, row) = StateExpander::of(known, &initial);
+    let (mut cache, initial) = TransitionCache::new(system);
+    quotient.into_iter().for_each(|quotient| cache.reduce(quotient));
+    cache.hinder();
+    let (expander, row) = StateExpander::of(cache, &initial);
     // Without cycles, no choice is postponed for ever.
     let ends =
         |ample: &&mut Ample<P>| ample.is_finite() && system.network.duplicate != Network::ANY;
@@ -92,8 +93,8 @@ pub fn explore_with<P: Process>(
     let mut marks = watcher.rules().initial();
     // An additional mark records that a state was explored at all.
     marks.push(1);
-    let mut wanderer = Wanderer {
-        ground,
+    let mut walker = Walker {
+        expander,
         ample,
         rows: StateTable::new(row.len()),
         words: marks.len(),
@@ -114,21 +115,21 @@ pub fn explore_with<P: Process>(
         progress,
     };
     let first = Step { state: 0, event: None, marks, next: 0, turn: 0, run: Some(0) };
-    wanderer.meet(&row, None, &first.marks);
-    let verdict = match wanderer.go(route, &first) {
-        ControlFlow::Continue(()) if !wanderer.watcher.rules().all_due().is_empty() => {
+    walker.meet(&row, None, &first.marks);
+    let verdict = match walker.go(route, &first) {
+        ControlFlow::Continue(()) if !walker.watcher.rules().all_due().is_empty() => {
             Verdict::Incomplete(Limit::Endless)
         }
         ControlFlow::Continue(()) => Verdict::Verified,
         ControlFlow::Break(End::Limit(limit)) => Verdict::Incomplete(limit),
         ControlFlow::Break(End::Violated(violation, event)) => {
-            let events = wanderer.path.iter().filter_map(|step| step.event).chain(event);
-            let choices = events.map(|event| wanderer.ground.choice(event)).collect();
+            let events = walker.path.iter().filter_map(|step| step.event).chain(event);
+            let choices = events.map(|event| walker.expander.choice(event)).collect();
             Verdict::Violated(Counterexample { violation, choices, is_shortest: false })
         }
     };
-    let states = wanderer.rows.len();
-    let coverage = Coverage { states, unexplored: wanderer.open, ..wanderer.coverage };
+    let states = walker.rows.len();
+    let coverage = Coverage { states, unexplored: walker.open, ..walker.coverage };
     Report { verdict, coverage }
 }
 
@@ -155,8 +156,8 @@ struct Step {
     run: Option<u32>,
 }
 
-struct Wanderer<'a, 's, P: Process> {
-    ground: StateExpander<'s, P>,
+struct Walker<'a, 's, P: Process> {
+    expander: StateExpander<'s, P>,
     ample: Option<&'s mut Ample<P>>,
     rows: StateTable,
     /// The number of words that the marks of a state take.
@@ -188,7 +189,7 @@ struct Wanderer<'a, 's, P: Process> {
     progress: &'a mut dyn FnMut(&Progress) -> ControlFlow<()>,
 }
 
-impl<P: Process> Wanderer<'_, '_, P> {
+impl<P: Process> Walker<'_, '_, P> {
     fn go(&mut self, route: Strategy, first: &Step) -> ControlFlow<End> {
         let longest = self.options.depth_max.unwrap_or(WALK_MAX);
         for round in 0_u64.. {
@@ -199,11 +200,11 @@ impl<P: Process> Wanderer<'_, '_, P> {
             }
             match route {
                 Strategy::Depth => self.dive(u64::MAX, false)?,
-                Strategy::Random => self.stray(longest)?,
+                Strategy::Random => self.walk(longest)?,
                 Strategy::Swarm => {
                     let depth = self.coverage.depth.min(longest);
                     let length = self.rng.below(u64::from(depth) + 1) as u32;
-                    self.stray(length)?;
+                    self.walk(length)?;
                     self.dive(DIVE, true)?;
                 }
             }
@@ -248,7 +249,8 @@ impl<P: Process> Wanderer<'_, '_, P> {
     /// Explores depth first from the end of the path, for at most `states_max` states. If
     /// `is_random`, it begins with a random successor of each state.
     fn dive(&mut self, states_max: u64, is_random: bool) -> ControlFlow<End> {
-        let (base, end) = (self.path.len(), self.looked.saturating_add(states_max));
+        let base = self.path.len();
+        let end = self.looked.saturating_add(states_max);
         while self.path.len() >= base && self.looked < end && self.open > 0 {
             self.look()?;
             let is_deep = self.is_deep();
@@ -273,7 +275,7 @@ impl<P: Process> Wanderer<'_, '_, P> {
     }
 
     /// Takes up to `steps` random steps.
-    fn stray(&mut self, steps: u32) -> ControlFlow<End> {
+    fn walk(&mut self, steps: u32) -> ControlFlow<End> {
         for _ in 0..steps {
             self.look()?;
             if self.is_deep() {
@@ -324,7 +326,7 @@ impl<P: Process> Wanderer<'_, '_, P> {
         let state = state.expect("what a state leads to was met when it was explored");
         let event = self.found.events[at];
         let mut marks = last.marks.clone();
-        for sight in self.ground.sights(event) {
+        for sight in self.expander.sights(event) {
             self.watcher.rules().follow(*sight, &mut marks);
         }
         Step { state, event: Some(event), marks, next: 0, turn: 0, run: None }
@@ -335,9 +337,9 @@ impl<P: Process> Wanderer<'_, '_, P> {
     fn look(&mut self) -> ControlFlow<End> {
         let last = self.path.last().expect("a path has its first state").clone();
         let row = self.rows.get(last.state).to_vec();
-        self.ground.successors(&row, self.watcher, &mut self.found);
+        self.expander.successors(&row, self.watcher, &mut self.found);
         if let Some(ample) = &mut self.ample {
-            ample.reduce(&mut self.ground, &row, self.watcher, &mut self.found);
+            ample.reduce(&mut self.expander, &row, self.watcher, &mut self.found);
         }
         if self.is_explored(&last) {
             self.vain += u64::from(last.next == 0);
@@ -347,11 +349,12 @@ impl<P: Process> Wanderer<'_, '_, P> {
         self.stop()?;
         let is_new = self.explored[last.state as usize * self.words + self.words - 1] == 0;
         self.looked += 1;
-        let (events, rows) = (self.found.events.clone(), self.found.rows.clone());
+        let events = self.found.events.clone();
+        let rows = self.found.rows.clone();
         self.coverage.quiescent += u64::from(is_new && events.is_empty());
         let arriving =
-            events.iter().filter(|event| self.ground.due(**event, self.watcher).is_some());
-        let nodes: BTreeSet<Loc> = arriving.map(|event| self.ground.node(*event)).collect();
+            events.iter().filter(|event| self.expander.due(**event, self.watcher).is_some());
+        let nodes: BTreeSet<Loc> = arriving.map(|event| self.expander.node(*event)).collect();
         if self.watcher.rules().stops().allow(&nodes)
             && let Some(mark) = self.watcher.rules().first_due(&last.marks)
         {
@@ -362,7 +365,7 @@ impl<P: Process> Wanderer<'_, '_, P> {
         for (at, event) in events.iter().enumerate() {
             let row = &rows[at * width..(at + 1) * width];
             self.coverage.transitions += u64::from(is_new);
-            if let Some(fault) = self.ground.fault(*event) {
+            if let Some(fault) = self.expander.fault(*event) {
                 self.coverage.faults += u64::from(is_new);
                 if self.options.faults == Faults::Violations {
                     let violation = Violation::Fault(fault.clone());
@@ -370,7 +373,7 @@ impl<P: Process> Wanderer<'_, '_, P> {
                 }
             }
             let mut marks = last.marks.clone();
-            for sight in self.ground.sights(*event) {
+            for sight in self.expander.sights(*event) {
                 let rules = self.watcher.rules();
                 if let Some(alarm) = rules.alarms(*sight, &marks).next() {
                     let violation = Violation::BadTransition(alarm);
@@ -458,7 +461,7 @@ impl<P: Process> Wanderer<'_, '_, P> {
         let memory_bytes = self.bytes();
         let limit = if self.options.states_max.is_some_and(|max| states > max) {
             self.options.states_max.map(Limit::States)
-        } else if !self.rows.has_room(1 << 16) || !self.ground.has_room() {
+        } else if !self.rows.has_room(1 << 16) || !self.expander.has_room() {
             Some(Limit::States(states))
         } else if memory_bytes > self.options.memory_max_bytes {
             Some(Limit::Memory(self.options.memory_max_bytes))
@@ -483,6 +486,6 @@ impl<P: Process> Wanderer<'_, '_, P> {
         let marks = (self.needed.capacity() + self.explored.capacity()) * size_of::<u64>();
         let path = self.path.capacity() * (size_of::<Step>() + self.words * size_of::<u64>());
         let runs = (self.runs.capacity() + self.frontier.capacity()) * size_of::<(u32, u32)>();
-        self.rows.bytes() + self.ground.bytes() + (marks + path + runs) as u64
+        self.rows.bytes() + self.expander.bytes() + (marks + path + runs) as u64
     }
 }

@@ -127,7 +127,8 @@ impl Shard {
             self.marks.extend_from_slice(marks);
             self.waits.push(true);
         }
-        let (rows, width) = (&self.rows, self.width);
+        let rows = &self.rows;
+        let width = self.width;
         self.slots.insert(hash, number, |number| hash_index::hash(self::row(rows, width, number)));
         true
     }

@@ -29,17 +29,17 @@ const SHARED_MIN: usize = 256;
 /// The number of states that are looked up together, so that their memory accesses overlap.
 const TOGETHER: usize = 32;
 
-/// What is needed to explore states.
+/// The read-only data with which a thread expands states.
 #[derive(Clone, Copy)]
 pub(crate) struct ExpansionContext<'a> {
-    pub(crate) places: &'a CollapsedStates,
+    pub(crate) collapsed: &'a CollapsedStates,
     pub(crate) visited: &'a Visited,
     pub(crate) rules: &'a Monitor,
     pub(crate) faults: Faults,
     /// The number of states in each shard before the current depth, and including it.
     pub(crate) level: &'a ([u32; SHARDS], [u32; SHARDS]),
     /// The violation that a witness search looks for.
-    pub(crate) hunt: Option<&'a WitnessSearch>,
+    pub(crate) witness_search: Option<&'a WitnessSearch>,
     /// The automorphisms, if symmetry reduction is used.
     pub(crate) orbits: Option<&'a Orbits>,
     /// The transactions, if each counts as one step.
@@ -47,9 +47,9 @@ pub(crate) struct ExpansionContext<'a> {
 }
 
 impl ExpansionContext<'_> {
-    /// What the search knows of the paths to a state.
+    /// The marks of the paths to a state.
     pub(crate) fn view(&self, source: StateId) -> View {
-        match self.hunt {
+        match self.witness_search {
             Some(_) => {
                 self.visited.row(source).last().map(|stage| u64::from(*stage)).into_iter().collect()
             }
@@ -143,8 +143,8 @@ impl SuccessorBatch {
         let width = row.len();
         let start = self.len();
         match field.transactions {
-            None => field.places.successors(row, &mut self.found),
-            Some(own) => own.successors(field.places, (row, &field.view(source)), &mut self.found),
+            None => field.collapsed.successors(row, &mut self.found),
+            Some(own) => own.successors(field.collapsed, row, &field.view(source), &mut self.found),
         }
         if field.rules.is_lazy() && self.found.missing.is_empty() {
             self.find_missing_stages(row, start, field);
@@ -159,13 +159,13 @@ impl SuccessorBatch {
         if let Some(only) = only {
             let is_enough = |own: &mut Self| !own.comes_back(start, width, field, only);
             if field.visited.is_reduced(source) || is_new && is_enough(self) {
-                keep(&mut self.found, start, width, field.places, only);
+                keep(&mut self.found, start, width, field.collapsed, only);
                 self.reduced.push(source);
             }
         }
         let quiescent = u64::from(self.found.events.len() == start);
-        match field.hunt {
-            Some(hunt) => self.follow(source, start, field, hunt),
+        match field.witness_search {
+            Some(witness_search) => self.follow(source, start, field, witness_search),
             None => {
                 let tally = self.mark(source, start, field);
                 if is_new {
@@ -174,7 +174,8 @@ impl SuccessorBatch {
                 }
             }
         }
-        self.tally.quiescent += if is_new || field.hunt.is_some() { quiescent } else { 0 };
+        self.tally.quiescent +=
+            if is_new || field.witness_search.is_some() { quiescent } else { 0 };
         Vec::new()
     }
 
@@ -187,13 +188,13 @@ impl SuccessorBatch {
         let mut marks = own.to_vec();
         for at in start..self.found.events.len() {
             let number = self.found.events[at];
-            let event = field.places.event(number);
+            let event = field.collapsed.event(number);
             tally.transitions += 1;
             tally.faults += u64::from(event.faults);
             if event.faults && field.faults == Faults::Violations {
                 self.wrong = Some((source, number, Wrong::Fault));
             }
-            let sights = field.places.sights(event);
+            let sights = field.collapsed.sights(event);
             if !sights.is_empty() {
                 marks.copy_from_slice(own);
                 for sight in sights {
@@ -217,9 +218,9 @@ impl SuccessorBatch {
     /// Records for which successors of a state the observer still has to compute the stage.
     fn find_missing_stages(&mut self, row: &[u32], start: usize, field: ExpansionContext<'_>) {
         let stage = row[row.len() - 1];
-        let Some((node, place)) = field.places.nodes_of(row).next() else { return };
+        let Some((node, place)) = field.collapsed.nodes_of(row).next() else { return };
         for event in &self.found.events[start..] {
-            for sight in field.places.sights(field.places.event(*event)) {
+            for sight in field.collapsed.sights(field.collapsed.event(*event)) {
                 if !field.rules.knows_step(stage, *sight) {
                     let what = Lack::Stage(stage, *sight);
                     self.found.missing.push(Missing { column: node.column(), place, what });
@@ -238,9 +239,9 @@ impl SuccessorBatch {
     ) {
         let row = &mut self.found.rows[row];
         let settle = |orbits: &'_ Orbits| orbits.images.settle(row, &mut self.room);
-        let mirror = field.orbits.and_then(settle);
-        match field.orbits.zip(mirror) {
-            Some((orbits, mirror)) => orbits.mark(mirror, marks, &mut self.marks),
+        let automorphism = field.orbits.and_then(settle);
+        match field.orbits.zip(automorphism) {
+            Some((orbits, automorphism)) => orbits.mark(automorphism, marks, &mut self.marks),
             None => self.marks.extend_from_slice(marks),
         }
         self.hashes.push(hash(row));
@@ -252,19 +253,21 @@ impl SuccessorBatch {
         &mut self,
         source: StateId,
         start: usize,
-        ExpansionContext { places, rules, .. }: ExpansionContext<'_>,
-        hunt: &WitnessSearch,
+        ExpansionContext { collapsed, rules, .. }: ExpansionContext<'_>,
+        witness_search: &WitnessSearch,
     ) {
-        let width = places.hunted_width();
+        let width = collapsed.witness_width();
         let rows = self.found.rows.split_off(start * width);
         let events = self.found.events.split_off(start);
         for (row, number) in rows.chunks_exact(width).zip(events) {
-            let (event, (stage, row)) = (places.event(number), (row[width - 1], &row[..width - 1]));
-            let sights = places.sights(event);
+            let event = collapsed.event(number);
+            let stage = row[width - 1];
+            let row = &row[..width - 1];
+            let sights = collapsed.sights(event);
             self.tally.transitions += 1;
             self.tally.faults += u64::from(event.faults);
-            if hunt.is_over(stage, sights, event.faults, rules) {
-                let wrong = match hunt.goal {
+            if witness_search.is_over(stage, sights, event.faults, rules) {
+                let wrong = match witness_search.goal {
                     Goal::BadTransition(alarm) => Wrong::BadTransition(alarm),
                     Goal::Fault => Wrong::Fault,
                     Goal::Refusal => Wrong::Refusal,
@@ -272,7 +275,7 @@ impl SuccessorBatch {
                 self.wrong = Some((source, number, wrong));
                 return;
             }
-            hunt.after(stage, sights, rules, &mut self.room);
+            witness_search.after(stage, sights, rules, &mut self.room);
             for stage in &self.room {
                 let start = self.found.rows.len();
                 self.found.rows.extend_from_slice(row);
@@ -294,7 +297,7 @@ impl SuccessorBatch {
         only: &[Chosen],
     ) -> bool {
         let rows = self.found.rows.chunks_exact(width).zip(&self.found.events).skip(start);
-        let mut chosen = rows.filter(|(_, event)| is_among(field.places, **event, only));
+        let mut chosen = rows.filter(|(_, event)| is_among(field.collapsed, **event, only));
         chosen.any(|(row, _)| {
             let mut row = row.to_vec();
             field.orbits.and_then(|orbits| orbits.images.settle(&mut row, &mut self.room));
@@ -313,28 +316,33 @@ pub(crate) fn explore(
     sources: &[StateId],
     only: Option<&[Option<Vec<Chosen>>]>,
     field: ExpansionContext<'_>,
-    harvests: &mut [SuccessorBatch],
+    successor_batches: &mut [SuccessorBatch],
 ) {
-    let explore = |first: usize, sources: &[StateId], harvest: &mut SuccessorBatch| {
-        harvest.clear();
+    let explore = |first: usize, sources: &[StateId], successor_batch: &mut SuccessorBatch| {
+        successor_batch.clear();
         for (at, source) in sources.iter().enumerate() {
             let only = only.and_then(|only| only[first + at].as_deref());
-            if !harvest.explore(*source, field, only).is_empty() {
-                harvest.late.push(first + at);
+            if !successor_batch.explore(*source, field, only).is_empty() {
+                successor_batch.late.push(first + at);
             }
-            if harvest.wrong.is_some() {
+            if successor_batch.wrong.is_some() {
                 break;
             }
         }
     };
     let explore = &explore;
-    let is_shared = sources.len() >= SHARED_MIN && harvests.len() > 1;
-    let part =
-        if is_shared { sources.len().div_ceil(harvests.len()) } else { sources.len().max(1) };
+    let is_shared = sources.len() >= SHARED_MIN && successor_batches.len() > 1;
+    let part = if is_shared {
+        sources.len().div_ceil(successor_batches.len())
+    } else {
+        sources.len().max(1)
+    };
     let parts = sources.len().div_ceil(part);
-    harvests.iter_mut().skip(parts).for_each(SuccessorBatch::clear);
-    let parts = sources.chunks(part).enumerate().zip(harvests);
-    at_once(parts.collect(), |((at, sources), harvest)| explore(at * part, sources, harvest));
+    successor_batches.iter_mut().skip(parts).for_each(SuccessorBatch::clear);
+    let parts = sources.chunks(part).enumerate().zip(successor_batches);
+    at_once(parts.collect(), |((at, sources), successor_batch)| {
+        explore(at * part, sources, successor_batch)
+    });
 }
 
 /// Computes the steps of the actions of components, each thread a part of them.
@@ -344,7 +352,7 @@ pub(crate) fn leap<P: Process<Msg: Sync> + Sync>(
     threads: usize,
 ) -> Vec<Steps<P>> {
     let steps = |(node, place): &(NodeId, ComponentId)| {
-        let process = NodeState::of(actions.places.place(*node, *place)).process();
+        let process = NodeState::of(actions.collapsed.place(*node, *place)).process();
         actions.steps(*node, process)
     };
     let threads = if components.len() >= SHARED_MIN { threads } else { 1 };
@@ -356,19 +364,24 @@ pub(crate) fn leap<P: Process<Msg: Sync> + Sync>(
 }
 
 /// Adds the successors to the visited states.
-pub(crate) fn add(visited: &mut Visited, harvests: &[SuccessorBatch], threads: usize) {
+pub(crate) fn add(visited: &mut Visited, successor_batches: &[SuccessorBatch], threads: usize) {
     let size = visited.size();
-    let all: usize = harvests.iter().map(SuccessorBatch::len).sum();
+    let all: usize = successor_batches.iter().map(SuccessorBatch::len).sum();
     let threads = if all >= SHARED_MIN { threads.clamp(1, SHARDS) } else { 1 };
     let part = SHARDS.div_ceil(threads);
     let parts = visited.shards.chunks_mut(part).enumerate().collect();
-    at_once(parts, |(at, shards)| add_part(shards, at * part, harvests, size));
+    at_once(parts, |(at, shards)| add_part(shards, at * part, successor_batches, size));
 }
 
 /// Adds the successors that belong to some shards, the first of which has the number `first`.
-fn add_part(shards: &mut [Shard], first: usize, harvests: &[SuccessorBatch], size: (usize, usize)) {
-    for harvest in harvests {
-        let own = harvest.hashes.iter().enumerate().filter_map(|(at, hash)| {
+fn add_part(
+    shards: &mut [Shard],
+    first: usize,
+    successor_batches: &[SuccessorBatch],
+    size: (usize, usize),
+) {
+    for successor_batch in successor_batches {
+        let own = successor_batch.hashes.iter().enumerate().filter_map(|(at, hash)| {
             let shard = shard_of(*hash).checked_sub(first)?;
             (shard < shards.len()).then_some((shard, at))
         });
@@ -376,11 +389,11 @@ fn add_part(shards: &mut [Shard], first: usize, harvests: &[SuccessorBatch], siz
         for together in own.chunks(TOGETHER) {
             let mut touched = 0;
             for (shard, at) in together {
-                touched ^= shards[*shard].touch(harvest.hashes[*at]);
+                touched ^= shards[*shard].touch(successor_batch.hashes[*at]);
             }
             black_box(touched);
             for (shard, at) in together {
-                shards[*shard].add(harvest.reached(*at, size));
+                shards[*shard].add(successor_batch.reached(*at, size));
             }
         }
     }

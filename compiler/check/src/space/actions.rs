@@ -16,8 +16,8 @@ use crate::space::interned::{Interned, Pending, Sent, Taken};
 
 /// Computes the steps of actions. It only reads what a search has found so far.
 pub(crate) struct Actions<'a, P: Process> {
-    pub(crate) known: Interned<'a, P>,
-    pub(crate) places: &'a CollapsedStates,
+    pub(crate) cache: Interned<'a, P>,
+    pub(crate) collapsed: &'a CollapsedStates,
 }
 
 /// The steps of all actions that a process offers, in their order, or the fault of determining
@@ -41,14 +41,15 @@ pub(crate) struct NewStep<P: Process> {
 impl<P: Process> Actions<'_, P> {
     /// Computes the steps of all actions that a process offers.
     pub(crate) fn steps(&self, node: NodeId, process: ProcessId) -> Steps<P> {
-        let before = Option::as_ref(self.known.processes.get(process));
+        let before = Option::as_ref(self.cache.processes.get(process));
         let before = before.expect("only processes take actions");
-        let actions = offers(before, self.known.locs[node])?;
+        let actions = offers(before, self.cache.locs[node])?;
         Ok(actions.into_iter().map(|action| self.step(node, before, action)).collect())
     }
 
     fn step(&self, node: NodeId, before: &P, action: P::Msg) -> Step<P> {
-        let (mut process, mut fx) = (before.clone(), Effects::new());
+        let mut process = before.clone();
+        let mut fx = Effects::new();
         let done = process.step(action.clone(), &mut fx);
         let action = Pending::Act(node, action);
         let taken = done.map(|()| {
@@ -67,11 +68,11 @@ impl<P: Process> Actions<'_, P> {
         taken: &Taken<P>,
     ) -> Option<LocalTransition> {
         let Taken { process, digest: own, sends } = taken;
-        let message = self.known.pending.find(action)?;
+        let message = self.cache.pending.find(action)?;
         let is_same = |known: &Sent<_>| known.0 == message && known.1 == *sends;
-        let effect = self.known.effects.find_by(digest(&(message, sends)), is_same)?;
+        let effect = self.cache.effects.find_by(digest(&(message, sends)), is_same)?;
         let process =
-            self.known.processes.find_by(*own, |known| known.as_ref() == Some(process))?;
-        self.places.leap(node, process, effect)
+            self.cache.processes.find_by(*own, |known| known.as_ref() == Some(process))?;
+        self.collapsed.leap(node, process, effect)
     }
 }

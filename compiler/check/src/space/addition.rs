@@ -1,4 +1,4 @@
-//! What changes a component from outside, when something happens elsewhere.
+//! Changes of a component that steps of other nodes cause.
 
 use crate::ids::{Id as _, MessageId, NodeId, OutputId, SpanId};
 use crate::lies::Fact;

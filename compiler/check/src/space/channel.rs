@@ -13,23 +13,23 @@ use crate::space::steps::TransitionCache;
 /// Adds a message to a component, unless the limit of equal copies is reached or the node will
 /// never handle a message.
 pub(crate) fn arrived<P: Process>(
-    known: &TransitionCache<'_, P>,
+    cache: &TransitionCache<'_, P>,
     mut row: Vec<u32>,
     message: MessageId,
 ) -> Vec<u32> {
     let node = NodeState::of(&row);
-    let again = known.again(message);
+    let again = cache.again(message);
     let delivered = messages(&row).position(|own| Some(own) == again);
     if let Some(at) = delivered {
         // Once sent again, it has to be delivered again.
         row.remove(at + 1);
     }
     let count = messages(&row).filter(|own| *own == message).count();
-    if !known.takes(node.process()) || count > 0 && count >= known.copies(message) as usize {
+    if !cache.takes(node.process()) || count > 0 && count >= cache.copies(message) as usize {
         return row;
     }
-    let link = known.link(message);
-    let at = row[1..].partition_point(|own| match (known.link(MessageId::new(*own)), link) {
+    let link = cache.link(message);
+    let at = row[1..].partition_point(|own| match (cache.link(MessageId::new(*own)), link) {
         (None, None) => *own < message.number(),
         (own, link) => own <= link,
     });
@@ -40,18 +40,18 @@ pub(crate) fn arrived<P: Process>(
 /// The deliverable messages of a component, with their indices among its messages. Of equal
 /// messages, only the first is returned.
 pub(crate) fn next<P: Process>(
-    known: &TransitionCache<'_, P>,
+    cache: &TransitionCache<'_, P>,
     row: &[u32],
 ) -> Vec<(usize, MessageId)> {
     let mut before = None;
     let is_next = |(_, message): &(usize, MessageId)| {
         let last = before.replace(*message);
-        match known.turn(*message) {
+        match cache.turn(*message) {
             DeliveryConstraint::Free
             | DeliveryConstraint::Again
             | DeliveryConstraint::Request(_) => last != Some(*message),
             DeliveryConstraint::Link(_) => {
-                last.and_then(|last| known.link(last)) != known.link(*message)
+                last.and_then(|last| cache.link(last)) != cache.link(*message)
             }
             DeliveryConstraint::Later(_) => false,
         }
@@ -63,7 +63,7 @@ pub(crate) fn next<P: Process>(
 /// observer sees its observations.
 pub(crate) fn without_idle<P: Process>(
     mut row: Vec<u32>,
-    known: &mut TransitionCache<'_, P>,
+    cache: &mut TransitionCache<'_, P>,
     watcher: &mut dyn Observer<P>,
 ) -> Vec<u32> {
     let node = NodeState::of(&row);
@@ -75,9 +75,9 @@ pub(crate) fn without_idle<P: Process>(
     row.retain(|flight| {
         at += 1;
         let flight = MessageId::new(*flight);
-        let is_idle = at > 1 && known.is_idle(process, flight);
+        let is_idle = at > 1 && cache.is_idle(process, flight);
         if is_idle {
-            known.alone(process, flight, watcher);
+            cache.alone(process, flight, watcher);
         }
         !is_idle
     });
@@ -86,25 +86,25 @@ pub(crate) fn without_idle<P: Process>(
 
 /// The component after a client has sent a request: one copy of each of its requests is gone.
 pub(crate) fn spent<P: Process>(
-    known: &TransitionCache<'_, P>,
+    cache: &TransitionCache<'_, P>,
     row: &[u32],
     client: u32,
 ) -> Vec<u32> {
     let mut before = None;
     let left = messages(row).filter(|message| {
         let is_copy = before.replace(*message) == Some(*message);
-        is_copy || known.turn(*message) != DeliveryConstraint::Request(Some(client))
+        is_copy || cache.turn(*message) != DeliveryConstraint::Request(Some(client))
     });
     [row[0]].into_iter().chain(left.map(Id::number)).collect()
 }
 
 /// Removes the order of messages on the links from some nodes, after a crash.
 pub(crate) fn cut<P: Process>(
-    known: &mut TransitionCache<'_, P>,
+    cache: &mut TransitionCache<'_, P>,
     row: &[u32],
     is_cut: impl Fn(Loc) -> bool,
 ) -> Vec<u32> {
-    turned(known, row, |turn| match turn {
+    turned(cache, row, |turn| match turn {
         DeliveryConstraint::Link(from) if is_cut(from) => DeliveryConstraint::Free,
         turn => turn,
     })
@@ -112,42 +112,42 @@ pub(crate) fn cut<P: Process>(
 
 /// The component after `ms` milliseconds have passed.
 pub(crate) fn later<P: Process>(
-    known: &mut TransitionCache<'_, P>,
+    cache: &mut TransitionCache<'_, P>,
     row: &[u32],
     ms: u64,
 ) -> Vec<u32> {
-    turned(known, row, |turn| turn.after(ms))
+    turned(cache, row, |turn| turn.after(ms))
 }
 
 /// The milliseconds until a message becomes deliverable at a node, or 0 if its process offers
 /// actions; `None` if no message is in flight.
 pub(crate) fn pause<P: Process>(
-    known: &TransitionCache<'_, P>,
+    cache: &TransitionCache<'_, P>,
     node: NodeId,
     row: &[u32],
 ) -> Option<u64> {
-    let left = messages(row).map(|message| match known.turn(message) {
+    let left = messages(row).map(|message| match cache.turn(message) {
         DeliveryConstraint::Later(ms) => ms,
         _ => 0,
     });
     let own = NodeState::of(row);
-    let is_busy = own.boots() || known.act_count(node, own.process()).is_ok_and(|count| count > 0);
+    let is_busy = own.boots() || cache.act_count(node, own.process()).is_ok_and(|count| count > 0);
     if is_busy { Some(0) } else { left.min() }
 }
 
 /// Replaces the delivery constraints of the messages.
 fn turned<P: Process>(
-    known: &mut TransitionCache<'_, P>,
+    cache: &mut TransitionCache<'_, P>,
     row: &[u32],
     turn: impl Fn(DeliveryConstraint) -> DeliveryConstraint,
 ) -> Vec<u32> {
-    let stays = |message: &MessageId| turn(known.turn(*message)) == known.turn(*message);
+    let stays = |message: &MessageId| turn(cache.turn(*message)) == cache.turn(*message);
     let (same, changed): (Vec<_>, Vec<_>) = messages(row).partition(stays);
     let node = NodeState::of(row).number();
     let mut made: Vec<u32> = [node].into_iter().chain(same.into_iter().map(Id::number)).collect();
     for message in changed {
-        let message = known.turned(message, turn(known.turn(message)));
-        made = arrived(known, made, message);
+        let message = cache.turned(message, turn(cache.turn(message)));
+        made = arrived(cache, made, message);
     }
     made
 }

@@ -30,8 +30,8 @@ impl Clock {
     }
 
     /// The duration that passes in a state; `None` if something can happen now, or nothing will.
-    pub(crate) fn span(&self, places: impl Iterator<Item = ComponentId>) -> Option<SpanId> {
-        let pauses = self.pauses.iter().zip(places).map(|(pauses, place)| pauses[place]);
+    pub(crate) fn span(&self, components: impl Iterator<Item = ComponentId>) -> Option<SpanId> {
+        let pauses = self.pauses.iter().zip(components).map(|(pauses, place)| pauses[place]);
         let least = pauses.filter(|span| *span != SpanId::NEVER).min_by_key(|span| self.ms(*span));
         least.filter(|span| *span != SpanId::NOW)
     }

@@ -52,7 +52,7 @@ pub(crate) struct Event {
     facts: (u32, u32),
 }
 
-/// What distinguishes events of one kind with the same message.
+/// The difference between events of one kind with the same message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Cause {
     /// No process takes a step.
@@ -71,7 +71,7 @@ pub(crate) struct Missing {
     pub(crate) what: Lack,
 }
 
-/// What is not known of a component.
+/// A missing cache entry of a component.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Lack {
     /// Its local transitions.
@@ -125,14 +125,14 @@ pub(crate) struct CollapsedStates {
 impl CollapsedStates {
     /// Creates the table, and returns it with the row of the initial state.
     pub(crate) fn new<P: Process>(
-        known: &TransitionCache<'_, P>,
+        cache: &TransitionCache<'_, P>,
         initial: &PackedState,
     ) -> (Self, Vec<u32>) {
-        let (network, outputs) = known.environment();
-        let nodes = known.nodes();
+        let (network, outputs) = cache.environment();
+        let nodes = cache.nodes();
         // If the environment has no budgets, outputs are not kept and liars need no facts, states
         // need no component for it.
-        let remembers = network.is_harmful() || outputs == Outputs::Kept || known.remembers_lies();
+        let remembers = network.is_harmful() || outputs == Outputs::Kept || cache.remembers_lies();
         let mut places = Self {
             columns: (0..=nodes).map(|_| ComponentTable::new()).collect(),
             nodes,
@@ -148,7 +148,7 @@ impl CollapsedStates {
             network,
             clock: (network.delays == Delays::Timed).then(|| Clock::new(nodes)),
         };
-        let row = places.fold(known, initial);
+        let row = places.fold(cache, initial);
         (places, row)
     }
 
@@ -158,26 +158,26 @@ impl CollapsedStates {
     }
 
     /// The length of a row in a witness search, which appends its stage.
-    pub(crate) fn hunted_width(&self) -> usize {
+    pub(crate) fn witness_width(&self) -> usize {
         self.nodes + 2
     }
 
     /// The row of a state.
     pub(crate) fn fold<P: Process>(
         &mut self,
-        known: &TransitionCache<'_, P>,
+        cache: &TransitionCache<'_, P>,
         state: &PackedState,
     ) -> Vec<u32> {
         let mut rows: IdVec<ColumnId, Vec<u32>> =
             state.nodes.iter().map(|node| vec![node.number()]).collect();
         for (flight, count) in &state.flights {
-            let column = known.destination(*flight).column();
+            let column = cache.destination(*flight).column();
             rows[column].extend((0..*count).map(|_| flight.number()));
         }
         rows.push(environment::of(state));
         let mut row = Vec::with_capacity(rows.len());
         for (column, place) in rows.entries() {
-            row.push(self.number(known, column, place).number());
+            row.push(self.number(cache, column, place).number());
         }
         row.truncate(self.width);
         row
@@ -190,8 +190,8 @@ impl CollapsedStates {
         state.outputs.clear();
         state.facts.clear();
         state.flights.clear();
-        for (column, places) in self.columns.entries().take(self.width) {
-            let place = places.row(component(row, column));
+        for (column, collapsed) in self.columns.entries().take(self.width) {
+            let place = collapsed.row(component(row, column));
             if column == self.environment() {
                 environment::unfold(place, state);
                 continue;
@@ -229,14 +229,15 @@ impl CollapsedStates {
     /// The local transitions of each component of a node, all of which have been computed.
     pub(crate) fn transitions(&self, node: NodeId) -> impl Iterator<Item = &[LocalTransition]> {
         let places = &self.columns[node.column()];
-        let known = (0..places.len() as u32).map(|own| places.happenings(ComponentId::new(own)));
+        let known =
+            (0..places.len() as u32).map(|own| places.local_transitions(ComponentId::new(own)));
         known.map(|own| own.expect("a search has explored every state"))
     }
 
     /// Interns a component and returns its number.
     pub(crate) fn number<P: Process>(
         &mut self,
-        known: &TransitionCache<'_, P>,
+        cache: &TransitionCache<'_, P>,
         column: ColumnId,
         row: &[u32],
     ) -> ComponentId {
@@ -247,7 +248,7 @@ impl CollapsedStates {
             }
         } else if let Some(clock) = &mut self.clock {
             let node = NodeId::new(column.number());
-            clock.add(node, number, pause(known, node, row));
+            clock.add(node, number, pause(cache, node, row));
         }
         number
     }
@@ -290,13 +291,13 @@ impl CollapsedStates {
     pub(crate) fn successors(&self, row: &[u32], found: &mut Successors) {
         let open = self.left(row);
         self.tell(row, &mut found.told);
-        for (column, places) in self.columns.entries().take(self.nodes) {
+        for (column, collapsed) in self.columns.entries().take(self.nodes) {
             let place = component(row, column);
-            let Some(happenings) = places.happenings(place) else {
+            let Some(local_transitions) = collapsed.local_transitions(place) else {
                 found.missing.push(Missing { column, place, what: Lack::Steps });
                 continue;
             };
-            for step in happenings {
+            for step in local_transitions {
                 let event = &self.events[step.event];
                 let mut facts = self.needs(step.event).iter();
                 let can_be_told = facts.all(|fact| found.told.contains(*fact as usize));
@@ -358,21 +359,22 @@ impl CollapsedStates {
     /// Whether a state has any successor.
     pub(crate) fn has_choice<P: Process>(
         &self,
-        known: &TransitionCache<'_, P>,
+        cache: &TransitionCache<'_, P>,
         row: &[u32],
     ) -> bool {
         let is_left = |kind: Kind| kind.budget().is_some_and(|bit| self.left(row) >> bit & 1 == 1);
-        let (loses, crashes) = (is_left(Kind::Lose), is_left(Kind::Crash));
-        let is_told = known.has_lies() && (self.network.lies == Network::ANY || is_left(Kind::Lie));
+        let loses = is_left(Kind::Lose);
+        let crashes = is_left(Kind::Crash);
+        let is_told = cache.has_lies() && (self.network.lies == Network::ANY || is_left(Kind::Lie));
         self.node_columns().any(|(node, places)| {
             let place = places.row(component(row, node.column()));
             let own = NodeState::of(place);
             own.boots()
-                || known.listens(own.process()) && messages(place).next().is_some()
-                || known.act_count(node, own.process()) != Ok(0)
-                || is_told && known.listens(own.process())
-                || loses && messages(place).any(|flight| known.can_be_lost(flight))
-                || crashes && known.may_crash(node)
+                || cache.listens(own.process()) && messages(place).next().is_some()
+                || cache.act_count(node, own.process()) != Ok(0)
+                || is_told && cache.listens(own.process())
+                || loses && messages(place).any(|flight| cache.can_be_lost(flight))
+                || crashes && cache.may_crash(node)
         })
     }
 
@@ -397,13 +399,13 @@ pub(crate) fn keep(
     found: &mut Successors,
     start: usize,
     width: usize,
-    places: &CollapsedStates,
+    collapsed: &CollapsedStates,
     only: &[Chosen],
 ) {
     let mut kept = start;
     for at in start..found.events.len() {
         let event = found.events[at];
-        if is_among(places, event, only) {
+        if is_among(collapsed, event, only) {
             found.events.swap(kept, at);
             found.rows.copy_within(at * width..at * width + width, kept * width);
             kept += 1;
@@ -413,7 +415,7 @@ pub(crate) fn keep(
     found.rows.truncate(kept * width);
 }
 
-pub(crate) fn is_among(places: &CollapsedStates, event: EventId, only: &[Chosen]) -> bool {
-    let event = places.event(event);
+pub(crate) fn is_among(collapsed: &CollapsedStates, event: EventId, only: &[Chosen]) -> bool {
+    let event = collapsed.event(event);
     only.contains(&(event.kind, event.pending))
 }

@@ -35,9 +35,9 @@ pub(crate) struct ComponentTable {
     bare: Vec<u32>,
     /// Cached results of adding something to a component.
     added: Pairs,
-    happenings: Vec<LocalTransition>,
+    local_transitions: Vec<LocalTransition>,
     /// For each component, the start and the number of its local transitions.
-    known: IdVec<ComponentId, (u32, u32)>,
+    cache: IdVec<ComponentId, (u32, u32)>,
 }
 
 impl ComponentTable {
@@ -49,8 +49,8 @@ impl ComponentTable {
             slots: HashIndex::new(),
             bare: Vec::new(),
             added: Pairs::new(),
-            happenings: Vec::new(),
-            known: IdVec::new(),
+            local_transitions: Vec::new(),
+            cache: IdVec::new(),
         }
     }
 
@@ -61,14 +61,15 @@ impl ComponentTable {
         }
         self.rows.extend_from_slice(row);
         let own = self.ends.push(self.rows.len() as u32);
-        self.known.push(UNKNOWN);
+        self.cache.push(UNKNOWN);
         if let [node] = row {
             let at = *node as usize;
             self.bare.resize(self.bare.len().max(at + 1), NONE);
             self.bare[at] = own.number();
             return own;
         }
-        let (rows, ends) = (&self.rows, &self.ends);
+        let rows = &self.rows;
+        let ends = &self.ends;
         let hash_of = |number| hash_index::hash(part(rows, ends, ComponentId::new(number)));
         self.slots.insert(hash(row), own.number(), hash_of);
         own
@@ -99,7 +100,7 @@ impl ComponentTable {
         let fits = |len: usize, max: u32| len.saturating_add(more) < max as usize;
         fits(self.ends.len(), hash_index::CAPACITY)
             && fits(self.rows.len(), u32::MAX)
-            && fits(self.happenings.len(), u32::MAX)
+            && fits(self.local_transitions.len(), u32::MAX)
     }
 
     /// The cached result of adding `what` to a component.
@@ -113,17 +114,18 @@ impl ComponentTable {
     }
 
     /// The local transitions of a component in their fixed order, if they have been computed.
-    pub(crate) fn happenings(&self, place: ComponentId) -> Option<&[LocalTransition]> {
-        let known = self.known[place];
-        let (first, count) = (known.0 as usize, known.1 as usize);
-        (known != UNKNOWN).then(|| &self.happenings[first..first + count])
+    pub(crate) fn local_transitions(&self, place: ComponentId) -> Option<&[LocalTransition]> {
+        let known = self.cache[place];
+        let first = known.0 as usize;
+        let count = known.1 as usize;
+        (known != UNKNOWN).then(|| &self.local_transitions[first..first + count])
     }
 
     /// Caches the local transitions of `place`.
-    pub(crate) fn know(&mut self, place: ComponentId, happenings: &[LocalTransition]) {
-        let known = (self.happenings.len() as u32, happenings.len() as u32);
-        self.happenings.extend_from_slice(happenings);
-        self.known[place] = known;
+    pub(crate) fn know(&mut self, place: ComponentId, local_transitions: &[LocalTransition]) {
+        let known = (self.local_transitions.len() as u32, local_transitions.len() as u32);
+        self.local_transitions.extend_from_slice(local_transitions);
+        self.cache[place] = known;
     }
 
     /// The memory it takes, in bytes.
@@ -131,9 +133,11 @@ impl ComponentTable {
         let numbers = self.bare.capacity()
             + self.rows.capacity()
             + self.ends.capacity()
-            + self.known.capacity() * 2;
-        let happenings = self.happenings.capacity() * size_of::<LocalTransition>();
-        (numbers * size_of::<u32>() + happenings) as u64 + self.slots.bytes() + self.added.bytes()
+            + self.cache.capacity() * 2;
+        let local_transitions = self.local_transitions.capacity() * size_of::<LocalTransition>();
+        (numbers * size_of::<u32>() + local_transitions) as u64
+            + self.slots.bytes()
+            + self.added.bytes()
     }
 }
 

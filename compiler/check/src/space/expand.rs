@@ -13,26 +13,26 @@ use crate::system::{Choice, System};
 
 /// The caches of a system, filled as states are expanded.
 pub(crate) struct StateExpander<'s, P: Process> {
-    known: TransitionCache<'s, P>,
-    places: CollapsedStates,
+    cache: TransitionCache<'s, P>,
+    collapsed: CollapsedStates,
 }
 
 impl<'s, P: Process> StateExpander<'s, P> {
     /// Creates the expander, and returns it with the row of the initial state.
     pub(crate) fn new(system: &System<P>) -> (Self, Vec<u32>) {
-        let (known, initial) = TransitionCache::new(system);
-        Self::of(known, &initial)
+        let (cache, initial) = TransitionCache::new(system);
+        Self::of(cache, &initial)
     }
 
     /// Creates the expander from a cache that already contains the initial state, and perhaps more.
-    pub(crate) fn of(known: TransitionCache<'s, P>, initial: &PackedState) -> (Self, Vec<u32>) {
-        let (places, row) = CollapsedStates::new(&known, initial);
-        (Self { known, places }, row)
+    pub(crate) fn of(cache: TransitionCache<'s, P>, initial: &PackedState) -> (Self, Vec<u32>) {
+        let (collapsed, row) = CollapsedStates::new(&cache, initial);
+        (Self { cache, collapsed }, row)
     }
 
     /// Returns the cache of process steps.
     pub(crate) fn into_known(self) -> TransitionCache<'s, P> {
-        self.known
+        self.cache
     }
 
     /// The successors of a state as rows, each with its event. The observer sees each process step
@@ -46,37 +46,37 @@ impl<'s, P: Process> StateExpander<'s, P> {
         loop {
             found.rows.clear();
             found.events.clear();
-            self.places.successors(row, found);
+            self.collapsed.successors(row, found);
             if found.missing.is_empty() {
                 return;
             }
             for missing in std::mem::take(&mut found.missing) {
-                self.places.work_out(missing, &mut self.known, watcher);
+                self.collapsed.work_out(missing, &mut self.cache, watcher);
             }
         }
     }
 
     /// The cache of process steps, and the table of components.
     pub(crate) fn parts(&mut self) -> (&mut TransitionCache<'s, P>, &CollapsedStates) {
-        (&mut self.known, &self.places)
+        (&mut self.cache, &self.collapsed)
     }
 
     /// Whether a message in a state becomes deliverable only after time has passed.
     pub(crate) fn waits(&self, row: &[u32]) -> bool {
         let mut state = PackedState::default();
-        self.places.unfold(row, &mut state);
-        let mut turns = state.flights.iter().map(|(flight, _)| self.known.turn(*flight));
+        self.collapsed.unfold(row, &mut state);
+        let mut turns = state.flights.iter().map(|(flight, _)| self.cache.turn(*flight));
         turns.any(|turn| matches!(turn, DeliveryConstraint::Later(_)))
     }
 
     /// The message or action of an event that happens in the end if it stays possible: a boot, a
     /// delivery, or a fair action.
     pub(crate) fn due(&self, event: EventId, watcher: &dyn Observer<P>) -> Option<MessageId> {
-        let event = self.places.event(event);
+        let event = self.collapsed.event(event);
         let is_due = match event.kind {
             Kind::Boot => true,
-            Kind::Deliver => self.known.turn(event.pending).is_due(),
-            Kind::Act => watcher.is_fair(&self.known.message(event.pending)),
+            Kind::Deliver => self.cache.turn(event.pending).is_due(),
+            Kind::Act => watcher.is_fair(&self.cache.message(event.pending)),
             Kind::Offer | Kind::Duplicate | Kind::Lose | Kind::Cut | Kind::Crash | Kind::Lie => {
                 false
             }
@@ -86,32 +86,32 @@ impl<'s, P: Process> StateExpander<'s, P> {
 
     /// The node at which an event happens.
     pub(crate) fn node(&self, event: EventId) -> Loc {
-        self.known.loc(self.known.destination(self.places.event(event).pending))
+        self.cache.loc(self.cache.destination(self.collapsed.event(event).pending))
     }
 
     /// The sights of an event.
     pub(crate) fn sights(&self, event: EventId) -> &[SightId] {
-        self.places.sights(self.places.event(event))
+        self.collapsed.sights(self.collapsed.event(event))
     }
 
     /// The fault of the process step at an event, if it faulted.
     pub(crate) fn fault(&self, event: EventId) -> Option<&Fault> {
-        self.places.fault(event)
+        self.collapsed.fault(event)
     }
 
     /// The choice of the environment that an event stands for.
     pub(crate) fn choice(&self, event: EventId) -> Choice<P::Msg> {
-        let event = self.places.event(event);
-        self.known.chosen(event.kind, event.pending)
+        let event = self.collapsed.event(event);
+        self.cache.chosen(event.kind, event.pending)
     }
 
     /// Whether the tables have room for what the next few thousand states may need.
     pub(crate) fn has_room(&self) -> bool {
-        self.places.has_room() && self.known.has_room()
+        self.collapsed.has_room() && self.cache.has_room()
     }
 
     /// The memory it takes, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        self.places.bytes() + self.known.bytes()
+        self.collapsed.bytes() + self.cache.bytes()
     }
 }

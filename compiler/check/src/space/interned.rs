@@ -1,4 +1,4 @@
-//! What a search has interned, for threads that only read it.
+//! The interned values of a search, for threads that only read them.
 
 use evc_runtime::{Loc, Process, Send};
 
@@ -8,8 +8,7 @@ use crate::lies::Lie;
 use crate::space::digest::Digest;
 use crate::space::interner::Interner;
 
-/// What a node may handle: its boot message, a message in flight, an action of its process, or a
-/// lie.
+/// An input of a node: its boot message, a message in flight, an action of its process, or a lie.
 #[derive(Clone, PartialEq, Eq, Hash)]
 pub(crate) enum Pending<M> {
     Boot(NodeId),

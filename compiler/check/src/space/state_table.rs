@@ -23,7 +23,8 @@ impl StateTable {
         }
         self.all.extend_from_slice(row);
         self.len += 1;
-        let (all, width) = (&self.all, self.width);
+        let all = &self.all;
+        let width = self.width;
         self.slots.insert(hash(row), self.len - 1, |number| hash(self::row(all, width, number)));
         self.len - 1
     }

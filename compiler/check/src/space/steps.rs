@@ -27,18 +27,18 @@ use crate::system::{Choice, System};
 use ahead::{Ahead, taken};
 
 mod ahead;
+mod distinct_lies;
 mod network;
-mod telling;
 
 /// The result of a process step.
 pub(crate) struct Outcome {
     /// The process after the step.
     pub(crate) process: ProcessId,
-    /// What else the step does. Most steps with a message do the same.
+    /// The other effects of the step. Most steps with a message do the same.
     pub(crate) effect: Arc<Effect>,
 }
 
-/// What a step does apart from changing its process.
+/// The effects of a step besides the change of its process.
 #[derive(Default)]
 pub(crate) struct Effect {
     /// The messages sent to nodes; equal ones are repeated.
@@ -87,7 +87,7 @@ pub(crate) trait Equivalence<P: Process> {
     fn process(&self, process: &Option<P>) -> Option<ProcessId>;
 
     /// The equivalence's number of a message, if it has one.
-    fn message(&self, known: &TransitionCache<'_, P>, pending: MessageId) -> Option<MessageId>;
+    fn message(&self, cache: &TransitionCache<'_, P>, pending: MessageId) -> Option<MessageId>;
 
     /// The representative of a process of a node.
     fn settled(&self, node: NodeId, process: ProcessId) -> Option<P>;
@@ -119,13 +119,13 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     effects_bytes: u64,
     /// For each process, the actions that it offers, if they were determined.
     offers: IdVec<ProcessId, Option<Arc<Offers>>>,
-    /// What is done in events, by the message or action and the messages that are sent.
+    /// The effects of events, by the message or action and the messages that are sent.
     effects: Interner<EffectId, Sent<P::Msg>>,
-    /// What that means in this system.
+    /// The meaning of each effect in this system.
     done: IdVec<EffectId, Arc<Effect>>,
     /// Whether the steps of actions are cached, because reductions follow them.
     keeps_actions: bool,
-    /// What liars can send.
+    /// The messages that liars can send.
     lies: KnownLies,
     /// Steps that were computed before they are needed.
     ahead: Ahead<P>,
@@ -213,7 +213,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         Option::as_ref(self.processes.get(process))
     }
 
-    /// What is interned, for threads that only read it.
+    /// The interned values, for threads that only read them.
     pub(crate) fn interned(&self) -> Interned<'_, P> {
         let Self { processes, pending, effects, locs, .. } = self;
         Interned { processes, pending, effects, locs }
@@ -230,7 +230,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         (self.process_by(digest, Some(process)), effect)
     }
 
-    /// What an action does that is not cached.
+    /// The effect of an action that is not cached.
     pub(crate) fn done(&self, effect: EffectId) -> &Effect {
         &self.done[effect]
     }
@@ -254,7 +254,8 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             return false;
         }
         let (processes, messages) = &self.twins;
-        let (process, message) = (processes[process], messages[pending]);
+        let process = processes[process];
+        let message = messages[pending];
         let both = process.zip(message);
         both.is_some_and(|(process, message)| {
             quotient.is_idle(self.destination(pending), process, message)
@@ -494,7 +495,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
                 let again = self.settled(self.destination(pending), again);
                 Some(&again) == Option::as_ref(self.processes.get(after))
             }
-            (Err(fault), Err(known)) => fault == *known,
+            (Err(fault), Err(cache)) => fault == *cache,
             _ => false,
         }
     }
@@ -564,7 +565,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         number
     }
 
-    /// What is done in an event in which a process handles `pending` and sends `sends`.
+    /// The effect of an event in which a process handles `pending` and sends `sends`.
     fn effect(
         &mut self,
         pending: MessageId,
@@ -591,7 +592,8 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         mut sends: Vec<Send<P::Msg>>,
         watcher: &mut dyn Observer<P>,
     ) -> Effect {
-        let (node, msg) = (self.destination(pending), self.message(pending));
+        let node = self.destination(pending);
+        let msg = self.message(pending);
         let loc = self.loc(node);
         let mut effect = Effect { sights: watcher.see(loc, &msg, &mut sends), ..Effect::default() };
         effect.facts = self.learned(&sends);

@@ -225,7 +225,8 @@ fn every_strategy_takes_actions() {
             &system,
             &mut eye,
             crate::Reduction::NONE,
-            (route, 1),
+            route,
+            1,
             &Options::SAFE,
             &mut on,
         );
@@ -237,7 +238,8 @@ fn every_strategy_takes_actions() {
 fn a_process_that_cannot_determine_its_actions_is_a_fault() {
     let mut model = tickers(2, 3, Network::RELIABLE);
     let [(a, _), (_, Some(second))] = &mut model.nodes[..] else { panic!("there are two") };
-    let (a, b) = (*a, second.own);
+    let a = *a;
+    let b = second.own;
     second.stuck_at = 2;
     let system = System::new(model.clone()).unwrap();
     let strict = Options { faults: Faults::Violations, ..Options::SAFE };
@@ -262,8 +264,8 @@ fn only_fair_actions_happen_in_the_end() {
     promise.due(1);
     let breach = |is_fair| {
         let mut eye = Eye(Monitor::default(), is_fair);
-        let mut survey = LivenessCheck::new(&system, &mut eye, None, &Options::SAFE, &mut on);
-        survey.runs.breach(&promise, Keeping::Always)
+        let mut liveness = LivenessCheck::new(&system, &mut eye, None, &Options::SAFE, &mut on);
+        liveness.runs.breach(&promise, Keeping::Always)
     };
     assert_eq!(breach(true), None);
     let found = breach(false).expect("nobody has to count");

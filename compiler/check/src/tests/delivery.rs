@@ -164,7 +164,8 @@ fn time_stands_still_where_messages_go_on_for_ever() {
             network: TIMED,
             outputs: Outputs::Forgotten,
         });
-        let (system, mut blind) = (system.expect("it makes sense"), Blind(Monitor::default()));
+        let system = system.expect("it makes sense");
+        let mut blind = Blind(Monitor::default());
         has_zeno_run(&system, &mut blind, &Options::SAFE, &mut |_| ControlFlow::Continue(()))
     };
     assert_eq!(stands(&[10, 20]), Ok(false));

@@ -172,7 +172,8 @@ impl Process for Teller {
 pub(crate) fn tellers(most: &[i64], delays_ms: &[u64], network: Network) -> Model<Teller> {
     let loc = |at: usize| Loc::new(["a", "b", "c"][at % most.len()]);
     let teller = |(at, most): (usize, &i64)| {
-        let (to, delays_ms) = (loc(at + 1), delays_ms.to_vec());
+        let to = loc(at + 1);
+        let delays_ms = delays_ms.to_vec();
         (loc(at), Some(Teller { to, most: *most, delays_ms, heard: Vec::new() }))
     };
     Model {
@@ -218,7 +219,9 @@ impl<P: Process> Whole<P> {
         if process.step(msg, &mut fx).is_ok() {
             next.processes.insert(loc, process);
             for send in fx.drain() {
-                let (to, msg, delay_ms) = (send.to, send.msg, send.delay_ms);
+                let to = send.to;
+                let msg = send.msg;
+                let delay_ms = send.delay_ms;
                 if next.processes.contains_key(&to) {
                     let kept = to == loc && (drop > 0 || duplicate > 0);
                     let link = (links == Links::Fifo && delay_ms == 0).then_some(loc);

@@ -64,7 +64,8 @@ fn system(network: Network, numbers: &[(i64, &[Fact])]) -> System<Hearer> {
     let hearer = |next| Some(Hearer { next, heard: BTreeSet::new() });
     let nodes = vec![(a, hearer(b)), (b, hearer(a))];
     let initial = vec![(a, 1)];
-    let (boot, outputs) = (None, Outputs::Forgotten);
+    let boot = None;
+    let outputs = Outputs::Forgotten;
     let system = System::new(Model { nodes, initial, boot, network, outputs }).unwrap();
     let lies = numbers.iter().flat_map(|(msg, needs)| {
         [a, b].map(|to| (Lie { by, to, msg: *msg }, needs.iter().copied().collect()))
@@ -103,7 +104,8 @@ fn searched(system: &System<Hearer>) -> BTreeSet<State<Hearer>> {
         system,
         &mut blind,
         crate::Reduction::NONE,
-        (Strategy::Depth, 0),
+        Strategy::Depth,
+        0,
         &Options::SAFE,
         &mut on,
     );
@@ -220,19 +222,19 @@ fn processes_from_which_liars_learn_are_not_alike() {
     let system = System::new(model).unwrap().with_lies(Lies::new(lies, learns)).unwrap();
     let mut blind = Blind(Monitor::default());
     let mut goes_on = |_| ControlFlow::Continue(());
-    let soup = LocalReachability::new(&system, &mut blind, 100, &mut goes_on).unwrap();
-    assert_eq!(Bisimulation::new(&soup.into(), &[]).sizes(), (4, 4));
+    let reachability = LocalReachability::new(&system, &mut blind, 100, &mut goes_on).unwrap();
+    assert_eq!(Bisimulation::new(&reachability.into(), &[]).sizes(), (4, 4));
 }
 
 #[test]
 fn nothing_is_expected_of_liars() {
     let system = system(Network { expects: true, ..Network::RELIABLE }, &[(7, &[])]);
     let mut blind = Blind(Monitor::default());
-    let mut survey = LivenessCheck::new(&system, &mut blind, None, &Options::SAFE, &mut on);
+    let mut liveness = LivenessCheck::new(&system, &mut blind, None, &Options::SAFE, &mut on);
     // Somebody sees something that only a lie could show.
     let mut promise = Monitor::new(vec![MonitorState { is_first: true, ..Default::default() }]);
     promise.due(0);
-    let breach = survey.runs.breach(&promise, Keeping::Always).expect("a run ends without it");
+    let breach = liveness.runs.breach(&promise, Keeping::Always).expect("a run ends without it");
     // The three messages of honest nodes arrive, and the liar says nothing.
     assert_eq!((breach.choices.len(), breach.repeated), (3, 0));
 }

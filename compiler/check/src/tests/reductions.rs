@@ -196,7 +196,8 @@ fn sights(system: &System<Random>, rng: &mut Rng) -> Vec<SightId> {
 
 /// The same for a system of at most so many states.
 fn sights_of_few(system: &System<Random>, rng: &mut Rng, states_max: u64) -> Vec<SightId> {
-    let (mut eye, nothing) = (Eye::default(), Reduction::NONE);
+    let mut eye = Eye::default();
+    let nothing = Reduction::NONE;
     let few = Options { states_max: Some(states_max), ..Options::SAFE };
     let report = watch(system, &mut eye, nothing, &few, &mut |_| ControlFlow::Continue(()));
     if report.expect("processes do the same again").verdict != Verdict::Verified {
@@ -222,7 +223,7 @@ fn rules(pairs: &[(SightId, SightId)]) -> Monitor {
 }
 
 /// The same pair at all nodes.
-fn everywhere((one, other): (SightId, SightId)) -> Vec<(SightId, SightId)> {
+fn everywhere(one: SightId, other: SightId) -> Vec<(SightId, SightId)> {
     let turned = |sight: SightId, by| {
         SightId::new((sight.number() + by * SIGHTS as u32) % (3 * SIGHTS as u32))
     };
@@ -279,14 +280,15 @@ fn least(
 
 #[test]
 fn every_set_of_reductions_gives_the_same_verdicts() {
-    let (mut violated, mut states) = (0, [0; 8]);
+    let mut violated = 0;
+    let mut states = [0; 8];
     for seed in 0..SYSTEMS {
         let mut rng = Rng::new(seed);
         let system = system(seed, &mut rng);
         let sights = sights(&system, &mut rng);
         let [one, other, ..] = sights[..] else { continue };
-        let pairs = if rng.below(2) == 0 { everywhere((one, other)) } else { vec![(one, other)] };
-        let soups = [
+        let pairs = if rng.below(2) == 0 { everywhere(one, other) } else { vec![(one, other)] };
+        let reachabilities = [
             LocalReachability::new(&system, &mut Eye::default(), 4_000, &mut freely),
             LocalReachability::exact(&system, &mut Eye::default(), 4_000, &mut freely),
         ];
@@ -294,15 +296,15 @@ fn every_set_of_reductions_gives_the_same_verdicts() {
         let (expected, all) = search(&system, rules(&pairs), nothing());
         violated += u64::from(expected.is_some());
         states[0] += all;
-        for soup in soups.into_iter().flatten().map(Rc::new) {
+        for reachability in reachabilities.into_iter().flatten().map(Rc::new) {
             let matters = |sight| pairs.iter().any(|(one, other)| sight == *one || sight == *other);
             let order = |sight| if matters(sight) { Visibility::Free } else { Visibility::Unseen };
             let worth: Vec<Visibility> =
                 (0..3 * SIGHTS as u32).map(|sight| order(SightId::new(sight))).collect();
-            let quotient = Rc::new(Bisimulation::new(&soup, &worth));
+            let quotient = Rc::new(Bisimulation::new(&reachability, &worth));
             for (set, states) in states.iter_mut().enumerate().skip(1) {
                 let quotient = Some(&quotient).filter(|_| set & 2 == 2);
-                let ample = Ample::new(&soup, quotient.cloned(), worth.clone());
+                let ample = Ample::new(&reachability, quotient.cloned(), worth.clone());
                 let mut ample = ample.filter(|_| set & 1 == 1);
                 let quotient = quotient.map(Rc::as_ref);
                 let mut symmetry = (set & 4 == 4)
@@ -335,12 +337,14 @@ fn what_has_always_happened_before_has_in_every_run() {
     for seed in 0..SYSTEMS {
         let mut rng = Rng::new(seed);
         let system = system(seed, &mut rng);
-        let soup = LocalReachability::exact(&system, &mut Eye::default(), 4_000, &mut freely);
-        let Some(soup) = soup else { continue };
+        let reachability =
+            LocalReachability::exact(&system, &mut Eye::default(), 4_000, &mut freely);
+        let Some(reachability) = reachability else { continue };
         let sights = sights(&system, &mut rng);
         let Some((sight, excuses)) = sights.split_first() else { continue };
-        let (sight, excuses) = (*sight, excuses.iter().copied().take(4).collect());
-        if precedence::excused(&soup, &[(sight, &excuses)]).is_empty() {
+        let sight = *sight;
+        let excuses = excuses.iter().copied().take(4).collect();
+        if precedence::excused(&reachability, &[(sight, &excuses)]).is_empty() {
             continue;
         }
         let innocent = MonitorState::new(None, BTreeSet::new(), excuses);
@@ -356,29 +360,33 @@ fn what_has_always_happened_before_has_in_every_run() {
 
 #[test]
 fn promises_are_kept_in_every_order_or_in_none() {
-    let (mut reduced, mut broken, mut states) = (0, 0, [0; 2]);
+    let mut reduced = 0;
+    let mut broken = 0;
+    let mut states = [0; 2];
     for seed in 0..SYSTEMS {
         let mut rng = Rng::new(seed);
         let system = system(seed, &mut rng);
         let [call, keep, ..] = sights(&system, &mut rng)[..] else { continue };
         let promise = response(call, keep);
-        let Some(soup) = LocalReachability::exact(&system, &mut Eye::default(), 4_000, &mut freely)
+        let Some(reachability) =
+            LocalReachability::exact(&system, &mut Eye::default(), 4_000, &mut freely)
         else {
             continue;
         };
         let matters = |sight| sight == call || sight == keep;
         let order = |sight| if matters(sight) { Visibility::Global } else { Visibility::Unseen };
         let order = (0..3 * SIGHTS as u32).map(|sight| order(SightId::new(sight))).collect();
-        let mut ample = Ample::new(&Rc::new(soup), None, order);
-        let surveys = [None, ample.as_mut()].map(|ample| {
+        let mut ample = Ample::new(&Rc::new(reachability), None, order);
+        let liveness_checks = [None, ample.as_mut()].map(|ample| {
             let mut on = |_: &Progress| ControlFlow::Continue(());
             LivenessCheck::new(&system, &mut Eye::default(), ample, &Options::SAFE, &mut on)
         });
-        reduced += u64::from(surveys[1].is_reduced());
-        let told = surveys.map(|mut survey| {
+        reduced += u64::from(liveness_checks[1].is_reduced());
+        let told = liveness_checks.map(|mut liveness| {
             let breaches = [Keeping::Always, Keeping::Possible];
-            let breaches = breaches.map(|keeping| survey.runs.breach(&promise, keeping).is_some());
-            (breaches, survey.coverage().states)
+            let breaches =
+                breaches.map(|keeping| liveness.runs.breach(&promise, keeping).is_some());
+            (breaches, liveness.coverage().states)
         });
         let [(expected, all), (found, some)] = told;
         assert_eq!(found, expected, "system {seed}");
@@ -424,7 +432,9 @@ fn sequence(sights: &[SightId], rng: &mut Rng) -> Option<Monitor> {
 
 #[test]
 fn transactions_hide_no_violation() {
-    let (mut violated, mut held, mut states) = (0, 0, [0; 2]);
+    let mut violated = 0;
+    let mut held = 0;
+    let mut states = [0; 2];
     for seed in 0..2 * SYSTEMS {
         let mut rng = Rng::new(seed);
         let system = system(seed, &mut rng);
@@ -482,7 +492,9 @@ fn refining(rng: &mut Rng) -> Monitor {
 
 #[test]
 fn transactions_hide_no_refused_step() {
-    let (mut refused, mut refined, mut states) = (0, 0, [0; 2]);
+    let mut refused = 0;
+    let mut refined = 0;
+    let mut states = [0; 2];
     for seed in 0..2 * SYSTEMS {
         let mut rng = Rng::new(seed);
         let system = system(seed, &mut rng);
@@ -497,7 +509,8 @@ fn transactions_hide_no_refused_step() {
             let report = refine(&system, None, transactions, &mut eye, &Options::SAFE, on);
             report.expect("processes do the same again")
         };
-        let (all, some) = (search(false), search(true));
+        let all = search(false);
+        let some = search(true);
         match (all.verdict, some.verdict) {
             (Verdict::Verified, Verdict::Verified) => {
                 refined += 1;

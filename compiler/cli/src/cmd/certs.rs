@@ -53,8 +53,10 @@ pub fn run(arguments: &Arguments) -> Outcome {
     let mut told = String::new();
     let mut authority = None;
     for place in &config.places {
-        let (file, name) = (file_name(place.loc), dns_name(place.loc));
-        let (certificate, key) = (files.certificate_of(&file), files.key_of(&file));
+        let file = file_name(place.loc);
+        let name = dns_name(place.loc);
+        let certificate = files.certificate_of(&file);
+        let key = files.key_of(&file);
         // Earlier versions wrote the file's name into the certificate if the location's name is no
         // DNS name.
         let is_usable = file == name || certifies(&certificate, place.loc);

@@ -8,10 +8,10 @@ use evc_base::{Diagnostic, counted};
 use evc_driver::Analysis;
 use evc_hir::DefKind;
 
+use crate::deployment;
 use crate::failure::{Failure, Outcome, environment};
 use crate::output::{Output, print};
 use crate::predecessor::Old;
-use crate::session;
 
 /// Parse and type-check specifications, and report all errors
 #[derive(Debug, clap::Args)]
@@ -64,7 +64,7 @@ fn check_upgrade(arguments: &Arguments, old: &Old, analysis: Analysis, output: &
     let comparison = match &arguments.config {
         None => upgrade::of_texts(old, &analysis, output)?,
         Some(config) => {
-            let new = session::deploy(analysis.clone(), config, output)?;
+            let new = deployment::deploy(analysis.clone(), config, output)?;
             upgrade::of_deployments(old, &old.deploy(config, output)?, &new, output)?
         }
     };

@@ -3,11 +3,11 @@
 use clap::ValueEnum;
 use evc_driver::dump;
 
+use crate::deployment;
 use crate::failure::{Outcome, environment};
 use crate::output::{Output, print};
-use crate::session;
 
-/// What to show.
+/// A phase of the compiler.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Phase {
     /// Tokens with their places.
@@ -48,7 +48,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         }
         Phase::Ir => {
             output.report(&analysis.sources, &analysis.diagnostics)?;
-            print(&dump::ir(&session::lower(&analysis, output)?))
+            print(&dump::ir(&deployment::lower(&analysis, output)?))
         }
     }
 }

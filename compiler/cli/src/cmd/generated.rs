@@ -16,26 +16,28 @@ use crate::output::Output;
 /// Builds the program of a specification, starts it, and stops it after `use_it` has returned. The
 /// package is the same as that of `evc build`.
 pub fn with<T>(
-    session: &Deployment,
+    deployment: &Deployment,
     system: &System,
     output: &Output,
     use_it: impl FnOnce(&Remote) -> Outcome<T>,
 ) -> Outcome<T> {
-    let sources = &session.analysis.sources;
-    let (file, config) = (&sources.source(session.analysis.file).name, &session.config.file);
+    let sources = &deployment.analysis.sources;
+    let file = &sources.source(deployment.analysis.file).name;
+    let config = &deployment.config.file;
     let rust = build::rust(system, sources, output)?;
     let modules = build::Modules { system, rust: &rust, old: None };
-    let package = build::package(&modules, file, None, session.config.tls.is_some())?;
+    let package = build::package(&modules, file, None, deployment.config.tls.is_some())?;
     let binary = package.compile()?;
     let mut program = Command::new(&binary);
     program.arg("--stepped").arg("--config");
-    program.arg(package.configuration(session, config.as_ref())?);
+    program.arg(package.configuration(deployment, config.as_ref())?);
     program.stdin(Stdio::piped()).stdout(Stdio::piped());
     let failed = |what: &dyn std::fmt::Display| {
         environment(format!("cannot run `{}`: {what}", binary.display()))
     };
     let mut program = program.spawn().map_err(|error| failed(&error))?;
-    let (answers, questions) = (program.stdout.take(), program.stdin.take());
+    let answers = program.stdout.take();
+    let questions = program.stdin.take();
     let (answers, questions) = answers.zip(questions).expect("both are pipes");
     let remote = Remote::new(answers, questions);
     let outcome = use_it(&remote);

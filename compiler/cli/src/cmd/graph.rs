@@ -5,11 +5,11 @@ use std::io::{IsTerminal, Write};
 use clap::ValueEnum;
 use evc_chart::graph;
 
+use crate::deployment;
 use crate::failure::Outcome;
 use crate::output::{Output, print};
-use crate::session;
 
-/// What a graph shows.
+/// The subject of a graph.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum What {
     /// The roles, and the messages that they send each other.
@@ -38,7 +38,7 @@ enum Format {
 pub struct Arguments {
     /// The specification; `-` is standard input
     file: String,
-    /// What to draw
+    /// The subject of the graph
     #[arg(long, value_enum, default_value = "roles")]
     what: What,
     /// The format
@@ -48,8 +48,8 @@ pub struct Arguments {
 
 /// Prints the graph of a specification, which must be runnable.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
-    let analysis = session::analyse(&arguments.file, output)?;
-    let system = session::lower(&analysis, output)?;
+    let analysis = deployment::analyse(&arguments.file, output)?;
+    let system = deployment::lower(&analysis, output)?;
     let graph = match arguments.what {
         What::Roles => graph::roles(&system),
         What::Machine => graph::machines(&system),

@@ -44,8 +44,9 @@ pub fn run(arguments: &Arguments) -> Outcome {
         Some(out) => out.join("{name}.key"),
         None => config.keys.clone(),
     };
-    let (mut told, mut advised, mut signers) =
-        (String::new(), String::new(), config.signers.clone());
+    let mut told = String::new();
+    let mut advised = String::new();
+    let mut signers = config.signers.clone();
     for loc in locs {
         let path = config::of(&keys, &file_name(loc));
         let known = signers.iter().position(|signer| signer.loc == loc);

@@ -9,10 +9,10 @@ use evc_net::{DataError, Predecessor};
 use evc_runtime::trace::live::{self, Origin};
 use evc_runtime::{Loc, Record};
 
+use crate::deployment::Session;
 use crate::failure::{Outcome, environment, input, status};
 use crate::output::{Output, print};
 use crate::predecessor::Old;
-use crate::session::Session;
 
 /// Check the data folder of nodes, and show what they have done
 #[derive(Debug, clap::Args)]
@@ -37,20 +37,24 @@ pub struct Arguments {
 /// Checks the folders of all nodes, and prints what they contain.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let nodes = nodes(&arguments.folder)?;
-    let session = match (&arguments.file, &arguments.config) {
+    let deployment = match (&arguments.file, &arguments.config) {
         (Some(file), Some(config)) => Some(Session::open(file, config, output)?),
         _ => None,
     };
-    let (mut text, mut trace) = (String::new(), String::new());
-    let predecessor = match (&arguments.from, &session) {
-        (Some(old), Some(session)) => Some(Old::open(old, output)?.for_nodes(&session.config)?),
+    let mut text = String::new();
+    let mut trace = String::new();
+    let predecessor = match (&arguments.from, &deployment) {
+        (Some(old), Some(deployment)) => {
+            Some(Old::open(old, output)?.for_nodes(&deployment.config)?)
+        }
         _ => None,
     };
     let mut refusals = Vec::new();
     for contents in &nodes {
         text += &summary(contents);
-        if let Some(session) = &session {
-            let reader = Reader { folder: &arguments.folder, session, old: predecessor.as_ref() };
+        if let Some(deployment) = &deployment {
+            let reader =
+                Reader { folder: &arguments.folder, deployment, old: predecessor.as_ref() };
             let refusal = reader.events(contents, &mut text, &mut trace)?.err();
             refusals.extend(refusal.map(|error| format!("{}: {error}", contents.at)));
         }
@@ -71,7 +75,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     print(&text)
 }
 
-/// What the folders of the nodes contain, in the order of their names.
+/// The contents of the nodes' folders, in the order of their names.
 fn nodes(folder: &Path) -> Outcome<Vec<Contents>> {
     let failed =
         |error| environment(format!("cannot read the folder `{}`: {error}", folder.display()));
@@ -107,7 +111,7 @@ fn summary(contents: &Contents) -> String {
 /// A specification that reads a data folder.
 struct Reader<'r> {
     folder: &'r Path,
-    session: &'r Session,
+    deployment: &'r Session,
     old: Option<&'r Predecessor>,
 }
 
@@ -120,13 +124,15 @@ impl Reader<'_> {
         text: &mut String,
         trace: &mut String,
     ) -> Outcome<Result<(), DataError>> {
-        let Self { folder, session, old: predecessor } = *self;
-        let at = session.named(&contents.at)?;
-        let program = session.program()?.stored(&session.system, &session.analysis.sources);
+        let Self { folder, deployment, old: predecessor } = *self;
+        let at = deployment.named(&contents.at)?;
+        let program =
+            deployment.program()?.stored(&deployment.system, &deployment.analysis.sources);
         let installed = program.at(at).map_err(|fault| input(format!("{at}: {fault}")))?;
         let process = installed
             .ok_or_else(|| input(format!("the specification has no process at `{at}`")))?;
-        let (config, schema) = (&session.config, &program.schema());
+        let config = &deployment.config;
+        let schema = &program.schema();
         live::write_start(contents.run, 0, trace);
         let mut see = |age: u64, happened: Happened| match happened {
             Happened::Event(record, origin) => {

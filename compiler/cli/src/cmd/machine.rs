@@ -10,9 +10,9 @@ use evc_driver::config;
 use evc_ir::TypeKind;
 use evc_machine::{Bound, Options, Refusal, StateMachine};
 
+use crate::deployment::Session;
 use crate::failure::{Failure, Outcome, environment, input, write};
 use crate::output::{Output, print};
-use crate::session::Session;
 
 /// How a machine is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -88,9 +88,9 @@ impl Arguments {
 /// Prints the machine, or writes it to a file.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let format = arguments.format()?;
-    let mut session = Session::open(&arguments.file, &arguments.config, output)?;
+    let mut deployment = Session::open(&arguments.file, &arguments.config, output)?;
     for given in &arguments.with {
-        replace(&mut session, given, output)?;
+        replace(&mut deployment, given, output)?;
     }
     let options = Options {
         at: arguments.at.clone(),
@@ -99,9 +99,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         explains: matches!(format, Format::Text | Format::Html),
     };
     let text = match format {
-        Format::Rust => module(&session, options, output)?,
+        Format::Rust => module(&deployment, options, output)?,
         _ => {
-            let machine = StateMachine::of(&session, &session.system, &options)?;
+            let machine = StateMachine::of(&deployment, &deployment.system, &options)?;
             let write = match format {
                 Format::Text => evc_machine::text,
                 Format::Svg => evc_machine::picture,
@@ -120,28 +120,30 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
 }
 
 /// The module with the machines of the chosen location, or of all.
-fn module(session: &Session, options: Options, output: &Output) -> Outcome<String> {
-    let program = session.program()?;
+fn module(deployment: &Session, options: Options, output: &Output) -> Outcome<String> {
+    let program = deployment.program()?;
     let mut names = Vec::new();
-    for (loc, process) in evc_deployment::machines(&program, session.config.internal())? {
+    for (loc, process) in evc_deployment::machines(&program, deployment.config.internal())? {
         names.extend(process.map(|_| loc.name().to_owned()));
     }
     let names = options.at.clone().map_or(names, |name| vec![name]);
     let machine = |name: String| {
         let options = Options { at: Some(name), ..options.clone() };
-        StateMachine::of(session, &session.system, &options)
+        StateMachine::of(deployment, &deployment.system, &options)
     };
     let machines = names.into_iter().map(machine).collect::<Result<Vec<_>, _>>()?;
-    let depends = session.system.messages.iter().any(|own| own.header.literal().is_none());
-    let is_open = session.system.types.iter().any(|own| own.kind == TypeKind::Parameter);
+    let depends = deployment.system.messages.iter().any(|own| own.header.literal().is_none());
+    let is_open = deployment.system.types.iter().any(|own| own.kind == TypeKind::Parameter);
     if depends || is_open {
         let what = if depends { "headers" } else { "types" };
         let message = format!("`--format rust` needs messages whose {what} are not parameters");
-        return Err(input(message).help("compute the machine at run time: see `machines.md`"));
+        return Err(
+            input(message).help("compute the machine at run time, with `evc_runtime::machine`")
+        );
     }
-    let rust = evc_codegen::generate(&session.system, &session.analysis.sources);
+    let rust = evc_codegen::generate(&deployment.system, &deployment.analysis.sources);
     let rust = rust.or_else(|found| {
-        output.report(&session.analysis.sources, &found)?;
+        output.report(&deployment.analysis.sources, &found)?;
         Err(Failure::Reported)
     })?;
     evc_machine::rust(&machines, &rust.module(), &program.schema()).map_err(|value| {
@@ -158,19 +160,21 @@ fn pair<'a>(option: &str, example: &str, given: &'a str) -> Outcome<(&'a str, &'
     })
 }
 
-fn replace(session: &mut Session, given: &str, output: &Output) -> Outcome {
+fn replace(deployment: &mut Session, given: &str, output: &Output) -> Outcome {
     let (name, value) = pair("with", "NAME=VALUE", given)?;
-    let parameter = session
+    let parameter = deployment
         .parameter(name)
         .map_err(|help| input(format!("the specification has no parameter `{name}`")).help(help))?;
-    let (configuration, from) = (&session.configuration, format!("--with {name}"));
-    let (mut sources, ty) = (session.analysis.sources.clone(), configuration.hir[parameter].ty);
+    let configuration = &deployment.configuration;
+    let from = format!("--with {name}");
+    let mut sources = deployment.analysis.sources.clone();
+    let ty = configuration.hir[parameter].ty;
     let (value, found) = config::check_value(&mut sources, configuration, &from, value, ty);
     if found.iter().any(Diagnostic::is_error) {
         output.report(&sources, &found)?;
         return Err(Failure::Reported);
     }
-    Ok(session.give(parameter, value)?)
+    Ok(deployment.give(parameter, value)?)
 }
 
 fn bound(given: &str) -> Outcome<Bound> {
@@ -189,7 +193,7 @@ fn bound(given: &str) -> Outcome<Bound> {
 impl From<Refusal> for Failure {
     fn from(refusal: Refusal) -> Self {
         match refusal {
-            Refusal::Unfit(error) => error.into(),
+            Refusal::DeploymentError(error) => error.into(),
             Refusal::Other { message, help } => input(message).help(help),
         }
     }

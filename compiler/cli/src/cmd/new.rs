@@ -87,7 +87,7 @@ fn refusal(message: String, help: &str) -> Failure {
     environment(message).help(help)
 }
 
-/// What to do next.
+/// The next steps for the user.
 fn next(folder: &Path, name: &str) -> String {
     let shown = folder.display().to_string();
     let is_plain = |c: char| c.is_alphanumeric() || "/\\-_.:".contains(c);

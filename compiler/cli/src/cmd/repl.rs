@@ -15,10 +15,10 @@ use std::path::PathBuf;
 
 use evc_driver::{Disk, Memory};
 
+use crate::deployment::deploy;
 use crate::failure::{Failure, Outcome, environment, input, tell};
 use crate::output::Output;
 use crate::script::Script;
-use crate::session::deploy;
 use crate::terminal;
 use dialogue::{Dialogue, Next};
 
@@ -72,7 +72,10 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
 
 /// Executes all lines of a script, even if some have errors.
 fn follow(dialogue: &mut Dialogue<'_>, mut script: impl BufRead) -> Outcome {
-    let (mut entry, mut first, mut number, mut failed) = (String::new(), 1, 0, false);
+    let mut entry = String::new();
+    let mut first = 1;
+    let mut number = 0;
+    let mut failed = false;
     loop {
         number += 1;
         let read = script.read_line(&mut entry).map_err(|error| match error.kind() {
@@ -105,7 +108,7 @@ fn answer(dialogue: &mut Dialogue<'_>, text: &str, line: u32) -> Outcome<Option<
         Ok(next) => Ok(Some(next)),
         Err(Failure::Reported | Failure::Incomplete) => Ok(None),
         Err(Failure::Input(reason)) => {
-            tell(&reason);
+            tell(reason.as_ref());
             Ok(None)
         }
         Err(failure @ Failure::Environment(_)) => Err(failure),

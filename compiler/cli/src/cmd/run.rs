@@ -12,14 +12,14 @@ use evc_runtime::dynamic::Message;
 use evc_runtime::{Header, Loc, Schema, Value};
 
 use crate::cmd::build::{self, Modules};
+use crate::deployment::Session;
 use crate::failure::{Outcome, environment, input, status};
 use crate::liars;
 use crate::output::Output;
 use crate::predecessor::Old;
-use crate::session::Session;
 use crate::terminal;
 
-/// What runs the processes.
+/// An engine that runs the processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Engine {
     /// The interpreter; starts at once and needs no toolchain.
@@ -45,7 +45,7 @@ pub struct Arguments {
     /// Listen here, not at the address of the configuration; for one node
     #[arg(long, value_name = "ADDR")]
     listen: Option<String>,
-    /// What runs the processes
+    /// The engine that runs the processes
     #[arg(long, value_enum, default_value = "interp")]
     engine: Engine,
     /// Stop after an output with this header: its tokens, separated by spaces
@@ -93,44 +93,45 @@ impl Arguments {
 
 /// Runs the nodes until they are stopped.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
-    let session = Session::open(&arguments.file, &arguments.config, output)?;
+    let deployment = Session::open(&arguments.file, &arguments.config, output)?;
     let until = match &arguments.until {
         None => None,
-        Some(text) => Some(output_header(&session, text)?),
+        Some(text) => Some(output_header(&deployment, text)?),
     };
     for name in &arguments.node {
-        session.named(name)?;
+        deployment.named(name)?;
     }
-    let gateways = gateways(arguments, &session)?;
+    let gateways = gateways(arguments, &deployment)?;
     let old = arguments.from.as_ref().map(|old| Old::open(old, output)).transpose()?;
     match arguments.engine {
-        Engine::Interp => interpret(arguments, &session, old, until, &gateways),
+        Engine::Interp => interpret(arguments, &deployment, old, until, &gateways),
         Engine::Native if arguments.byzantine.is_some() => {
             Err(environment("the interpreter runs liars: leave out `--engine`"))
         }
-        Engine::Native => native(arguments, &session, old.as_ref(), output),
+        Engine::Native => native(arguments, &deployment, old.as_ref(), output),
     }
 }
 
 /// The gateways to serve.
-fn gateways(arguments: &Arguments, session: &Session) -> Outcome<Gateways> {
-    let hir = &session.configuration.hir;
-    let types = session.configuration.types.iter();
+fn gateways(arguments: &Arguments, deployment: &Session) -> Outcome<Gateways> {
+    let hir = &deployment.configuration.hir;
+    let types = deployment.configuration.types.iter();
     let types = types.map(|(id, ty)| (hir[*id].name.to_string(), hir.types.show(*ty))).collect();
-    Gateways::parse(&arguments.gateway, &session.config, types).map_err(environment)
+    Gateways::parse(&arguments.gateway, &deployment.config, types).map_err(environment)
 }
 
 /// The header of a message that nodes can send to an external location: an output, or an internal
 /// message. Another header is an error, because the run would never stop.
-pub fn output_header(session: &Session, text: &str) -> Outcome<Header> {
+pub fn output_header(deployment: &Session, text: &str) -> Outcome<Header> {
     let header = Header::new(text.split_whitespace());
     // Parameters may determine headers.
-    let schema = session.program()?.schema();
-    let messages = session.system.messages.iter().enumerate();
+    let schema = deployment.program()?.schema();
+    let messages = deployment.system.messages.iter().enumerate();
     let outputs = messages
         .filter(|(_, message)| matches!(message.direction, Direction::Output | Direction::Internal))
         .map(|(index, _)| {
-            let (index, body) = (Some(index as u32), Value::Unit);
+            let index = Some(index as u32);
+            let body = Value::Unit;
             schema.header(&Message { index, body, authentic: false }).clone()
         });
     let outputs: Vec<_> = outputs.collect();
@@ -138,13 +139,13 @@ pub fn output_header(session: &Session, text: &str) -> Outcome<Header> {
         return Ok(header);
     }
     let known: Vec<_> = outputs.iter().map(Header::to_string).collect();
-    let help = evc_base::alternatives(text, ("output", "outputs"), &known);
+    let help = evc_base::alternatives(text, "output", "outputs", &known);
     Err(input(format!("no output has the header `{text}`: {help}")))
 }
 
 fn interpret(
     arguments: &Arguments,
-    session: &Session,
+    deployment: &Session,
     old: Option<Old>,
     until: Option<Header>,
     gateways: &Gateways,
@@ -152,53 +153,60 @@ fn interpret(
     let level = arguments.level().parse().map_err(environment)?;
     let colours = terminal::colours_errors();
     Log { level, time: arguments.log_time, colours }.start();
-    let program = session.program()?.stored(&session.system, &session.analysis.sources);
-    let nodes = machines(&program, chosen(arguments, session)?)?;
+    let program = deployment.program()?.stored(&deployment.system, &deployment.analysis.sources);
+    let nodes = machines(&program, chosen(arguments, deployment)?)?;
     let listen = arguments.listen.clone();
-    let (metrics, trace) = (arguments.metrics.clone(), arguments.trace.clone());
+    let metrics = arguments.metrics.clone();
+    let trace = arguments.trace.clone();
     let data = arguments.data.clone();
     let options = Options { until, observer: Arc::new(Console), listen, metrics, trace, data };
     let failed = |error: evc_net::RunError| status(&error, error.exit_code());
     let schema = program.schema();
     if let Some(names) = &arguments.byzantine {
-        let liars = liars::named(names, session)?;
-        let nodes = Nodes::with_liars(session, &session.system, nodes, &liars, arguments.seed)?;
-        return nodes.run(&session.config, schema, options).map_err(failed);
+        let liars = liars::named(names, deployment)?;
+        let nodes =
+            Nodes::with_liars(deployment, &deployment.system, nodes, &liars, arguments.seed)?;
+        return nodes.run(&deployment.config, schema, options).map_err(failed);
     }
-    let old = old.map(|old| old.for_nodes(&session.config)).transpose()?;
-    evc_net::run_with_gateways(&session.config, schema, nodes, options, old, gateways)
+    let old = old.map(|old| old.for_nodes(&deployment.config)).transpose()?;
+    evc_net::run_with_gateways(&deployment.config, schema, nodes, options, old, gateways)
         .map_err(failed)
 }
 
 /// The nodes to run: all if none is chosen.
-fn chosen(arguments: &Arguments, session: &Session) -> Outcome<Vec<Loc>> {
-    let named = arguments.node.iter().map(|name| session.named(name));
+fn chosen(arguments: &Arguments, deployment: &Session) -> Outcome<Vec<Loc>> {
+    let named = arguments.node.iter().map(|name| deployment.named(name));
     let mut locs = named.collect::<Result<Vec<_>, _>>()?;
     if let Some(number) = arguments.node_number {
-        locs.push(session.config.numbered(number).map_err(input)?);
+        locs.push(deployment.config.numbered(number).map_err(input)?);
     }
     locs.sort_unstable();
     locs.dedup();
     match locs.is_empty() {
-        true => Ok(session.config.internal().collect()),
+        true => Ok(deployment.config.internal().collect()),
         false => Ok(locs),
     }
 }
 
 /// Builds the node program, and replaces this process by it.
-fn native(arguments: &Arguments, session: &Session, old: Option<&Old>, output: &Output) -> Outcome {
-    let rust = build::rust(&session.system, &session.analysis.sources, output)?;
+fn native(
+    arguments: &Arguments,
+    deployment: &Session,
+    old: Option<&Old>,
+    output: &Output,
+) -> Outcome {
+    let rust = build::rust(&deployment.system, &deployment.analysis.sources, output)?;
     let before =
         old.map(|old| build::rust(&old.system, &old.analysis.sources, output)).transpose()?;
     let modules = Modules {
-        system: &session.system,
+        system: &deployment.system,
         rust: &rust,
         old: old.map(|old| &old.system).zip(before.as_ref()),
     };
-    let package = build::package(&modules, &arguments.file, None, session.config.tls.is_some())?;
+    let package = build::package(&modules, &arguments.file, None, deployment.config.tls.is_some())?;
     let binary = package.compile()?;
     let mut command = std::process::Command::new(&binary);
-    command.arg("--config").arg(package.configuration(session, &arguments.config)?);
+    command.arg("--config").arg(package.configuration(deployment, &arguments.config)?);
     for name in &arguments.node {
         command.args(["--node", name]);
     }

@@ -10,9 +10,9 @@ use evc_net::{Client, ClientError, LevelFilter, Log};
 use evc_runtime::{Header, Loc, Schema, Value};
 
 use crate::cmd::run::output_header;
+use crate::deployment::Session;
 use crate::failure::{Outcome, environment, input, status};
 use crate::output::{Output, print};
-use crate::session::Session;
 use crate::terminal;
 
 /// How long to wait for further messages after the expected one.
@@ -57,27 +57,27 @@ pub struct Arguments {
 
 /// Sends the message, and waits for an answer if requested.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
-    let session = Session::open(&arguments.file, &arguments.config, output)?;
+    let deployment = Session::open(&arguments.file, &arguments.config, output)?;
     Log { colours: terminal::colours_errors(), ..Log::new(LevelFilter::ERROR) }.start();
-    let from = client(&session, arguments.from.as_deref())?;
-    let to = arguments.to.as_ref().map(|to| session.named(to)).transpose()?;
-    if let Some(to) = to.filter(|to| session.config.external().any(|external| external == *to)) {
+    let from = client(&deployment, arguments.from.as_deref())?;
+    let to = arguments.to.as_ref().map(|to| deployment.named(to)).transpose()?;
+    if let Some(to) = to.filter(|to| deployment.config.external().any(|external| external == *to)) {
         return Err(input(format!("`{to}` is external: no node handles its messages")));
     }
     if let Some(wait) = &arguments.wait {
-        output_header(&session, wait)?;
+        output_header(&deployment, wait)?;
     }
-    let body = body(&session, arguments, output)?;
-    let schema = session.program()?.schema();
+    let body = body(&deployment, arguments, output)?;
+    let schema = deployment.program()?.schema();
     let header = Header::new(arguments.header.split_whitespace());
     let msg = schema.message(&header, &body).map_err(input)?;
     let patience = Duration::from_secs(arguments.timeout);
-    let exchange = exchange(&session, from, to, &msg, schema, arguments, patience);
+    let exchange = exchange(&deployment, from, to, &msg, schema, arguments, patience);
     evc_net::block_on(exchange).map_err(environment)?
 }
 
 async fn exchange(
-    session: &Session,
+    deployment: &Session,
     from: Loc,
     to: Option<Loc>,
     msg: &evc_interp::Message,
@@ -85,7 +85,7 @@ async fn exchange(
     arguments: &Arguments,
     patience: Duration,
 ) -> Outcome {
-    let opened = Client::open(&session.config, from, schema).await;
+    let opened = Client::open(&deployment.config, from, schema).await;
     let failed = |error: ClientError| status(&error, error.exit_code());
     let mut client = opened.map_err(failed)?;
     match to {
@@ -94,13 +94,15 @@ async fn exchange(
         }
         Some(to) => client.send(to, msg, patience).await.map_err(failed)?,
         None => {
-            let switched = client.switch(session.system.version, msg, arguments.sign, patience);
+            let switched = client.switch(deployment.system.version, msg, arguments.sign, patience);
             switched.await.map_err(environment)?;
         }
     }
     let Some(wait) = &arguments.wait else { return Ok(()) };
     let wanted = Header::new(wait.split_whitespace());
-    let (mut found, mut patience, mut further) = (false, patience, 0);
+    let mut found = false;
+    let mut patience = patience;
+    let mut further = 0;
     while let Some((from, header, value)) = client.receive(patience).await {
         print(&format!("{from}  {header} {value:#}\n"))?;
         found |= header == wanted;
@@ -122,10 +124,10 @@ async fn exchange(
 }
 
 /// The external location that sends the message.
-fn client(session: &Session, name: Option<&str>) -> Outcome<Loc> {
-    let external: Vec<Loc> = session.config.external().collect();
+fn client(deployment: &Session, name: Option<&str>) -> Outcome<Loc> {
+    let external: Vec<Loc> = deployment.config.external().collect();
     if let Some(name) = name {
-        let loc = session.named(name)?;
+        let loc = deployment.named(name)?;
         if !external.contains(&loc) {
             return Err(input(format!("`{name}` is not external: a node runs there")));
         }
@@ -143,27 +145,29 @@ fn client(session: &Session, name: Option<&str>) -> Outcome<Loc> {
 }
 
 /// Checks the body against the declaration of the message with this header.
-fn body(session: &Session, arguments: &Arguments, output: &Output) -> Outcome<Value> {
-    let (hir, header) = (&session.analysis.hir, &arguments.header);
+fn body(deployment: &Session, arguments: &Arguments, output: &Output) -> Outcome<Value> {
+    let hir = &deployment.analysis.hir;
+    let header = &arguments.header;
     // Parameters may determine headers.
-    let tokens = |message: &Message| session.configuration.tokens_of(message);
+    let tokens = |message: &Message| deployment.configuration.tokens_of(message);
     let is_wanted = |message: &&Message| {
         tokens(message).is_some_and(|tokens| header.split_whitespace().eq(tokens))
     };
     let Some(message) = hir.messages.iter().find(is_wanted) else {
         let inputs = hir.messages.iter().filter(|message| message.direction == Direction::Input);
         let inputs: Vec<_> = inputs.filter_map(|input| Some(tokens(input)?.join(" "))).collect();
-        let help = evc_base::alternatives(header, ("input", "inputs"), &inputs);
+        let help = evc_base::alternatives(header, "input", "inputs", &inputs);
         return Err(input(format!("no message has the header `{header}`: {help}")));
     };
     if message.direction == Direction::Action {
-        return Err(input(format!("`{}` is an action: nobody can send it", message.name)));
+        return Err(input(format!("`{}` is an action, which cannot be sent", message.name)));
     }
-    let mut sources = session.analysis.sources.clone();
-    let (configuration, text) = (&session.configuration, &arguments.value);
+    let mut sources = deployment.analysis.sources.clone();
+    let configuration = &deployment.configuration;
+    let text = &arguments.value;
     let (value, found) =
         config::check_value(&mut sources, configuration, "<value>", text, message.ty);
     output.report(&sources, &found)?;
-    let name = |name: &str| session.config.meaning(name);
+    let name = |name: &str| deployment.config.meaning(name);
     evc_runtime::text::eval(value.text.as_str(), &name).map_err(input)
 }

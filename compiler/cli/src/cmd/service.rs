@@ -7,12 +7,12 @@ use clap::ValueEnum;
 use evc_deployment::service::{File, Pods, Units, label};
 
 use crate::credentials::save;
+use crate::deployment::{analyse, deploy};
 use crate::failure::{Outcome, environment, input};
 use crate::output::{Output, print};
 use crate::package;
-use crate::session::{analyse, deploy};
 
-/// What starts the nodes and watches them.
+/// A service manager, which starts the nodes and watches them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Manager {
     /// A unit for each node.
@@ -29,7 +29,7 @@ pub struct Arguments {
     /// The configuration
     #[arg(long, short, value_name = "CONFIG")]
     config: PathBuf,
-    /// What runs the nodes
+    /// The service manager that runs the nodes
     #[arg(long = "for", value_enum, value_name = "MANAGER", default_value = "systemd")]
     manager: Manager,
     /// The container image with the program of `evc build`, for Kubernetes

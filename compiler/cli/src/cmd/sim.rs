@@ -6,10 +6,10 @@ use std::path::Path;
 use evc_driver::Analysis;
 use evc_ir::System;
 
+use crate::deployment::{analyse, deploy, lower, runnable};
 use crate::discovery::{self, Pair};
 use crate::failure::{Outcome, environment, write};
 use crate::output::{Output, print};
-use crate::session::{analyse, deploy, lower, runnable};
 
 mod adversary;
 mod arguments;
@@ -69,7 +69,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         write(path, &run.trace.to_json_lines())?;
     }
     let verdicts = claims.map(|claims| claims.judge(&run)).transpose()?;
-    let (system, verdicts) = (system.as_ref(), verdicts.as_ref());
+    let system = system.as_ref();
+    let verdicts = verdicts.as_ref();
     Finished { simulation: &simulation, system, run: &run, verdicts }.show()?;
     verdicts.map_or(Ok(()), verdicts::Verdicts::outcome)
 }

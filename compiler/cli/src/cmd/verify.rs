@@ -14,11 +14,11 @@ use evc_reference::Claim;
 use evc_runtime::sim::Recovery;
 use evc_verify::{Bounds, ReductionKind};
 
+use crate::deployment::{analyse, deploy};
 use crate::discovery::{self, Pair};
 use crate::failure::{Failure, Outcome, environment};
 use crate::failure_options::FailureOptions;
 use crate::output::{Output, print};
-use crate::session::{analyse, deploy};
 
 mod agreement;
 mod claims;
@@ -38,7 +38,7 @@ mod upgrade;
 use limits::{Forced, Limits};
 use progress::Watch;
 
-/// What steps the processes.
+/// An engine that steps the processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Engine {
     /// The interpreter; starts at once and needs no toolchain.
@@ -67,8 +67,8 @@ pub struct Arguments {
     /// to all nodes then
     #[arg(long, value_name = "HEADER", requires = "from")]
     when_upgraded: Option<String>,
-    /// What delays mean. With `timed`, every delay is longer than the delivery of messages without
-    /// one
+    /// The meaning of delays. With `timed`, every delay is longer than the delivery of messages
+    /// without one
     #[arg(long, value_name = "HOW")]
     delays: Option<Timing>,
     /// Lose at most N messages when checking liveness, or with `--links fifo` or `--delays timed`.
@@ -134,7 +134,7 @@ pub struct Arguments {
     /// Disable one reduction; repeatable
     #[arg(long, value_name = "REASON")]
     without: Vec<Shortcut>,
-    /// What steps the processes
+    /// The engine that steps the processes
     #[arg(long, value_enum, default_value = "interp")]
     engine: Engine,
     /// Compare generated Rust with the interpreter in every state instead of checking properties;
@@ -188,7 +188,7 @@ const EXPLORED_MAX: u64 = 100_000;
 /// The default number of bodies that liars try for each header.
 const BODIES_MAX: u32 = 1_000;
 
-/// What delays mean.
+/// The meaning of delays.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum Timing {
     /// Nothing: a delayed message may arrive at any time
@@ -255,18 +255,19 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             print(&format!("{gap}configuration: {}\n", name.display()))?;
         }
         let analysis = analyse(file, output)?;
-        let mut session = deploy(analysis, config, output)?;
-        arguments.allow_failures(&mut session)?;
-        let goal = self::reach::goal(&mut session.analysis.hir, arguments.reach.as_deref())?;
-        let mut watch = arguments.watch(&session)?;
-        watch.upgrade = upgrade::prepare(arguments, &mut session, config, &watch.bounds, output)?;
+        let mut deployment = deploy(analysis, config, output)?;
+        arguments.allow_failures(&mut deployment)?;
+        let goal = self::reach::goal(&mut deployment.analysis.hir, arguments.reach.as_deref())?;
+        let mut watch = arguments.watch(&deployment)?;
+        watch.upgrade =
+            upgrade::prepare(arguments, &mut deployment, config, &watch.bounds, output)?;
         let is_wrong = !matches!(worst, Ok(()) | Err(Failure::Incomplete));
         let others = tasks.iter().skip(at + 1).map(|own| own.configuration.clone()).collect();
         let rest = Rest { network: watch.bounds.network, others, is_wrong };
         watch.limits.enforce(move |forced| rest.give_up(forced));
         let outcome = match arguments.agree {
-            true => agreement::agree(&session, &watch, arguments, output),
-            false => arguments.verify(&session, &watch, goal, output),
+            true => agreement::agree(&deployment, &watch, arguments, output),
+            false => arguments.verify(&deployment, &watch, goal, output),
         };
         watch.limits.end();
         worst = match (worst, outcome) {
@@ -306,30 +307,32 @@ impl Rest {
 impl Arguments {
     /// Sets the failures of a deployment: options take precedence over `[verify]`, and that over
     /// `[environment]`.
-    fn allow_failures(&self, session: &mut Deployment) -> Outcome {
+    fn allow_failures(&self, deployment: &mut Deployment) -> Outcome {
         let options = Failures { drop: self.drop, dup: self.dup, ..self.failures.failures() };
-        Ok(session.allow(options.or(&session.configuration.verify.failures))?)
+        Ok(deployment.allow(options.or(&deployment.configuration.verify.failures))?)
     }
 
     /// Searches for violations, for each set of liars that is to be tried, until there is one.
     fn verify(
         &self,
-        session: &Deployment,
+        deployment: &Deployment,
         watch: &Watch,
         goal: Option<Claim>,
         output: &Output,
     ) -> Outcome {
         let said = self.byzantine.as_deref().map(|text| {
-            let nowhere = Span::new(session.configuration.file, 0, 0);
+            let nowhere = Span::new(deployment.configuration.file, 0, 0);
             Byzantine::read(text, |_, _| nowhere)
         });
-        let said = said.or_else(|| session.configuration.verify.byzantine.clone());
-        let liars = said.map_or(Ok(vec![Vec::new()]), |said| session.liars_of(&said))?;
+        let said = said.or_else(|| deployment.configuration.verify.byzantine.clone());
+        let liars = said.map_or(Ok(vec![Vec::new()]), |said| deployment.liars_of(&said))?;
         let mut worst = Ok(());
         for liars in liars {
             let outcome = match liars.is_empty() {
-                true => claims::verify(session, watch, (self, goal), output),
-                false => claims::verify(&session.with_liars(&liars), watch, (self, goal), output),
+                true => claims::verify(deployment, watch, (self, goal), output),
+                false => {
+                    claims::verify(&deployment.with_liars(&liars), watch, (self, goal), output)
+                }
             };
             match outcome {
                 Ok(()) => {}
@@ -340,11 +343,10 @@ impl Arguments {
         worst
     }
 
-    /// What the environment may do to messages and nodes, according to the configuration. Options
-    /// override it.
-    fn network(&self, session: &Deployment) -> Network {
-        let said = &session.configuration.verify;
-        let failures = &session.environment;
+    /// The failures of messages and nodes that the configuration allows. Options override it.
+    fn network(&self, deployment: &Deployment) -> Network {
+        let said = &deployment.configuration.verify;
+        let failures = &deployment.environment;
         let links = if failures.is_ordered { Links::Fifo } else { Links::Unordered };
         let delays = match self.delays {
             Some(Timing::Timed) => Delays::Timed,
@@ -352,7 +354,7 @@ impl Arguments {
             Some(Timing::Any) | None => Delays::Any,
         };
         let mut crashing =
-            session.config.internal().filter(|node| failures.crashes.includes(*node));
+            deployment.config.internal().filter(|node| failures.crashes.includes(*node));
         let all_keep = crashing.all(|node| failures.kept.contains(&node));
         let recovery = if all_keep { Recovery::Kept } else { Recovery::Fresh };
         // If neither their order nor their time matters, a node that keeps its state was only slow.
@@ -379,15 +381,15 @@ impl Arguments {
     }
 
     /// Checks that nothing else happens at times that timed delays do not cover.
-    fn check_delays(&self, session: &Deployment, network: Network, stops: u32) -> Outcome {
-        let said = &session.configuration.verify;
+    fn check_delays(&self, deployment: &Deployment, network: Network, stops: u32) -> Outcome {
+        let said = &deployment.configuration.verify;
         if network.delays == Delays::Timed && (network.crash > 0 || stops > 0) {
             return Err(environment(
                 "`--delays timed` cannot be combined with `--crashes` or `--stops`: nodes crash at \
                  any time, but timed delays do not cover every time",
             ));
         }
-        if network.delays == Delays::Timed && !session.analysis.hir.enables.is_empty() {
+        if network.delays == Delays::Timed && !deployment.analysis.hir.enables.is_empty() {
             return Err(environment(
                 "`--delays timed` cannot be combined with actions: they happen at any time, but \
                  timed delays do not cover every time",
@@ -404,18 +406,18 @@ impl Arguments {
     }
 
     /// The bounds of the search, according to the configuration. Options override it.
-    fn watch(&self, session: &Deployment) -> Outcome<Watch> {
-        let said = &session.configuration.verify;
+    fn watch(&self, deployment: &Deployment) -> Outcome<Watch> {
+        let said = &deployment.configuration.verify;
         let mib = self.memory.or_else(|| said.get("memory"));
         let memory_max_bytes = match mib {
             Some(mib) => memory::granted(mib.saturating_mul(1 << 20)),
             None => memory::affordable(),
         };
-        let network = self.network(session);
+        let network = self.network(deployment);
         let drop = network.drop;
-        let Quota { count: stopping, nodes } = session.environment.stops.clone();
+        let Quota { count: stopping, nodes } = deployment.environment.stops.clone();
         let stops = Stops { count: stopping, nodes };
-        self.check_delays(session, network, stops.count)?;
+        self.check_delays(deployment, network, stops.count)?;
         let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
         let bounds = Bounds {
             threads: self.threads.unwrap_or_else(cores).get(),

@@ -68,7 +68,8 @@ fn setting(folder: &Path) -> Outcome<Option<PathBuf>> {
     let mut metadata = cargo(folder, "metadata");
     let ended = output(metadata.args(["--no-deps", "--format-version", "1"]), folder)?;
     if !ended.status.success() {
-        let (folder, why) = (folder.display(), String::from_utf8_lossy(&ended.stderr));
+        let folder = folder.display();
+        let why = String::from_utf8_lossy(&ended.stderr);
         return Err(environment(format!("cargo cannot read the package in `{folder}`: {why}")));
     }
     let told: Value = serde_json::from_slice(&ended.stdout).map_err(environment)?;

@@ -23,7 +23,8 @@ pub fn lock(name: &str) -> String {
     // If two packages have the same name, entries that depend on one also state its version.
     let namesake = entries.iter().find(|entry| value(entry, "name") == name && is_foreign(entry));
     if let Some(version) = namesake.map(|entry| value(entry, "version").to_owned()) {
-        let (short, long) = (format!(" \"{name}\",\n"), format!(" \"{name} {version}\",\n"));
+        let short = format!(" \"{name}\",\n");
+        let long = format!(" \"{name} {version}\",\n");
         entries.iter_mut().for_each(|entry| *entry = entry.replace(&short, &long));
     }
     entries.sort_by(|a, b| order(a).cmp(&order(b)));

@@ -6,7 +6,8 @@ use crate::command::{Ended, folder, root, run};
 
 /// The protocol for one election, with a mistake instead of `right`, verified and simulated.
 fn elect(name: &str, right: &str, wrong: &str) -> [Ended; 2] {
-    let (folder, example) = (folder(name), root().join("examples/ring-automaton"));
+    let folder = folder(name);
+    let example = root().join("examples/ring-automaton");
     for file in ["automaton.evml", "election.toml"] {
         fs::copy(example.join(file), folder.join(file)).expect("the folder can be written");
     }

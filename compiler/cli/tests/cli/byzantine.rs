@@ -26,14 +26,14 @@ struct Mistake {
 const MISTAKES: [Mistake; 6] = [
     // A quorum, and a weak quorum, that is one too small.
     Mistake {
-        right: ">= everybody - borne",
-        wrong: ">= everybody - borne - 1",
+        right: ">= all-acceptors - tolerated",
+        wrong: ">= all-acceptors - tolerated - 1",
         changes: &[],
         seed: "14",
     },
     Mistake {
-        right: "bag-size lying > borne",
-        wrong: "bag-size lying >= borne",
+        right: "bag-size lying > tolerated",
+        wrong: "bag-size lying >= tolerated",
         changes: &ALONE,
         seed: "45",
     },
@@ -54,16 +54,16 @@ const MISTAKES: [Mistake; 6] = [
 const CREDULOUS: [(&str, &str, &str); 4] = [
     // A quorum that is one too small.
     (
-        "let quorum = bag-size everybody - borne",
-        "let quorum = bag-size everybody - borne - 1",
+        "let quorum = bag-size all-acceptors - tolerated",
+        "let quorum = bag-size all-acceptors - tolerated - 1",
         "a1",
     ),
-    // Promises that nobody looks at.
-    ("\n  & knows-safe proof ballot v ;;", " ;;", "a1"),
+    // Promises that are not checked.
+    (" & knows-safe proof ballot v ;;", " ;;", "a1"),
     // A word that counts again when it is repeated.
-    ("\n              & !(set-has (signer word) known)", "", "a1"),
-    // A promise that counts whoever has signed it. The liar is a leader, and no acceptor.
-    ("if its = ballot & is-acceptor (signer promise)", "if its = ballot", "leader"),
+    ("!(set-has (signer word) known), ", "", "a1"),
+    // A promise that counts regardless of its signer. The liar is a leader, and no acceptor.
+    (", is-acceptor (signer promise),", ",", "leader"),
 ];
 
 /// The first lines of a text that begin with one of these.
@@ -101,7 +101,8 @@ fn liars_take_no_state() {
 
 #[test]
 fn one_liar_too_many_makes_acceptors_disagree() {
-    let (spec, config) = (path(&chain(), "byzantine.evml"), "byzantine-two-liars.toml");
+    let spec = path(&chain(), "byzantine.evml");
+    let config = "byzantine-two-liars.toml";
     let arguments = ["verify", &spec, "--config", &path(&chain(), config)];
     let ended = run(&[&arguments[..], &["--reach", "disagreement"]].concat());
     assert!(ended.out.contains("shortest schedule, 5 events"), "{}", ended.out);
@@ -168,7 +169,8 @@ fn liars_reveal_mistakes_in_every_state_and_in_random_runs() {
     for (at, (right, wrong, liar)) in CREDULOUS.into_iter().enumerate() {
         let folder = folder(&format!("credulous-{at}"));
         with(&folder, "signed-decree", (right, wrong));
-        let (spec, config) = (path(&folder, "signed-decree.evml"), with_liar(&folder, liar));
+        let spec = path(&folder, "signed-decree.evml");
+        let config = with_liar(&folder, liar);
         let ended = run(&["verify", &spec, "--config", &config, "--byzantine", liar]);
         found.push_str(&lines(&ended.out, &["signed-decree: shortest", "refines"]));
         let random = ["--byzantine", liar, "--runs", "20"];
@@ -189,8 +191,9 @@ fn liars_reveal_mistakes_in_every_state_and_in_random_runs() {
     // Without a mistake, the same liars change nothing.
     for liar in ["a1", "leader"] {
         let folder = folder(&format!("credulous-{liar}"));
-        with(&folder, "signed-decree", ("let borne", "let borne"));
-        let (spec, config) = (path(&folder, "signed-decree.evml"), with_liar(&folder, liar));
+        with(&folder, "signed-decree", ("let tolerated", "let tolerated"));
+        let spec = path(&folder, "signed-decree.evml");
+        let config = with_liar(&folder, liar);
         let random = ["--byzantine", liar, "--runs", "20"];
         let ended = run(&[&["sim", &spec, "--config", &config][..], &random].concat());
         assert_eq!(ended.status, Some(0), "{ended:?}");

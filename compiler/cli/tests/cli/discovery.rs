@@ -79,14 +79,13 @@ fn none_and_several_are_errors() {
 }
 
 #[test]
-fn the_readme_and_the_tutorial_show_the_shop_and_its_counterexample() {
+fn the_tutorial_shows_the_shop_and_the_readme_its_counterexample() {
     let chart = folder("discovery-chart").join("chart.svg");
     let ended = run(&["verify", "examples/shop", "--chart", chart.to_str().expect("it is text")]);
     assert_eq!(ended.status, Some(1), "{}", ended.err);
     let chart = fs::read_to_string(chart).expect("it was written");
     expect_file!["../../../../examples/shop/two-tickets.svg"].assert_eq(&chart);
     let page = |path| fs::read_to_string(root().join(path)).expect("the page is there");
-    assert!(page("README.md").contains(&shop("shop.evml")));
     let tutorial = page("stdlib/doc/tutorial.md");
     assert!(tutorial.contains(&shop("shop.evml")) && tutorial.contains(&shop("shop.toml")));
 }

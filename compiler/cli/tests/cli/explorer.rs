@@ -111,7 +111,8 @@ fn states_are_told_by_the_choices_that_lead_there() {
 fn strangers_and_garbage_get_nothing() {
     let folder = folder("explore-strangers");
     let explorer = Explorer::start(&adders(&folder, "", &[("a", 1)]), &[]);
-    let (host, port) = (explorer.host.clone(), explorer.host.replace("127.0.0.1", ""));
+    let host = explorer.host.clone();
+    let port = explorer.host.replace("127.0.0.1", "");
     assert_eq!(explorer.get("/", &host).0, 200);
     assert_eq!(explorer.get("/", &format!("localhost{port}")).0, 200);
     for (path, host, status) in [

@@ -42,7 +42,8 @@ fn try_out(name: &str, spec: &str, verify: &str, more: &[&str]) -> Ended {
 fn try_with(name: &str, spec: &str, config: &str, more: &[&str]) -> Ended {
     let folder = folder(name);
     let path = |name: &str| folder.join(name).to_str().expect("a path is text").to_owned();
-    let (file, own) = (path("it.evml"), path("it.toml"));
+    let file = path("it.evml");
+    let own = path("it.toml");
     fs::write(&file, spec).expect("the folder can be written");
     fs::write(&own, config).expect("the folder can be written");
     let (command, more) = more.split_first().expect("it begins with a command");
@@ -63,7 +64,8 @@ fn one_liar_breaks_what_bears_crashes() {
     assert_eq!(replayed.status, Some(1), "{replayed:?}");
     assert!(replayed.out.contains("(p4 lies)"), "{replayed:?}");
     // The paxos of crashes cannot bear one either.
-    let (spec, config) = ("examples/paxos/paxos.evml", "examples/paxos/duel.toml");
+    let spec = "examples/paxos/paxos.evml";
+    let config = "examples/paxos/duel.toml";
     let ended = run(&["verify", spec, "--config", config, "--byzantine", "a3"]);
     assert_eq!(ended.status, Some(1), "{ended:?}");
 }
@@ -126,7 +128,7 @@ fn liars_leave_out_what_nobody_believes() {
     assert!(verdict.is_some() && few_lies != all_lies, "{few_lies:?} {all_lies:?}");
 }
 
-/// A claim can be about messages that everybody ignores, such as proofs with a single vote.
+/// A claim can be about messages that all processes ignore, such as proofs with a single vote.
 #[test]
 fn what_a_process_ignores_can_violate_a_claim() {
     let claim = "class Sizes = (\\slf. \\one. {set-size (snd (content one))}) o proof'base ;;

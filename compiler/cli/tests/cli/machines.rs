@@ -72,17 +72,17 @@ fn documents_show_the_machines_of_today() {
 
     let options = ["--at", "server", "--bound", "last_given=1", "--bound", "holder=1"];
     let lease = specified("lease", "", &[&options[..], &["--format", "svg"]].concat());
-    expect_file!["../../../../stdlib/doc/reference/machines/lease.svg"].assert_eq(&lease);
+    expect_file!["../../../../tests/chart/lease.svg"].assert_eq(&lease);
     let only = r#"
 [verify.only]
 "two_phase_commit prepare" = '\txn. txn = 1'
 "two_phase_commit verdict" = '\(txn, commits). txn = 1'
 "#;
     let member = specified("two_phase_commit", only, &["--at", "r1", "--format", "svg"]);
-    expect_file!["../../../../stdlib/doc/reference/machines/member.svg"].assert_eq(&member);
+    expect_file!["../../../../tests/chart/member.svg"].assert_eq(&member);
     let only = "\n[verify.only]\n\"paxos_synod retry\" = '\\x. false'\n";
     let acceptor = specified("paxos_synod", only, &["--at", "a1", "--format", "svg"]);
-    expect_file!["../../../../stdlib/doc/reference/machines/acceptor.svg"].assert_eq(&acceptor);
+    expect_file!["../../../../stdlib/doc/reference/acceptor.svg"].assert_eq(&acceptor);
 }
 
 #[test]

@@ -167,11 +167,12 @@ fn mistakes_violate_the_invariants_of_the_proof() {
 }
 
 #[test]
-fn one_more_liar_than_is_borne_breaks_the_agreement() {
+fn one_more_liar_than_tolerated_breaks_the_agreement() {
     let example = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/pbft");
     let path = |file: &str| example.join(file).display().to_string();
     let with = |liars| {
-        let (spec, config) = (path("pbft.evml"), path("pbft.toml"));
+        let spec = path("pbft.evml");
+        let config = path("pbft.toml");
         let ended = run(&["sim", &spec, "--config", &config, "--byzantine", liars, "--runs", "20"]);
         (ended.status, ended.out.contains("guarantee agreement: violated"))
     };
@@ -185,7 +186,8 @@ fn one_more_liar_than_is_borne_breaks_the_agreement() {
 fn a_proxy_asks_the_primary_and_then_all() {
     let example = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples/pbft");
     let path = |file: &str| example.join(file).display().to_string();
-    let (spec, config) = (path("pbft.evml"), path("pbft-lossy.toml"));
+    let spec = path("pbft.evml");
+    let config = path("pbft-lossy.toml");
     let ended =
         run(&["sim", &spec, "--config", &config, "--crash", "r1@1", "--time", "600", "--json"]);
     let events = ended.out.lines().map(|line| {

@@ -81,9 +81,9 @@ fn what_covers_something_is_found() {
 }
 
 #[test]
-fn the_machines_of_the_manual_are_legible() {
-    for name in ["lease", "member", "acceptor"] {
-        let path = root().join(format!("stdlib/doc/reference/machines/{name}.svg"));
+fn machines_are_legible() {
+    for name in ["tests/chart/lease", "tests/chart/member", "stdlib/doc/reference/acceptor"] {
+        let path = root().join(format!("{name}.svg"));
         assert!(legible(name, &fs::read_to_string(path).expect("it is there")) > 2);
     }
     for with in ["r=4", "r=7"] {

@@ -159,7 +159,8 @@ fn vendored(krate: &Value) -> String {
             continue;
         }
         let version = needed["req"].as_str().expect("a version").trim_start_matches('^');
-        let (defaults, features) = (&needed["uses_default_features"], &needed["features"]);
+        let defaults = &needed["uses_default_features"];
+        let features = &needed["features"];
         let optional = if needed["optional"] == true { ", optional = true" } else { "" };
         manifest += &format!(
             "{name} = {{ version = \"{version}\", default-features = {defaults}, \
@@ -200,7 +201,8 @@ struct Script {
 impl Script {
     fn new(folder: &Path) -> Self {
         assert_eq!(new(folder, "hello").status, Some(0));
-        let (project, program) = (folder.join("hello"), folder.join("build-script"));
+        let project = folder.join("hello");
+        let program = folder.join("build-script");
         let rustc = std::env::var_os("RUSTC").unwrap_or_else(|| "rustc".into());
         let mut rustc = Command::new(rustc);
         rustc.args(["--edition", "2024", "build.rs", "-o"]).arg(&program);

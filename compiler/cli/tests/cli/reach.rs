@@ -44,7 +44,8 @@ value = \"3\"
 fn reach(goal: &str, more: &[&str]) -> Ended {
     let folder = folder(&format!("reach {goal} {}", more.join(" ")));
     let path = |name: &str| folder.join(name).to_str().expect("a path is text").to_owned();
-    let (spec, config) = (path("shop.evml"), path("shop.toml"));
+    let spec = path("shop.evml");
+    let config = path("shop.toml");
     fs::write(&spec, SHOP).expect("the folder can be written");
     fs::write(&config, CONFIG).expect("the folder can be written");
     let trace = path("run.jsonl");

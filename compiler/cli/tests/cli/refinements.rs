@@ -105,7 +105,8 @@ fn the_epochs_of_a_ring_refine_the_automaton() {
         let is_said = |line: &&str| starts.iter().any(|start| line.starts_with(start));
         ended.out.lines().filter(is_said).map(|line| format!("{line}\n")).collect::<String>()
     };
-    let (first, second) = (text("ring.toml"), text("ring-second.toml"));
+    let first = text("ring.toml");
+    let second = text("ring-second.toml");
     assert_eq!(said(&first, &[]), "refines automaton: held\n");
     assert_eq!(said(&second, &[]), "refines automaton: held\n");
     // These are the links of the second epoch.

@@ -88,7 +88,8 @@ fn traces_are_what_the_library_makes() {
 #[test]
 fn traces_have_the_documented_form() {
     let harsh = ["--drop", "0.2", "--dup", "0.3", "--crash", "n3@6+9", "--seed", "3", "--json"];
-    let (calm, harsh) = (simulated(&["--json"]), simulated(&harsh));
+    let calm = simulated(&["--json"]);
+    let harsh = simulated(&harsh);
     let mut keys: BTreeSet<String> = BTreeSet::new();
     for trace in [&calm, &harsh] {
         let lines = trace.lines().map(|line| serde_json::from_str(line).expect("JSON"));
@@ -326,7 +327,8 @@ fn every_documented_command_exists() {
 #[test]
 fn engines_may_report_different_faults_of_one_event() {
     let folder = folder("faults");
-    let (spec, config) = (folder.join("faults.evml"), folder.join("faults.toml"));
+    let spec = folder.join("faults.evml");
+    let config = folder.join("faults.toml");
     let text = "specification faults\n\
                 parameter nodes : Loc Bag\nparameter client : Loc\n\
                 input ask : Int\noutput answer : Int\n\
@@ -357,7 +359,8 @@ main (start'base >>= (\\n. (\\l. \\k. {done'send client (n, k)}) o start'base)) 
 #[test]
 fn the_definition_runs_what_cannot_be_lowered() {
     let folder = folder("delegating");
-    let (spec, config) = (folder.join("rounds.evml"), folder.join("rounds.toml"));
+    let spec = folder.join("rounds.evml");
+    let config = folder.join("rounds.toml");
     fs::write(&spec, DELEGATING).expect("the folder is there");
     let text = "boot = false\n[locations]\nhome = \"127.0.0.1:7001\"\nclient = \"127.0.0.1:7002\"\n\
                 [groups]\nexternal = [\"client\"]\n\
@@ -365,7 +368,8 @@ fn the_definition_runs_what_cannot_be_lowered() {
                 [[messages]]\nto = \"home\"\nheader = \"start\"\nvalue = \"1\"\n\
                 [[messages]]\nto = \"home\"\nheader = \"start\"\nvalue = \"2\"\n";
     fs::write(&config, text).expect("the folder is there");
-    let (spec, config) = (spec.to_string_lossy(), config.to_string_lossy());
+    let spec = spec.to_string_lossy();
+    let config = config.to_string_lossy();
     let simulate = ["sim", &*spec, "--config", &*config, "--schedule", "fifo", "--json"];
     let trace = output(&[&simulate[..], &["--engine", "reference"]].concat());
     let values: Vec<Value> = trace

@@ -81,7 +81,8 @@ fn live_traces_are_read_in_every_form_and_order() {
     let config = folder.join("one.toml");
     let text = fs::read_to_string(root().join("examples/ping-pong/two.toml")).unwrap();
     fs::write(&config, text.replace("value = \"3\"", "value = \"1\"")).unwrap();
-    let (spec, config) = ("examples/ping-pong/ping-pong.evml", config.to_str().unwrap());
+    let spec = "examples/ping-pong/ping-pong.evml";
+    let config = config.to_str().unwrap();
     check(&trace, &["sim", spec, "--config", config, "--json", "--replay", "{}"]);
 }
 
@@ -163,7 +164,9 @@ fn endings_may_have_capitals() {
     };
     example("ping-pong.evml", "GAME.EVML");
     example("two.emlc", "TWO.EMLC");
-    let (spec, config, chart) = (path("GAME.EVML"), path("TWO.EMLC"), path("CHART.SVG"));
+    let spec = path("GAME.EVML");
+    let config = path("TWO.EMLC");
+    let chart = path("CHART.SVG");
     let ended = run(&["sim", &spec, "--config", &config, "--chart", &chart]);
     assert_eq!(ended.status, Some(0), "{}", ended.err);
     assert!(fs::read_to_string(chart).unwrap().starts_with("<svg"));
@@ -190,7 +193,8 @@ fn an_old_encoding_is_named_with_its_place() {
         assert_eq!((status, out.as_str(), err), (Some(2), "", wanted));
     };
     // `größer` and `(* größer *)` in the code page 1252.
-    let (spec, config) = (path("old.evml"), path("old.toml"));
+    let spec = path("old.evml");
+    let config = path("old.toml");
     fs::write(&spec, b"let a = 1 ;;\r\n(* gr\xf6\xdfer *)\r\n").unwrap();
     fs::write(&config, b"# gr\xf6\xdfer\n").unwrap();
     refused(&["check", &spec], &spec, "line 2, column 6");
@@ -229,8 +233,8 @@ fn formatting_keeps_line_ends_and_encoding() {
     let folder = folder("formatted");
     let path = folder.join("a.evml");
     let path = path.to_str().unwrap();
-    let (text, wanted) =
-        ("let  a=1;;\n(* größer *)\nlet  b = 2;;\n", "let a = 1 ;;\n(* größer *)\nlet b = 2 ;;\n");
+    let text = "let  a=1;;\n(* größer *)\nlet  b = 2;;\n";
+    let wanted = "let a = 1 ;;\n(* größer *)\nlet b = 2 ;;\n";
     for ((form, bytes), (_, wanted)) in forms(text).into_iter().zip(forms(wanted)) {
         fs::write(path, &bytes).unwrap();
         let unformatted = run(&["fmt", "--check", path]);
@@ -280,7 +284,9 @@ main (Go || Give) @ {n}
 fn data_may_be_nested_as_deep_as_specifications_make_it() {
     let folder = folder("deep");
     let path = |name: &str| folder.join(name).to_str().unwrap().to_owned();
-    let (spec, config, trace) = (path("deep.evml"), path("deep.toml"), path("trace.jsonl"));
+    let spec = path("deep.evml");
+    let config = path("deep.toml");
+    let trace = path("trace.jsonl");
     fs::write(&spec, DEEP).unwrap();
     for levels in [140, 9_999] {
         let value = format!("{}Zero (){}", "Succ (".repeat(levels), ")".repeat(levels));

@@ -36,7 +36,8 @@ fn ask(name: &str, command: &str, more: &str, options: &[&str]) -> Ended {
         path.to_str().expect("a path is text").to_owned()
     };
     let config = CONFIG.replace("'1'", "'(1, 2)'");
-    let (spec, config) = (write("ask.evml", &spec), write("ask.toml", &config));
+    let spec = write("ask.evml", &spec);
+    let config = write("ask.toml", &config);
     run(&[&[command, &spec, "--config", &config], options].concat())
 }
 

@@ -28,7 +28,8 @@ const ANERIS: System = System::in_storm("aneris");
 impl System {
     /// A system with the network file `storm.toml`, whose failures end after half a second.
     const fn in_storm(name: &'static str) -> Self {
-        let (network, storm) = (Some("storm.toml"), &["--time", "3000", "--check", "termination"]);
+        let network = Some("storm.toml");
+        let storm = &["--time", "3000", "--check", "termination"];
         Self { name, config: "lossy", network, storm }
     }
 
@@ -36,7 +37,8 @@ impl System {
     fn runs(&self, examples: &Path, runs: u32) -> Ended {
         let path = |file: String| examples.join(self.name).join(file).display().to_string();
         let spec = path(format!("{}.evml", self.name));
-        let (config, runs) = (path(format!("{}.toml", self.config)), runs.to_string());
+        let config = path(format!("{}.toml", self.config));
+        let runs = runs.to_string();
         let network = self.network.map(|file| path(file.to_owned()));
         let mut arguments = vec!["sim", &spec, "--config", &config, "--runs", &runs];
         if let Some(network) = &network {
@@ -85,7 +87,8 @@ fn mistaken(name: &str, right: &str, wrong: &str) -> PathBuf {
 /// Verifies an example in a copy of the examples, with a configuration and options.
 fn verify(examples: &Path, name: &str, config: &str, options: &[&str]) -> Ended {
     let path = |file: String| examples.join(name).join(file).display().to_string();
-    let (spec, config) = (path(format!("{name}.evml")), path(format!("{config}.toml")));
+    let spec = path(format!("{name}.evml"));
+    let config = path(format!("{config}.toml"));
     run(&[&["verify", &spec, "--config", &config], options].concat())
 }
 
@@ -102,7 +105,7 @@ fn every_order_of_messages_keeps_what_the_systems_promise() {
 #[test]
 fn mistakes_are_found_in_every_order_of_messages() {
     let mistakes = [
-        ("leader-ring", "three", "vote = uid slf & !elected", "vote >= uid slf & !elected"),
+        ("leader-ring", "three", "vote = uid slf, !s.elected", "vote >= uid slf, !s.elected"),
         ("two-thirds", "crashed", "quorum = 2 * faults + 1", "quorum = 2 * faults"),
         ("paxos", "duel", "if m.ballot below a.ballot_num then a", "if false then a"),
         ("aneris", "swap", "map-put (protocol, slot) batch", "map-put (turn_of order) batch"),
@@ -128,7 +131,7 @@ fn broken(system: &System, right: &str, wrong: &str, runs: u32) -> String {
 
 #[test]
 fn a_leader_without_a_reason_is_found() {
-    let found = broken(&RING, "vote = uid slf & !elected", "vote <= uid slf & !elected", 20);
+    let found = broken(&RING, "vote = uid slf, !s.elected", "vote <= uid slf, !s.elected", 20);
     assert!(found.contains("guarantee declares_for_a_reason"), "{found}");
 }
 

@@ -92,7 +92,8 @@ fn what_is_lost_makes_way() {
         violated
     "#]]
     .assert_eq(&violated.out);
-    let (spec, config) = (folder.join("spec.evml"), folder.join("config.toml"));
+    let spec = folder.join("spec.evml");
+    let config = folder.join("config.toml");
     let [spec, config] = [&spec, &config].map(|path| path.to_str().expect("a path is text"));
     let again = run(&["sim", spec, "--config", config, "--replay", trace]);
     assert!(again.out.contains("invariant next: violated"), "{}{}", again.out, again.err);

@@ -46,7 +46,8 @@ fn sim(folder: &Path, spec: &str, messages: &[(&str, &str, &str)], more: &[&str]
         fs::write(&path, text).expect("the folder can be written");
         path.to_str().expect("a path is text").to_owned()
     };
-    let (spec, config) = (write("spec.evml", spec), write("config.toml", &config));
+    let spec = write("spec.evml", spec);
+    let config = write("config.toml", &config);
     let always = ["sim", &spec, "--config", &config, "--schedule", "fifo", "--engine", "reference"];
     run(&[&always, more].concat())
 }
@@ -129,7 +130,7 @@ fn what_cannot_be_checked_is_refused_before_the_run() {
 #[test]
 fn a_broken_election_is_found() {
     let text = fs::read_to_string(root().join(SPEC)).unwrap();
-    let broken = text.replace("vote = uid slf & !elected", "!elected");
+    let broken = text.replace("vote = uid slf, !s.elected", "!s.elected");
     assert_ne!(broken, text);
     let spec = folder("broken election").join("leader-ring.evml");
     fs::write(&spec, broken).unwrap();

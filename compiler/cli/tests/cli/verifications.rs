@@ -183,7 +183,8 @@ guarantee alone",
         let events = fs::read_to_string(trace).expect("the trace was written").lines().count() - 2;
         steps.push_str(&format!("{name}: {events}\n"));
         // The simulator replays the run, and the definition gives the same verdict.
-        let (spec, config) = (folder.join("spec.evml"), folder.join("config.toml"));
+        let spec = folder.join("spec.evml");
+        let config = folder.join("config.toml");
         let [spec, config] = [&spec, &config].map(|path| path.to_str().expect("a path is text"));
         let again = run(&["sim", spec, "--config", config, "--replay", trace]);
         assert_eq!(again.status, Some(1), "{}{}", again.out, again.err);
@@ -317,7 +318,8 @@ fn promises_are_kept_by_whole_runs() {
         let ended = helped(&folder, help, more);
         format!("{help} {more:?}\n{}{:?}\n\n", verdicts(&ended), ended.status)
     };
-    let (honest, lazy) = ("{done'send server n}", "{work'send slf n}");
+    let honest = "{done'send server n}";
+    let lazy = "{work'send slf n}";
     let wavering = "if n = 1 then {work'send slf 2; work'send slf 3} else {done'send server 1}";
     let texts = [
         said(honest, &[]),
@@ -484,7 +486,8 @@ fn a_run_that_never_ends_is_drawn() {
 
         violated
     "#]].assert_eq(&ended.out);
-    let (spec, config) = (folder.join("spec.evml"), folder.join("config.toml"));
+    let spec = folder.join("spec.evml");
+    let config = folder.join("config.toml");
     let [spec, config] = [&spec, &config].map(|path| path.to_str().expect("a path is text"));
     let again = run(&["sim", spec, "--config", config, "--replay", trace]);
     assert!(again.out.contains("guarantee answered: violated"), "{}{}", again.out, again.err);
@@ -539,7 +542,8 @@ fn locations_stand_for_each_other_unless_a_claim_tells_them_apart() {
         let said = |more: &[&str]| {
             verify(&folder, &claim, &messages, &[&["--without", "proof"], more].concat())
         };
-        let (some, all) = (said(&[]), said(&["--without", "symmetry"]));
+        let some = said(&[]);
+        let all = said(&["--without", "symmetry"]);
         assert_eq!((some.status, all.status), (Some(status), Some(status)), "{}", some.err);
         assert_eq!(some.out.lines().any(|line| line == alike), is_alike, "{}", some.out);
         assert_eq!(verdicts(&some), verdicts(&all));

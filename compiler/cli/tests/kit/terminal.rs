@@ -31,7 +31,8 @@ fn talk(mut command: Command, columns: u16, typed: Option<&str>) -> String {
     let mut child = command.stdin(input).stdout(slave).stderr(other).spawn();
     // The command value keeps the terminal open.
     drop(command);
-    let (mut text, mut part) = (Vec::new(), [0; 4096]);
+    let mut text = Vec::new();
+    let mut part = [0; 4096];
     let mut master = std::fs::File::from(master);
     let typed = typed.unwrap_or_default().as_bytes();
     master.write_all(typed).expect("a terminal takes some lines");

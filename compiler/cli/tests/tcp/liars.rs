@@ -174,7 +174,8 @@ fn measure(name: &str, liar: &[&str], seconds: f64, ready: &Barrier) -> Measured
     let service = Service::start(name, 8, liar, false);
     service.add(|results| results < 16);
     ready.wait();
-    let (start, mut early) = (Instant::now(), None);
+    let start = Instant::now();
+    let mut early = None;
     let results = service.add(|_| {
         let passed = start.elapsed().as_secs_f64();
         if passed > seconds / 4.0 {
@@ -294,7 +295,8 @@ fn a_running_service_changes_to_a_consensus_that_bears_liars() {
     wait("signed c2 (5, inr 5)");
     wait("signed c1 (6, inr 5)");
     assert!(!liar.log().contains("ERROR"), "{}", liar.log());
-    let (these, those) = (delivered(&servers, first), delivered(&servers, second));
+    let these = delivered(&servers, first);
+    let those = delivered(&servers, second);
     assert!(these.iter().zip(&those).all(|(this, that)| this == that), "{these:?}\n{those:?}");
     let trace = fs::read_to_string(trace).expect("the servers write it");
     assert!(trace.contains(r#""header":["byzantine_aneris","ff_decision"]"#));

@@ -87,7 +87,8 @@ fn a_unit_lets_its_node_create_a_unix_socket() {
         .replace("127.0.0.1:7102", "unix:/srv/$100%/n2");
     let config = home.join("ring.toml");
     fs::write(&config, sockets).expect("a new folder");
-    let (config, out) = (config.to_str().expect("text"), home.to_str().expect("text"));
+    let config = config.to_str().expect("text");
+    let out = home.to_str().expect("text");
     let made = run(&["service", SPEC, "--config", config, "--out", out]);
     assert_eq!(made.status, Some(0), "{}", made.err);
     let folders = ["n1", "n2", "n3"].map(|node| {

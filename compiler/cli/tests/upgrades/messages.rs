@@ -19,7 +19,8 @@ fn noted(node: &Node, last: &str) -> Vec<String> {
 fn a_message_that_the_other_side_lacks_is_counted_and_not_sent() {
     for (before, after) in ENGINES {
         let site = Site::new(&format!("mixed {before:?} {after:?}"));
-        let (a, b) = (site.start("a", before, Old, None), site.start("b", after, New, None));
+        let a = site.start("a", before, Old, None);
+        let b = site.start("b", after, New, None);
         // Each sends a message of its own, and then one that both have, with another number.
         site.send(New, "a", &["tell b"]);
         site.send(Old, "b", &["tell a"]);
@@ -46,7 +47,8 @@ fn a_message_that_the_other_side_lacks_is_counted_and_not_sent() {
 fn the_order_of_declarations_does_not_matter() {
     for (before, after) in ENGINES {
         let site = Site::new(&format!("order {before:?} {after:?}"));
-        let (a, b) = (site.start("a", before, Old, None), site.start("b", after, Tidied, None));
+        let a = site.start("a", before, Old, None);
+        let b = site.start("b", after, Tidied, None);
         site.send(Old, "a", &["tell b"]);
         site.send(Old, "b", &["tell a"]);
         assert_eq!([noted(&a, "2"), noted(&b, "2")], [["1", "2"], ["1", "2"]]);

@@ -56,7 +56,9 @@ fn text(parts: &[Part], is_new: bool) -> String {
         input x : Unit\ninput y : Unit\ninput end : Unit\noutput told : Int List\n\
         class Count X = State (\\slf. 0, \\slf. \\(). \\n. n + 1, X) ;;\n"
         .to_owned();
-    let (mut patterns, mut values, mut inputs) = (String::new(), Vec::new(), String::new());
+    let mut patterns = String::new();
+    let mut values = Vec::new();
+    let mut inputs = String::new();
     for (number, Part { name, message, initial, is_pair, from }) in parts.iter().enumerate() {
         let wrap = |value: &str| if *is_pair { format!("({value}, 0)") } else { value.to_owned() };
         if !name.starts_with("Count") {
@@ -118,10 +120,12 @@ fn run(folder: &Path, arguments: &[&str]) -> Ended {
 #[test]
 fn the_check_the_start_and_a_model_agree() {
     let count = std::env::var("EVC_PAIRS").map_or(PAIRS, |text| text.parse().expect("a number"));
-    let (a, user) = (free_port(), free_port());
+    let a = free_port();
+    let user = free_port();
     let mut outcomes: BTreeMap<(bool, bool), u64> = BTreeMap::new();
     for seed in 0..count {
-        let (rng, folder) = (&mut Rng::new(seed), folder("upgrades/pair"));
+        let rng = &mut Rng::new(seed);
+        let folder = folder("upgrades/pair");
         let old = parts(rng, &[]);
         let new = parts(rng, &old);
         let drop: Vec<&str> =

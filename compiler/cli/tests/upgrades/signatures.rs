@@ -48,13 +48,15 @@ fn a_signed_value_of_the_old_version_is_passed_on_by_the_new_one() {
     };
     let sees = |node: &Node| wait_for("the value", || node.out().contains("seen 5").then_some(()));
 
-    let (a, b) = (start("a", "old.evml"), start("b", "old.evml"));
+    let a = start("a", "old.evml");
+    let b = start("b", "old.evml");
     run(&["send", "old.evml", "--to", "a", "begin", "5"]);
     sees(&a);
     sees(&b);
     stop(a);
     stop(b);
-    let (a, _b) = (start("a", "new.evml"), start("b", "new.evml"));
+    let a = start("a", "new.evml");
+    let _b = start("b", "new.evml");
     assert_eq!(a.out(), "");
     run(&["send", "new.evml", "--to", "b", "pass", "a"]);
     sees(&a);

@@ -170,7 +170,8 @@ fn the_takeover_is_an_event_for_a_version_that_declares_it() {
         ],
     );
     let verify = |claim| verify(claim, Some(COUNTER), &new, &["n1 add"], &["--check", claim]);
-    let (used, unseen) = (verify("used"), verify("unseen"));
+    let used = verify("used");
+    let unseen = verify("unseen");
     assert!(
         used.starts_with("used: status 0") && unseen.starts_with("unseen: status 1"),
         "{used}{unseen}"

@@ -132,7 +132,8 @@ impl Version {
         static WRITER: Mutex<()> = Mutex::new(());
         let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("upgrades/{self:?}"));
-        let (path, text) = (folder.join("bank.evml"), self.text());
+        let path = folder.join("bank.evml");
+        let text = self.text();
         if fs::read_to_string(&path).ok() != Some(text.clone()) {
             fs::create_dir_all(&folder).expect("the folder for temporary files can be written");
             fs::write(&path, text).expect("the folder can be written");

@@ -237,7 +237,8 @@ impl MachineContext<'_> {
             quote!(if #negated { return Ok(()); })
         });
         let keys = action.key.iter().map(|(arg, value)| {
-            let (arg, value) = (scope.var(*arg, false), scope.at(value, Level::Unary));
+            let arg = scope.var(*arg, false);
+            let value = scope.at(value, Level::Unary);
             quote!(#arg != #value)
         });
         let keys: Vec<_> = keys.collect();
@@ -314,10 +315,12 @@ impl MachineContext<'_> {
                         let value = scope.at(delay, Level::Postfix);
                         return quote!(#value.unsigned_abs());
                     }
-                    let (value, site) = (scope.value(delay), self.context.site(delay.span));
+                    let value = scope.value(delay);
+                    let site = self.context.site(delay.span);
                     quote!(num::delay(#value, #site)?)
                 });
-                let (to, msg) = (scope.value(to), scope.message(*message, body, *signed));
+                let to = scope.value(to);
+                let msg = scope.message(*message, body, *signed);
                 match delay {
                     None => quote!(fx.send(#to, #msg);),
                     Some(delay) => quote!(fx.send_after(#delay, #to, #msg);),
@@ -329,7 +332,7 @@ impl MachineContext<'_> {
                 quote!(out.push(#value);)
             }
             StmtKind::Spawn { group, machine, at, args } => {
-                self.spawn(scope, (*group, *machine), at.as_ref(), args)
+                self.spawn(scope, *group, *machine, at.as_ref(), args)
             }
             StmtKind::Step { group, message, into } => {
                 self.step(scope, *group, message.as_ref(), *into)
@@ -351,7 +354,8 @@ impl MachineContext<'_> {
             return None;
         };
         let is_each = |kind: &ExprKind| *kind == ExprKind::Local(*each);
-        let (to, facts) = (exprs::bare(to), &self.context.facts);
+        let to = exprs::bare(to);
+        let facts = &self.context.facts;
         if !scope.is_place(to)
             || !is_each(&one.kind)
             || visit::any(body, &is_each)
@@ -359,7 +363,8 @@ impl MachineContext<'_> {
         {
             return None;
         }
-        let (msg, to) = (scope.message(*message, body, *signed), scope.list(to));
+        let msg = scope.message(*message, body, *signed);
+        let to = scope.list(to);
         Some(quote!(fx.broadcast(&#to, #msg);))
     }
 
@@ -431,7 +436,8 @@ impl MachineContext<'_> {
         let parts = pats.iter().zip(fields).zip(types::parts(&value.ty));
         let parts = parts.filter(|((pat, _), _)| scope.reads_any(pat) && !scope.names_part(pat));
         let parts = parts.map(|((pat, field), ty)| {
-            let (pat, clone) = (scope.pat(pat), (!types::is_copy(ty)).then(|| quote!(.clone())));
+            let pat = scope.pat(pat);
+            let clone = (!types::is_copy(ty)).then(|| quote!(.clone()));
             // Clippy requires a type annotation for units.
             let unit = (*ty == Ty::Unit).then(|| quote!(: ()));
             quote!(let #pat #unit = #place.#field #clone;)

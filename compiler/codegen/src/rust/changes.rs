@@ -33,8 +33,10 @@ pub struct Changes {
 impl Changes {
     /// Analyses an action of a machine.
     pub fn of(own: MachineContext<'_>, action: &Action) -> Self {
-        let (late, changes) = (BTreeSet::new(), Self::default());
-        let (places, trigger) = (BTreeMap::new(), action.trigger);
+        let late = BTreeSet::new();
+        let changes = Self::default();
+        let places = BTreeMap::new();
+        let trigger = action.trigger;
         let mut walk = Walk { own, trigger, late, changes, place: None, places, together: false };
         visit::each_stmt(&action.body, &mut |stmt| {
             if let StmtKind::Let(Pat::Tuple(pats), Expr { kind, ty, .. }) = &stmt.kind

@@ -91,14 +91,16 @@ impl Scope<'_> {
 
     /// A match on a list in which only one arm has an effect.
     fn one_length(&self, value: &Expr, arm: &Arm<'_>) -> TokenStream {
-        let (list, body) = (self.list(value), &arm.body);
+        let list = self.list(value);
+        let body = &arm.body;
         if matches!(arm.shape, Shape::Nil) {
             return quote!(if #list.is_empty() { #body });
         }
         if !self.reads_shape(arm.shape) {
             return quote!(if !#list.is_empty() { #body });
         }
-        let (pattern, body) = (self.elements(arm.shape), self.copied(arm, &value.ty, false));
+        let pattern = self.elements(arm.shape);
+        let body = self.copied(arm, &value.ty, false);
         quote!(if let Some(#pattern) = #list.split_first() { #body })
     }
 
@@ -119,12 +121,14 @@ impl Scope<'_> {
 
     fn by_length(&self, value: &Expr, arms: &[Arm<'_>]) -> TokenStream {
         let [empty, full] = arms else { return TokenStream::new() };
-        let (list, nothing) = (self.list(value), &empty.body);
+        let list = self.list(value);
+        let nothing = &empty.body;
         if !self.reads_shape(full.shape) {
             let body = &full.body;
             return quote!(if #list.is_empty() { #nothing } else { #body });
         }
-        let (pattern, body) = (self.elements(full.shape), self.copied(full, &value.ty, true));
+        let pattern = self.elements(full.shape);
+        let body = self.copied(full, &value.ty, true);
         quote! {
             match #list.split_first() {
                 None => { #nothing }

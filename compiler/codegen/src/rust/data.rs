@@ -46,7 +46,8 @@ impl Context<'_> {
         for (name, own, ty) in types.collect::<Vec<_>>().into_iter().rev() {
             let word = name.to_string();
             if imports::mentions(code, &word) || imports::mentions(&aliases, &word) {
-                let (doc, ty) = (docs([format!("The type `{own}`.").as_str()]), self.written(ty));
+                let doc = docs([format!("The type `{own}`.").as_str()]);
+                let ty = self.written(ty);
                 aliases = quote!(#doc pub type #name = #ty; #aliases);
             }
         }
@@ -120,7 +121,8 @@ impl Context<'_> {
     /// Whether a value of a type can directly contain one of another type, without a list or
     /// similar in between.
     pub(super) fn holds(&self, ty: &Ty, other: &Ty) -> bool {
-        let (mut seen, mut left) = (Vec::new(), vec![ty]);
+        let mut seen = Vec::new();
+        let mut left = vec![ty];
         while let Some(ty) = left.pop() {
             if ty == other {
                 return true;
@@ -181,7 +183,8 @@ impl Context<'_> {
     /// texts can exchange values of the type. The interpreter uses the same text.
     pub(super) fn type_text(&self, ty: &Ty) -> String {
         let mut text = ty.to_string();
-        let (mut seen, mut next) = (Vec::new(), vec![ty]);
+        let mut seen = Vec::new();
+        let mut next = vec![ty];
         while let Some(ty) = next.pop() {
             next.extend(ty.parts());
             if let Ty::Named(name) = ty

@@ -54,7 +54,8 @@ impl<'a> Scope<'a> {
             let name = self.local(*id);
             self.stand_for(*state, quote!(#name));
             if let Some(changes) = self.changes(fold, &quote!(#name)) {
-                let (ty, start) = (self.ty(&fold.start.ty), self.fitted(&fold.start));
+                let ty = self.ty(&fold.start.ty);
+                let start = self.fitted(&fold.start);
                 return quote!(let mut #name: #ty = #start; #changes);
             }
             self.stand_alone(*state);
@@ -222,19 +223,22 @@ impl<'a> Scope<'a> {
                 (quote!({ #block }), Level::Block)
             }
             ExprKind::If(condition, yes, no) => {
-                let (condition, yes, no) =
-                    (self.place(condition), self.ending(yes), self.ending(no));
+                let condition = self.place(condition);
+                let yes = self.ending(yes);
+                let no = self.ending(no);
                 let no = if is_conditional(&no) { no } else { quote!({ #no }) };
                 (quote!(if #condition { #yes } else #no), Level::Block)
             }
             ExprKind::Case(value, arms) => self.choice(value, arms),
             ExprKind::And(a, b) if self.never_spawns(b) => self.tokens(a),
             ExprKind::And(a, b) => {
-                let (a, b) = (self.at(a, Level::And), self.at(b, Level::And));
+                let a = self.at(a, Level::And);
+                let b = self.at(b, Level::And);
                 (quote!(#a && #b), Level::And)
             }
             ExprKind::Or(a, b) => {
-                let (a, b) = (self.at(a, Level::Or), self.at(b, Level::Block));
+                let a = self.at(a, Level::Or);
+                let b = self.at(b, Level::Block);
                 (quote!(#a || #b), Level::Or)
             }
             ExprKind::Unary(op, a) => self.unary(*op, a, expr),
@@ -274,7 +278,8 @@ impl<'a> Scope<'a> {
                 if self.is_lazy(*id) { quote!(#place.clone()?) } else { place }
             }
             ExprKind::Param(id) => {
-                let (params, name) = (self.params(), self.context.names.params.get(id.index()));
+                let params = self.params();
+                let name = self.context.names.params.get(id.index());
                 quote!(#params.#name)
             }
             // Clippy rejects passing on a unit variable.
@@ -304,14 +309,16 @@ impl<'a> Scope<'a> {
             Unary::Not => self.negation(a),
             Unary::Field(at) => tight(self.field(a, at)),
             Unary::Negate => {
-                let (a, site) = (self.value(a), self.context.site(expr.span));
+                let a = self.value(a);
+                let site = self.context.site(expr.span);
                 tight(quote!(num::negate(#a, #site)?))
             }
             Unary::IsLeft => {
                 if let ExprKind::Primitive(Primitive::MapFind, args) = &a.kind
                     && let [key, map] = &args[..]
                 {
-                    let (map, key) = (self.at(map, Level::Postfix), self.looked_at(key));
+                    let map = self.at(map, Level::Postfix);
+                    let key = self.looked_at(key);
                     return tight(quote!(#map.contains_key(#key)));
                 }
                 let a = self.typed(a, Level::Or, true);
@@ -374,7 +381,8 @@ impl<'a> Scope<'a> {
                 self.suffixed.set(typed);
                 let sum = match &expr.ty {
                     Ty::Sum(left, right) if typed => {
-                        let (left, right) = (self.ty(left), self.ty(right));
+                        let left = self.ty(left);
+                        let right = self.ty(right);
                         quote!(Sum::<#left, #right>)
                     }
                     _ => quote!(Sum),
@@ -437,7 +445,8 @@ impl<'a> Scope<'a> {
             Binary::Cons | Binary::Append if has_loop(expr) => return self.joined(expr),
             Binary::Cons | Binary::Append => {
                 let function = if op == Binary::Cons { quote!(cons) } else { quote!(append) };
-                let (a, b) = (self.value(a), self.value(b));
+                let a = self.value(a);
+                let b = self.value(b);
                 return (quote!(list::#function(#a, #b)), Level::Postfix);
             }
             Binary::Contains => {
@@ -456,7 +465,9 @@ impl<'a> Scope<'a> {
         if self.context.facts.fits(expr) {
             return self.calculation(op, a, b);
         }
-        let (a, b, site) = (self.value(a), self.value(b), self.context.site(expr.span));
+        let a = self.value(a);
+        let b = self.value(b);
+        let site = self.context.site(expr.span);
         (quote!(num::#function(#a, #b, #site)?), Level::Postfix)
     }
 
@@ -468,7 +479,8 @@ impl<'a> Scope<'a> {
             Binary::Multiply => (quote!(*), Level::Product, Level::Unary),
             _ => (quote!(/), Level::Product, Level::Unary),
         };
-        let (a, b) = (self.typed(a, own, literals::is_open(b)), self.at(b, right));
+        let a = self.typed(a, own, literals::is_open(b));
+        let b = self.at(b, right);
         (quote!(#a #symbol #b), own)
     }
 
@@ -487,7 +499,8 @@ impl<'a> Scope<'a> {
         }
         // Both operands bind tighter than a comparison, because Rust does not chain comparisons.
         let alone = lacks[0] || literals::is_open(b);
-        let (a, b) = (self.typed(a, Level::Sum, alone), self.typed(b, Level::Sum, lacks[1]));
+        let a = self.typed(a, Level::Sum, alone);
+        let b = self.typed(b, Level::Sum, lacks[1]);
         let symbol = match op {
             Binary::Less => quote!(<),
             Binary::Greater => quote!(>),
@@ -524,13 +537,11 @@ impl<'a> Scope<'a> {
             }
             _ => return None,
         };
-        let (place, symbol) = (
-            self.typed(value, Level::Unary, literals::is_open(literal)),
-            match op {
-                Binary::Equal => quote!(==),
-                _ => quote!(!=),
-            },
-        );
+        let place = self.typed(value, Level::Unary, literals::is_open(literal));
+        let symbol = match op {
+            Binary::Equal => quote!(==),
+            _ => quote!(!=),
+        };
         let is_empty = match &literal.kind {
             ExprKind::Str(text) => text.is_empty(),
             ExprKind::List(parts) | ExprKind::Bag(parts) => parts.is_empty(),

@@ -103,7 +103,8 @@ impl Facts {
 
     /// Finds the parameters and types that are needed.
     fn look_around(&mut self, system: &System) {
-        let (mut params, mut types) = (BTreeSet::new(), Vec::new());
+        let mut params = BTreeSet::new();
+        let mut types = Vec::new();
         let mut see = |part: &Expr| {
             types.push(part.ty.clone());
             if let ExprKind::Param(id) = part.kind {
@@ -286,7 +287,8 @@ fn invoked(expr: &Expr) -> BTreeSet<usize> {
 
 /// The functions that can be reached from some functions.
 fn reachable(system: &System, roots: BTreeSet<usize>) -> BTreeSet<usize> {
-    let (mut found, mut left) = (BTreeSet::new(), Vec::from_iter(roots));
+    let mut found = BTreeSet::new();
+    let mut left = Vec::from_iter(roots);
     while let Some(index) = left.pop() {
         if found.insert(index)
             && let Some(function) = system.functions.get(index)
@@ -317,7 +319,8 @@ pub fn each_expr<'a>(system: &'a System, f: &mut dyn FnMut(&'a Expr)) {
 
 /// Whether a condition holds for a type or for any type in it, including declared ones.
 pub fn each_type(system: &System, ty: &Ty, holds: &mut dyn FnMut(&Ty) -> bool) -> bool {
-    let (mut seen, mut left) = (BTreeSet::new(), vec![ty]);
+    let mut seen = BTreeSet::new();
+    let mut left = vec![ty];
     while let Some(ty) = left.pop() {
         if holds(ty) {
             return true;

@@ -43,7 +43,8 @@ impl Context<'_> {
             let pat = opened
                 .get(&id)
                 .map_or_else(|| scope.pat(&Pat::Local(id)), |it| scope.pat_of(it, &local.ty));
-            let (name, ty) = (pat, self.ty(&local.ty));
+            let name = pat;
+            let ty = self.ty(&local.ty);
             let changes = changed.contains(&index).then(|| quote!(mut));
             let borrows = scope.borrowed.contains(&id).then(|| quote!(&));
             quote!(#changes #name: #borrows #ty)
@@ -75,7 +76,8 @@ impl Context<'_> {
 /// The patterns that destructure parameters at the start of a function, if these parameters are not
 /// read otherwise, and the rest of its body.
 fn opened(function: &Function) -> (BTreeMap<LocalId, &Pat>, Option<&Expr>) {
-    let (mut patterns, mut body) = (BTreeMap::new(), &function.body);
+    let mut patterns = BTreeMap::new();
+    let mut body = &function.body;
     while let ExprKind::Let(pat @ Pat::Tuple(_), value, rest) = &body.kind
         && let ExprKind::Local(id) = value.kind
         && id.index() < function.params
@@ -98,7 +100,8 @@ impl Scope<'_> {
                 quote!(#definition #body)
             }
             ExprKind::If(condition, yes, no) => {
-                let (yes, no) = (self.turn(id, yes, changed), self.turn(id, no, changed));
+                let yes = self.turn(id, yes, changed);
+                let no = self.turn(id, no, changed);
                 let condition = self.place(condition);
                 quote!(if #condition { #yes } else { #no })
             }
@@ -194,7 +197,8 @@ impl Scope<'_> {
             && self.is_closure(id)
         {
             self.note(id, true);
-            let (name, argument) = (self.local(id), self.value(argument));
+            let name = self.local(id);
+            let argument = self.value(argument);
             return quote!(#name(#argument)?);
         }
         if let (ExprKind::Param(id), ExprKind::SelfLoc) = (&function.kind, &argument.kind)
@@ -208,12 +212,15 @@ impl Scope<'_> {
             && first.ty == argument.ty
             && function.ty == Ty::Function(argument.ty.clone().into(), Ty::Bool.into())
         {
-            let (decider, site) = (self.at(decider, Level::Postfix), self.context.site(span));
-            let (first, second) = (self.looked_at(first), self.looked_at(argument));
+            let decider = self.at(decider, Level::Postfix);
+            let site = self.context.site(span);
+            let first = self.looked_at(first);
+            let second = self.looked_at(argument);
             return quote!(#decider.decide(#first, #second, #site)?);
         }
         let function = self.at(function, Level::Postfix);
-        let (argument, site) = (self.value(argument), self.context.site(span));
+        let argument = self.value(argument);
+        let site = self.context.site(span);
         quote!(#function.call_at(#argument, #site)?)
     }
 

@@ -18,11 +18,13 @@ impl Scope<'_> {
                 (quote!(#of.len() as i64), Level::Compare)
             }
             (Primitive::Nth, [index, list]) => {
-                let (index, list) = (self.value(index), self.looked_at(list));
+                let index = self.value(index);
+                let list = self.looked_at(list);
                 tight(quote!(list::nth(#index, #list)))
             }
             (Primitive::FromUpto, [from, to]) => {
-                let (from, to) = (self.typed(from, Level::Unary, true), self.at(to, Level::Unary));
+                let from = self.typed(from, Level::Unary, true);
+                let to = self.at(to, Level::Unary);
                 tight(quote!((#from..#to).collect::<Vec<i64>>()))
             }
             (Primitive::Identical, [a, b]) => self.identical(a, b),
@@ -31,21 +33,26 @@ impl Scope<'_> {
                 tight(quote!(Map::<#(#types),*>::new()))
             }
             (Primitive::MapFind, [key, map]) => {
-                let (key, map) = (self.looked_at(key), self.looked_at(map));
+                let key = self.looked_at(key);
+                let map = self.looked_at(map);
                 tight(quote!(map::find(#key, #map)))
             }
             (Primitive::MapPut, [key, value, map]) => {
-                let (key, value, map) = (self.value(key), self.value(value), self.value(map));
+                let key = self.value(key);
+                let value = self.value(value);
+                let map = self.value(map);
                 tight(quote!(map::put(#key, #value, #map)))
             }
             (Primitive::MapRemove, [key, map]) => {
-                let (key, map) = (self.looked_at(key), self.value(map));
+                let key = self.looked_at(key);
+                let map = self.value(map);
                 tight(quote!(map::remove(#key, #map)))
             }
             (Primitive::MapEntries, [map]) => tight(self.entries(map)),
             (Primitive::SameLists | Primitive::SameBags, [decider, a, b]) => {
                 let decider = self.looked_at(decider);
-                let (a, b) = (self.looked_at(a), self.looked_at(b));
+                let a = self.looked_at(a);
+                let b = self.looked_at(b);
                 let site = self.context.site(expr.span);
                 let module = match own {
                     Primitive::SameLists => quote!(list::same_lists),
@@ -54,7 +61,8 @@ impl Scope<'_> {
                 tight(quote!(#module(#decider, #a, #b, #site)?))
             }
             (Primitive::Sign, [signer, content]) => {
-                let (signer, content) = (self.value(signer), self.value(content));
+                let signer = self.value(signer);
+                let content = self.value(content);
                 tight(quote!(Signed::new(#signer, #content)))
             }
             (Primitive::Signer, [signed]) => {
@@ -89,7 +97,8 @@ impl Scope<'_> {
         let ExprKind::Call(decider, a) = &first.kind else { return None };
         let is = |part: &Expr| part.kind == ExprKind::Local(*id);
         let reads = |part: &Expr| visit::any(part, &|kind| *kind == ExprKind::Local(*id));
-        let (source, other) = (bare(source), if is(a) { b } else { a });
+        let source = bare(source);
+        let other = if is(a) { b } else { a };
         if (count(yes), count(no)) != (Some(1), Some(0))
             || !matches!(decider.kind, ExprKind::Param(_))
             || !self.is_place(source)
@@ -100,8 +109,10 @@ impl Scope<'_> {
         {
             return None;
         }
-        let (name, site) = (self.local(*id), self.context.site(test.span));
-        let (decider, other) = (self.at(decider, Level::Postfix), self.looked_at(other));
+        let name = self.local(*id);
+        let site = self.context.site(test.span);
+        let decider = self.at(decider, Level::Postfix);
+        let other = self.looked_at(other);
         let (a, b) = if is(a) { (quote!(#name), other) } else { (other, quote!(#name)) };
         let source = self.list(source);
         let test = quote!(#decider.decide(#a, #b, #site));
@@ -112,10 +123,12 @@ impl Scope<'_> {
     fn identical(&self, a: &Expr, b: &Expr) -> (TokenStream, Level) {
         let mut has_bag = |ty: &Ty| matches!(ty, Ty::Bag(_));
         if facts::each_type(self.context.system, &a.ty, &mut has_bag) {
-            let (a, b) = (self.typed(a, Level::Postfix, true), self.typed(b, Level::Postfix, true));
+            let a = self.typed(a, Level::Postfix, true);
+            let b = self.typed(b, Level::Postfix, true);
             return (quote!(#a.to_value() == #b.to_value()), Level::Compare);
         }
-        let (a, b) = (self.typed(a, Level::Unary, true), self.at(b, Level::Unary));
+        let a = self.typed(a, Level::Unary, true);
+        let b = self.at(b, Level::Unary);
         (quote!(#a == #b), Level::Compare)
     }
 
@@ -128,7 +141,8 @@ impl Scope<'_> {
                 Ty::Tuple(parts) => {
                     let names: Vec<_> =
                         (1..=parts.len()).map(|index| format_ident!("part{index}")).collect();
-                    let (key, copy) = (types::is_copy(key), |ty: &Ty| types::is_copy(ty));
+                    let key = types::is_copy(key);
+                    let copy = |ty: &Ty| types::is_copy(ty);
                     let key = if key { quote!(*key) } else { quote!(key.clone()) };
                     let values = names.iter().zip(parts.iter()).map(|(name, ty)| match copy(ty) {
                         true => quote!(*#name),

@@ -13,13 +13,14 @@ use super::scope::Scope;
 use super::types;
 
 impl Scope<'_> {
-    /// What a loop iterates over: the elements of a list or bag, by value.
+    /// The source of a loop: the elements of a list or bag, by value.
     pub fn source(&self, expr: &Expr) -> TokenStream {
         let expr = bare(expr);
         if let ExprKind::Primitive(Primitive::FromUpto, args) = &expr.kind
             && let [from, to] = &args[..]
         {
-            let (from, to) = (self.typed(from, Level::Unary, true), self.at(to, Level::Unary));
+            let from = self.typed(from, Level::Unary, true);
+            let to = self.at(to, Level::Unary);
             return quote!(#from..#to);
         }
         if !self.is_place(expr) || self.is_spent(expr) {
@@ -63,7 +64,8 @@ impl Scope<'_> {
         let pat = match (pat, &**value) {
             (Pat::Tuple(pats), Ty::Tuple(_)) => {
                 let (key, value) = pats.split_first()?;
-                let (key, value) = (self.pat(key), value.iter().map(|pat| self.pat(pat)));
+                let key = self.pat(key);
+                let value = value.iter().map(|pat| self.pat(pat));
                 quote!((#key, (#(#value),*)))
             }
             (Pat::Local(id), Ty::Tuple(_)) if self.reads(*id) => return None,
@@ -143,7 +145,8 @@ impl Scope<'_> {
 
     /// A list or bag that statements build step by step.
     pub fn joined(&self, expr: &Expr) -> (TokenStream, Level) {
-        let (ty, parts) = (self.ty(&expr.ty), self.parts(expr));
+        let ty = self.ty(&expr.ty);
+        let parts = self.parts(expr);
         let new = match expr.ty {
             Ty::List(_) => quote!(Vec::new()),
             _ => quote!(Bag::new()),
@@ -170,7 +173,9 @@ impl Scope<'_> {
                 quote!(for #pat in #source { #body })
             }
             ExprKind::If(condition, yes, no) => {
-                let (condition, yes, no) = (self.place(condition), self.parts(yes), self.parts(no));
+                let condition = self.place(condition);
+                let yes = self.parts(yes);
+                let no = self.parts(no);
                 match (yes.is_empty(), no.is_empty()) {
                     (_, true) => quote!(if #condition { #yes }),
                     (true, false) => quote!(if !(#condition) { #no }),
@@ -187,11 +192,13 @@ impl Scope<'_> {
                 quote!(#definition #body)
             }
             ExprKind::Binary(Binary::Append, a, b) => {
-                let (a, b) = (self.parts(a), self.parts(b));
+                let a = self.parts(a);
+                let b = self.parts(b);
                 quote!(#a #b)
             }
             ExprKind::Binary(Binary::Cons, first, rest) => {
-                let (first, rest) = (self.value(first), self.parts(rest));
+                let first = self.value(first);
+                let rest = self.parts(rest);
                 quote!(joined.push(#first); #rest)
             }
             ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => self.parts(inner),
@@ -226,7 +233,8 @@ impl Scope<'_> {
             FoldKind::Writing => self.writing(fold),
             FoldKind::Backward if plain && fold.tail == Pat::Wild => {
                 let step = self.value(&fold.step);
-                let (element, items) = (self.pat(&fold.element), self.items(&fold.list));
+                let element = self.pat(&fold.element);
+                let items = self.items(&fold.list);
                 self.folded(fold, &step, &element, &quote!(#items.rev()))
             }
             FoldKind::Backward => self.backward(fold, faults),
@@ -294,7 +302,8 @@ impl Scope<'_> {
         let Pat::Local(id) = fold.state else { return None };
         let state = self.local(id);
         let changes = self.changes(fold, &quote!(#state))?;
-        let (ty, start) = (self.ty(&fold.start.ty), self.fitted(&fold.start));
+        let ty = self.ty(&fold.start.ty);
+        let start = self.fitted(&fold.start);
         Some((quote!({ let mut #state: #ty = #start; #changes #state }), Level::Block))
     }
 
@@ -333,7 +342,8 @@ impl Scope<'_> {
         element: &TokenStream,
         items: &TokenStream,
     ) -> (TokenStream, Level) {
-        let (state, start) = (self.pat(&fold.state), self.told(&fold.start));
+        let state = self.pat(&fold.state);
+        let start = self.told(&fold.start);
         tight(quote!(#items.fold(#start, |#state, #element| #step)))
     }
 
@@ -355,7 +365,8 @@ impl Scope<'_> {
     fn forward(&self, fold: &Fold) -> (TokenStream, Level) {
         let step = self.value(&fold.step);
         let (element, source) = self.through(&fold.element, &fold.list);
-        let (ty, start) = (self.ty(&fold.start.ty), self.fitted(&fold.start));
+        let ty = self.ty(&fold.start.ty);
+        let start = self.fitted(&fold.start);
         let block = match self.named(&fold.state) {
             Some(names) => quote!({
                 let (#(mut #names),*): #ty = #start;
@@ -395,7 +406,8 @@ impl Scope<'_> {
         let step = self.value(&fold.step);
         let names = self.named(&fold.state)?;
         let (element, source) = self.through(&fold.element, &fold.list);
-        let (ty, start) = (self.ty(&fold.start.ty), self.value(&fold.start));
+        let ty = self.ty(&fold.start.ty);
+        let start = self.value(&fold.start);
         Some(quote! {
             let (#(mut #names),*): #ty = #start;
             for #element in #source {
@@ -418,7 +430,8 @@ impl Scope<'_> {
         let step = self.value(&fold.step);
         let (state, open) = self.state(&fold.state);
         let (element, source) = self.through(&fold.element, &fold.list);
-        let (ty, start) = (self.ty(&fold.start.ty), self.fitted(&fold.start));
+        let ty = self.ty(&fold.start.ty);
+        let start = self.fitted(&fold.start);
         let part = types::components(&fold.step.ty).last().map(|ty| self.ty(ty));
         let block = quote!({
             let mut #state: #ty = #start;
@@ -449,14 +462,16 @@ impl Scope<'_> {
         };
         let (state, _) = self.state(&fold.state);
         let element = self.pat(&fold.element);
-        let (ty, start) = (self.ty(&fold.start.ty), self.fitted(&fold.start));
+        let ty = self.ty(&fold.start.ty);
+        let start = self.fitted(&fold.start);
         let (ty, start, end) = match faults {
             true => (quote!(Result<#ty, Fault>), quote!(Ok(#start)), quote!(#state?)),
             false => (ty, start, state.clone()),
         };
         let (element, source) = match self.reads_any(&fold.tail) {
             true => {
-                let (tail, list) = (self.pat(&fold.tail), self.looked_at(&fold.list));
+                let tail = self.pat(&fold.tail);
+                let list = self.looked_at(&fold.list);
                 (quote!((#element, #tail)), quote!(list::backward(#list)))
             }
             false => {

@@ -56,7 +56,8 @@ impl MachineContext<'_> {
             quote!(#name: #ty)
         });
         let groups = self.groups().filter_map(|(id, name)| {
-            let (name, ty) = (name?, self.group_type(id));
+            let name = name?;
+            let ty = self.group_type(id);
             let key = match &self.kinds(id)[..] {
                 [only] => self.context.machine(*only).key_type(),
                 _ => None,
@@ -87,7 +88,8 @@ impl MachineContext<'_> {
             false if self.names.ty == self.machine.name.as_str() => (None, None),
             false => (Some(format!("The machine `{}`.", printable(&self.machine.name))), None),
         };
-        let (doc, name) = (docs(doc.as_deref()), &self.names.ty);
+        let doc = docs(doc.as_deref());
+        let name = &self.names.ty;
         quote! {
             #doc
             #complex

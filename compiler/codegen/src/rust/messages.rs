@@ -110,7 +110,7 @@ impl Context<'_> {
                     if msg.authentic { read.map(|msg| Self::Signed(Box::new(msg))) } else { read }
                 },
             ),
-            false => (quote!(let (msg, authentic) = (self, false);), read),
+            false => (quote!(let msg = self; let authentic = false;), read),
         };
         quote! {
             impl Datum for Msg {

@@ -1,8 +1,8 @@
 //! Selects the order of steps in a block where the specification leaves it open.
 //!
 //! Spawned machines neither read nor change the state of the machine that steps them. So they can
-//! be stepped before the state changes, and their faults then need no rollback. What they send is
-//! kept until its turn.
+//! be stepped before the state changes, and their faults then need no rollback. Their messages are
+//! kept until their turn.
 
 use evc_ir::{ExprKind, GroupId, Stmt, StmtKind, Trigger, visit};
 

@@ -68,7 +68,8 @@ fn chained(lines: &[String]) -> Option<(usize, String)> {
 
 /// Joins a call or brace that the formatter puts on the next line.
 fn continued(lines: &[String]) -> Option<(usize, String)> {
-    let (first, second) = (lines.first()?, inside(lines.get(1)?));
+    let first = lines.first()?;
+    let second = inside(lines.get(1)?);
     let line = match second {
         "{" => format!("{first} {{"),
         _ if second.starts_with('.') && second.ends_with(';') => format!("{first}{second}"),

@@ -58,7 +58,7 @@ impl Change {
     }
 }
 
-/// What is saved of a place.
+/// The saved part of a place.
 struct Kept {
     place: TokenStream,
     before: TokenStream,
@@ -83,7 +83,8 @@ impl MachineContext<'_> {
         let before = if all.len() == 1 { quote!(#(#before)*) } else { quote!((#(#before),*)) };
         let single = all.len() == 1;
         let restored = all.iter().enumerate().map(|(index, kept)| {
-            let (index, place) = (Literal::usize_unsuffixed(index), &kept.place);
+            let index = Literal::usize_unsuffixed(index);
+            let place = &kept.place;
             let before = if single { quote!(before) } else { quote!(before.#index) };
             match &kept.restore {
                 Some((function, key)) => {
@@ -96,7 +97,7 @@ impl MachineContext<'_> {
         Some((before, quote!(#(#restored)*)))
     }
 
-    /// What is saved of a variable, or of its components that change.
+    /// The saved part of a variable, or of its components that change.
     fn kept_of(self, action: &Action, known: &Parts, var: VarId) -> Option<Vec<Kept>> {
         if var == HALTED {
             let place = quote!(self.halted);
@@ -136,8 +137,8 @@ impl MachineContext<'_> {
         Some(all)
     }
 
-    /// What is saved of a place; the inner `None` if it does not change, the outer one if it has to
-    /// be copied.
+    /// The saved part of a place; the inner `None` if it does not change, the outer one if it has
+    /// to be copied.
     fn kept_at(
         self,
         action: &Action,

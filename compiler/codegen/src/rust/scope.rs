@@ -209,7 +209,8 @@ impl<'a> Scope<'a> {
     /// Generates reads of a local as reads of a component of a variable.
     pub fn is_part(&self, id: LocalId, var: VarId, index: usize) {
         let own = self.machine();
-        let (field, var) = (own.fields(var).get(index), own.names.vars.get(var.index()));
+        let field = own.fields(var).get(index);
+        let var = own.names.vars.get(var.index());
         self.stand_for(id, quote!(self.#var.#field));
     }
 
@@ -336,8 +337,8 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// What a function that outlives the event captures: names in the function, and the values that
-    /// it owns.
+    /// The captures of a function that outlives the event: names in the function, and the values
+    /// that it owns.
     pub fn captures(&self, parameter: &Pat, body: &Expr) -> Vec<(TokenStream, TokenStream)> {
         let mut bound = BTreeSet::new();
         evc_ir::locals::bound_in_expr(body, &mut |id| {
@@ -346,7 +347,8 @@ impl<'a> Scope<'a> {
         visit::bound(parameter, &mut |id| {
             bound.insert(id);
         });
-        let (mut seen, mut found) = (BTreeSet::new(), Vec::new());
+        let mut seen = BTreeSet::new();
+        let mut found = Vec::new();
         let mut add = |name: TokenStream, place: TokenStream, is_copy: bool| {
             if seen.insert(name.to_string()) {
                 let clone = (!is_copy).then(|| quote!(.clone()));
@@ -379,7 +381,9 @@ impl<'a> Scope<'a> {
 /// location of the application.
 fn closures(context: &Context<'_>, block: &[Stmt], exprs: &[&Expr]) -> BTreeSet<LocalId> {
     let is_library = |span| context.sources.is_library(span);
-    let (mut defined, mut read, mut applied) = (BTreeSet::new(), Vec::new(), Vec::new());
+    let mut defined = BTreeSet::new();
+    let mut read = Vec::new();
+    let mut applied = Vec::new();
     let mut define = |pat: &Pat, value: &Expr| {
         if let (Pat::Local(id), ExprKind::Lambda(_, body)) = (pat, &value.kind)
             && (is_library(value.span) || !context.facts.is_placeless(body, &is_library))

@@ -169,7 +169,8 @@ fn same_block(a: &[Stmt], b: &[Stmt]) -> bool {
 }
 
 fn same_stmt(a: &Stmt, b: &Stmt) -> bool {
-    let (these, those) = (visit::exprs(a), visit::exprs(b));
+    let these = visit::exprs(a);
+    let those = visit::exprs(b);
     let same = these.len() == those.len() && these.iter().zip(those).all(|(a, b)| a.is_same(b));
     same && match (&a.kind, &b.kind) {
         (StmtKind::If(_, a, b), StmtKind::If(_, c, d)) => same_block(a, c) && same_block(b, d),

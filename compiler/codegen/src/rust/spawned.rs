@@ -15,7 +15,8 @@ use super::{docs, types};
 impl MachineContext<'_> {
     /// The trait implementation that spawning machines need.
     pub fn spawned(self) -> TokenStream {
-        let (name, label) = (&self.names.ty, self.machine.name.as_str());
+        let name = &self.names.ty;
+        let label = self.machine.name.as_str();
         let (_, out) = self.out();
         let busy = self.is_busy();
         let (out_name, _) = self.out();
@@ -41,7 +42,8 @@ impl MachineContext<'_> {
             .is_kept()
             .then(|| quote!(fn end(&mut self, kept: bool) { #begun #(self.#groups.end(kept);)* }));
         let save = self.spawned_save();
-        let (key, concerned) = (self.key(), self.concerned());
+        let key = self.key();
+        let concerned = self.concerned();
         let ty = self.key_type().map(|ty| quote!(<#ty>));
         quote! {
             impl Spawned #ty for #name {
@@ -71,7 +73,8 @@ impl MachineContext<'_> {
         let groups = self.groups().map(|(id, _)| (id, self.kinds(id)));
         let several = groups.filter(|(_, kinds)| kinds.len() > 1);
         let enums = several.map(|(id, kinds)| {
-            let (group, first) = (&self.machine[id], kinds.first());
+            let group = &self.machine[id];
+            let first = kinds.first();
             let ty = self.group_type(id);
             let kinds = kinds.iter().map(|id| &self.context.machine(*id).names.ty);
             let kinds: Vec<_> = kinds.collect();
@@ -272,7 +275,8 @@ fn lent(scope: &Scope<'_>, pattern: &Pat, ty: &Ty) -> (Vec<TokenStream>, TokenSt
             (pats.iter().map(|pat| scope.pat(pat)).collect(), quote!(#(#copies)*))
         }
         Pat::Local(id) if parts.len() > 1 => {
-            let (names, name) = (letters(parts.len()), scope.local(*id));
+            let names = letters(parts.len());
+            let name = scope.local(*id);
             let copies = quote!(let #name = (#(#names.clone()),*););
             (names.iter().map(|name| quote!(#name)).collect(), copies)
         }

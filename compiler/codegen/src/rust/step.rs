@@ -62,14 +62,16 @@ impl MachineContext<'_> {
     pub fn spawn(
         self,
         scope: &Scope<'_>,
-        (group, machine): (GroupId, MachineId),
+        group: GroupId,
+        machine: MachineId,
         at: Option<&Expr>,
         args: &[Expr],
     ) -> TokenStream {
         let other = self.context.machine(machine);
-        let (ty, field) = (&other.names.ty, self.group(group));
-        let (params, loc) =
-            (scope.params_ref(), at.map_or_else(|| scope.loc(), |at| scope.value(at)));
+        let ty = &other.names.ty;
+        let field = self.group(group);
+        let params = scope.params_ref();
+        let loc = at.map_or_else(|| scope.loc(), |at| scope.value(at));
         let args = args.iter().map(|arg| scope.value(arg));
         let (optional, faults) = other.start();
         let question = faults.then(|| quote!(?));
@@ -145,7 +147,8 @@ impl MachineContext<'_> {
     fn variant(self, id: GroupId, machine: MachineId) -> Option<TokenStream> {
         let several = self.kinds(id).len() != 1;
         several.then(|| {
-            let (group, name) = (self.group_type(id), &self.context.machine(machine).names.ty);
+            let group = self.group_type(id);
+            let name = &self.context.machine(machine).names.ty;
             quote!(#group::#name)
         })
     }
@@ -154,7 +157,8 @@ impl MachineContext<'_> {
     fn arms(self, by_ref: bool) -> Vec<TokenStream> {
         let system = self.context.system;
         let mut arms = Vec::new();
-        let (mut other, mut idle) = (Vec::new(), Vec::new());
+        let mut other = Vec::new();
+        let mut idle = Vec::new();
         let mut left = |action: Option<&Action>, pattern| match action {
             Some(action) if !action.body.is_empty() => other.push(pattern),
             _ => idle.push(pattern),
@@ -223,7 +227,8 @@ impl MachineContext<'_> {
 
     /// The call of an action's method with the parts of a message, which may be borrowed.
     fn handled(self, action: &Action, args: &[TokenStream], by_ref: bool) -> TokenStream {
-        let (method, needs) = (self.method(action.trigger), Needs::of(self, action));
+        let method = self.method(action.trigger);
+        let needs = Needs::of(self, action);
         let msg = needs.message.then(|| quote!(msg,));
         let authentic = needs.authentic.then(|| quote!(authentic,));
         let (out, _) = self.out();
@@ -251,14 +256,16 @@ impl MachineContext<'_> {
         let (places, kept): (Vec<_>, Vec<_>) = places
             .map(|(place, copy)| (place.clone(), if copy { place } else { quote!(#place.clone()) }))
             .unzip();
-        let (kept, places) = (joined(&kept), joined(&places));
+        let kept = joined(&kept);
+        let places = joined(&places);
         if !apart.is_empty() {
             let within = |group: &Expr| match &group.kind {
                 ExprKind::Binary(_, group, _) => self.group_of(group),
                 _ => quote!(true),
             };
             let both = apart.iter().map(|(a, b)| {
-                let (a, b) = (within(a), within(b));
+                let a = within(a);
+                let b = within(b);
                 quote!(#a && #b)
             });
             return quote!({
@@ -391,7 +398,9 @@ impl MachineContext<'_> {
                 }
             }
         };
-        let (offer, state, storage) = (self.offer(), self.state(), self.storage());
+        let offer = self.offer();
+        let state = self.state();
+        let storage = self.storage();
         quote! {
             impl Process for Node {
                 type Msg = Msg;
@@ -437,13 +446,15 @@ pub fn arguments(scope: &Scope<'_>, pattern: &Pat, message: &Message) -> Vec<Tok
             let named = parts.filter(|(pat, _)| **pat != Pat::Wild);
             named
                 .map(|(pat, ty)| {
-                    let (pat, ty) = (scope.pat(pat), scope.ty(ty));
+                    let pat = scope.pat(pat);
+                    let ty = scope.ty(ty);
                     quote!(#pat: #ty)
                 })
                 .collect()
         }
         Pat::Local(_) => {
-            let (pat, ty) = (scope.pat(pattern), scope.ty(&message.ty));
+            let pat = scope.pat(pattern);
+            let ty = scope.ty(&message.ty);
             vec![quote!(#pat: #ty)]
         }
     }

@@ -41,8 +41,10 @@ impl MachineContext<'_> {
             false => (quote!(&false), TokenStream::new()),
         };
         let skipped = |is_there: bool| (!is_there).then(|| quote!(input.take_bool()?;));
-        let (no_first, no_stop) = (skipped(self.reads_first()), skipped(self.stops()));
-        let (written, read) = (self.written(), self.read());
+        let no_first = skipped(self.reads_first());
+        let no_stop = skipped(self.stops());
+        let written = self.written();
+        let read = self.read();
         let shared = (!self.group_fields().is_empty()).then(|| quote!(let params = &self.params;));
         // A flag without a field can be skipped only before the fields are read.
         let begins = match (&no_first, &no_stop) {
@@ -112,7 +114,8 @@ impl MachineContext<'_> {
 
     /// The method of a spawned machine that writes its state.
     pub fn spawned_save(self) -> Option<TokenStream> {
-        let (number, written) = (self.number()?, self.written());
+        let number = self.number()?;
+        let written = self.written();
         Some(quote! {
             fn save(&self, out: &mut Vec<u8>) {
                 wire::put_variant(#number, out);
@@ -124,7 +127,8 @@ impl MachineContext<'_> {
     /// The function that reads it.
     pub fn spawned_load(self) -> Option<TokenStream> {
         self.number()?;
-        let (name, read) = (&self.names.ty, self.read());
+        let name = &self.names.ty;
+        let read = self.read();
         let halted = self.stops().then(|| quote!(halted: false,));
         let begun = self.reads_first().then(|| quote!(begun: true,));
         Some(quote! {
@@ -160,11 +164,13 @@ impl MachineContext<'_> {
     }
 
     fn group_read(self, id: GroupId) -> TokenStream {
-        let (kinds, ty) = (self.kinds(id), self.group_type(id));
+        let kinds = self.kinds(id);
+        let ty = self.group_type(id);
         let is_single = kinds.len() == 1;
         let arms = kinds.iter().filter_map(|kind| {
             let own = self.context.machine(*kind);
-            let (number, name) = (own.number()?, &own.names.ty);
+            let number = own.number()?;
+            let name = &own.names.ty;
             let variant = (!is_single).then(|| quote!(.map(#ty::#name)));
             Some(quote!(#number => #name::restored(params, input) #variant,))
         });

@@ -81,7 +81,8 @@ pub fn layout(ty: &Ty) -> (usize, usize) {
             (size.next_multiple_of(align), align)
         }
         Ty::Sum(left, right) => {
-            let ((a, align), (b, other)) = (layout(left), layout(right));
+            let (a, align) = layout(left);
+            let (b, other) = layout(right);
             let align = align.max(other);
             (a.max(b).next_multiple_of(align) + align, align)
         }

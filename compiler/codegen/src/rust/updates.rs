@@ -60,8 +60,8 @@ impl MachineContext<'_> {
             !faults && earlier.all(|(index, _)| !reads_old(value, *index))
         });
         let assigned = changed.iter().map(|(index, (field, value))| {
-            let (target, is_old) =
-                (quote!(#target.#field), |expr: &Expr| parts.is(id, *index, expr));
+            let target = quote!(#target.#field);
+            let is_old = |expr: &Expr| parts.is(id, *index, expr);
             let in_place = if in_turn { scope.changed(&target, &is_old, value) } else { None };
             (target, value, in_place)
         });
@@ -100,8 +100,8 @@ impl Scope<'_> {
             visit::each(expr, &mut |part| found |= is_old(part));
             found
         };
-        // What the value is derived from: the old value, or the old value with earlier changes,
-        // which must not be left incomplete.
+        // The origin of the value: the old value, or the old value with earlier changes, which must
+        // not be left incomplete.
         let inner = |this: &Self, from: &Expr, rest: &[&Expr]| {
             if is_old(from) {
                 return rest.iter().all(|part| !reads_old(part)).then(TokenStream::new);
@@ -117,7 +117,8 @@ impl Scope<'_> {
             ExprKind::Primitive(Primitive::MapPut, args) => {
                 let [key, new, map] = &args[..] else { return None };
                 let first = inner(self, map, &[key, new])?;
-                let (key, new) = (self.value(key), self.value(new));
+                let key = self.value(key);
+                let new = self.value(new);
                 quote!(#first #target.insert(#key, #new);)
             }
             ExprKind::Primitive(Primitive::MapRemove, args) => {
@@ -148,7 +149,7 @@ impl Scope<'_> {
                 self.block_choice(of, arms.collect::<Option<_>>()?)
             }
             ExprKind::If(condition, yes, no) => {
-                self.decided(condition, (&branch(yes)?, &branch(no)?))
+                self.decided(condition, &branch(yes)?, &branch(no)?)
             }
             _ => return None,
         })
@@ -173,7 +174,7 @@ impl Scope<'_> {
     }
 
     /// A conditional whose branches may both be empty.
-    fn decided(&self, condition: &Expr, (yes, no): (&TokenStream, &TokenStream)) -> TokenStream {
+    fn decided(&self, condition: &Expr, yes: &TokenStream, no: &TokenStream) -> TokenStream {
         if yes.is_empty() && !no.is_empty() {
             let (condition, _) = self.negation(condition);
             return quote!(if #condition { #no });

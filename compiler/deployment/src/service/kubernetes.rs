@@ -39,7 +39,8 @@ impl<'a> Pods<'a> {
 
     /// The file with all objects but the secret.
     pub fn file(&self) -> File {
-        let (name, nodes) = (self.name, self.nodes());
+        let name = self.name;
+        let nodes = self.nodes();
         let mut text = self.settings();
         text += &format!(
             "---\n\

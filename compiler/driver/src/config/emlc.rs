@@ -377,7 +377,8 @@ impl<'t> Parser<'t> {
 
     /// Takes the words of a value, and returns their indices.
     fn value(&mut self) -> Range<usize> {
-        let (start, mut depth) = (self.next, 0_usize);
+        let start = self.next;
+        let mut depth = 0_usize;
         while !self.at_section() {
             // `\x : T. …` is a function, not the parameter `x`.
             let before = self.words.tokens.get(start..self.next).unwrap_or(&[]).last();
@@ -498,7 +499,9 @@ impl<'t> Parser<'t> {
 
     /// Takes the words up to the closing parenthesis, split at commas; `None` if it is missing.
     fn parts(&mut self) -> Option<Vec<Range<usize>>> {
-        let (mut parts, mut start, mut depth) = (Vec::new(), self.next, 0_usize);
+        let mut parts = Vec::new();
+        let mut start = self.next;
+        let mut depth = 0_usize;
         while !self.at_section() {
             let token = self.take();
             match token.text {

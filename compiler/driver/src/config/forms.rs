@@ -47,8 +47,10 @@ impl Expression {
         let whole = text.as_str();
         let mut read = Rewritten::new(text);
         let mut run = Rewritten::new(text);
-        let (mut locations, mut copied) = (Vec::new(), 0);
-        let (mut words, mut next) = (words(file, whole, 0), 0);
+        let mut locations = Vec::new();
+        let mut copied = 0;
+        let mut words = words(file, whole, 0);
+        let mut next = 0;
         while let Some(&(start, word)) = words.get(next) {
             let rest = whole.get(start..).unwrap_or("");
             if let Some(form) = LocForm::at_start(rest).filter(|_| word == "LOC") {
@@ -91,7 +93,8 @@ pub(super) fn words(file: FileId, text: &str, from: usize) -> Vec<(usize, &str)>
     let rest = text.get(from..).unwrap_or("");
     let (tokens, _) = evc_syntax::tokens(file, rest);
     let word = |span: &evc_base::Span| {
-        let (start, end) = (span.start as usize, span.end as usize);
+        let start = span.start as usize;
+        let end = span.end as usize;
         Some((from + start, rest.get(start..end)?))
     };
     tokens.iter().filter_map(|(span, _)| word(span)).collect()

@@ -221,9 +221,10 @@ impl Checker {
             return None;
         };
         let message = &self.hir()[id];
-        let (body, declared) = (message.ty, message.span);
+        let body = message.ty;
+        let declared = message.span;
         if message.direction == Direction::Action {
-            let title = format!("`{}` is an action: nobody can send it", message.name);
+            let title = format!("`{}` is an action, which cannot be sent", message.name);
             let found = Diagnostic::error(codes::ACTION_IS_NEVER_SENT, header.span, title);
             let found = found.here("cannot be sent").label(declared, "declared here");
             self.found.push(found.help("remove the message: the run itself chooses actions"));
@@ -252,7 +253,8 @@ impl Checker {
         if types.unify(wanted, ty).is_ok() {
             return;
         }
-        let (wanted, given) = (types.show(wanted), types.show(ty));
+        let wanted = types.show(wanted);
+        let given = types.show(ty);
         let message = "this is not the type of the message's bodies";
         let found = Diagnostic::error(codes::TYPE_MISMATCH, written.span(), message);
         let found = found.here(format!("this is `{given}`")).label(declared, "declared here");
@@ -296,7 +298,7 @@ impl Checker {
             .collect();
         let unknown = declared.filter(|message| self.configuration.tokens_of(message).is_none());
         let unknown: Vec<_> = unknown.map(|message| &message.name).collect();
-        let help = evc_base::alternatives(&text, (what, &format!("{what}s")), &inputs);
+        let help = evc_base::alternatives(&text, what, &format!("{what}s"), &inputs);
         let message = match text.as_str() {
             "" => "the header is empty".to_owned(),
             text => format!("no message has the header `{text}`"),

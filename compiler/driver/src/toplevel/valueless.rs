@@ -16,11 +16,13 @@ pub(super) fn find(question: &Question) -> Vec<Diagnostic> {
             || question.locations.iter().any(|(location, _)| *location == id)
     };
     let mut search = Search { hir, is_valued: &is_valued, known: BTreeMap::new() };
-    let (mut found, mut told) = (Vec::new(), BTreeSet::new());
+    let mut found = Vec::new();
+    let mut told = BTreeSet::new();
     let asked = &hir[question.asked].body;
     asked.each(&mut |expr| {
         let Some(id) = search.needed(expr).filter(|id| told.insert(*id)) else { return };
-        let (param, name) = (&hir[id], &hir[id].name);
+        let param = &hir[id];
+        let name = &hir[id].name;
         let here = match expr.kind {
             ExprKind::Param(_) => "its value is needed here",
             _ => "this needs its value",

@@ -19,7 +19,7 @@ pub(super) struct Dependencies {
 }
 
 impl Dependencies {
-    /// What some expressions depend on.
+    /// The dependencies of some expressions.
     pub(super) fn of<'h>(hir: &'h Hir, roots: impl IntoIterator<Item = &'h Expr>) -> Self {
         let mut found = Self::default();
         for root in roots {
@@ -37,7 +37,7 @@ impl Dependencies {
         }
     }
 
-    /// The same for a statement that mentions events itself.
+    /// The dependencies of a statement that mentions events itself.
     pub(super) fn at_events(self) -> Self {
         Self { events: true, ..self }
     }

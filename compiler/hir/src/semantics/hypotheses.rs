@@ -28,7 +28,7 @@ pub fn without_conclusion(hir: &Hir, claim: &Expr) -> Expr {
     Expr { kind, ty: claim.ty, span: claim.span }
 }
 
-/// The same for a predicate with its arguments.
+/// A predicate with its arguments, without its conclusion.
 fn applied(hir: &Hir, claim: &Expr) -> Expr {
     let (head, args) = claim.spine();
     let mut body = match &head.kind {

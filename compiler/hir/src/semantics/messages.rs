@@ -1,4 +1,4 @@
-//! Statements about the messages of a specification (`messages.md` of the manual).
+//! Statements about the messages of a specification (`declarations.md` of the manual).
 
 use super::Semantics;
 use super::dependencies::Dependencies;
@@ -33,7 +33,7 @@ impl Semantics<'_> {
             Direction::Internal => {
                 ("internal", "only the system sends it: main produced it at an earlier event")
             }
-            Direction::Action => ("action", "nobody sends it: a process does it by itself"),
+            Direction::Action => ("action", "it has no sender: a process takes it by itself"),
             Direction::Output => (
                 "output",
                 "only the system sends it, to the environment: main produced it at an earlier event",

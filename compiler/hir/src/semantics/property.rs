@@ -36,7 +36,7 @@ impl Semantics<'_> {
     }
 }
 
-/// What identifies the class of a property.
+/// The name that identifies the class of a property.
 fn head(class: &Expr) -> Option<String> {
     match &class.spine().0.kind {
         ExprKind::Error => None,
@@ -126,7 +126,7 @@ impl<'a> Writer<'a> {
         let class = self.expr(&property.class);
         let mut hypotheses = self.assumed();
         if let (PropertyKind::Progress, Some(with)) = (property.kind, &property.with) {
-            hypotheses.push(self.witness(with, &class, (&e1, &e2)));
+            hypotheses.push(self.witness(with, &class, &e1, &e2));
         }
         if both {
             hypotheses.push(format!("{e1} l-before {e2}"));
@@ -189,7 +189,7 @@ impl<'a> Writer<'a> {
     /// The hypothesis that an event of the class after `with` lies in between, with the condition
     /// if there is one. A State shows the effect of an event at the event itself, a Memory only
     /// after it.
-    fn witness(&self, with: &With, class: &str, (e1, e2): (&str, &str)) -> String {
+    fn witness(&self, with: &With, class: &str, e1: &str, e2: &str) -> String {
         let [a, s, e] = ["a", "s", "e"].map(|name| self.fresh(name));
         let from_to = if self.property.is_state {
             format!("{e1} l-before {e} /\\ ({e} l-before {e2} \\/ {e} = {e2})")

@@ -51,7 +51,8 @@ impl Types {
 
     fn unify_below(&mut self, a: TyId, b: TyId, depth: usize) -> Result<(), Clash> {
         self.step(depth)?;
-        let (a, b) = (self.shallow(a), self.shallow(b));
+        let a = self.shallow(a);
+        let b = self.shallow(b);
         if a == b {
             return Ok(());
         }

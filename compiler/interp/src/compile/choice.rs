@@ -44,7 +44,8 @@ impl<T> Arms<T> {
 impl Compiler<'_> {
     /// Compiles a match on the shape of a value.
     pub(super) fn choice<T: 'static>(&self, value: &Expr, arms: Vec<(&Shape, Code<T>)>) -> Code<T> {
-        let (code, arms) = (self.expr(value), Arms::new(arms));
+        let code = self.expr(value);
+        let arms = Arms::new(arms);
         let ill_typed = self.fault(FaultKind::IllTyped, value.span);
         Box::new(move |frame| {
             let value = code(frame)?;

@@ -32,7 +32,8 @@ impl Compiler<'_> {
             ExprKind::Each(pat, source, body) => self.each(expr, pat, source, body),
             ExprKind::If(condition, yes, no) => {
                 let condition = self.test(condition);
-                let (yes, no) = (self.elements(yes), self.elements(no));
+                let yes = self.elements(yes);
+                let no = self.elements(no);
                 Box::new(
                     move |frame, out| {
                         if condition(frame)? { yes(frame, out) } else { no(frame, out) }
@@ -40,7 +41,9 @@ impl Compiler<'_> {
                 )
             }
             ExprKind::Let(pat, value, body) => {
-                let (pat, value, body) = (pat.clone(), self.expr(value), self.elements(body));
+                let pat = pat.clone();
+                let value = self.expr(value);
+                let body = self.elements(body);
                 Box::new(move |frame, out| {
                     let value = value(frame)?;
                     frame.bind_owned(&pat, value);
@@ -48,14 +51,16 @@ impl Compiler<'_> {
                 })
             }
             ExprKind::Binary(Binary::Append, a, b) => {
-                let (a, b) = (self.elements(a), self.elements(b));
+                let a = self.elements(a);
+                let b = self.elements(b);
                 Box::new(move |frame, out| {
                     a(frame, out)?;
                     b(frame, out)
                 })
             }
             ExprKind::Binary(Binary::Cons, first, rest) => {
-                let (first, rest) = (self.expr(first), self.elements(rest));
+                let first = self.expr(first);
+                let rest = self.elements(rest);
                 Box::new(move |frame, out| {
                     out.push(first(frame)?);
                     rest(frame, out)
@@ -95,7 +100,9 @@ impl Compiler<'_> {
 
     /// The elements that a body returns for each element of another collection.
     fn each(&self, expr: &Expr, pat: &Pat, source: &Expr, body: &Expr) -> Write {
-        let (pat, source, body) = (pat.clone(), self.expr(source), self.elements(body));
+        let pat = pat.clone();
+        let source = self.expr(source);
+        let body = self.elements(body);
         let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
         Box::new(move |frame, out| {
             let elements = elements(source(frame)?, &ill_typed)?;

@@ -88,7 +88,9 @@ impl Compiler<'_> {
                 self.choice(value, arms.collect())
             }
             ExprKind::Let(pat, value, body) => {
-                let (pat, value, body) = (pat.clone(), self.expr(value), self.expr(body));
+                let pat = pat.clone();
+                let value = self.expr(value);
+                let body = self.expr(body);
                 Box::new(move |frame| {
                     let value = value(frame)?;
                     frame.bind_owned(&pat, value);
@@ -96,7 +98,9 @@ impl Compiler<'_> {
                 })
             }
             ExprKind::If(condition, yes, no) => {
-                let (condition, yes, no) = (self.test(condition), self.expr(yes), self.expr(no));
+                let condition = self.test(condition);
+                let yes = self.expr(yes);
+                let no = self.expr(no);
                 Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
             }
             ExprKind::Unary(op @ (Unary::ToBag | Unary::ToList), list) => {
@@ -157,7 +161,8 @@ impl Compiler<'_> {
 
     /// Converts a list to a bag, or a bag to a list. The elements stay the same.
     fn reordered(&self, op: Unary, expr: &Expr, inner: &Expr) -> Code<Value> {
-        let (inner, ill_typed) = (self.expr(inner), self.fault(FaultKind::IllTyped, expr.span));
+        let inner = self.expr(inner);
+        let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
         let to_bag = op == Unary::ToBag;
         Box::new(move |frame| match inner(frame)? {
             Value::List(elements) | Value::Bag(elements) if to_bag => Ok(Value::Bag(elements)),
@@ -179,7 +184,8 @@ impl Compiler<'_> {
     fn faulting(&self, expr: &Expr, reason: &Reason) -> Code<Value> {
         let kind = match reason {
             Reason::Raised(text) => {
-                let (text, site) = (self.expr(text), self.site(expr.span));
+                let text = self.expr(text);
+                let site = self.site(expr.span);
                 return Box::new(move |frame| {
                     let text = match text(frame)? {
                         Value::Str(text) => text.to_string(),
@@ -210,15 +216,19 @@ impl Compiler<'_> {
                 Box::new(move |frame| Ok(frame.group(id).is_childless()))
             }
             ExprKind::And(a, b) => {
-                let (a, b) = (self.test(a), self.test(b));
+                let a = self.test(a);
+                let b = self.test(b);
                 Box::new(move |frame| Ok(a(frame)? && b(frame)?))
             }
             ExprKind::Or(a, b) => {
-                let (a, b) = (self.test(a), self.test(b));
+                let a = self.test(a);
+                let b = self.test(b);
                 Box::new(move |frame| Ok(a(frame)? || b(frame)?))
             }
             ExprKind::If(condition, yes, no) => {
-                let (condition, yes, no) = (self.test(condition), self.test(yes), self.test(no));
+                let condition = self.test(condition);
+                let yes = self.test(yes);
+                let no = self.test(no);
                 Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
             }
             ExprKind::Unary(Unary::Not, operand) => {
@@ -270,21 +280,25 @@ impl Compiler<'_> {
             | Binary::Cons
             | Binary::Append => panic!("verified IR tests no number and no list"),
         };
-        let (a, b) = (self.int(a), self.int(b));
+        let a = self.int(a);
+        let b = self.int(b);
         Box::new(move |frame| Ok(accepts(a(frame)?.cmp(&b(frame)?))))
     }
 
     fn equality(&self, expr: &Expr, a: &Expr, b: &Expr, wanted: bool) -> Code<bool> {
-        let (a, b) = (self.expr(a), self.expr(b));
+        let a = self.expr(a);
+        let b = self.expr(b);
         let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
         Box::new(move |frame| Ok(equal(&a(frame)?, &b(frame)?, &ill_typed)? == wanted))
     }
 
     fn contains(&self, expr: &Expr, bag: &Expr, element: &Expr) -> Code<bool> {
-        let (bag, element) = (self.expr(bag), self.expr(element));
+        let bag = self.expr(bag);
+        let element = self.expr(element);
         let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
         Box::new(move |frame| {
-            let (bag, element) = (bag(frame)?, element(frame)?);
+            let bag = bag(frame)?;
+            let element = element(frame)?;
             let Value::Bag(elements) = &bag else { return Err(open::unusable(&bag, &ill_typed)) };
             for other in elements.iter() {
                 if equal(other, &element, &ill_typed)? {

@@ -9,8 +9,10 @@ use crate::execution::open::unusable;
 impl Compiler<'_> {
     pub(super) fn fold(&self, expr: &Expr, fold: &Fold) -> Code<Value> {
         let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
-        let (list, start) = (self.expr(&fold.list), self.expr(&fold.start));
-        let (state, element) = (fold.state.clone(), fold.element.clone());
+        let list = self.expr(&fold.list);
+        let start = self.expr(&fold.start);
+        let state = fold.state.clone();
+        let element = fold.element.clone();
         match fold.kind {
             FoldKind::Forward => {
                 if let Some(any) = self.any(fold) {
@@ -31,7 +33,8 @@ impl Compiler<'_> {
             FoldKind::Writing => {
                 let step = self.expr(&fold.step);
                 Box::new(move |frame| {
-                    let (mut result, mut written) = (start(frame)?, Vec::new());
+                    let mut result = start(frame)?;
+                    let mut written = Vec::new();
                     let elements = elements(list(frame)?, &ill_typed)?;
                     for own in elements.iter() {
                         frame.bind_owned(&state, result);
@@ -48,7 +51,8 @@ impl Compiler<'_> {
                 })
             }
             FoldKind::Backward => {
-                let (tail, step) = (fold.tail.clone(), self.expr(&fold.step));
+                let tail = fold.tail.clone();
+                let step = self.expr(&fold.step);
                 Box::new(move |frame| {
                     let mut result = Ok(start(frame)?);
                     let elements = elements(list(frame)?, &ill_typed)?;
@@ -78,7 +82,9 @@ impl Compiler<'_> {
         if found.kind != ExprKind::Local(*state) {
             return None;
         }
-        let (list, start, test) = (self.expr(&fold.list), self.test(&fold.start), self.test(test));
+        let list = self.expr(&fold.list);
+        let start = self.test(&fold.start);
+        let test = self.test(test);
         let ill_typed = self.fault(FaultKind::IllTyped, fold.list.span);
         let element = fold.element.clone();
         Some(Box::new(move |frame| {

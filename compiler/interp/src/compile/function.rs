@@ -21,8 +21,8 @@ impl Compiler<'_> {
     /// The application of a function of the system.
     pub(super) fn invoke(&self, expr: &Expr, id: FunctionId, args: &[Expr]) -> Code<Value> {
         let args: Vec<_> = args.iter().map(|arg| self.expr(arg)).collect();
-        let (counts, too_deep) =
-            (self.recursion.counts(id), self.fault(FaultKind::TooDeep, expr.span));
+        let counts = self.recursion.counts(id);
+        let too_deep = self.fault(FaultKind::TooDeep, expr.span);
         let invoked = Invoked { id, counts, too_deep };
         let args = match <[Code<Value>; 1]>::try_from(args) {
             Ok([arg]) if !counts => return invoked.with_one(arg),
@@ -42,7 +42,8 @@ impl Compiler<'_> {
     pub(super) fn lambda(&self, expr: &Expr, pat: &Pat, body: &Expr) -> Code<Value> {
         let mut bound = Vec::new();
         evc_ir::locals::bound_in_expr(expr, &mut |id| bound.push(id));
-        let (mut free, mut state) = (Vec::new(), false);
+        let mut free = Vec::new();
+        let mut state = false;
         visit::each(body, &mut |part| match part.kind {
             ExprKind::Local(id) | ExprKind::Lazy(id) if !bound.contains(&id) => free.push(id),
             ExprKind::When(_) | ExprKind::After(_) | ExprKind::First | ExprKind::Authentic => {
@@ -51,17 +52,21 @@ impl Compiler<'_> {
             _ => {}
         });
         let locals = bound.iter().chain(&free).map(|id| id.index() + 1).max().unwrap_or(0);
-        let (pat, body) = (pat.clone(), Arc::new(self.expr(body)));
+        let pat = pat.clone();
+        let body = Arc::new(self.expr(body));
         let too_deep = self.fault(FaultKind::TooDeep, expr.span);
         Box::new(move |frame| {
             let kept: Vec<(LocalId, Value)> =
                 free.iter().map(|id| (*id, frame.local(*id).clone())).collect();
             let when = if state { frame.when.to_vec() } else { Vec::new() };
             let after = if state { frame.scratch.after.clone() } else { Vec::new() };
-            let (compiled, loc) = (frame.event.compiled.clone(), frame.loc);
+            let compiled = frame.event.compiled.clone();
+            let loc = frame.loc;
             let Event { message, first, is_open, is_vague, .. } = frame.event;
             let authentic = message.authentic;
-            let (pat, body, too_deep) = (pat.clone(), body.clone(), too_deep.clone());
+            let pat = pat.clone();
+            let body = body.clone();
+            let too_deep = too_deep.clone();
             let apply = move |argument: Value, pool: &mut Pool| -> Result<Value, Fault> {
                 let mut scratch = pool.take(locals, 0);
                 scratch.after.clone_from(&after);
@@ -86,8 +91,10 @@ impl Compiler<'_> {
     /// The application of a function value. The result is checked, because the function may come
     /// from a configuration.
     pub(super) fn call(&self, expr: &Expr, function: &Expr, argument: &Expr) -> Code<Value> {
-        let (function, argument) = (self.expr(function), self.expr(argument));
-        let (ty, types) = (expr.ty.clone(), self.types.clone());
+        let function = self.expr(function);
+        let argument = self.expr(argument);
+        let ty = expr.ty.clone();
+        let types = self.types.clone();
         let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
         Box::new(move |frame| {
             let function = function(frame)?;
@@ -117,7 +124,8 @@ impl Invoked {
     fn with_one(self, arg: Code<Value>) -> Code<Value> {
         Box::new(move |frame| {
             let arg = arg(frame)?;
-            let (calls, own) = (frame.event.calls, (self.id, frame.loc));
+            let calls = frame.event.calls;
+            let own = (self.id, frame.loc);
             if let Some(known) = calls.and_then(|calls| calls.result(own, &arg)) {
                 return Ok(known);
             }

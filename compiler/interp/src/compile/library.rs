@@ -12,7 +12,9 @@ impl Compiler<'_> {
         let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
         let mut codes = args.iter().map(|arg| self.expr(arg));
         let mut next = || codes.next().unwrap_or_else(|| Box::new(|_| Ok(Value::Unit)));
-        let (a, b, c) = (next(), next(), next());
+        let a = next();
+        let b = next();
+        let c = next();
         match own {
             Primitive::Length | Primitive::MapSize => Box::new(move |frame| {
                 let count = match a(frame)? {
@@ -35,7 +37,8 @@ impl Compiler<'_> {
                 (from, to) => Err(neither(&[from, to], &ill_typed)),
             }),
             Primitive::Identical => Box::new(move |frame| {
-                let (a, b) = (a(frame)?, b(frame)?);
+                let a = a(frame)?;
+                let b = b(frame)?;
                 seen(frame, &a, &ill_typed)?;
                 seen(frame, &b, &ill_typed)?;
                 Ok(Value::Bool(a == b))

@@ -19,7 +19,9 @@ impl Compiler<'_> {
                 Box::new(move |frame| int(place.read(frame)))
             }
             ExprKind::If(condition, yes, no) => {
-                let (condition, yes, no) = (self.test(condition), self.int(yes), self.int(no));
+                let condition = self.test(condition);
+                let yes = self.int(yes);
+                let no = self.int(no);
                 Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
             }
             ExprKind::Unary(Unary::Negate, operand) => {
@@ -40,7 +42,8 @@ impl Compiler<'_> {
     }
 
     fn arithmetic(&self, op: Binary, expr: &Expr, a: &Expr, b: &Expr) -> Code<i64> {
-        let (a, b) = (self.int(a), self.int(b));
+        let a = self.int(a);
+        let b = self.int(b);
         let overflow = self.fault(FaultKind::Overflow, expr.span);
         match op {
             Binary::Add => Box::new(move |frame| {
@@ -55,7 +58,8 @@ impl Compiler<'_> {
             _ => {
                 let zero = self.fault(FaultKind::DivisionByZero, expr.span);
                 Box::new(move |frame| {
-                    let (a, b) = (a(frame)?, b(frame)?);
+                    let a = a(frame)?;
+                    let b = b(frame)?;
                     if b == 0 {
                         return Err(zero.clone());
                     }

@@ -49,8 +49,9 @@ impl Compiler<'_> {
         let guard = action.guard.as_ref();
         let guard = guard.map(|guard| part(slices::reads_of(guard), Code::Test(self.test(guard))));
         let mut slices = slices::slices(action)?;
-        let (pattern, locals) = (action.pattern.clone(), action.locals.len());
-        // What no part needs may read others.
+        let pattern = action.pattern.clone();
+        let locals = action.locals.len();
+        // Statements that no part needs may read other variables.
         let reads = slices::reads(&action.body);
         let reads_all = |slice: &Slice| slice.reads.is_empty() || slice.reads == reads;
         if slices.len() > 1 && slices.iter().all(reads_all) {
@@ -73,7 +74,8 @@ impl Compiler<'_> {
             };
             slices.map(part).collect()
         };
-        let (factors, parts) = (parts(factors), parts(slices));
+        let factors = parts(factors);
+        let parts = parts(slices);
         Some(Sliced { pattern, locals, guard, factors, parts })
     }
 }

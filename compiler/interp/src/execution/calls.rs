@@ -1,4 +1,4 @@
-//! What functions have returned for signed values.
+//! The cached results of functions for signed values.
 //!
 //! A search gives the same messages to many processes, which then check the same signed values: a
 //! certificate, for example. This says nothing about a process, so it is done once.
@@ -28,7 +28,7 @@ impl Calls {
         Self((0..CALLS).map(|_| Mutex::default()).collect())
     }
 
-    /// What a function has returned for an argument at a location, if that is remembered.
+    /// The cached result of a function for an argument at a location, if there is one.
     pub fn result(&self, own: (FunctionId, Loc), argument: &Value) -> Option<Value> {
         let place = place(argument)?;
         let call = self.slot(own.0, place).lock().unwrap_or_else(PoisonError::into_inner);

@@ -50,7 +50,7 @@ pub(crate) struct Kind {
     pub actions: Vec<Option<Action>>,
     /// The action for any other message.
     pub other: Option<Action>,
-    /// What offers actions between events.
+    /// The code that offers actions between events.
     pub offers: Option<Action>,
 }
 

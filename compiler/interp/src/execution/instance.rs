@@ -61,7 +61,9 @@ impl Instance {
 
     /// A machine without variables and groups, to be filled.
     pub fn empty(kind: usize, loc: Loc) -> Self {
-        let (vars, groups, before) = (Vec::new(), Vec::new(), Vec::new());
+        let vars = Vec::new();
+        let groups = Vec::new();
+        let before = Vec::new();
         Self { kind, loc, vars, groups, stopped: false, before }
     }
 
@@ -113,7 +115,10 @@ impl Instance {
         pool: &mut Pool,
     ) -> Result<(), Fault> {
         let scratch = pool.take(action.locals, self.vars.len());
-        let (kind, loc, when, groups) = (self.kind, self.loc, &self.vars[..], &mut self.groups);
+        let kind = self.kind;
+        let loc = self.loc;
+        let when = &self.vars[..];
+        let groups = &mut self.groups;
         let mut frame = Frame { event, kind, loc, when, groups, out, pool, scratch, stops: false };
         frame.bind(&action.pattern, &event.message.body);
         if let Some(guard) = &action.guard

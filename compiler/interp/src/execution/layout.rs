@@ -1,7 +1,7 @@
 //! The parts of a process's state.
 //!
-//! A variable often holds the whole state of an algorithm, as a tuple. What an event does depends
-//! on few of its components, so each component is a part of its own.
+//! A variable often holds the whole state of an algorithm, as a tuple. The effect of an event
+//! depends on few of its components, so each component is a part of its own.
 
 use std::ops::Range;
 
@@ -71,7 +71,8 @@ impl Layout {
     pub fn new<'t>(vars: impl IntoIterator<Item = &'t Ty>) -> Self {
         let mut count = 0;
         let place = |ty| {
-            let (first, shape) = (count, Shape::of(ty));
+            let first = count;
+            let shape = Shape::of(ty);
             count += shape.count();
             (first, shape)
         };

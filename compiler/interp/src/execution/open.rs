@@ -1,8 +1,8 @@
 //! Parts of a state or of a message that code has not looked at.
 //!
-//! What a process does in an event depends on few parts of its state. To find out which these are,
-//! a search first runs code with *open* parts: values that only say which part they stand for. Code
-//! may pass them on. If it looks at one, the run ends with a fault, and is repeated with this part.
+//! The step of a process depends on few parts of its state. To find out which these are, a search
+//! first runs code with *open* parts: values that only say which part they stand for. Code may pass
+//! them on. If it looks at one, the run ends with a fault, and is repeated with this part.
 
 use std::cell::Cell;
 use std::sync::LazyLock;
@@ -27,7 +27,7 @@ thread_local! {
     static WANTED: Cell<Option<usize>> = const { Cell::new(None) };
 }
 
-/// What a value contains besides data.
+/// The parts of a value that are not data.
 #[derive(Clone, Copy, Default)]
 pub(crate) struct Contents {
     /// An open part.

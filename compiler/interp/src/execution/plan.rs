@@ -15,7 +15,7 @@ pub(crate) struct Plan {
     pub actions: Vec<Option<Sliced>>,
     /// The action for any other message.
     pub other: Option<Sliced>,
-    /// What offers actions between events.
+    /// The code that offers actions between events.
     pub offers: Option<Sliced>,
     /// The parts of the variables of the machine.
     pub stored: Layout,
@@ -31,7 +31,7 @@ pub(crate) struct Sliced {
     /// The number of its locals.
     pub locals: usize,
     pub guard: Option<Part>,
-    /// What the parts read besides variables: each sets one more.
+    /// The values that the parts read besides variables: each sets one more.
     pub factors: Vec<Part>,
     pub parts: Vec<Part>,
 }
@@ -47,7 +47,7 @@ pub(crate) struct Part {
     pub code: Code,
 }
 
-/// What a part computes.
+/// The code of a part.
 pub(crate) enum Code {
     /// Whether the action happens.
     Test(super::Code<bool>),

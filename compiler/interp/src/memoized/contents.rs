@@ -76,7 +76,8 @@ impl Contents {
 
     /// The map with that outline and those parts.
     pub fn join(&self, outline: u32, mut part: impl FnMut(usize) -> Value) -> Value {
-        let (outline, mut place) = (self.get(outline), 0);
+        let outline = self.get(outline);
+        let mut place = 0;
         let mut next = || {
             place += 1;
             part(place - 1)

@@ -7,16 +7,16 @@ use super::place::Place;
 use super::tables::Table;
 use crate::execution::plan::SHORT_MAX;
 
-/// What is known before any part of the state is, or in addition to that.
+/// A node of a decision tree: its root, or a child of another node.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub(super) enum Known {
     /// The number of a part of an action, and that of the message.
     Begin(u32, u32),
-    /// What was known before, and the number of what was seen next.
+    /// The parent node, and the number of the value that was read there.
     Also(u32, u32),
 }
 
-/// What to do next to find out the result of a part of an action.
+/// The next step towards the result of a part of an action.
 #[derive(Clone, Copy)]
 pub(super) enum Next {
     /// Look at a place. The number stands for what is known so far.
@@ -33,7 +33,7 @@ pub(super) type Short = [u32; SHORT_MAX + 2];
 pub(super) struct Decisions {
     /// The results of short parts, which need no tree.
     pub short: Table<Short, u32>,
-    /// What to do next.
+    /// The decision trees.
     pub all: Table<Known, Next>,
     /// Where each part of an action has looked at the first occasion for a message: where it
     /// usually has to look.
@@ -52,7 +52,7 @@ impl Decisions {
         }
     }
 
-    /// What to do if one has to look at a place.
+    /// The step that reads a place.
     pub fn look(&self, place: Place) -> Next {
         let known = self.known.fetch_add(1, Relaxed);
         assert!(known < u32::MAX, "memory ends before the numbers");

@@ -62,7 +62,7 @@ impl Place {
 /// Places at which code has looked.
 pub(super) type Places = SmallVec<[Place; 16]>;
 
-/// What was seen of a state.
+/// The places of a state that were read.
 #[derive(Clone, Copy)]
 pub(super) enum Seen<'a> {
     All,

@@ -55,14 +55,14 @@ impl<'a> Residue<'a> {
                 Part::Known(Value::Bool(false)) => self.eval(no, env),
                 open => {
                     self.note(expr_at(expr, 0), std::slice::from_ref(&open));
-                    let yes = self.branch((&open, true), yes, env);
+                    let yes = self.branch(&open, true, yes, env);
                     let yes = self.note(expr_at(expr, 1), &[yes]);
-                    let no = self.branch((&open, false), no, env);
+                    let no = self.branch(&open, false, no, env);
                     self.note(expr_at(expr, 2), &[open, yes, no])
                 }
             },
-            ExprKind::And(first, second) => self.logic(expr, (first, second, true), env),
-            ExprKind::Or(first, second) => self.logic(expr, (first, second, false), env),
+            ExprKind::And(first, second) => self.logic(expr, first, second, true, env),
+            ExprKind::Or(first, second) => self.logic(expr, first, second, false, env),
             ExprKind::Case(value, arms) => self.case(expr, value, arms, env),
             ExprKind::Fold(fold) if fold.kind == FoldKind::Forward => self.fold(expr, fold, env),
             ExprKind::Invoke(id, args) if !self.known.recurs(*id) => {
@@ -77,11 +77,10 @@ impl<'a> Residue<'a> {
                 Part::Function(Rc::new(Closure { pat, body, env: env.clone() }))
             }
             ExprKind::Call(function, argument) => {
-                let (function, argument) = (self.eval(function, env), self.eval(argument, env));
+                let function = self.eval(function, env);
+                let argument = self.eval(argument, env);
                 match function {
-                    Part::Function(own) => {
-                        self.apply((own.pat, own.body, own.env.clone()), argument)
-                    }
+                    Part::Function(own) => self.apply(own.pat, own.body, own.env.clone(), argument),
                     open => self.attempt(expr, &[open, argument]),
                 }
             }
@@ -113,7 +112,8 @@ impl<'a> Residue<'a> {
                 self.once((None, var.index()), |own| own.note(expr_at(expr, 0), &[]))
             }
             ExprKind::Binary(operator @ (Binary::Equal | Binary::Unequal), a, b) => {
-                let (a, b) = (self.eval(a, env), self.eval(b, env));
+                let a = self.eval(a, env);
+                let b = self.eval(b, env);
                 match a.is_same(&b) {
                     true => Part::Known(Value::Bool(*operator == Binary::Equal)),
                     false => self.note(expr_at(expr, 0), &[a, b]),
@@ -147,7 +147,8 @@ impl<'a> Residue<'a> {
     /// Runs a branch in which a condition holds, or does not.
     fn branch(
         &mut self,
-        (condition, holds): (&Part<'a>, bool),
+        condition: &Part<'a>,
+        holds: bool,
         branch: &'a Expr,
         env: &Env<'a>,
     ) -> Part<'a> {
@@ -164,7 +165,9 @@ impl<'a> Residue<'a> {
     fn logic(
         &mut self,
         expr: &'a Expr,
-        (first, second, neutral): (&'a Expr, &'a Expr, bool),
+        first: &'a Expr,
+        second: &'a Expr,
+        neutral: bool,
         env: &mut Env<'a>,
     ) -> Part<'a> {
         match self.condition(first, env) {
@@ -172,7 +175,7 @@ impl<'a> Residue<'a> {
             Part::Known(first) => Part::Known(first),
             open => {
                 self.note(expr_at(expr, 0), std::slice::from_ref(&open));
-                let second = self.branch((&open, neutral), second, env);
+                let second = self.branch(&open, neutral, second, env);
                 let both = self.note(expr_at(expr, 1), &[open.clone(), second.clone()]);
                 match second {
                     Part::Known(Value::Bool(second)) if second == neutral => open,

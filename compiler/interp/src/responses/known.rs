@@ -56,7 +56,7 @@ impl<'s> Known<'s> {
         self.recursion.recurs(function)
     }
 
-    /// What is known of an expression of the system.
+    /// The cached facts about an expression of the system.
     pub fn expression(&self, expr: &Expr) -> Rc<Expression> {
         let place = std::ptr::from_ref(expr).addr();
         if let Some(known) = self.expressions.borrow().get(&place) {
@@ -68,7 +68,8 @@ impl<'s> Known<'s> {
     }
 
     fn look_at(&self, expr: &Expr) -> Expression {
-        let (mut bound, mut free) = (BTreeSet::new(), BTreeSet::new());
+        let mut bound = BTreeSet::new();
+        let mut free = BTreeSet::new();
         bound_in_expr(expr, &mut |local| {
             bound.insert(local);
         });

@@ -44,7 +44,7 @@ impl Part<'_> {
     }
 }
 
-/// What a value with some parts matches: its patterns, each with the part that it binds, and the
+/// The match of a value with some parts: its patterns, each with the part that it binds, and the
 /// arm.
 pub(super) type Chosen<'a, T> = (Vec<(&'a Pat, Part<'a>)>, &'a T);
 

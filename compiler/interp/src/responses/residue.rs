@@ -13,7 +13,7 @@ use super::{Operand, Operation, Place, Response};
 /// How many operations a response has at most.
 const OPERATIONS_MAX: usize = 1 << 14;
 
-/// What remains of an action.
+/// The residual program of an action.
 pub(super) struct Residue<'a> {
     pub system: &'a System,
     pub known: &'a Known<'a>,
@@ -21,7 +21,7 @@ pub(super) struct Residue<'a> {
     operations: Vec<Operation>,
     /// The variables and the components of results that were read, with the operations that did.
     read: BTreeMap<(Option<usize>, usize), usize>,
-    /// What holds in the branch that is run: the truth of conditions around it.
+    /// The path condition of the branch that is run: the truth of conditions around it.
     pub holds: BTreeMap<usize, bool>,
     /// The operations that may fault, or decide whether the action happens.
     risky: BTreeSet<usize>,
@@ -39,7 +39,9 @@ fn stmt_at(stmt: &Stmt, number: usize) -> Place {
 
 impl<'a> Residue<'a> {
     pub fn new(system: &'a System, known: &'a Known<'a>, at: Loc) -> Self {
-        let (operations, read, holds) = (Vec::new(), BTreeMap::new(), BTreeMap::new());
+        let operations = Vec::new();
+        let read = BTreeMap::new();
+        let holds = BTreeMap::new();
         let risky = BTreeSet::new();
         Self { system, known, at, operations, read, holds, risky, is_over: false }
     }
@@ -115,10 +117,10 @@ impl<'a> Residue<'a> {
             Part::Inl(inner) => Operand::Inl(self.operand(inner).into()),
             Part::Inr(inner) => Operand::Inr(self.operand(inner).into()),
             Part::Function(function) => {
-                // Whoever applies it does this for some argument.
+                // The argument of the function is unknown here.
                 let Closure { pat, body, env } = &**function;
                 let argument = self.note(expr_at(body, 0), &[]);
-                let result = self.apply((*pat, *body, env.clone()), argument);
+                let result = self.apply(pat, body, env.clone(), argument);
                 match self.note(expr_at(body, 1), &[result]) {
                     Part::Open(number) => Operand::Result(number),
                     _ => unreachable!("operations have open results"),
@@ -129,7 +131,9 @@ impl<'a> Residue<'a> {
 
     pub fn apply(
         &mut self,
-        (pat, body, mut env): (&'a Pat, &'a Expr, Env<'a>),
+        pat: &'a Pat,
+        body: &'a Expr,
+        mut env: Env<'a>,
         argument: Part<'a>,
     ) -> Part<'a> {
         self.bind(pat, argument, &mut env);
@@ -233,7 +237,8 @@ impl<'a> Residue<'a> {
                     }
                 }
                 open => {
-                    let (element, mut env) = (self.note(stmt_at(stmt, 0), &[open]), env.clone());
+                    let element = self.note(stmt_at(stmt, 0), &[open]);
+                    let mut env = env.clone();
                     self.bind(pat, element, &mut env);
                     self.block(block, &mut env);
                     self.note(stmt_at(stmt, 1), &[]);

@@ -53,8 +53,12 @@ fn asked() -> Option<Range<u64>> {
 #[test]
 fn the_interpreter_does_what_the_definition_says() {
     let seeds = asked().unwrap_or(SEEDS);
-    let (mut compiled, mut pairs, mut sent, mut faults) = (0, 0, 0, 0);
-    let (mut remembered, mut alike) = (0, 0);
+    let mut compiled = 0;
+    let mut pairs = 0;
+    let mut sent = 0;
+    let mut faults = 0;
+    let mut remembered = 0;
+    let mut alike = 0;
     let cases = seeds.end.saturating_sub(seeds.start);
     for seed in seeds {
         let _replay = Replay(seed);
@@ -167,7 +171,7 @@ fn compare(seed: u64) -> Option<Run> {
                 for _ in 0..SEQUENCES {
                     run.pairs += 1;
                     let engines = (expected.clone(), got.clone(), memoized.clone());
-                    steps((&system, &responses, loc), &mut rng, engines, &mut run, &context);
+                    steps(&system, &responses, loc, &mut rng, engines, &mut run, &context);
                 }
             }
             (Ok(None), Ok(None)) => {}
@@ -182,7 +186,9 @@ fn compare(seed: u64) -> Option<Run> {
 
 /// Random messages at one location.
 fn steps(
-    (system, responses, loc): (&System, &Responses<'_>, Loc),
+    system: &System,
+    responses: &Responses<'_>,
+    loc: Loc,
     rng: &mut Rng,
     (mut expected, mut got, mut memoized): (ReferenceProcess<Message>, Machine, Option<Memoized>),
     run: &mut Run,
@@ -199,11 +205,11 @@ fn steps(
             assert!(!run.ends, "only one has halted after {history:?}: {}", context());
             break;
         }
-        let msg = next(system, rng, (&expected, &got), &history, context);
+        let msg = next(system, rng, &expected, &got, &history, context);
         history.push(msg.clone());
         let before = got.clone();
         let done = step(&mut got, &msg);
-        if let Some(other) = alike(system, (responses, loc), &msg, rng) {
+        if let Some(other) = alike(system, responses, loc, &msg, rng) {
             let mut after = before.clone();
             assert_eq!(step(&mut after, &other), done, "{other:?} for {msg:?}: {}", context());
             assert_eq!(after, got, "{other:?} for {msg:?} after {history:?}: {}", context());
@@ -234,7 +240,8 @@ fn steps(
 /// Another message to which a process is said to respond in the same way.
 fn alike(
     system: &System,
-    (responses, at): (&Responses<'_>, Loc),
+    responses: &Responses<'_>,
+    at: Loc,
     msg: &Message,
     rng: &mut Rng,
 ) -> Option<Message> {
@@ -248,7 +255,8 @@ fn alike(
 fn next(
     system: &System,
     rng: &mut Rng,
-    (expected, got): (&ReferenceProcess<Message>, &Machine),
+    expected: &ReferenceProcess<Message>,
+    got: &Machine,
     history: &[Message],
     context: &dyn Fn() -> String,
 ) -> Message {

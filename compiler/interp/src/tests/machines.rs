@@ -95,7 +95,8 @@ fn parameters_must_be_of_their_types() {
         param: param.to_owned(),
         expected: expected.to_owned(),
     };
-    let (p, function) = (ill_typed("p", "Int * Loc Bag"), ill_typed("f", "Int -> Int"));
+    let p = ill_typed("p", "Int * Loc Bag");
+    let function = ill_typed("f", "Int -> Int");
     assert_eq!(problem(&[]), p);
     assert_eq!(problem(&[&int(1), &f]), p);
     assert_eq!(problem(&[&Value::tuple([int(1), Value::bag([int(1)])]), &f]), p);

@@ -42,7 +42,8 @@ fn messages_of_other_specifications_are_refused() {
         assert_eq!(got, Err(SchemaError::UnknownHeader(header)));
     }
     for body in [Value::Unit, int(1), Value::tuple([int(1), Value::list([])])] {
-        let (header, expected) = (Header::new(["a"]), "Int * Loc Bag".to_owned());
+        let header = Header::new(["a"]);
+        let expected = "Int * Loc Bag".to_owned();
         let got = messages.message(&header, &body);
         assert_eq!(got, Err(SchemaError::BodyType { header, expected }));
     }
@@ -157,7 +158,8 @@ proptest! {
         }
         let messages = messages();
         if let Ok(msg) = messages.decode(&mut Reader::new(&bytes)) {
-            let (header, body) = (messages.header(&msg).clone(), messages.body(&msg));
+            let header = messages.header(&msg).clone();
+            let body = messages.body(&msg);
             prop_assert_eq!(messages.message(&header, &body), Ok(msg));
         }
     }

@@ -207,7 +207,8 @@ fn a_machine_offers_what_its_state_allows() {
     assert!(fx.sends().iter().all(|send| send.to == Loc::new("n")));
     let paces: Vec<u64> = fx.drain().map(|send| send.delay_ms).collect();
     assert_eq!(paces, [3, 3, 1, 3, 3, 2, 2], "a bag may hold a value several times");
-    let (first, third) = (offers(&machine).unwrap().remove(0), offers(&machine).unwrap().remove(2));
+    let first = offers(&machine).unwrap().remove(0);
+    let third = offers(&machine).unwrap().remove(2);
     machine.step(first, &mut fx).unwrap();
     assert_eq!(texts(&machine), all[2..]);
     machine.step(third, &mut fx).unwrap();
@@ -298,7 +299,8 @@ fn what_no_effect_needs_is_no_part_of_a_remembered_step() {
         fx.drain().map(|send| send.msg).collect::<Vec<_>>()
     };
     let ask = Message { index: Some(0), body: int(3), authentic: false };
-    let (mut remembered, mut plain) = (Memoized::new(&machine).unwrap(), machine);
+    let mut remembered = Memoized::new(&machine).unwrap();
+    let mut plain = machine;
     let sent = step(&mut |fx| remembered.step(ask.clone(), fx));
     assert_eq!(sent, step(&mut |fx| plain.step(ask.clone(), fx)));
     assert_eq!(remembered.machine(), plain);

@@ -114,7 +114,8 @@ fn a_step_is_computed_once_for_all_states_that_differ_elsewhere() {
         ([message(3, round(3)), message(3, round(4))], message(2, round(7))),
     ] {
         let calls = other.map(|msg| {
-            let (mut remembered, mut plain) = (start.clone(), machine.clone());
+            let mut remembered = start.clone();
+            let mut plain = machine.clone();
             for msg in [msg, own.clone()] {
                 let before = count.load(Ordering::Relaxed);
                 let sent = step(&mut remembered, msg.clone());
@@ -137,11 +138,13 @@ fn what_is_remembered_is_what_happens() {
     let start = Memoized::new(&machine).unwrap();
     let mut faults = 0;
     for seed in 0..300 {
-        let (mut remembered, mut plain) = (start.clone(), machine.clone());
+        let mut remembered = start.clone();
+        let mut plain = machine.clone();
         let mut rng = Rng::new(seed);
         for _ in 0..20 {
             let mut number = |max| int(rng.below(max) as i64);
-            let (round, n) = (number(3), number(5));
+            let round = number(3);
+            let n = number(5);
             let index = rng.below(6) as u32;
             let body = if matches!(index, 2 | 3) { Value::tuple([round, n]) } else { n };
             let msg = message(index, body);
@@ -156,7 +159,8 @@ fn what_is_remembered_is_what_happens() {
 
 #[test]
 fn what_a_function_returns_is_remembered_for_a_signed_value_and_its_copies() {
-    let (calls, at) = (Calls::new(), Loc::new("n"));
+    let calls = Calls::new();
+    let at = Loc::new("n");
     let [checks, other] = [evc_ir::FunctionId(0), evc_ir::FunctionId(1)];
     let signed = |content| Value::Signed(Signed::new(at, content));
     let value = signed(int(5));

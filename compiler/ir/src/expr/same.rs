@@ -18,11 +18,13 @@ impl Expr {
         {
             return false;
         }
-        let (mine, theirs) = (visit::patterns(self), visit::patterns(other));
+        let mine = visit::patterns(self);
+        let theirs = visit::patterns(other);
         if mine.len() != theirs.len() || !mine.iter().zip(theirs).all(|(a, b)| a.pairs(b, pairs)) {
             return false;
         }
-        let (mine, theirs) = (visit::parts(self), visit::parts(other));
+        let mine = visit::parts(self);
+        let theirs = visit::parts(other);
         mine.len() == theirs.len()
             && match (&self.kind, &other.kind) {
                 (ExprKind::Local(a), ExprKind::Local(b))

@@ -82,7 +82,8 @@ impl Definitions {
 
     fn parts(&mut self, expr: &mut Expr, known: &mut Vec<(Expr, Pat)>) {
         let outside = known.len();
-        let (ty, span) = (expr.ty.clone(), expr.span);
+        let ty = expr.ty.clone();
+        let span = expr.span;
         match std::mem::replace(&mut expr.kind, ExprKind::Unit) {
             ExprKind::Let(pat, mut value, mut body) => {
                 self.expr(&mut value, known);
@@ -105,7 +106,7 @@ impl Definitions {
         known.truncate(outside);
     }
 
-    /// What remains of a definition.
+    /// The remainder of a definition.
     fn define(&mut self, pat: Pat, value: Expr, known: &mut Vec<(Expr, Pat)>) -> Vec<(Pat, Expr)> {
         let changes = |kind: &ExprKind| matches!(kind, ExprKind::Childless(_));
         let is_function = matches!(value.kind, ExprKind::Lambda(..));

@@ -132,11 +132,13 @@ fn name(call: &Expr, locals: &[Local], names: Names<'_>) -> SmolStr {
         return format_smolstr!("own_{}", word(call).unwrap_or_default());
     }
     if let Some((key, map)) = is_asked(call) {
-        let (key, map) = (word(key).unwrap_or_default(), word(map).unwrap_or_default());
+        let key = word(key).unwrap_or_default();
+        let map = word(map).unwrap_or_default();
         return format_smolstr!("{key}_in_{map}");
     }
     let ExprKind::Call(function, argument) = &call.kind else { return "value".into() };
-    let (function, argument) = (word(function), word(argument));
+    let function = word(function);
+    let argument = word(argument);
     let value = || SmolStr::new_static("value");
     format_smolstr!("{}_{}", function.unwrap_or_else(value), argument.unwrap_or_else(value))
 }

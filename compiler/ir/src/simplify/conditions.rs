@@ -107,7 +107,8 @@ fn absorbed(a: &Expr, b: &Expr) -> Option<ExprKind> {
     let adds = |part: &&Expr| part.may_fault() || !has_conjunct(part, b);
     if !b.may_fault() && parts.iter().any(|part| !adds(part)) {
         let or = |one: Expr, other: Expr| {
-            let (ty, span) = (one.ty.clone(), one.span);
+            let ty = one.ty.clone();
+            let span = one.span;
             Expr::new(ExprKind::Or(one.into(), other.into()), ty, span)
         };
         let left = parts.into_iter().filter(adds).cloned().reduce(or);

@@ -78,7 +78,8 @@ fn does_something(stmt: &mut Stmt) -> bool {
 /// Negates a condition, so that the first branch is the only one.
 fn negate(condition: &mut Expr) {
     use crate::expr::Unary;
-    let (ty, span) = (condition.ty.clone(), condition.span);
+    let ty = condition.ty.clone();
+    let span = condition.span;
     let inner = std::mem::replace(condition, Expr::new(ExprKind::Unit, ty.clone(), span));
     let origin = inner.origin.negated();
     *condition = match inner.kind {

@@ -43,7 +43,7 @@ fn block(block: &mut Vec<Stmt>) -> bool {
     is_changed
 }
 
-/// What an action does with the components of a pair.
+/// The uses of the components of a pair in an action.
 struct Uses {
     /// The variable that gets the first one.
     var: VarId,

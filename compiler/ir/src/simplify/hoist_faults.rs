@@ -52,7 +52,8 @@ impl Hoisting<'_> {
         });
         let mut made: Vec<Stmt> = inner.collect();
         let Some(first) = block.iter().position(changes) else { return made };
-        let (mut bound, rest) = (BTreeSet::new(), block.get(first..).unwrap_or_default());
+        let mut bound = BTreeSet::new();
+        let rest = block.get(first..).unwrap_or_default();
         locals::bound_in_block(rest, &mut |id| {
             bound.insert(id);
         });
@@ -77,7 +78,7 @@ impl Hoisting<'_> {
             if let Some((var, components)) = self.conditional(block, stmt, &bound) {
                 let name = &self.machine[var].name;
                 let defined = components.into_iter().map(|(part, definition)| {
-                    self.define(name, (&part, definition), std::slice::from_mut(made))
+                    self.define(name, &part, definition, std::slice::from_mut(made))
                 });
                 under_conditions.extend(defined);
                 continue;
@@ -96,7 +97,7 @@ impl Hoisting<'_> {
         }
         for (name, value) in found {
             let behind = made.get_mut(first..).unwrap_or_default();
-            let definition = self.define(&name, (&value, value.clone()), behind);
+            let definition = self.define(&name, &value, value.clone(), behind);
             made.insert(first, definition);
         }
         made.splice(first..first, under_conditions);
@@ -104,8 +105,9 @@ impl Hoisting<'_> {
     }
 
     /// Binds an expression to a local, and replaces it by this local in some statements.
-    fn define(&mut self, name: &SmolStr, (of, value): (&Expr, Expr), stmts: &mut [Stmt]) -> Stmt {
-        let (id, span) = (LocalId(self.locals.len() as u32), of.span);
+    fn define(&mut self, name: &SmolStr, of: &Expr, value: Expr, stmts: &mut [Stmt]) -> Stmt {
+        let id = LocalId(self.locals.len() as u32);
+        let span = of.span;
         self.locals.push(Local { name: name.clone(), ty: of.ty.clone() });
         for stmt in stmts {
             visit::each_in_stmt_mut(stmt, &mut |part| {
@@ -143,7 +145,8 @@ impl Hoisting<'_> {
             }
             _ => None,
         })?;
-        let (mut components, mut in_place) = (Vec::new(), false);
+        let mut components = Vec::new();
+        let mut in_place = false;
         for (part, pat) in parts.iter().zip(old) {
             if !faults(part) {
                 in_place = true;
@@ -203,7 +206,8 @@ fn update(machine: &Machine, stmt: &Stmt) -> Option<(VarId, Expr)> {
                 true => Expr::new(ExprKind::When(var), machine[var].ty.clone(), stmt.span),
                 false => inner(no).filter(|(own, _)| *own == var)?.1,
             };
-            let (ty, condition) = (yes.ty.clone(), condition.clone().into());
+            let ty = yes.ty.clone();
+            let condition = condition.clone().into();
             let kind = ExprKind::If(condition, yes.into(), no.into());
             Some((var, Expr::new(kind, ty, stmt.span)))
         }

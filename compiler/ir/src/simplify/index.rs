@@ -179,7 +179,8 @@ impl Scope<'_> {
     /// The argument of this machine that is passed as a certain argument to all machines of a kind
     /// in a group.
     fn given(&self, id: GroupId, kind: MachineId, arg: VarId) -> Option<VarId> {
-        let (mut given, mut same) = (None, true);
+        let mut given = None;
+        let mut same = true;
         for action in &self.machine.actions {
             visit::each_stmt(&action.body, &mut |stmt| {
                 let StmtKind::Spawn { group, machine, args, .. } = &stmt.kind else { return };

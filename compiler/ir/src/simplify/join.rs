@@ -32,7 +32,8 @@ fn split(block: &mut [Stmt]) {
             continue;
         }
         while let ExprKind::And(first, second) = &condition.kind {
-            let (first, second) = ((**first).clone(), (**second).clone());
+            let first = (**first).clone();
+            let second = (**second).clone();
             let inner = StmtKind::If(second, std::mem::take(yes), Vec::new());
             let mut inner = vec![Stmt { kind: inner, span }];
             split(&mut inner);

@@ -17,7 +17,8 @@ use crate::visit;
 
 /// Removes the intermediate collections of an action.
 pub fn run(action: &mut Action) {
-    let (uses, reads) = (uses(&action.body), reads(&action.body));
+    let uses = uses(&action.body);
+    let reads = reads(&action.body);
     let mut known = Known { uses, reads, values: BTreeMap::new() };
     known.block(&mut action.body);
 }
@@ -103,7 +104,8 @@ impl Known {
             return;
         }
         visit::parts_mut(expr).into_iter().for_each(|part| self.expr(part));
-        let (kind, ty) = (std::mem::replace(&mut expr.kind, ExprKind::Unit), &expr.ty);
+        let kind = std::mem::replace(&mut expr.kind, ExprKind::Unit);
+        let ty = &expr.ty;
         *expr = match kind {
             ExprKind::Let(Pat::Local(id), value, body) if is_cheap(&value) => {
                 self.values.insert(id, *value);

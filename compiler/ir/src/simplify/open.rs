@@ -39,7 +39,8 @@ fn expr(expr: &mut Expr) {
             }
         }
         ExprKind::Let(Pat::Local(id), value, body) => {
-            let (id, value) = (*id, &mut **value);
+            let id = *id;
+            let value = &mut **value;
             if let ExprKind::Case(of, _) = &body.kind
                 && of.kind == ExprKind::Local(id)
                 && reads(body, id) == 1

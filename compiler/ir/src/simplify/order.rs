@@ -26,7 +26,8 @@ pub fn run(block: &mut Vec<Stmt>) {
     let mut ordered: Vec<Stmt> = Vec::with_capacity(block.len());
     // Go backward, so that each update is inserted among statements that are already ordered.
     for stmt in block.drain(..).rev() {
-        let (set, named) = (updates(&stmt), names_after(&stmt));
+        let set = updates(&stmt);
+        let named = names_after(&stmt);
         let stays = |other: &Stmt| match &set {
             Some(set) => {
                 updates(other).is_some() || reads_after(other, set) || frames::depends(&stmt, other)

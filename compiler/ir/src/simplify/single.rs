@@ -61,14 +61,16 @@ fn element(expr: &Expr, known: &[VarId]) -> Option<Expr> {
         ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => return element(inner, known),
         ExprKind::When(id) | ExprKind::After(id) if known.contains(id) => expr.kind.clone(),
         ExprKind::Each(pat, source, body) => {
-            let (value, body) = (element(source, known)?, element(body, known)?);
+            let value = element(source, known)?;
+            let body = element(body, known)?;
             ExprKind::Let(pat.clone(), value.into(), body.into())
         }
         ExprKind::Let(pat, value, body) => {
             ExprKind::Let(pat.clone(), value.clone(), element(body, known)?.into())
         }
         ExprKind::If(condition, yes, no) => {
-            let (yes, no) = (element(yes, known)?, element(no, known)?);
+            let yes = element(yes, known)?;
+            let no = element(no, known)?;
             ExprKind::If(condition.clone(), yes.into(), no.into())
         }
         ExprKind::Case(value, arms) => {

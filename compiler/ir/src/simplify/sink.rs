@@ -152,7 +152,8 @@ fn reads_in(expr: &Expr, id: LocalId) -> Option<usize> {
             none.then_some(0)
         }
         ExprKind::If(condition, yes, no) => {
-            let (yes, no) = (reads_in(yes, id)?, reads_in(no, id)?);
+            let yes = reads_in(yes, id)?;
+            let no = reads_in(no, id)?;
             Some(reads_in(condition, id)? + yes.max(no))
         }
         _ => parts().sum(),

@@ -119,7 +119,8 @@ fn is_idle(action: &Action) -> bool {
 
 /// Removes the machines that are never spawned.
 fn machines(system: &mut System) {
-    let (mut reached, mut next) = (BTreeSet::new(), vec![system.root]);
+    let mut reached = BTreeSet::new();
+    let mut next = vec![system.root];
     while let Some(id) = next.pop() {
         if reached.insert(id) {
             for action in &system[id].actions {

@@ -43,10 +43,10 @@ struct Factoring {
     found: Vec<Slice>,
 }
 
-/// What a slice or a factor reads.
+/// The variables that a slice or a factor reads.
 struct Reads {
     all: BTreeSet<VarId>,
-    /// What it reads outside possible factors.
+    /// The variables that it reads outside possible factors.
     direct: BTreeSet<VarId>,
 }
 

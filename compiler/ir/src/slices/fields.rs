@@ -93,7 +93,7 @@ impl Scattering<'_> {
         *self.places.get(var.index()).expect("verified IR names variables of its machine")
     }
 
-    /// What remains of the definition of a pattern as a field: a local is replaced by the field.
+    /// The remainder of the definition of a pattern as a field: a local is replaced by the field.
     fn definition(&mut self, pat: Pat, field: Expr) -> Option<StmtKind> {
         match pat {
             Pat::Wild => None,
@@ -136,7 +136,7 @@ impl Scattering<'_> {
         }
     }
 
-    /// What replaces `expr`, which reads a variable of the machine.
+    /// The replacement of `expr`, which reads a variable of the machine.
     fn read(&self, var: VarId, read: fn(VarId) -> ExprKind, expr: &Expr) -> ExprKind {
         let Place { first, is_divided } = self.place(var);
         if !is_divided {
@@ -197,7 +197,7 @@ fn note_reads(expr: &Expr, known: &Unread, params: &mut [BTreeSet<usize>]) {
     }
 }
 
-/// What is known of the parameter that an expression is.
+/// The entry of the parameter that an expression names.
 fn param<'p, T>(expr: &Expr, params: &'p mut [T]) -> Option<&'p mut T> {
     let (ExprKind::Local(id) | ExprKind::Lazy(id)) = expr.kind else { return None };
     params.get_mut(id.index())

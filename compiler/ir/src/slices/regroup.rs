@@ -11,7 +11,8 @@ use crate::visit;
 /// a factor: it no longer needs a local from outside.
 pub(super) fn nest(block: &mut Vec<Stmt>) {
     for at in (0..block.len()).rev() {
-        let (binding, later) = block[at..].split_first_mut().expect("the place is in the block");
+        let rest = block.get_mut(at..).and_then(<[Stmt]>::split_first_mut);
+        let (binding, later) = rest.expect("the place is in the block");
         let StmtKind::Let(pat, value) = &binding.kind else { continue };
         let mut readers =
             later.iter_mut().filter(|stmt| binds_for(binding, std::slice::from_ref(stmt)));
@@ -48,9 +49,10 @@ pub(super) fn collect_choices(action: &Action, stmt: &mut Stmt) {
     locals.retain(|local| visit::reads(&guarded, *local));
     let span = stmt.span;
     // The unit comes last, because a tuple would be joined with a tuple in that place.
-    let values = locals
-        .iter()
-        .map(|own| Expr::new(ExprKind::Local(*own), action.locals[own.index()].ty.clone(), span));
+    let values = locals.iter().map(|own| {
+        let local = action.locals.get(own.index()).expect("an action declares its locals");
+        Expr::new(ExprKind::Local(*own), local.ty.clone(), span)
+    });
     let values: Vec<Expr> = values.chain([Expr::new(ExprKind::Unit, Ty::Unit, span)]).collect();
     if values.len() == 1 {
         return;

@@ -28,7 +28,7 @@ pub(super) struct Description<'s> {
 struct Part<'s> {
     word: &'static str,
     names: &'s [PartName],
-    /// What follows the colon.
+    /// The text after the colon.
     content: String,
 }
 
@@ -134,9 +134,11 @@ impl<'s> Description<'s> {
 
     /// The digest of the definition of a constant, and the parameters on which it depends.
     fn definition(&self, id: MachineId, init: &Expr) -> String {
-        let (system, machine) = (self.system, &self.system[id]);
+        let system = self.system;
+        let machine = &self.system[id];
         let mut parameters: BTreeSet<&SmolStr> = BTreeSet::new();
-        let (mut functions, mut constants) = (Vec::new(), vec![init]);
+        let mut functions = Vec::new();
+        let mut constants = vec![init];
         let mut left = vec![init];
         while let Some(expr) = left.pop() {
             visit::each(expr, &mut |part| match part.kind {

@@ -11,7 +11,8 @@ fn check(text: &str, expected: &Expect) {
     let errors = parse(&format!("{HEAD}{text}")).expect_err("it is wrong");
     let before = HEAD.lines().count() as u32;
     let errors = errors.iter().map(|error| {
-        let (line, column) = (error.position.line - before, error.position.column);
+        let line = error.position.line - before;
+        let column = error.position.column;
         format!("{line}:{column}: {}\n", error.message)
     });
     expected.assert_eq(&errors.collect::<String>());

@@ -208,7 +208,8 @@ fn locals_are_bound_once_before_they_are_read() {
     };
     assert_eq!(changed(twice), "a local is bound twice");
     let hidden = |s: &mut System| {
-        let (first, span) = (body(s).remove(0), s.params[0].span);
+        let first = body(s).remove(0);
+        let span = s.params[0].span;
         let condition = Expr::new(ExprKind::Bool(true), Ty::Bool, span);
         body(s).insert(0, Stmt { kind: StmtKind::If(condition, vec![first], vec![]), span });
     };

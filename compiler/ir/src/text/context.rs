@@ -73,7 +73,8 @@ fn sum(left: Ty, right: Ty) -> Ty {
 impl Form {
     /// The signature for `count` parts.
     pub fn signature(&self, count: usize) -> Signature {
-        let (a, b) = (|| var("'a"), || var("'b"));
+        let a = || var("'a");
+        let b = || var("'b");
         let same = |element: Ty| vec![element; count];
         let (parts, result) = match self {
             Self::Tuple => (components(count), Ty::Tuple(components(count).into())),
@@ -98,7 +99,8 @@ impl Form {
 }
 
 fn unary(op: Unary) -> (Vec<Ty>, Ty) {
-    let (a, b) = (|| var("'a"), || var("'b"));
+    let a = || var("'a");
+    let b = || var("'b");
     match op {
         Unary::Not => (vec![Ty::Bool], Ty::Bool),
         Unary::Negate => (vec![Ty::Int], Ty::Int),
@@ -127,7 +129,9 @@ fn binary(op: Binary) -> (Vec<Ty>, Ty) {
 }
 
 fn primitive(own: Primitive) -> (Vec<Ty>, Ty) {
-    let (a, k, v) = (|| var("'a"), || var("'k"), || var("'v"));
+    let a = || var("'a");
+    let k = || var("'k");
+    let v = || var("'v");
     let map = || Ty::Map(k().into(), v().into());
     let decider = || Ty::functions([a(), a()], Ty::Bool);
     let signed = || Ty::Signed(a().into());
@@ -256,7 +260,8 @@ pub(super) fn learn(wanted: &Ty, found: &Ty, known: &mut Known) -> bool {
         }
         Ty::Named(_) => wanted == found,
         _ => {
-            let (mine, theirs) = (wanted.parts(), found.parts());
+            let mine = wanted.parts();
+            let theirs = found.parts();
             std::mem::discriminant(wanted) == std::mem::discriminant(found)
                 && wanted.fields() == found.fields()
                 && mine.len() == theirs.len()
@@ -378,7 +383,8 @@ impl<'a> Typed<'a> {
 
     fn parts(&mut self, expr: &Expr, checked: bool) {
         let Some(signature) = signature(self.system, expr) else { return };
-        let (parts, mut known) = (visit::parts(expr), Known::new());
+        let parts = visit::parts(expr);
+        let mut known = Known::new();
         if checked {
             learn(&signature.result, &expr.ty, &mut known);
         }

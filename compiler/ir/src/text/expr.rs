@@ -83,11 +83,13 @@ impl Printer<'_> {
                 (format!("{word} {own} {}", self.atom(body)), Level::Apply)
             }
             ExprKind::And(a, b) => {
-                let (a, b) = (self.at(a, Level::Compare), self.at(b, Level::And));
+                let a = self.at(a, Level::Compare);
+                let b = self.at(b, Level::And);
                 (format!("{a} & {b}"), Level::And)
             }
             ExprKind::Or(a, b) => {
-                let (a, b) = (self.at(a, Level::And), self.at(b, Level::Or));
+                let a = self.at(a, Level::And);
+                let b = self.at(b, Level::Or);
                 (format!("{a} or {b}"), Level::Or)
             }
             ExprKind::Unary(Unary::Not, a) => (format!("!({})", self.expr(a)), Level::Apply),
@@ -171,11 +173,14 @@ impl Printer<'_> {
     fn open(&self, expr: &Expr) -> String {
         match &expr.kind {
             ExprKind::Let(pat, value, body) => {
-                let (pat, value, body) = (self.pat(pat), self.expr(value), self.expr(body));
+                let pat = self.pat(pat);
+                let value = self.expr(value);
+                let body = self.expr(body);
                 format!("let {pat} = {value} in {body}")
             }
             ExprKind::If(condition, yes, no) => {
-                let (condition, yes) = (self.expr(condition), self.expr(yes));
+                let condition = self.expr(condition);
+                let yes = self.expr(yes);
                 format!("if {condition} then {yes} else {}", self.expr(no))
             }
             ExprKind::Case(value, arms) => {
@@ -188,7 +193,8 @@ impl Printer<'_> {
                 text
             }
             ExprKind::Each(pat, source, body) => {
-                let (pat, source) = (self.pat(pat), self.at(source, Level::Or));
+                let pat = self.pat(pat);
+                let source = self.at(source, Level::Or);
                 format!("each {pat} in {source} => {}", self.expr(body))
             }
             ExprKind::Fold(fold) => self.fold(fold),
@@ -198,8 +204,10 @@ impl Printer<'_> {
     }
 
     fn fold(&self, fold: &Fold) -> String {
-        let (state, element) = (self.pat(&fold.state), self.pat(&fold.element));
-        let (list, start) = (self.at(&fold.list, Level::Or), self.at(&fold.start, Level::Or));
+        let state = self.pat(&fold.state);
+        let element = self.pat(&fold.element);
+        let list = self.at(&fold.list, Level::Or);
+        let start = self.at(&fold.start, Level::Or);
         let step = self.expr(&fold.step);
         match fold.kind {
             FoldKind::Forward => {
@@ -228,7 +236,8 @@ impl Printer<'_> {
             | Binary::Unequal
             | Binary::Contains => (Level::Compare, Level::Cons, Level::Cons),
         };
-        let (a, b) = (self.at(a, left), self.at(b, right));
+        let a = self.at(a, left);
+        let b = self.at(b, right);
         (format!("{a} {} {b}", op.symbol()), own)
     }
 }

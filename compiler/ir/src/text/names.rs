@@ -143,7 +143,8 @@ pub(super) fn escaped(text: &str, delimiters: &str) -> String {
 
 /// The original text; `None` if it contains an invalid escape.
 pub(super) fn unescaped(text: &str) -> Option<SmolStr> {
-    let (mut out, mut rest) = (String::with_capacity(text.len()), text.chars());
+    let mut out = String::with_capacity(text.len());
+    let mut rest = text.chars();
     while let Some(c) = rest.next() {
         if c != '\\' {
             out.push(c);

@@ -198,7 +198,8 @@ impl<'t> Parser<'t> {
 
     /// Parses a line to its end. After an error, continues with the next line.
     fn whole<T>(&mut self, read: impl FnOnce(&mut Self) -> Parsed<T>) -> Parsed<T> {
-        let (indent, from) = (self.indent, self.at);
+        let indent = self.indent;
+        let from = self.at;
         let result = read(self).and_then(|result| match self.peek() {
             Token::End => Ok(result),
             _ => self.expected("the end of the line"),
@@ -341,7 +342,8 @@ impl<'t> Parser<'t> {
     /// Parses a whole text. Also returns whether all declarations were parsed, apart from their
     /// contents.
     fn file(&mut self) -> (File, bool) {
-        let (mut file, mut complete) = (File::default(), true);
+        let mut file = File::default();
+        let mut complete = true;
         self.line(None);
         let head = self.whole(|own| {
             own.expect("system")?;

@@ -131,7 +131,8 @@ fn message(
             Header::Computed(scope.expr(header, Some(&Ty::List(Ty::Tok.into())))?)
         }
     };
-    let (name, span) = (own.name.text.clone(), own.name.span);
+    let name = own.name.text.clone();
+    let span = own.name.span;
     Some(Message { name, direction: own.direction, header, ty: own.ty.clone(), doc: None, span })
 }
 
@@ -145,7 +146,9 @@ fn function(
         scope.bind_local(name, Some(ty));
     }
     let body = scope.expr(own.body.as_ref()?, Some(&own.result))?;
-    let (name, span, locals) = (own.name.text.clone(), own.name.span, scope.locals);
+    let name = own.name.text.clone();
+    let span = own.name.span;
+    let locals = scope.locals;
     Some(Function { name, params: own.params.len(), locals, body, doc: None, span })
 }
 
@@ -196,7 +199,9 @@ fn variable(closed: &mut Scope<'_, '_>, var: &tree::Var) -> Option<StateVar> {
         Some(init) => Some(closed.expr(init, Some(&var.ty))?),
         None => None,
     };
-    let (name, ty, fields) = (var.name.text.clone(), var.ty.clone(), var.fields.clone());
+    let name = var.name.text.clone();
+    let ty = var.ty.clone();
+    let fields = var.fields.clone();
     Some(StateVar { name, ty, parts: Vec::new(), fields, init, doc: None, span: var.name.span })
 }
 
@@ -228,7 +233,8 @@ fn action(
         Some(guard) => Some(guard?),
         None => None,
     };
-    let (key, locals) = (key.into_iter().collect::<Option<_>>()?, scope.locals);
+    let key = key.into_iter().collect::<Option<_>>()?;
+    let locals = scope.locals;
     Some(Action { trigger: trigger?, pattern: pattern?, guard, key, locals, body: body? })
 }
 
@@ -283,7 +289,8 @@ fn frames_of(
 impl<'a> Tables<'a> {
     fn new(file: &'a File, problems: &mut Vec<Problem>) -> Self {
         let types = file.types.iter().map(|(name, kind)| {
-            let (name, kind) = (name.text.clone(), kind.clone());
+            let name = name.text.clone();
+            let kind = kind.clone();
             TypeDef { name, kind }
         });
         let constructors = file.types.iter().flat_map(|(_, kind)| match kind {

@@ -38,7 +38,8 @@ fn inner(slice: &str, delimiter: usize) -> &str {
 
 fn comment<'t>(lex: &mut Lexer<'t, Token<'t>>) -> Filter<()> {
     let bytes = lex.remainder().as_bytes();
-    let (mut depth, mut at) = (1_usize, 0_usize);
+    let mut depth = 1_usize;
+    let mut at = 0_usize;
     while let Some(first) = bytes.get(at) {
         at += match (first, bytes.get(at + 1)) {
             (b'(', Some(b'*')) => {
@@ -73,7 +74,8 @@ pub(super) struct Spanned<'t> {
 
 /// All tokens of a text.
 pub(super) fn tokens(text: &str) -> Vec<Spanned<'_>> {
-    let (mut last, mut is_first) = (0, true);
+    let mut last = 0;
+    let mut is_first = true;
     let words = Token::lexer(text).spanned().map(|(token, range)| {
         let gap = text.get(last..range.start).unwrap_or_default();
         let line = gap.rsplit_once('\n').map(|(_, line)| line).or(is_first.then_some(gap));

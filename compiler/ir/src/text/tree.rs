@@ -205,7 +205,7 @@ pub(super) struct Var {
     pub init: Option<Node>,
 }
 
-/// What triggers an action.
+/// The trigger of an action.
 #[derive(Clone, Debug)]
 pub(super) enum Trigger {
     Receive(Name, Pat),

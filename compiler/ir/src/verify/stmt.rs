@@ -26,7 +26,8 @@ impl<'a> Checker<'a> {
             }
             StmtKind::If(condition, yes, no) => {
                 self.expr(condition, &Ty::Bool, path)?;
-                let (mut then, mut otherwise) = (path.clone(), path.clone());
+                let mut then = path.clone();
+                let mut otherwise = path.clone();
                 self.block(yes, &mut then)?;
                 self.block(no, &mut otherwise)?;
                 // Bindings in a branch are not visible after it.

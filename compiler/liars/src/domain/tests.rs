@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use evc_interp::{Heed, unknown};
+use evc_interp::{Reaction, unknown};
 use evc_ir::Ty;
 use evc_runtime::{Loc, Value};
 
@@ -23,7 +23,8 @@ fn made(ty: &Ty, occurring: &[&str], most: usize) -> (String, bool) {
     let system = evc_ir::text::parse("system t from \"t.evml\"\nmachine main where false\n");
     let system = system.unwrap_or_else(|errors| panic!("{errors:#?}"));
     let liars = [Loc::new("r4")];
-    let (mut common, mut domain) = (Common::new(&system, &liars), Domain::default());
+    let mut common = Common::new(&system, &liars);
+    let mut domain = Domain::default();
     occurring.iter().for_each(|text| domain.add(&read(text), ty, &mut common));
     let (values, is_all) = domain.values(&common, most);
     let texts: Vec<_> = values.iter().map(|value| format!("{value:#}")).collect();
@@ -91,10 +92,12 @@ fn nobody_signs_for_others() {
 #[test]
 fn liars_use_digests_of_what_they_can_make() {
     let system = evc_ir::text::parse("system t from \"t.evml\"\nmachine main where false\n");
-    let (system, liars) = (system.expect("it is a system"), []);
+    let system = system.expect("it is a system");
+    let liars = [];
     let digest = |text: &str| Value::Digest(read(text).digest().expect("it has no functions"));
     let ty = Ty::Tuple([Ty::Digest, Ty::List(Ty::Int.into())].into());
-    let (mut common, mut domain) = (Common::new(&system, &liars), Domain::default());
+    let mut common = Common::new(&system, &liars);
+    let mut domain = Domain::default();
     domain.add(&Value::tuple(vec![digest("[1; 2]"), read("[1; 2]")]), &ty, &mut common);
     let (values, is_all) = domain.values(&common, 100);
     // Seven lists of at most two elements, with the digest of each of them.
@@ -140,30 +143,31 @@ fn unknown_part(value: &Value) -> Option<usize> {
 }
 
 /// A process that looks at one part after the other, and may stop at any of them.
-fn heed(seed: u64, value: &Value) -> Heed {
-    let (mut all, mut hash) = (Vec::new(), seed);
+fn reaction(seed: u64, value: &Value) -> Reaction {
+    let mut all = Vec::new();
+    let mut hash = seed;
     seen(value, seed % 2 == 1, &mut all);
     for part in all {
         match part {
-            Err(number) => return Heed::Unknown(number),
+            Err(number) => return Reaction::Unknown(number),
             Ok(text) => {
                 let more = text.bytes().fold(hash, |hash, byte| hash * 31 + u64::from(byte));
                 hash = more % 1_000_003;
             }
         }
-        if hash % 4 == 0 {
-            return Heed::Never;
+        if hash.is_multiple_of(4) {
+            return Reaction::Never;
         }
     }
-    Heed::Perhaps
+    Reaction::Perhaps
 }
 
 /// A process with such a seed. What it does with each value is different.
-struct Heeder(u64);
+struct Reactor(u64);
 
-impl Listener for Heeder {
-    fn heeds(&self, body: Value) -> Heed {
-        heed(self.0, &body)
+impl Listener for Reactor {
+    fn reaction_to(&self, body: Value) -> Reaction {
+        reaction(self.0, &body)
     }
 
     fn response(&self, _: &Value) -> Option<usize> {
@@ -174,26 +178,28 @@ impl Listener for Heeder {
 #[test]
 fn liars_find_all_that_a_process_heeds() {
     let system = evc_ir::text::parse("system t from \"t.evml\"\nmachine main where false\n");
-    let (system, liars) = (system.expect("it is a system"), [Loc::new("r2"), Loc::new("r4")]);
+    let system = system.expect("it is a system");
+    let liars = [Loc::new("r2"), Loc::new("r4")];
     let signed = Ty::Signed(pair().into());
     let ty = Ty::Tuple([Ty::Int, Ty::Map(signed.into(), Ty::Unit.into())].into());
-    let (mut common, mut domain) = (Common::new(&system, &liars), Domain::default());
+    let mut common = Common::new(&system, &liars);
+    let mut domain = Domain::default();
     for text in ["(1, {| signed r1 (1, 5); signed r4 (2, 6) |})", "(2, {| |})"] {
         domain.add(&read(text), &ty, &mut common);
     }
     let (all, is_all) = domain.values(&common, 1000);
     assert!(is_all && all.len() > 50, "{}", all.len());
-    let mut heeded = 0;
+    let mut effective = 0;
     for seed in 0..200 {
-        let (found, is_all) = domain.heeded(&common, 1000, &Heeder(seed));
+        let (found, is_all) = domain.effective(&common, 1000, &Reactor(seed));
         let mut found: BTreeSet<Value> = found.into_iter().collect();
         let count = found.len();
-        found.retain(|value| heed(seed, value) == Heed::Perhaps);
-        let right = all.iter().filter(|value| heed(seed, value) == Heed::Perhaps);
+        found.retain(|value| reaction(seed, value) == Reaction::Perhaps);
+        let right = all.iter().filter(|value| reaction(seed, value) == Reaction::Perhaps);
         assert_eq!(found, right.cloned().collect(), "{seed}");
         // One that is ignored stands for the others.
         assert!(is_all && count == found.len() + usize::from(found.len() < all.len()), "{seed}");
-        heeded += found.len();
+        effective += found.len();
     }
-    assert!(heeded > 200, "{heeded}");
+    assert!(effective > 200, "{effective}");
 }

@@ -206,7 +206,8 @@ pub(crate) fn elements<'a>(expr: Expr, out: &mut Block) -> Bag<'a> {
         }
         ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => elements(*inner, out),
         ExprKind::Binary(Binary::Append, a, b) => {
-            let (a, b) = (elements(*a, out), elements(*b, out));
+            let a = elements(*a, out);
+            let b = elements(*b, out);
             Bag::joined(vec![a, b])
         }
         kind => Bag::Dynamic(Expr { kind, ty, span, origin }),
@@ -301,7 +302,8 @@ impl<'a> Lowering<'a> {
 
     /// Steps the machines of a group. Returns the bag of the values that they yield.
     fn stepped(&mut self, group: GroupId, message: Option<Expr>, out: &mut Block) -> Expr {
-        let (ty, span) = (self.yielded(group), self.main_span);
+        let ty = self.yielded(group);
+        let span = self.main_span;
         let id = self.action.local("yielded", ty.clone());
         out.push(Stmt { kind: StmtKind::Step { group, message, into: Some(id) }, span });
         Expr::new(ExprKind::Local(id), ty, span)
@@ -323,7 +325,8 @@ impl<'a> Lowering<'a> {
     pub(crate) fn bind_bag(
         &mut self,
         mut bag: Bag<'a>,
-        (weight, ty): (u32, &Ty),
+        weight: u32,
+        ty: &Ty,
         out: &mut Block,
         make: Make<'_, 'a>,
     ) -> Lowered<Bag<'a>> {
@@ -434,7 +437,8 @@ impl<'a> Lowering<'a> {
 
     /// Stores a bag in a variable, because some branches have effects.
     fn stored(&mut self, bag: Bag<'a>, ty: &Ty, out: &mut Block) -> Lowered<Bag<'a>> {
-        let (bag_ty, span) = (Ty::Bag(ty.clone().into()), self.main_span);
+        let bag_ty = Ty::Bag(ty.clone().into());
+        let span = self.main_span;
         let init = Expr::new(ExprKind::Bag(Vec::new()), bag_ty.clone(), span);
         let var = self.scope().scratch(init);
         self.store_bag(bag, ty, var, out)?;
@@ -477,7 +481,8 @@ impl<'a> Lowering<'a> {
 
     /// Turns a bag without effects into an expression.
     pub(crate) fn bag_expr(&mut self, bag: Bag<'a>, ty: &Ty) -> Lowered<Expr> {
-        let (bag_ty, span) = (Ty::Bag(ty.clone().into()), self.main_span);
+        let bag_ty = Ty::Bag(ty.clone().into());
+        let span = self.main_span;
         let inner = |this: &mut Self, part: Part<'a>| {
             let expr = this.bag_expr(*part.bag, ty)?;
             this.wrap(part.first, expr)
@@ -505,7 +510,9 @@ impl<'a> Lowering<'a> {
                 (ExprKind::Each(pat, source.into(), inner(self, part)?.into()), span)
             }
             Bag::If(condition, yes, no) => {
-                let (span, yes, no) = (condition.span, inner(self, yes)?, inner(self, no)?);
+                let span = condition.span;
+                let yes = inner(self, yes)?;
+                let no = inner(self, no)?;
                 (ExprKind::If(condition.into(), yes.into(), no.into()), span)
             }
             Bag::Case(value, arms) => {

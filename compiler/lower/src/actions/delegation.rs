@@ -70,7 +70,7 @@ impl<'a> Lowering<'a> {
             }
             Form::Simulated(class, at, header, (group, opened)) => {
                 yields(self, *group, &ty);
-                self.simulated(class, (at, header), (*group, *opened), out)
+                self.simulated(class, at, header, *group, *opened, out)
             }
             _ => panic!("only these forms spawn machines"),
         }
@@ -108,8 +108,10 @@ impl<'a> Lowering<'a> {
     pub(crate) fn simulated(
         &mut self,
         class: &Deferred<'a>,
-        (at, header): (&Expr, &Expr),
-        (group, opened): (ir::GroupId, VarId),
+        at: &Expr,
+        header: &Expr,
+        group: ir::GroupId,
+        opened: VarId,
         out: &mut Block,
     ) -> Lowered<Bag<'a>> {
         let span = class.expr.span;

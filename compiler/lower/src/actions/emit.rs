@@ -298,7 +298,7 @@ impl<'a> Lowering<'a> {
             inputs.push((bag, ty));
         }
         let args = vec![self.here()];
-        self.combine(function, (&inputs, weight), args, out)
+        self.combine(function, &inputs, weight, args, out)
     }
 
     /// Applies a function to the location and the bags as a whole.
@@ -320,19 +320,20 @@ impl<'a> Lowering<'a> {
     fn combine(
         &mut self,
         function: &Deferred<'a>,
-        (inputs, weight): (&[(Bag<'a>, Ty)], u32),
+        inputs: &[(Bag<'a>, Ty)],
+        weight: u32,
         args: Vec<Value<'a>>,
         out: &mut Block,
     ) -> Lowered<Bag<'a>> {
         let Some(((bag, ty), rest)) = inputs.split_first() else {
             return self.applied(function, args, out);
         };
-        self.bind_bag(bag.clone(), (weight, ty), out, &mut |this, value, out| {
+        self.bind_bag(bag.clone(), weight, ty, out, &mut |this, value, out| {
             let mut args = args.clone();
             // Evaluate it here, not again for each value of the next input.
             let waits = !rest.is_empty() && value.may_fault();
             args.push(if waits { this.bind_once(ANONYMOUS, value, out) } else { value });
-            this.combine(function, (rest, weight), args, out)
+            this.combine(function, rest, weight, args, out)
         })
     }
 
@@ -407,7 +408,8 @@ impl<'a> Lowering<'a> {
         if is(&live, false) {
             return Ok(Bag::EMPTY);
         }
-        let (mut shared, mut first) = (shared.clone(), Block::new());
+        let mut shared = shared.clone();
+        let mut first = Block::new();
         let outside = self.action.certain.len();
         conjuncts(&live, &mut self.action.certain);
         self.evaluate_shared(Some(id), &mut shared, &mut first)?;

@@ -23,7 +23,8 @@ impl<'a> Lowering<'a> {
     /// Converts a bag that [is an option](Bag::is_option) to a sum: its element, or `()` if it is
     /// empty.
     pub(crate) fn option_expr(&mut self, bag: Bag<'a>, ty: &Ty) -> Lowered<Expr> {
-        let (sum, span) = (Ty::Sum(ty.clone().into(), Ty::Unit.into()), self.main_span);
+        let sum = Ty::Sum(ty.clone().into(), Ty::Unit.into());
+        let span = self.main_span;
         let inner = |this: &mut Self, part: Part<'a>| {
             let expr = this.option_expr(*part.bag, ty)?;
             this.wrap(part.first, expr)
@@ -31,7 +32,9 @@ impl<'a> Lowering<'a> {
         let (kind, span) = match bag {
             Bag::Option(sum) => return Ok(sum),
             Bag::If(condition, yes, no) => {
-                let (span, yes, no) = (condition.span, inner(self, yes)?, inner(self, no)?);
+                let span = condition.span;
+                let yes = inner(self, yes)?;
+                let no = inner(self, no)?;
                 (ExprKind::If(condition.into(), yes.into(), no.into()), span)
             }
             Bag::Case(value, arms) => {

@@ -53,15 +53,17 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
     ) -> Lowered<()> {
         let slot = self.scope().slot(var);
-        let (ty, span, is_bag) = (slot.ty.clone(), slot.span, slot.is_bag);
+        let ty = slot.ty.clone();
+        let span = slot.span;
+        let is_bag = slot.is_bag;
         let bag_ty = Ty::Bag(ty.clone().into());
         let old = Expr::new(ExprKind::When(var), if is_bag { bag_ty } else { ty.clone() }, span);
         let mut parts = Vec::new();
         for (transition, input) in transitions {
-            let (weight, of) =
-                (self.expr_weight(transition.expr), self.scope().get(*input).ty.clone());
+            let weight = self.expr_weight(transition.expr);
+            let of = self.scope().get(*input).ty.clone();
             let bag = self.emit(*input, shared, out)?;
-            parts.push(self.bind_bag(bag, (weight, &of), out, &mut |this, value, out| {
+            parts.push(self.bind_bag(bag, weight, &of, out, &mut |this, value, out| {
                 let function = this.eval(transition.expr, &transition.env, out)?;
                 let args = [this.here(), value];
                 if !is_bag {
@@ -72,7 +74,7 @@ impl<'a> Lowering<'a> {
                 let change = this.apply_all(function, args, span, out)?;
                 let change = this.bind_once(ANONYMOUS, change, out);
                 let states = Bag::Dynamic(old.clone());
-                this.bind_bag(states, (weight, &ty), out, &mut |this, state, out| {
+                this.bind_bag(states, weight, &ty, out, &mut |this, state, out| {
                     let new = this.apply(change.clone(), state, span, out)?;
                     Ok(Bag::Elements(vec![new]))
                 })
@@ -102,7 +104,9 @@ impl<'a> Lowering<'a> {
     /// The value of a state, before or after the event.
     pub(crate) fn read(&mut self, var: VarId, at: fn(VarId) -> ExprKind) -> Bag<'a> {
         let slot = self.scope().slot(var);
-        let (ty, span, is_bag) = (slot.ty.clone(), slot.span, slot.is_bag);
+        let ty = slot.ty.clone();
+        let span = slot.span;
+        let is_bag = slot.is_bag;
         match is_bag {
             true => Bag::Dynamic(Expr::new(at(var), Ty::Bag(ty.into()), span)),
             false => Bag::Elements(vec![Value::Dynamic(Expr::new(at(var), ty, span))]),

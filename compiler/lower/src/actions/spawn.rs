@@ -35,7 +35,8 @@ impl<'a> Lowering<'a> {
         match &expr.kind {
             hir::ExprKind::If(condition, yes, no) => {
                 let condition = self.eval_expr(condition, env, out)?;
-                let (mut then, mut otherwise) = (Block::new(), Block::new());
+                let mut then = Block::new();
+                let mut otherwise = Block::new();
                 spawned(self, yes, env, &mut then)?;
                 spawned(self, no, env, &mut otherwise)?;
                 let kind = StmtKind::If(condition, then, otherwise);
@@ -67,7 +68,8 @@ impl<'a> Lowering<'a> {
                 return self.spawn(class, spawner, span, out);
             }
             Decision::If(test, yes, no) => {
-                let (mut then, mut otherwise) = (Block::new(), Block::new());
+                let mut then = Block::new();
+                let mut otherwise = Block::new();
                 self.spawn_tree(*yes, spawner, span, &mut then)?;
                 self.spawn_tree(*no, spawner, span, &mut otherwise)?;
                 StmtKind::If(test, then, otherwise)
@@ -94,7 +96,8 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
     ) -> Lowered<()> {
         let (machine, args) = self.spawned(class, spawner)?;
-        let (group, at) = (spawner.group, spawner.at.clone());
+        let group = spawner.group;
+        let at = spawner.at.clone();
         if let Some(group) = self.scope().groups.get_mut(group.index())
             && !group.machines.contains(&machine)
         {

@@ -20,7 +20,8 @@ fn defines(expr: &Expr) -> bool {
 
 /// The operands of a chain of `||`, in order.
 fn row(expr: &hir::Expr) -> Vec<&hir::Expr> {
-    let (mut found, mut left) = (Vec::new(), vec![expr]);
+    let mut found = Vec::new();
+    let mut left = vec![expr];
     while let Some(part) = left.pop() {
         match &part.kind {
             hir::ExprKind::Parallel(a, b) => left.extend([&**b, &**a]),
@@ -142,7 +143,8 @@ impl<'a> Lowering<'a> {
                     let form = Form::Guard(condition, inner);
                     self.scope().push(Node { form, ty: ty.clone(), span })
                 };
-                let (yes, no) = (guard(condition, yes), guard(not, no));
+                let yes = guard(condition, yes);
+                let no = guard(not, no);
                 Ok(self.scope().push(Node { form: Form::Parallel(yes, no), ty, span }))
             }
             hir::ExprKind::Case(value, arms) if !env.unfolds => {
@@ -219,7 +221,8 @@ impl<'a> Lowering<'a> {
                 Form::Delegate(class, deferred(function), self.scope().group(&name))
             }
             hir::ExprKind::Until(x, y) => {
-                let (x, y) = (self.class(x, env)?, self.class(y, env)?);
+                let x = self.class(x, env)?;
+                let y = self.class(y, env)?;
                 Form::Until(x, y, self.scope().add(Slot::flag("ended", span)))
             }
             hir::ExprKind::Default(class, default) => {
@@ -230,7 +233,8 @@ impl<'a> Lowering<'a> {
             }
             hir::ExprKind::Form(form, inner) => self.simple_form(*form, inner, &ty, env, span)?,
             hir::ExprKind::Simulated(class, loc, header) => {
-                let (loc, header) = (self.constant(loc, env)?, self.constant(header, env)?);
+                let loc = self.constant(loc, env)?;
+                let header = self.constant(header, env)?;
                 let name = self.owner_name(env, "simulated");
                 let opened = self.scope().add(Slot::flag("opened", span));
                 Form::Simulated(deferred(class), loc, header, (self.scope().group(&name), opened))

@@ -54,7 +54,8 @@ impl<'a> Lowering<'a> {
     }
 
     fn form_halted(&mut self, id: NodeId, at: At<'_>, known: &mut Known) -> Expr {
-        let (time, node) = (at.0, self.scope().get(id));
+        let time = at.0;
+        let node = self.scope().get(id);
         let span = node.span;
         let flag = |var| is_set(var, at, span);
         let later = || not(Expr::new(ExprKind::First, Ty::Bool, span));

@@ -15,7 +15,7 @@ use crate::program::value::{Bound, ClassValue, Env, Value};
 /// How deep a name follows expressions into their parts.
 const DEPTH_MAX: u32 = 5;
 
-/// What stands for a part of an expression that has no name.
+/// The placeholder for a part of an expression that has no name.
 const UNNAMED: &str = "_";
 
 impl<'a> Lowering<'a> {
@@ -63,7 +63,8 @@ impl<'a> Lowering<'a> {
 
     /// Notes a class that acts at the first event of a location.
     fn label_first(&mut self, class: &ClassValue<'a>) {
-        let (name, span) = (self.part_name(class).long, class.place());
+        let name = self.part_name(class).long;
+        let span = class.place();
         let namesakes = self.firsts.iter().filter(|(own, _)| own.starts_with(name.as_str()));
         if self.firsts.iter().all(|(_, place)| *place != span) {
             let name = match namesakes.count() {

@@ -260,7 +260,8 @@ impl Plan {
             ExprKind::And(a, b) | ExprKind::Or(a, b) => {
                 self.forget(a, certain);
                 self.forget(b, certain);
-                let (a, b) = ((**a).clone(), (**b).clone());
+                let a = (**a).clone();
+                let b = (**b).clone();
                 *condition = match condition.kind {
                     ExprKind::And(..) => both(a, b),
                     _ => either(a, b),

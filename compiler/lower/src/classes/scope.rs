@@ -35,7 +35,8 @@ pub(crate) struct Slot {
 impl Slot {
     /// A value that is computed when the machine is created.
     pub fn constant(name: &str, init: Expr) -> Self {
-        let (ty, span) = (init.ty.clone(), init.span);
+        let ty = init.ty.clone();
+        let span = init.span;
         Self { is_state: false, ..Self::state(name.into(), ty, init, None, span) }
     }
 
@@ -46,14 +47,17 @@ impl Slot {
 
     /// A state.
     pub fn state(name: SmolStr, ty: Ty, init: Expr, doc: Option<String>, span: Span) -> Self {
-        let (init, given) = (Some(init), Vec::new());
+        let init = Some(init);
+        let given = Vec::new();
         Self { name, parts: Vec::new(), ty, init, is_bag: false, is_state: true, given, doc, span }
     }
 
     /// An argument, which other versions know as `part`.
     pub fn argument(name: SmolStr, part: SmolStr, ty: Ty, span: Span) -> Self {
         let parts = vec![PartName { short: part.clone(), long: part }];
-        let (is_bag, is_state, given) = (false, false, Vec::new());
+        let is_bag = false;
+        let is_state = false;
+        let given = Vec::new();
         Self { name, parts, ty, init: None, is_bag, is_state, given, doc: None, span }
     }
 }

@@ -66,7 +66,9 @@ impl Concern {
     /// The events that concern any of several classes. If their values are combined, one class
     /// without values suffices for the result to be empty; otherwise all must have none.
     fn of<'c>(classes: impl IntoIterator<Item = &'c Self>, are_combined: bool) -> Self {
-        let (mut triggers, mut silent, mut count) = (Triggers::NOTHING, 0, 0);
+        let mut triggers = Triggers::NOTHING;
+        let mut silent = 0;
+        let mut count = 0;
         for class in classes {
             triggers = triggers.or(&class.triggers);
             silent += u32::from(class.is_silent);

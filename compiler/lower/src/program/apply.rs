@@ -40,7 +40,8 @@ impl<'a> Lowering<'a> {
                 let Ty::Function(_, to) = &function.ty else {
                     return Err(self.mistaken(span, "this application"));
                 };
-                let (to, argument) = ((**to).clone(), self.reify(argument, span)?);
+                let to = (**to).clone();
+                let argument = self.reify(argument, span)?;
                 let kind = ExprKind::Call(function.into(), argument.into());
                 Ok(Value::Dynamic(Expr::new(kind, to, span)))
             }
@@ -150,7 +151,8 @@ impl<'a> Lowering<'a> {
         // Body and delay are evaluated first, even if there are no locations.
         let body = self.bind_once(ANONYMOUS, Value::Dynamic(body), out);
         let delay = self.bind_once(ANONYMOUS, Value::Dynamic(delay), out);
-        let (body, delay) = (self.reify(body, span)?, self.reify(delay, span)?);
+        let body = self.reify(body, span)?;
+        let delay = self.reify(delay, span)?;
         let id = self.action.local("to", Ty::Loc);
         let each = instruction(delay, Expr::new(ExprKind::Local(id), Ty::Loc, to.span), body);
         let ty = Ty::Bag(Ty::instruction().into());
@@ -219,7 +221,8 @@ impl<'a> Lowering<'a> {
                 let (Some(b), Some(a)) = (args.pop(), args.pop()) else {
                     return Err(self.mistaken(span, "this comparison"));
                 };
-                let (a, b) = (self.reify(a, span)?, self.reify(b, span)?);
+                let a = self.reify(a, span)?;
+                let b = self.reify(b, span)?;
                 let ty = match self.hir.types.view(operator.ty) {
                     View::Con(Con::Arrow | Con::Deq, [operand, ..]) => *operand,
                     _ => operator.ty,
@@ -359,8 +362,9 @@ impl<'a> Lowering<'a> {
                 let hir::ExprKind::Lambda(pat, _) = &closure.code.kind else {
                     return self.not_yet(span, "a class as a value at run time");
                 };
-                let (from, name) = (self.ty(pat.ty, &closure.env), self.pat_name(pat));
-                self.lambda(Value::Closure(closure.clone()), (&name, from), span)
+                let from = self.ty(pat.ty, &closure.env);
+                let name = self.pat_name(pat);
+                self.lambda(Value::Closure(closure.clone()), &name, from, span)
             }
             Value::Operator(operator, args) => {
                 let from = match &operator.kind {
@@ -372,7 +376,7 @@ impl<'a> Lowering<'a> {
                         argument(&ty, args.len())
                     }
                 };
-                self.lambda(Value::Operator(operator, args), (ANONYMOUS, from), span)
+                self.lambda(Value::Operator(operator, args), ANONYMOUS, from, span)
             }
             Value::List(_) | Value::Class(_) => {
                 self.not_yet(span, "a class as a value at run time")
@@ -381,12 +385,7 @@ impl<'a> Lowering<'a> {
     }
 
     /// A lambda that applies a function.
-    fn lambda(
-        &mut self,
-        function: Value<'a>,
-        (name, from): (&str, Ty),
-        span: Span,
-    ) -> Lowered<Expr> {
+    fn lambda(&mut self, function: Value<'a>, name: &str, from: Ty, span: Span) -> Lowered<Expr> {
         let id = self.action.local(name, from.clone());
         let argument = Value::Dynamic(Expr::new(ExprKind::Local(id), from.clone(), span));
         let written = self.written_at(&function, span);

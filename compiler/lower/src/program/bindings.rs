@@ -26,7 +26,7 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// The same for a record, whose locals have the names of its fields.
+    /// Binds the fields of a record, whose locals have the names of its fields.
     fn bind_fields(&mut self, ty: Ty, parts: Vec<Value<'a>>, out: &mut Block) -> Value<'a> {
         let fields = ty.fields().expect("it is the type of a record");
         let parts = fields.iter().zip(parts).map(|(field, part)| self.bind_once(field, part, out));
@@ -150,7 +150,8 @@ impl<'a> Lowering<'a> {
     /// Binds an expression to a name. Outside events, where there are no locals, it becomes a
     /// constant variable.
     pub(crate) fn bound(&mut self, name: &str, expr: Expr, out: &mut Block) -> Expr {
-        let (ty, span) = (expr.ty.clone(), expr.span);
+        let ty = expr.ty.clone();
+        let span = expr.span;
         if self.constants {
             let var = self.scope().add_constant(name, expr);
             return Expr::new(ExprKind::When(var), ty, span);

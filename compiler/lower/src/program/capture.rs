@@ -18,7 +18,7 @@ use smol_str::SmolStr;
 use crate::Lowering;
 use crate::program::value::{Bound, ClassValue, Closure, Env, Operator, OperatorKind, Value};
 
-/// What receives the captured values.
+/// The receiver of the captured values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Target {
     /// A machine at the same location.
@@ -37,7 +37,7 @@ pub(crate) struct Capture {
     pub args: Vec<(SmolStr, Expr)>,
     /// For each argument, the variable that it belongs to, and its position in this variable.
     places: Vec<Place>,
-    /// The same for the value that is captured next.
+    /// The place of the value that is captured next.
     place: Place,
 }
 
@@ -58,7 +58,8 @@ impl Capture {
         if self.is_fixed(&expr) {
             return expr;
         }
-        let (ty, span) = (expr.ty.clone(), expr.span);
+        let ty = expr.ty.clone();
+        let span = expr.span;
         // Equal literals in two variables may differ in other machines of the same kind.
         let mut all = self.args.iter().zip(&self.places);
         let known = all.position(|((_, arg), place)| {
@@ -85,7 +86,8 @@ impl Capture {
 
     /// Whether an expression has the same value inside the new part.
     fn is_fixed(&self, expr: &Expr) -> bool {
-        let (mut size, mut fixed) = (0, !expr.may_fault());
+        let mut size = 0;
+        let mut fixed = !expr.may_fault();
         visit::each(expr, &mut |part| {
             size += 1;
             fixed &= match part.kind {
@@ -222,7 +224,8 @@ impl<'a> Lowering<'a> {
         if let Some(free) = self.free.get(&place) {
             return free.clone();
         }
-        let (mut used, mut bound) = (BTreeSet::new(), BTreeSet::new());
+        let mut used = BTreeSet::new();
+        let mut bound = BTreeSet::new();
         code.each(&mut |part| {
             if let hir::ExprKind::Local(id, _) = part.kind {
                 used.insert(id);

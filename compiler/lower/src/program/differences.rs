@@ -100,7 +100,7 @@ impl<'a> Lowering<'a> {
         Value::Dynamic(Expr::new(ExprKind::Local(id), first.ty, first.span))
     }
 
-    /// The same for records or tuples whose components are at hand.
+    /// Compares records or tuples whose components are at hand.
     fn compare_components(
         &mut self,
         name: &str,

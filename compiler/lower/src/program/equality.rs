@@ -50,7 +50,8 @@ impl<'a> Lowering<'a> {
                     let kind = ExprKind::Primitive(Primitive::MapEntries, vec![map]);
                     Expr::new(kind, list.clone(), span)
                 };
-                let (a, b) = (entries(a), entries(b));
+                let a = entries(a);
+                let b = entries(b);
                 self.same_elements(Primitive::SameLists, &entry, a, b, span)
             }
             Ty::Signed(content) => self.same_signed(content, a, b, span, out),

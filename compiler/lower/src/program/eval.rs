@@ -66,7 +66,7 @@ impl<'a> Lowering<'a> {
                 self.application(expr, [function, argument], env, out)
             }
             hir::ExprKind::Let(pat, value, body) => {
-                self.definition(expr, (pat, value, body), env, out)
+                self.definition(expr, pat, value, body, env, out)
             }
             hir::ExprKind::LetRec(id, function, body) => {
                 let mut inside = env.clone();
@@ -137,7 +137,9 @@ impl<'a> Lowering<'a> {
     fn definition(
         &mut self,
         expr: &'a hir::Expr,
-        (pat, value, body): (&'a hir::Pat, &'a hir::Expr, &'a hir::Expr),
+        pat: &'a hir::Pat,
+        value: &'a hir::Expr,
+        body: &'a hir::Expr,
         env: &Env<'a>,
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
@@ -194,7 +196,8 @@ impl<'a> Lowering<'a> {
     /// An expression without parts to evaluate.
     fn atom(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Lowered<Value<'a>> {
         let operator = |kind| {
-            let (ty, env) = (expr.ty, env.without_locals());
+            let ty = expr.ty;
+            let env = env.without_locals();
             Ok(Value::Operator(Operator { kind, ty, env }.into(), Vec::new()))
         };
         let kind = match &expr.kind {
@@ -276,7 +279,8 @@ impl<'a> Lowering<'a> {
         if let ExprKind::Bool(holds) = condition.kind {
             return self.eval(if holds { yes } else { no }, env, out);
         }
-        let (yes, no) = (self.closed_expr(yes, env)?, self.closed_expr(no, env)?);
+        let yes = self.closed_expr(yes, env)?;
+        let no = self.closed_expr(no, env)?;
         let ty = yes.ty.clone();
         let kind = ExprKind::If(condition.into(), yes.into(), no.into());
         Ok(Value::Dynamic(Expr::new(kind, ty, self.at(expr.span))))
@@ -315,7 +319,8 @@ impl<'a> Lowering<'a> {
         env: &Env<'a>,
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
-        let (a, b) = (self.eval_expr(a, env, out)?, self.closed_expr(b, env)?);
+        let a = self.eval_expr(a, env, out)?;
+        let b = self.closed_expr(b, env)?;
         let kind = match &expr.kind {
             hir::ExprKind::And(..) => ExprKind::And(a.into(), b.into()),
             _ => ExprKind::Or(a.into(), b.into()),

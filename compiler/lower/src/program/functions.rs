@@ -22,7 +22,7 @@ use crate::{Block, Lowered, Lowering};
 /// applies.
 const WRITTEN_OUT_MAX: u32 = 120;
 
-/// The same for a function that gives a record with lists or maps: only where it is inlined can it
+/// The limit for a function that gives a record with lists or maps: only where it is inlined can it
 /// change some fields in place, and leave the others alone.
 const UPDATE_MAX: u32 = 600;
 
@@ -106,7 +106,8 @@ impl<'a> Lowering<'a> {
     /// Whether a definition is a number or truth value that depends on parameters and is computed
     /// in only one place, because several places read it.
     pub(crate) fn is_computed(&mut self, id: DefId, env: &Env<'a>) -> bool {
-        let (hir, is_library) = (self.hir, (id.0 as usize) < self.hir.library);
+        let hir = self.hir;
+        let is_library = (id.0 as usize) < self.hir.library;
         let mut depends = false;
         hir[id].body.each(&mut |part| depends |= matches!(part.kind, ExprKind::Param(_)));
         depends
@@ -139,7 +140,8 @@ impl<'a> Lowering<'a> {
     fn written_out_max(&mut self, id: DefId, env: &Env<'a>) -> u32 {
         let hir = self.hir;
         let repeated = self.uses(id) > 1;
-        let (mut ty, mut data) = (self.ty(hir[id].body.ty, env), true);
+        let mut ty = self.ty(hir[id].body.ty, env);
+        let mut data = true;
         while let Ty::Function(from, to) = ty {
             data &= from.is_data() && !holds_elements(&from);
             ty = (*to).clone();
@@ -214,10 +216,11 @@ impl<'a> Lowering<'a> {
         let id = match self.functions.by_text.get(&text) {
             Some(id) => *id,
             None => self.with_own(own, |this| {
-                this.new_function(text, code, &inside, (named, &capture.args), span)
+                this.new_function(text, code, &inside, named, &capture.args, span)
             })?,
         };
-        let (kind, env) = (OperatorKind::Function(id, around), env.without_locals());
+        let kind = OperatorKind::Function(id, around);
+        let env = env.without_locals();
         Ok(Value::Operator(Operator { kind, ty: code.ty, env }.into(), Vec::new()))
     }
 
@@ -226,7 +229,8 @@ impl<'a> Lowering<'a> {
         text: String,
         code: &'a hir::Expr,
         env: &Env<'a>,
-        ((name, doc), around): (Named<'a>, &[(SmolStr, Expr)]),
+        (name, doc): Named<'a>,
+        around: &[(SmolStr, Expr)],
         span: Span,
     ) -> Lowered<FunctionId> {
         let (body, _) = code.under_lambdas();
@@ -266,7 +270,9 @@ impl<'a> Lowering<'a> {
     /// Adds a finished function, under a name like its own.
     pub(crate) fn add_function(&mut self, function: ir::Function) -> FunctionId {
         let params = function.locals.iter().take(function.params).map(|own| own.ty.clone());
-        let (params, result, span) = (params.collect(), function.body.ty.clone(), function.span);
+        let params = params.collect();
+        let result = function.body.ty.clone();
+        let span = function.span;
         let function = Some(ir::Function { name: self.function_name(function.name), ..function });
         self.functions.all.push(Known { params, result, span, function });
         FunctionId(self.functions.all.len() as u32 - 1)

@@ -76,7 +76,8 @@ impl<'a> Lowering<'a> {
                 self.apply_all(f.clone(), [state, element], span, out)
             });
         }
-        let (start, list) = (self.reify(start, span)?, self.reify(list, span)?);
+        let start = self.reify(start, span)?;
+        let list = self.reify(list, span)?;
         let element_ty = self.types.element(&list.ty);
         let names = self.param_names(&f);
         let state = self.action.local(names.first().map_or(ANONYMOUS, |s| s), start.ty.clone());
@@ -109,7 +110,8 @@ impl<'a> Lowering<'a> {
             let kind = ExprKind::Each(Pat::Local(element), source.into(), step.into());
             return Ok(Value::Tuple(vec![unit(span), Value::Dynamic(Expr::new(kind, ty, span))]));
         }
-        let (state, element) = (Pat::Local(state), Pat::Local(element));
+        let state = Pat::Local(state);
+        let element = Pat::Local(element);
         let fold = Fold { kind, list, start, state, element, tail: Pat::Wild, step };
         Ok(Value::Dynamic(Expr::new(ExprKind::Fold(fold.into()), ty, span)))
     }
@@ -135,8 +137,10 @@ impl<'a> Lowering<'a> {
             }
             return Ok(state);
         }
-        let (start, list) = (self.reify(start, span)?, self.reify(list, span)?);
-        let (ty, list_ty) = (start.ty.clone(), list.ty.clone());
+        let start = self.reify(start, span)?;
+        let list = self.reify(list, span)?;
+        let ty = start.ty.clone();
+        let list_ty = list.ty.clone();
         let element_ty = self.types.element(&list_ty);
         let names = self.param_names(&f);
         let named = |index: usize| names.get(index).map_or(ANONYMOUS, |name| name).to_owned();
@@ -188,7 +192,8 @@ impl<'a> Lowering<'a> {
     /// The names of a function's parameters, if it is written in the program.
     fn param_names(&self, function: &Value<'a>) -> Vec<smol_str::SmolStr> {
         let Value::Closure(closure) = function else { return Vec::new() };
-        let (mut names, mut code) = (Vec::new(), closure.code);
+        let mut names = Vec::new();
+        let mut code = closure.code;
         while let hir::ExprKind::Lambda(pat, body) = &code.kind {
             names.push(self.pat_name(pat));
             code = body;

@@ -104,7 +104,7 @@ impl<'a> Lowering<'a> {
                 return Err(self.mistaken(pat.span, "this pattern"));
             };
             if let PatKind::Tuple(pats) = &pat.kind {
-                self.expand(&mut matrix, column, (pats, value), first)?;
+                self.expand(&mut matrix, column, pats, value, first)?;
                 continue;
             }
             if let PatKind::Record(_) = &pat.kind {
@@ -114,7 +114,7 @@ impl<'a> Lowering<'a> {
             let shaped = self.pat_form(&pat.kind).is_some();
             let value = match known(value) {
                 Ok((form, parts)) if shaped => {
-                    let rows = self.specialised(&matrix, column, (&form, parts.len()), first);
+                    let rows = self.specialised(&matrix, column, &form, parts.len(), first);
                     let columns = replaced(&matrix.columns, column, parts);
                     matrix = Matrix { columns, rows, span: matrix.span };
                     continue;
@@ -130,7 +130,7 @@ impl<'a> Lowering<'a> {
             }
             let test = match literal(&pat.kind) {
                 Some(ExprKind::Bool(_)) => {
-                    return self.by_test(&matrix, column, (value, &PatKind::Bool(true)));
+                    return self.by_test(&matrix, column, value, &PatKind::Bool(true));
                 }
                 Some(literal) => {
                     let literal = Expr::new(literal, value.ty.clone(), pat.span);
@@ -139,7 +139,7 @@ impl<'a> Lowering<'a> {
                 }
                 None => return Err(self.mistaken(pat.span, "this pattern")),
             };
-            return self.by_test(&matrix, column, (test, &pat.kind));
+            return self.by_test(&matrix, column, test, &pat.kind);
         }
     }
 
@@ -214,7 +214,8 @@ impl<'a> Lowering<'a> {
         &mut self,
         matrix: &mut Matrix<'a>,
         column: usize,
-        (pats, value): (&'a [hir::Pat], Value<'a>),
+        pats: &'a [hir::Pat],
+        value: Value<'a>,
         first: &mut Block,
     ) -> Lowered<()> {
         let parts = match value {
@@ -284,9 +285,11 @@ impl<'a> Lowering<'a> {
         &mut self,
         matrix: &Matrix<'a>,
         column: usize,
-        (test, literal): (Expr, &PatKind),
+        test: Expr,
+        literal: &PatKind,
     ) -> Lowered<Decision<'a>> {
-        let (mut yes, mut no) = (Vec::new(), Vec::new());
+        let mut yes = Vec::new();
+        let mut no = Vec::new();
         for row in &matrix.rows {
             let kind = row.pats.get(column).copied().flatten().map(|pat| &pat.kind);
             let mut matched = row.clone();
@@ -305,7 +308,8 @@ impl<'a> Lowering<'a> {
         }
         self.charge_expr(&test)?;
         let smaller = |rows| Matrix { columns: matrix.columns.clone(), rows, span: matrix.span };
-        let (yes, no) = (self.decide(smaller(yes))?, self.decide(smaller(no))?);
+        let yes = self.decide(smaller(yes))?;
+        let no = self.decide(smaller(no))?;
         Ok(Decision::If(test, yes.into(), no.into()))
     }
 
@@ -319,8 +323,9 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Decision<'a>> {
         let mut arms = Vec::new();
         for (form, types) in self.forms(&self.types.revealed(&value.ty)) {
-            let rows = self.specialised(matrix, column, (&form, types.len()), first);
-            let (mut pats, mut parts) = (Vec::new(), Vec::new());
+            let rows = self.specialised(matrix, column, &form, types.len(), first);
+            let mut pats = Vec::new();
+            let mut parts = Vec::new();
             for (index, ty) in types.into_iter().enumerate() {
                 let (pat, part) = self.part(ty, &rows, column + index, value.span);
                 pats.push(pat);
@@ -350,7 +355,8 @@ impl<'a> Lowering<'a> {
         &mut self,
         matrix: &Matrix<'a>,
         column: usize,
-        (form, count): (&Form, usize),
+        form: &Form,
+        count: usize,
         first: &mut Block,
     ) -> Vec<Row<'a>> {
         let mut rows = Vec::new();
@@ -416,7 +422,8 @@ impl<'a> Lowering<'a> {
         let expr = match tree.decision {
             Decision::Arm(arm, env) => return then(self, arm, &env, out),
             Decision::If(test, yes, no) => {
-                let (yes, no) = (branch(self, *yes)?, branch(self, *no)?);
+                let yes = branch(self, *yes)?;
+                let no = branch(self, *no)?;
                 let ty = yes.ty.clone();
                 Expr::new(ExprKind::If(test.into(), yes.into(), no.into()), ty, span)
             }

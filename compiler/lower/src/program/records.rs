@@ -84,7 +84,7 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// The same for a path or a record that is written out, which need no definitions.
+    /// The fields of a path or a record that is written out, which need no definitions.
     ///
     /// An action takes its message and the old value of a state variable apart at its beginning.
     pub(crate) fn fields_of_path(&mut self, record: Expr) -> Vec<Value<'a>> {

@@ -1,6 +1,6 @@
 //! `sign`, with which a process signs a value for itself.
 //!
-//! Nobody else may, so code needs to know the own location of the process. In a machine that is
+//! No other process may, so code needs to know the location of the process. In a machine that is
 //! `self`, unless it simulates another location; functions of the system and such machines get it
 //! as an argument. `foreign` reports signatures that surely are for another location.
 
@@ -31,8 +31,10 @@ impl<'a> Lowering<'a> {
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
         let signer = self.bind_once("signer", signer, out);
-        let (signer, content) = (self.reify(signer, span)?, self.reify(content, span)?);
-        let (own, ty) = (self.own.clone(), Ty::Signed(content.ty.clone().into()));
+        let signer = self.reify(signer, span)?;
+        let content = self.reify(content, span)?;
+        let own = self.own.clone();
+        let ty = Ty::Signed(content.ty.clone().into());
         let kind = ExprKind::Primitive(Primitive::Sign, vec![own.clone(), content]);
         let signed = Expr::new(kind, ty.clone(), span);
         if signer.is_same(&own) {
@@ -96,7 +98,9 @@ impl<'a> Lowering<'a> {
 
     /// Whether an expression names `sign`, or a definition that does.
     fn names_sign(&mut self, code: &'a hir::Expr) -> bool {
-        let (hir, mut defs, mut found) = (self.hir, Vec::new(), false);
+        let hir = self.hir;
+        let mut defs = Vec::new();
+        let mut found = false;
         code.each(&mut |part| match part.kind {
             hir::ExprKind::Constant(id, _) => {
                 found |= hir[id].library && is_sign(&hir[id].name);

@@ -229,7 +229,9 @@ impl<'a> Lowering<'a> {
 
 /// The type of a map implementation: its operations in the order of the library.
 fn map_operations(key: &Ty, value: &Ty, map: &Ty) -> Ty {
-    let (key, value, map) = (|| key.clone(), || value.clone(), || map.clone());
+    let key = || key.clone();
+    let value = || value.clone();
+    let map = || map.clone();
     let operations = [
         Ty::functions([key(), key()], Ty::Bool),
         Ty::functions([key(), map()], Ty::Sum(value().into(), Ty::Unit.into())),
@@ -245,7 +247,8 @@ fn map_operations(key: &Ty, value: &Ty, map: &Ty) -> Ty {
 
 /// The type of a set implementation.
 fn set_operations(element: &Ty, set: &Ty) -> Ty {
-    let (element, set) = (|| element.clone(), || set.clone());
+    let element = || element.clone();
+    let set = || set.clone();
     let operations = [
         Ty::functions([element(), set()], Ty::Bool),
         set(),

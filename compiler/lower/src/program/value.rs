@@ -45,7 +45,7 @@ pub(crate) struct Operator<'a> {
     pub env: Env<'a>,
 }
 
-/// What such a function does.
+/// The kind of such a function.
 #[derive(Clone, Debug)]
 pub(crate) enum OperatorKind {
     /// A built-in function.

@@ -194,7 +194,8 @@ pub fn edited(text: &str, edits: &Value) -> String {
     edits.sort_by_key(|edit| offset(&edit["range"]["start"]));
     let mut edited = text.to_owned();
     for edit in edits.into_iter().rev() {
-        let (start, end) = (offset(&edit["range"]["start"]), offset(&edit["range"]["end"]));
+        let start = offset(&edit["range"]["start"]);
+        let end = offset(&edit["range"]["end"]);
         edited.replace_range(start..end, edit["newText"].as_str().unwrap());
     }
     edited

@@ -182,7 +182,8 @@ fn names_are_coloured_by_what_they_mean() {
     editor.open(TEXT);
     let whole = json!({ "textDocument": { "uri": URI } });
     let found = editor.answer("textDocument/semanticTokens/full", whole);
-    let (mut line, mut column) = (0, 0);
+    let mut line = 0;
+    let mut column = 0;
     let mut coloured = Vec::new();
     let data: Vec<usize> =
         found["data"].as_array().unwrap().iter().map(|n| n.as_u64().unwrap() as usize).collect();

@@ -56,7 +56,8 @@ fn errors(found: &Value) -> usize {
 fn texts_follow_what_they_include() {
     let folder = Folder::new("follow", &[("both.evml", BOTH)]);
     let editor = Editor::ready(&["utf-8"]);
-    let (both, echo) = (folder.uri("both.evml"), folder.uri("echo.evml"));
+    let both = folder.uri("both.evml");
+    let echo = folder.uri("echo.evml");
     editor.open_at(&both, BOTH);
     assert!(errors(&editor.told("textDocument/publishDiagnostics")) > 0, "there is no `echo`");
     // The included text is opened in the editor, changed there, and closed again.
@@ -90,7 +91,8 @@ fn names_are_followed_through_all_texts() {
     let files = [("both.evml", BOTH), ("echo.evml", ECHO)];
     let folder = Folder::new("names", &files);
     let mut editor = Editor::in_folder(&["utf-8"], folder.uri("").trim_end_matches('/').into());
-    let (both, echo) = (folder.uri("both.evml"), folder.uri("echo.evml"));
+    let both = folder.uri("both.evml");
+    let echo = folder.uri("echo.evml");
     editor.open_at(&both, BOTH);
     let at = |uri: &str, text: &str, place: &str| {
         let position = cursor(&text.replacen(place, &format!("{place}$0"), 1));
@@ -135,7 +137,8 @@ refines voting where acceptors = nodes with vote from accept'base ;;
 fn a_refinement_knows_the_actions_of_the_other_text() {
     let folder = Folder::new("refines", &[("paxos.evml", PAXOS), ("voting.evml", VOTING)]);
     let mut editor = Editor::in_folder(&["utf-8"], folder.uri("").trim_end_matches('/').into());
-    let (paxos, voting) = (folder.uri("paxos.evml"), folder.uri("voting.evml"));
+    let paxos = folder.uri("paxos.evml");
+    let voting = folder.uri("voting.evml");
     editor.open_at(&paxos, PAXOS);
     assert_eq!(errors(&editor.told("textDocument/publishDiagnostics")), 0);
     let at = |uri: &str, text: &str, place: &str| {
@@ -197,7 +200,8 @@ fn a_name_changes_in_texts_that_are_not_open() {
 #[test]
 fn an_included_text_is_the_one_that_the_editor_holds() {
     let folder = Folder::new("beside", &[]);
-    let (both, echo) = (folder.uri("both/both.evml"), folder.uri("echo/echo.evml"));
+    let both = folder.uri("both/both.evml");
+    let echo = folder.uri("echo/echo.evml");
     let editor = Editor::ready(&["utf-8"]);
     editor.open_at(&echo, ECHO);
     assert_eq!(errors(&editor.told("textDocument/publishDiagnostics")), 0);

@@ -31,8 +31,10 @@ impl Curve {
     /// The arrow between two boxes of the same or of adjacent columns. `shift` separates arrows
     /// that would run side by side.
     pub fn between(from: Spot, to: Spot, shift: i32) -> Self {
-        let (start_y, end_y) = (from.y + shift, to.y + shift);
-        let (right, left) = (from.x + from.half, from.x - from.half);
+        let start_y = from.y + shift;
+        let end_y = to.y + shift;
+        let right = from.x + from.half;
+        let left = from.x - from.half;
         if from.column == to.column {
             let rows = (from.row - to.row).abs();
             let bend = (12 + 6 * rows + 2 * shift).clamp(10, CORRIDOR - 14);

@@ -29,7 +29,7 @@ pub struct Grid {
 pub struct Row {
     /// The value of the second variable that counts, if this is the first row with it.
     pub band: Option<String>,
-    /// What the states of the row have in common.
+    /// The common part of the states of the row.
     pub label: String,
 }
 
@@ -54,7 +54,8 @@ impl Grid {
         let keys: Vec<_> = states.iter().map(key).collect();
         let sorted: BTreeSet<Key<'_>> =
             keys.iter().map(|(band, others)| (band.as_ref(), others.iter().collect())).collect();
-        let (columns, rows) = (values.len(), sorted.len());
+        let columns = values.len();
+        let rows = sorted.len();
         if columns < COLUMNS_MIN || columns * rows > PLACES_MAX * states.len() {
             return None;
         }

@@ -58,7 +58,8 @@ text{fill:#e6edf3}.paper{fill:#0d1117}.box{fill:#161b22;stroke:#6e7681}.first{st
 /// The picture of a machine whose states form a grid.
 pub fn draw(machine: &StateMachine, grid: &Grid) -> String {
     let drawing = Drawing::new(machine, grid);
-    let (width, height) = (drawing.width, drawing.height);
+    let width = drawing.width;
+    let height = drawing.height;
     let (light, dark) = palette::styles();
     let mut out = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" \
@@ -294,21 +295,26 @@ impl<'a> Drawing<'a> {
             if let Some(band) = &row.band {
                 let line = top - BAND + 4;
                 let text = top - BAND + 22;
-                let (end, band) = (self.width - MARGIN, escaped(band));
+                let end = self.width - MARGIN;
+                let band = escaped(band);
                 let _ = writeln!(
                     out,
                     "<path class=\"rule\" d=\"M{MARGIN} {line}H{end}\"/>\
                      <text class=\"head\" x=\"{MARGIN}\" y=\"{text}\">{band}</text>"
                 );
             }
-            let (x, y, label) = (MARGIN + 12, y + 4, escaped(&row.label));
+            let x = MARGIN + 12;
+            let y = y + 4;
+            let label = escaped(&row.label);
             let _ = writeln!(out, "<text class=\"quiet\" x=\"{x}\" y=\"{y}\">{label}</text>");
         }
     }
 
     fn boxes(&self, out: &mut String) {
         for (state, (spot, name)) in self.spots.iter().zip(&self.machine.names).enumerate() {
-            let (x, y, width) = (spot.x - spot.half, spot.y - HALF, 2 * spot.half);
+            let x = spot.x - spot.half;
+            let y = spot.y - HALF;
+            let width = 2 * spot.half;
             let class = if state == 0 { "box first" } else { "box" };
             let sign = self.signs.get(state).cloned().flatten();
             let sign = sign.map(|sign| format!(" {sign}")).unwrap_or_default();

@@ -37,8 +37,8 @@ struct Clause<'p> {
 }
 
 impl<'p> Conflicts<'p> {
-    /// What a body compares, where the variables of the first and of the second value are known by
-    /// these; nothing if that does not tell when it is false.
+    /// The comparisons of a body, where the variables of the first and of the second value are
+    /// known by these; nothing if that does not tell when it is false.
     pub fn of(reference: &Reference, body: &'p Expr, first: &Env, second: &Env) -> Option<Self> {
         let clauses = Sides { reference, first, second }.clauses(body, false)?;
         Some(Self { clauses, len: 0 })
@@ -97,8 +97,8 @@ struct Sides<'a> {
 }
 
 impl Sides<'_> {
-    /// Comparisons of which one is true if an expression has that truth. Whoever evaluates it comes
-    /// to each of them before anything that could fault, unless that has decided it.
+    /// Comparisons of which one is true if an expression has that truth. These comparisons are
+    /// evaluated before any part that may fault.
     fn clauses<'p>(&self, expr: &'p Expr, truth: bool) -> Option<Vec<Clause<'p>>> {
         let (mut a, b, both) = match &expr.kind {
             ExprKind::Holds(inner) => return self.clauses(inner, truth),
@@ -148,7 +148,8 @@ impl Sides<'_> {
             (a, b) if is_of(b, self.first) && is_of(a, self.second) => (b, comparison.turned(), a),
             _ => return None,
         };
-        let (is_sought, values) = (true, BTreeMap::new());
+        let is_sought = true;
+        let values = BTreeMap::new();
         is_ordered.then_some(Clause { first, comparison, second, is_sought, values })
     }
 }

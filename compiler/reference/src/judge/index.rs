@@ -27,7 +27,7 @@ pub(super) enum Comparison {
     Greater,
 }
 
-/// What an event that is sought has to do with a known one.
+/// The relation of a sought event to a known one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Moment {
     /// The place of the known event.
@@ -68,7 +68,7 @@ impl Comparison {
         })
     }
 
-    /// What is true if this is not.
+    /// The negation of the relation.
     pub fn not(self) -> Self {
         match self {
             Self::Less => Self::AtLeast,
@@ -80,7 +80,7 @@ impl Comparison {
         }
     }
 
-    /// What is true of the second value and the first one if this is of the first and the second.
+    /// The converse of the relation.
     pub fn turned(self) -> Self {
         match self {
             Self::Less => Self::Greater,
@@ -91,7 +91,7 @@ impl Comparison {
         }
     }
 
-    /// What is kept for the values that compare with a known one like that.
+    /// The entries of the values that have this relation to a known one.
     pub fn select<'m, T>(self, all: &'m BTreeMap<Value, T>, known: &Value) -> Vec<&'m T> {
         let below = (Bound::Unbounded, Bound::Excluded(known));
         let above = (Bound::Excluded(known), Bound::Unbounded);
@@ -153,7 +153,7 @@ impl Index {
         for (loc, track) in self.of.get(key).into_iter().flatten() {
             let range = track.range(run, *loc, moments);
             match compared {
-                Some(compared) => track.find((0, 0..track.events.len()), &range, compared, found),
+                Some(compared) => track.find(0, 0..track.events.len(), &range, compared, found),
                 None => found.extend(&track.events[range]),
             }
         }
@@ -167,10 +167,8 @@ impl Track {
             1 => (range.start, range.start),
             len => {
                 let middle = range.start + len / 2;
-                let (a, b) = (
-                    self.bound(2 * node + 1, range.start..middle),
-                    self.bound(2 * node + 2, middle..range.end),
-                );
+                let a = self.bound(2 * node + 1, range.start..middle);
+                let b = self.bound(2 * node + 2, middle..range.end);
                 let least = if self.parts[b.0] < self.parts[a.0] { b.0 } else { a.0 };
                 let greatest = if self.parts[b.1] > self.parts[a.1] { b.1 } else { a.1 };
                 (least, greatest)
@@ -182,13 +180,15 @@ impl Track {
 
     /// Where the events are that stand like that to known ones.
     fn range(&self, run: &Run, loc: Loc, moments: &[Moment]) -> Range<usize> {
-        let (mut from, mut to) = (0, self.events.len());
+        let mut from = 0;
+        let mut to = self.events.len();
         for Moment { known, is_later, is_local } in moments {
             if *is_local && run.event(*known).loc != loc {
                 return 0..0;
             }
-            // Whoever comes behind an event at a location also comes behind what is before that.
-            let (known, order) = (*known as u64, run.order());
+            // The events after a known one are a suffix of each location's list.
+            let known = *known as u64;
+            let order = run.order();
             let before = |one: u64, other: u64| match is_local {
                 true => one < other,
                 false => order.before(one, other),
@@ -208,7 +208,8 @@ impl Track {
     /// node of the tree has the bounds of `own`.
     fn find(
         &self,
-        (node, own): (usize, Range<usize>),
+        node: usize,
+        own: Range<usize>,
         range: &Range<usize>,
         (comparison, known): (Comparison, &Value),
         found: &mut BTreeSet<usize>,
@@ -225,7 +226,7 @@ impl Track {
             return;
         }
         let middle = own.start + own.len() / 2;
-        self.find((2 * node + 1, own.start..middle), range, (comparison, known), found);
-        self.find((2 * node + 2, middle..own.end), range, (comparison, known), found);
+        self.find(2 * node + 1, own.start..middle, range, (comparison, known), found);
+        self.find(2 * node + 2, middle..own.end, range, (comparison, known), found);
     }
 }

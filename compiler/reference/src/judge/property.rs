@@ -173,7 +173,8 @@ impl Judge<'_> {
             return Err(Trouble::Delayed);
         }
         let witnesses = self.witnesses(applied, events, tally)?;
-        let (mut witnesses, mut witness) = (witnesses.iter().peekable(), None);
+        let mut witnesses = witnesses.iter().peekable();
+        let mut witness = None;
         let mut firsts = Sights::default();
         // With how many of the first events each value was compared.
         let mut compared: BTreeMap<Value, usize> = BTreeMap::new();
@@ -217,7 +218,7 @@ impl Judge<'_> {
                     }
                 }
             }
-            self.enter(applied, (place, *at), &values, &mut firsts)?;
+            self.enter(applied, place, *at, &values, &mut firsts)?;
         }
         Ok(())
     }
@@ -298,7 +299,8 @@ impl Judge<'_> {
     fn enter(
         &mut self,
         applied: &Applied,
-        (place, at): (usize, usize),
+        place: usize,
+        at: usize,
         values: &[Meaning],
         sights: &mut Sights,
     ) -> Decided<()> {
@@ -344,7 +346,7 @@ impl Judge<'_> {
         Ok(false)
     }
 
-    /// What was observed at the first of two events.
+    /// The observation at the first of two events.
     fn first_of_two(
         &self,
         applied: &Applied,

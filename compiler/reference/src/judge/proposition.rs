@@ -34,7 +34,7 @@ impl Judge<'_> {
             return Err(self.reference.fault(kind, expr.span).into());
         };
         match &expr.kind {
-            ExprKind::Logic(connective, a, b) => self.logic(*connective, (a, b), env),
+            ExprKind::Logic(connective, a, b) => self.logic(*connective, a, b, env),
             ExprKind::Quantified(quantifier, variables, body) => {
                 self.quantified(*quantifier, variables, body, env)
             }
@@ -68,7 +68,7 @@ impl Judge<'_> {
         matches!(hir.types.view(hir[id].scheme.ty), View::Con(Con::Prop, _))
     }
 
-    /// The same for the value of an expression.
+    /// Decides the value of an expression.
     fn decide(&mut self, meaning: &Meaning, expr: &Expr) -> Decided {
         match meaning {
             Meaning::Proposition(closure) => self.truth(&closure.code, &closure.env),
@@ -96,7 +96,7 @@ impl Judge<'_> {
         }
     }
 
-    fn logic(&mut self, connective: Connective, (a, b): (&Expr, &Expr), env: &Env) -> Decided {
+    fn logic(&mut self, connective: Connective, a: &Expr, b: &Expr, env: &Env) -> Decided {
         let a = self.truth(a, env)?;
         match connective {
             Connective::And | Connective::Conj => {

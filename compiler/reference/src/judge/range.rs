@@ -103,7 +103,7 @@ impl Judge<'_> {
     ) -> Option<BTreeMap<Value, Meaning>> {
         match &expr.kind {
             ExprKind::Observes(class, value, event) if truth => {
-                self.observable((class, value, event), unbound, env)
+                self.observable(class, value, event, unbound, env)
             }
             ExprKind::Holds(equation) if truth => self.equated(equation, unbound, env),
             ExprKind::Logic(connective, a, b) => {
@@ -141,14 +141,17 @@ impl Judge<'_> {
         }
     }
 
-    /// The same where `c observes v @ e` is true.
+    /// The values for which `c observes v @ e` is true.
     fn observable(
         &mut self,
-        (class, value, event): (&Expr, &Expr, &Expr),
+        class: &Expr,
+        value: &Expr,
+        event: &Expr,
         unbound: &[LocalId],
         env: &Env,
     ) -> Option<BTreeMap<Value, Meaning>> {
-        let (variable, mut steps) = (*unbound.first()?, Vec::new());
+        let variable = *unbound.first()?;
+        let mut steps = Vec::new();
         let is_in = |expr: &Expr| locals(expr).iter().any(|local| unbound.contains(local));
         if is_in(class) {
             return None;
@@ -178,7 +181,7 @@ impl Judge<'_> {
         Some(found)
     }
 
-    /// The same for a true expression of type `Bool`: an equation with a side without unbound
+    /// The values for a true expression of type `Bool`: an equation with a side without unbound
     /// variables.
     fn equated(
         &mut self,
@@ -217,7 +220,7 @@ impl Judge<'_> {
         None
     }
 
-    /// The same where a value is an element of a list without unbound variables.
+    /// The values for which a value is an element of a list without unbound variables.
     fn members(
         &mut self,
         value: &Expr,
@@ -399,12 +402,14 @@ impl Reference {
                 self.program.locations.get()?.iter().map(|loc| Meaning::loc(*loc)).collect()
             }
             (Con::Sum, [a, b]) => {
-                let (left, right) = (self.few(*a)?, self.few(*b)?);
+                let left = self.few(*a)?;
+                let right = self.few(*b)?;
                 let left = left.into_iter().map(|value| Meaning::Inl(value.into()));
                 left.chain(right.into_iter().map(|value| Meaning::Inr(value.into()))).collect()
             }
             (Con::Product, [a, b]) => {
-                let (ones, others) = (self.few(*a)?, self.few(*b)?);
+                let ones = self.few(*a)?;
+                let others = self.few(*b)?;
                 let with = |one: &Meaning| {
                     let one = one.clone();
                     others.iter().map(move |other| Meaning::tuple(vec![one.clone(), other.clone()]))

@@ -146,7 +146,9 @@ impl Here<'_> {
     /// Whether an action may happen with a value at the next event.
     fn may_happen(&mut self, action: MessageId, value: &Meaning) -> Result<bool, Fault> {
         let reference = self.reference;
-        let (o, e, ty) = (self.past.order(), self.past.len(), reference.program.hir[action].ty);
+        let o = self.past.order();
+        let e = self.past.len();
+        let ty = reference.program.hir[action].ty;
         for (class, enable) in reference.offering()?.iter().zip(&reference.program.hir.enables) {
             if enable.action != action {
                 continue;

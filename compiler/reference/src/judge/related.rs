@@ -55,8 +55,8 @@ struct Asked {
     location: bool,
 }
 
-/// What a proposition requires to have the deciding truth value, as far as it is evaluated first
-/// and cannot fault.
+/// The premises that a proposition needs to have the deciding truth value, as far as it is
+/// evaluated first and cannot fault.
 #[derive(Default)]
 pub(super) struct Premises {
     /// The unbound variables.
@@ -147,7 +147,7 @@ impl Observed {
 }
 
 impl Source<'_> {
-    /// What it is, by what is seen at the known event; nothing if that is built differently.
+    /// Its value, given the observation at the known event; `None` if that has another shape.
     fn value(&self, seen: &Meaning) -> Option<Value> {
         match self {
             Self::Known(value) => Some((*value).clone()),
@@ -191,7 +191,8 @@ impl Judge<'_> {
             compared: compared.as_ref().map(|(steps, ..)| steps.to_vec()),
             asked,
         };
-        let (index, moments) = (self.index(&own.class, sought)?, premises.moments(variable, env));
+        let index = self.index(&own.class, sought)?;
+        let moments = premises.moments(variable, env);
         let mut found: BTreeSet<usize> = BTreeSet::new();
         for seen in seen.iter() {
             let key = shared.iter().map(|(_, source)| source.value(seen));
@@ -231,7 +232,7 @@ impl Judge<'_> {
     ) -> bool {
         match &expr.kind {
             ExprKind::Observes(class, value, event) if truth => {
-                let observed = self.premise((class, value, event), env, &found.unbound);
+                let observed = self.premise(class, value, event, env, &found.unbound);
                 let is_known = observed.is_some();
                 found.observed.extend(observed);
                 is_known
@@ -295,7 +296,9 @@ impl Judge<'_> {
     /// An observation whose evaluation cannot fault.
     fn premise(
         &mut self,
-        (class, value, event): (&Expr, &Expr, &Expr),
+        class: &Expr,
+        value: &Expr,
+        event: &Expr,
         env: &Env,
         unbound: &[LocalId],
     ) -> Option<Observed> {
@@ -306,7 +309,7 @@ impl Judge<'_> {
             return None;
         }
         let mut parts = Vec::new();
-        self.parts(value, (env, unbound), &mut Vec::new(), &mut parts)?;
+        self.parts(value, env, unbound, &mut Vec::new(), &mut parts)?;
         let class = self.class(class, env).ok()?;
         self.bags(&class)?;
         Some(Observed { class, event, parts })
@@ -316,13 +319,14 @@ impl Judge<'_> {
     fn parts(
         &self,
         value: &Expr,
-        (env, unbound): (&Env, &[LocalId]),
+        env: &Env,
+        unbound: &[LocalId],
         steps: &mut Vec<Step>,
         found: &mut Vec<(Vec<Step>, Leaf)>,
     ) -> Option<()> {
         let mut into = |part: &Expr, step: Step| {
             steps.push(step);
-            let known = self.parts(part, (env, unbound), steps, found);
+            let known = self.parts(part, env, unbound, steps, found);
             steps.pop();
             known
         };
@@ -341,7 +345,7 @@ impl Judge<'_> {
                 ExprKind::Builtin(Builtin::Inr) => return into(part, Step::Right),
                 _ => {}
             },
-            ExprKind::ToInt(part) => return self.parts(part, (env, unbound), steps, found),
+            ExprKind::ToInt(part) => return self.parts(part, env, unbound, steps, found),
             _ => {}
         }
         found.push((steps.clone(), self.leaf(value, env, unbound)?));
@@ -393,7 +397,7 @@ impl Judge<'_> {
         matches!(view, View::Con(Con::Event | Con::Loc | Con::Int | Con::Nat | Con::Bool, _))
     }
 
-    /// What a proposition requires of the event of a variable, if that is only values of known
+    /// The conditions of a proposition on the event of a variable, if that is only values of known
     /// classes and its location.
     fn asked(
         &mut self,
@@ -403,7 +407,9 @@ impl Judge<'_> {
         env: &Env,
     ) -> Option<Asked> {
         let is_it = |expr: &Expr| matches!(expr.kind, ExprKind::Local(own, _) if own == variable);
-        let (mut uses, mut known, mut location) = (0, 0, false);
+        let mut uses = 0;
+        let mut known = 0;
+        let mut location = false;
         let mut classes = BTreeSet::new();
         let mut trouble = false;
         body.each(&mut |part| match &part.kind {
@@ -437,7 +443,8 @@ impl Judge<'_> {
         if let Some(known) = self.relations.bags.get(&class.id) {
             return known.clone();
         }
-        let (mut numbers, mut bags) = (BTreeMap::new(), Some(Vec::new()));
+        let mut numbers = BTreeMap::new();
+        let mut bags = Some(Vec::new());
         for at in 0..self.run.events().len() {
             let bag = match self.observed(class, at) {
                 Ok(bag) => bag.iter().map(structure).collect::<Option<Vec<_>>>(),
@@ -464,7 +471,8 @@ impl Judge<'_> {
         if let Some(index) = self.relations.indexes.get(&sought) {
             return Some(index.clone());
         }
-        let (mut index, mut known) = (Index::default(), BTreeSet::new());
+        let mut index = Index::default();
+        let mut known = BTreeSet::new();
         for at in 0..self.run.events().len() {
             let alike = match &sought.asked {
                 Some(asked) => Some(self.alike(asked, at)?),
@@ -474,7 +482,7 @@ impl Judge<'_> {
                 let part = |steps: &Vec<Step>| structure(&taken(value, steps)?);
                 let key = sought.parts.iter().map(part).collect::<Option<Vec<_>>>();
                 let compared = sought.compared.as_ref().map(part);
-                // What is built differently is not what is sought.
+                // Values of another shape do not match.
                 let (Some(key), None | Some(Some(_))) = (key, &compared) else { continue };
                 let compared = compared.flatten();
                 let is_new = alike
@@ -512,7 +520,8 @@ impl Premises {
         for own in self.at(variable) {
             let known = self.observed.iter().filter(|other| !self.unbound.contains(&other.event));
             for other in [None].into_iter().chain(known.map(Some)) {
-                let (shared, compared) = (own.shared(other), own.compared(other, &self.compared));
+                let shared = own.shared(other);
+                let compared = own.compared(other, &self.compared);
                 let link = Link { own, other, shared, compared };
                 if best.as_ref().is_none_or(|best| best.known() < link.known()) {
                     best = Some(link);
@@ -522,7 +531,7 @@ impl Premises {
         best
     }
 
-    /// What the event that a variable stands for has to do with known ones.
+    /// The relations of the event of a variable to known events.
     fn moments(&self, variable: LocalId, env: &Env) -> Vec<Moment> {
         let known = |event: LocalId| match env.get(event) {
             Some(Meaning::Event(at, _)) if !self.unbound.contains(&event) => Some(at),

@@ -14,7 +14,7 @@ pub enum Verdict {
     Violated(Violation),
     /// The claim applies to no event of the run.
     Vacuous(Vacuity),
-    /// Nobody knows.
+    /// The claim could not be evaluated.
     NotEvaluated(Obstacle),
 }
 

@@ -1,4 +1,4 @@
-//! What an expression denotes that is an event class.
+//! The denotation of an event class.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock};
@@ -15,7 +15,7 @@ pub(crate) struct Class {
     /// Tells it from all others.
     pub id: u32,
     pub form: Form,
-    /// What the free variables of its expressions stand for.
+    /// The values of the free variables of its expressions.
     pub env: Env,
     pub span: Span,
     /// The messages that it is made of, once that was asked.
@@ -70,7 +70,7 @@ pub(crate) enum Form {
     Null,
 }
 
-/// What a `State` and a `Memory` are made of: `i`, and the pairs `tk`, `Xk`.
+/// The parts of a `State` or `Memory`: `i`, and the pairs `tk`, `Xk`.
 #[derive(Debug)]
 pub(crate) struct State {
     pub init: Arc<Expr>,

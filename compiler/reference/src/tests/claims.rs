@@ -439,7 +439,8 @@ fn names_are_looked_up() {
     );
     assert_eq!(reference.claim("small"), Ok(reference.claims()[0]));
     assert!(reference.claim("fair").is_ok());
-    let (name, ty) = ("Latest".to_owned(), "Int Class".to_owned());
+    let name = "Latest".to_owned();
+    let ty = "Int Class".to_owned();
     assert_eq!(reference.claim("Latest"), Err(NoClaim::NoProposition { name, ty }));
     let known = vec!["fair".to_owned(), "small".to_owned()];
     let name = "fairy".to_owned();
@@ -525,7 +526,8 @@ fn properties_are_their_statements() {
     let name = |claim: &Claim| format!("{}_s", reference.name(*claim));
     let statements = claims.iter().map(|claim| reference.claim(&name(claim)).unwrap());
     let all: Vec<Claim> = claims.iter().copied().chain(statements).collect();
-    let (mut violated, mut held) = (vec![0; claims.len()], vec![0; claims.len()]);
+    let mut violated = vec![0; claims.len()];
+    let mut held = vec![0; claims.len()];
     let words = ["a.", "a1", "a2", "b1"];
     for number in 0..words.len().pow(4) {
         let word = |at: u32| words[number / words.len().pow(at) % words.len()];

@@ -28,7 +28,8 @@ fn rally() -> Reference {
 fn world(reference: &Reference, schedule: Schedule) -> World<ReferenceProcess<Message>, Messages> {
     let nodes = ["n", "m", "x"].map(Loc::new);
     let nodes = nodes.map(|loc| (loc, ReferenceProcess::at(reference, loc).unwrap())).to_vec();
-    let (network, crashes) = (Network::PERFECT, Vec::new());
+    let network = Network::PERFECT;
+    let crashes = Vec::new();
     let options = Options { seed: 1, schedule, network, crashes, boot: true };
     World::new(reference.schema(), nodes, vec![Loc::new("c")], options)
 }
@@ -125,7 +126,8 @@ fn where_nothing_can_be_offered_no_memory_is_installed_for_it() {
 fn processes_are_equal_if_their_histories_are() {
     let reference = rally();
     let start = ReferenceProcess::<Message>::at(&reference, Loc::new("n")).unwrap().unwrap();
-    let (mut one, mut two) = (start.clone(), start.clone());
+    let mut one = start.clone();
+    let mut two = start.clone();
     let mut fx = Effects::new();
     one.step(Message::of(0, int(3), false), &mut fx).unwrap();
     assert_ne!(one, two);

@@ -49,7 +49,8 @@ impl Writer {
     }
 
     fn observation(&mut self, event: &str) -> String {
-        let (x, y) = (self.number(), self.number());
+        let x = self.number();
+        let y = self.number();
         let seen = match self.rng.below(16) {
             0..5 => format!("pair'base observes ({x}, {y})"),
             5..8 => format!("Both observes ({x}, {y})"),
@@ -65,7 +66,10 @@ impl Writer {
     }
 
     fn comparison(&mut self) -> String {
-        let (d, e, x, y) = (self.event(), self.event(), self.number(), self.number());
+        let d = self.event();
+        let e = self.event();
+        let x = self.number();
+        let y = self.number();
         match self.rng.below(9) {
             0 | 1 => format!("({d} = {e})"),
             2 => format!("({d} before {e})"),
@@ -87,12 +91,14 @@ impl Writer {
             5 => format!("(not (true /\\ {}))", self.proposition(depth - 1)),
             6..9 => {
                 let connective = self.pick(&["/\\", "\\/", "=>", "<=>"]);
-                let (a, b) = (self.proposition(depth - 1), self.proposition(depth - 1));
+                let a = self.proposition(depth - 1);
+                let b = self.proposition(depth - 1);
                 format!("({a} {connective} {b})")
             }
             _ => {
                 let quantifier = self.pick(&["forall", "exists"]);
-                let (event, number) = (format!("d{depth}"), format!("k{depth}"));
+                let event = format!("d{depth}");
+                let number = format!("k{depth}");
                 self.events.push(event.clone());
                 self.numbers.push(number.clone());
                 let seen = self.observation(&event);
@@ -124,7 +130,8 @@ impl Writer {
             let last = parts.len() - 1;
             parts.swap(0, last);
         }
-        let (parts, events) = (parts.join(" /\\ "), self.events.join(" "));
+        let parts = parts.join(" /\\ ");
+        let events = self.events.join(" ");
         let conclusion = self.proposition(2);
         match self.rng.below(5) {
             0 => format!("exists {events} : Event. exists i n m : Int. {parts} /\\ {conclusion}"),
@@ -138,7 +145,8 @@ impl Writer {
     /// What the body of a property says of some variables.
     fn body(&mut self, variables: &[&str], depth: u64) -> String {
         if depth > 0 && self.rng.below(3) > 0 {
-            let (a, b) = (self.body(variables, depth - 1), self.body(variables, depth - 1));
+            let a = self.body(variables, depth - 1);
+            let b = self.body(variables, depth - 1);
             return match self.rng.below(5) {
                 0 => format!("(not (true /\\ {a}))"),
                 1 | 2 => format!("({a} /\\ {b})"),
@@ -152,7 +160,8 @@ impl Writer {
             (2, variable) => format!("(6 / {variable})"),
             (_, variable) => variable.to_owned(),
         };
-        let (a, b) = (term(), term());
+        let a = term();
+        let b = term();
         let comparison = format!("({a} {} {b})", self.pick(&["<", "<=", "=", "<>", ">=", ">"]));
         if self.rng.below(6) == 0 { format!("(!{comparison})") } else { comparison }
     }
@@ -175,7 +184,8 @@ impl Writer {
         let mut receipts = Vec::new();
         for at in 0..3 + self.rng.below(6) {
             let mut small = || int(self.rng.below(3) as i64);
-            let (x, y) = (small(), small());
+            let x = small();
+            let y = small();
             let (header, body) = match self.rng.below(10) {
                 0..5 => ("pair", Value::tuple([x, y])),
                 5..7 => ("num", x),

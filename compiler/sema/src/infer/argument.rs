@@ -135,7 +135,7 @@ impl Infer {
     fn argument(&mut self, value: &ast::Expr, ty: TyId, reason: &Reason) -> Expr {
         self.begin();
         let checked = match self.hir.types.view(ty) {
-            View::Con(Con::Deq, [element]) => self.decider(value, *element, (ty, reason)),
+            View::Con(Con::Deq, [element]) => self.decider(value, *element, ty, reason),
             _ => self.check(value, ty, reason),
         };
         self.settle_overloads();
@@ -144,7 +144,7 @@ impl Infer {
     }
 
     /// An argument that must be a decider: a function is accepted, with a warning.
-    fn decider(&mut self, value: &ast::Expr, element: TyId, (ty, reason): (TyId, &Reason)) -> Expr {
+    fn decider(&mut self, value: &ast::Expr, element: TyId, ty: TyId, reason: &Reason) -> Expr {
         let found = self.infer(value);
         let make = self.library.values.get(MAKE_DECIDER).copied();
         let is_function = matches!(self.hir.types.view(found.ty), View::Con(Con::Arrow, _));
@@ -254,7 +254,7 @@ impl Infer {
     }
 }
 
-/// What some expressions depend on.
+/// The dependencies of some expressions.
 struct Reached<'h> {
     hir: &'h Hir,
     definitions: BTreeSet<DefId>,

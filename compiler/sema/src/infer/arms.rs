@@ -11,7 +11,7 @@ use super::Infer;
 use crate::names::Entry;
 use crate::problems;
 
-/// What looks like the start of another arm inside the body of one.
+/// Text inside the body of an arm that looks like the start of another arm.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct LostArm {
     /// The pattern.

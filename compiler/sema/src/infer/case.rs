@@ -1,4 +1,4 @@
-//! `case` (`patterns.md` of the manual).
+//! `case` (`expressions.md` of the manual).
 
 use evc_base::Span;
 use evc_syntax::ast;
@@ -23,11 +23,11 @@ impl Infer {
         reason: &Reason,
     ) -> Expr {
         let lost = self.lost_arm(arms).filter(|_| !self.is_proposition(expected));
-        let Some(lost) = lost else { return self.arms(span, value, arms, (expected, reason)) };
+        let Some(lost) = lost else { return self.arms(span, value, arms, expected, reason) };
         let before = self.diagnostics.len();
         let comparisons = self.comparisons.len();
         let ty = self.fresh();
-        let found = self.arms(span, value, arms, (ty, &None));
+        let found = self.arms(span, value, arms, ty, &None);
         if self.explain_lost_arm(lost, before) {
             self.comparisons.truncate(comparisons);
             return Expr { ty: expected, ..self.error(span) };
@@ -44,7 +44,8 @@ impl Infer {
         span: Span,
         value: &ast::Expr,
         arms: &[(ast::Pattern, ast::Expr)],
-        (expected, reason): (TyId, &Reason),
+        expected: TyId,
+        reason: &Reason,
     ) -> Expr {
         let value = self.infer(value);
         let matched = Some((value.span, "the value that is taken apart".into()));
@@ -64,7 +65,7 @@ impl Infer {
             checked.push((pat, body));
         }
         if sound {
-            self.check_arms((span, &value), &checked, swallows(span, arms));
+            self.check_arms(span, &value, &checked, swallows(span, arms));
         }
         Expr { kind: ExprKind::Case(value.into(), checked), ty: expected, span }
     }
@@ -89,7 +90,8 @@ impl Infer {
     /// Reports uncovered values and unreachable arms.
     fn check_arms(
         &mut self,
-        (case, value): (Span, &Expr),
+        case: Span,
+        value: &Expr,
         arms: &[(Pat, Expr)],
         swallows: Option<Span>,
     ) {
@@ -99,7 +101,7 @@ impl Infer {
             Ok(Some(missing)) => {
                 let text = exhaust::show(&self.hir, &missing);
                 let arm = exhaust::show(&self.hir, &exhaust::general(&missing));
-                self.report(problems::not_exhaustive((case, value.span), (&text, &arm), swallows));
+                self.report(problems::not_exhaustive(case, value.span, &text, &arm, swallows));
             }
             Err(TooLarge) => return self.report(problems::too_many_combinations(value.span)),
         }
@@ -123,7 +125,7 @@ impl Infer {
         }
     }
 
-    /// What else the name of a catch-all variable refers to around the `case`.
+    /// The other meaning that the name of a catch-all variable has around the `case`.
     fn meant(&self, pat: &Pat) -> Option<(SmolStr, Meant)> {
         let PatKind::Var(id) = pat.kind else { return None };
         let name = &self.hir[id].name;

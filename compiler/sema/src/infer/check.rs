@@ -44,14 +44,15 @@ impl Infer {
                 return self.comprehension(span, collected, clauses, expected, reason);
             }
             ast::ExprKind::Wait(seconds, value) => {
-                return self.wait(span, (seconds, value), (expected, reason));
+                return self.wait(span, seconds, value, expected, reason);
             }
             _ => {}
         }
         match self.hir.types.view(expected) {
             View::Con(con, args) => {
-                let (con, args) = (con.clone(), args.to_vec());
-                self.check_against(expr, (&con, &args), expected, reason)
+                let con = con.clone();
+                let args = args.to_vec();
+                self.check_against(expr, &con, &args, expected, reason)
             }
             View::Var | View::Generic(_) => self.check_inferred(expr, expected, reason),
         }
@@ -61,7 +62,8 @@ impl Infer {
     fn check_against(
         &mut self,
         expr: &ast::Expr,
-        (con, args): (&Con, &[TyId]),
+        con: &Con,
+        args: &[TyId],
         expected: TyId,
         reason: &Reason,
     ) -> Expr {
@@ -81,15 +83,15 @@ impl Infer {
                 self.tuple(span, parts, expected, reason)
             }
             (ast::ExprKind::List(elements), Con::List, [element]) => {
-                self.elements(span, elements, (Con::List, *element), reason)
+                self.elements(span, elements, Con::List, *element, reason)
             }
             (ast::ExprKind::Bag(elements), Con::Bag, [element]) => {
-                self.elements(span, elements, (Con::Bag, *element), reason)
+                self.elements(span, elements, Con::Bag, *element, reason)
             }
             (ast::ExprKind::Infix(left, op, right), Con::Class, _)
                 if self.class_operator_of(op).is_some() =>
             {
-                self.class_operator(span, left, op, right, (expected, reason))
+                self.class_operator(span, left, op, right, expected, reason)
             }
             (ast::ExprKind::Infix(left, op, right), Con::Bool, _)
                 if op.text == "||" && self.class_operator_of(op).is_some() =>
@@ -103,7 +105,7 @@ impl Infer {
             (ast::ExprKind::Row(first, rest), Con::Class | Con::Bool, _)
                 if rest.iter().any(|(op, _)| self.class_operator_of(op).is_some()) =>
             {
-                self.row(span, (first, rest), Some((expected, reason)))
+                self.row(span, first, rest, Some((expected, reason)))
             }
             (kind, Con::Class, _) if is_class_form(kind) => {
                 self.class_form(expr, (expected, reason))
@@ -119,9 +121,10 @@ impl Infer {
         if bool && self.is_misplaced(expr, &found, reason) {
             return found;
         }
-        let (before, ty) = (self.diagnostics.len(), found.ty);
+        let before = self.diagnostics.len();
+        let ty = found.ty;
         let fitted = self.fit(found, expected, reason);
-        self.explain_wrapped(before, expr, (expected, ty));
+        self.explain_wrapped(before, expr, expected, ty);
         fitted
     }
 
@@ -143,7 +146,7 @@ impl Infer {
         let ty = self.hir.types.product(&types);
         // A wrong component has already been reported.
         if !self.reported_since(before) && self.hir.types.unify(expected, ty).is_err() {
-            self.report_tuple(span, (expected, ty), parts.len(), reason);
+            self.report_tuple(span, expected, ty, parts.len(), reason);
         }
         if self.reported_since(before) {
             return Expr { kind: ExprKind::Error, ty: expected, span };
@@ -181,7 +184,8 @@ impl Infer {
     fn report_tuple(
         &mut self,
         span: Span,
-        (expected, found): (TyId, TyId),
+        expected: TyId,
+        found: TyId,
         parts: usize,
         reason: &Reason,
     ) {

@@ -14,10 +14,10 @@ use crate::ty::{Con, TyId, View};
 const COMPOSITION_GIVES: &str =
     "a composition gives its function the location and a value of each class";
 
-/// The same for a composition of bags.
+/// The note for a composition of bags.
 const BAGS_GIVES: &str = "`O` gives its function the location and the bag of each class";
 
-/// The same for a form that passes only the location.
+/// The note for a form that passes only the location.
 const LOCATION_GIVES: &str = "this form gives its function the location";
 
 impl Infer {
@@ -68,11 +68,12 @@ impl Infer {
         left: &ast::Expr,
         op: &ast::Name,
         right: &ast::Expr,
-        (class, reason): (TyId, &Reason),
+        class: TyId,
+        reason: &Reason,
     ) -> Expr {
         let Some(operator) = self.class_operator_of(op) else { return self.error(span) };
         if operator == ClassOperator::Delegate {
-            return self.delegate(span, left, right, (class, reason));
+            return self.delegate(span, left, right, class, reason);
         }
         let own = Some((op.span, words(operator).into()));
         let before = self.diagnostics.len();
@@ -95,7 +96,7 @@ impl Infer {
             ClassOperator::Default => {
                 let element = self.element_of(class);
                 let same = Some((left.span, "the class has values of this type".into()));
-                self.default_bag(right, (op.span, element), &same)
+                self.default_bag(right, op.span, element, &same)
             }
             // If the left operand is not a class, the operator is not a class operator.
             _ if self.diagnostics.len() > before && !self.is_class(left.ty) => self.infer(right),
@@ -113,7 +114,8 @@ impl Infer {
         span: Span,
         left: &ast::Expr,
         right: &ast::Expr,
-        (class, reason): (TyId, &Reason),
+        class: TyId,
+        reason: &Reason,
     ) -> Expr {
         let (left, element) = self.any_class(left, (span, "`>>=` takes the values of a class"));
         let from = Some((left.span, "`>>=` gives each value of this class to the function"));
@@ -136,13 +138,15 @@ impl Infer {
     fn default_bag(
         &mut self,
         default: &ast::Expr,
-        (form, element): (Span, TyId),
+        form: Span,
+        element: TyId,
         outer: &Reason,
     ) -> Expr {
         let result = self.bag_of(element);
         self.function_of_location(
             default,
-            (form, result),
+            form,
+            result,
             "`?` needs a function of the location to a bag",
             outer,
         )
@@ -152,7 +156,8 @@ impl Infer {
     pub(super) fn function_of_location(
         &mut self,
         function: &ast::Expr,
-        (form, result): (Span, TyId),
+        form: Span,
+        result: TyId,
         needs: &'static str,
         outer: &Reason,
     ) -> Expr {
@@ -173,8 +178,10 @@ impl Infer {
 
     /// An operator on classes as a function, as in `op ||`.
     pub(super) fn class_operator_value(&mut self, span: Span, operator: ClassOperator) -> Expr {
-        let (a, b) = (self.fresh(), self.fresh());
-        let (class, other) = (self.class_of(a), self.class_of(b));
+        let a = self.fresh();
+        let b = self.fresh();
+        let class = self.class_of(a);
+        let other = self.class_of(b);
         let loc = self.atom(Con::Loc);
         let (right, result) = match operator {
             ClassOperator::Parallel | ClassOperator::Otherwise => (class, class),
@@ -211,16 +218,16 @@ impl Infer {
                     return self.check(&meant, class, reason);
                 }
                 let inputs = (&inputs[..], prior.as_ref());
-                return self.composition(span, *composition, (function, inputs), expected);
+                return self.composition(span, *composition, function, inputs, expected);
             }
             ast::ExprKind::State { kind, init, transitions } => {
-                return self.state(span, *kind, (init, transitions), expected);
+                return self.state(span, *kind, init, transitions, expected);
             }
             ast::ExprKind::Form(form, argument) => {
                 return self.form(span, *form, argument, expected);
             }
             ast::ExprKind::Local(simulated, location, header) => {
-                self.simulated((span, expected), simulated, location, header)
+                self.simulated(span, expected, simulated, location, header)
             }
             ast::ExprKind::Delegate(left, pat, right) => {
                 let (left, element) =
@@ -256,11 +263,11 @@ impl Infer {
                 let element = self.element_of(class);
                 let bag = self.bag_of(element);
                 let needs = "`Output` needs a function of the location to a bag";
-                self.function_of_location(argument, (span, bag), needs, reason)
+                self.function_of_location(argument, span, bag, needs, reason)
             }
             ClassForm::OnLoc => {
                 let needs = "`OnLoc` needs a function of the location to a class";
-                self.function_of_location(argument, (span, class), needs, reason)
+                self.function_of_location(argument, span, class, needs, reason)
             }
         };
         Expr { kind: ExprKind::Form(form, argument.into()), ty: class, span }
@@ -269,7 +276,8 @@ impl Infer {
     /// `Local(X, l, h)`
     fn simulated(
         &mut self,
-        (span, (class, reason)): (Span, (TyId, &Reason)),
+        span: Span,
+        (class, reason): (TyId, &Reason),
         simulated: &ast::Expr,
         location: &ast::Expr,
         header: &ast::Expr,
@@ -296,7 +304,7 @@ impl Infer {
     ) -> Option<ast::Expr> {
         let ast::ExprKind::Infix(left, op, right) = &function.kind else { return None };
         self.class_operator_of(op)?;
-        self.report(problems::operator_in_composition((function.span, right.span), &op.text, span));
+        self.report(problems::operator_in_composition(function.span, right.span, &op.text, span));
         let mut inner = compose.clone();
         inner.span = right.span.to(span);
         if let ast::ExprKind::Compose { function, .. } = &mut inner.kind {
@@ -311,7 +319,8 @@ impl Infer {
         &mut self,
         span: Span,
         composition: ast::Composition,
-        (function, (inputs, prior)): (&ast::Expr, (&[ast::Expr], Option<&ast::PriorSelf>)),
+        function: &ast::Expr,
+        (inputs, prior): (&[ast::Expr], Option<&ast::PriorSelf>),
         (class, reason): (TyId, &Reason),
     ) -> Expr {
         let bags = composition == ast::Composition::General;
@@ -368,7 +377,7 @@ impl Infer {
             let why =
                 Some((prior.span, "the default of `Prior(self)` stands for its values".into()));
             if !matches!(default.kind, ast::ExprKind::Bag(_)) {
-                return Box::new(self.default_bag(default, (prior.span, element), &why));
+                return Box::new(self.default_bag(default, prior.span, element, &why));
             }
             let bag = self.bag_of(element);
             let bag = self.check(default, bag, &why);
@@ -384,15 +393,16 @@ impl Infer {
         &mut self,
         span: Span,
         kind: ast::StateKind,
-        (init, transitions): (&ast::Expr, &[(ast::Expr, ast::Expr)]),
+        init: &ast::Expr,
+        transitions: &[(ast::Expr, ast::Expr)],
         (class, reason): (TyId, &Reason),
     ) -> Expr {
         let state = self.element_of(class);
         let needs = "the initial state is a function of the location";
-        let init = self.function_of_location(init, (span, state), needs, reason);
+        let init = self.function_of_location(init, span, state, needs, reason);
         let mut checked = Vec::new();
         for (transition, input) in transitions {
-            checked.push(self.transition((span, init.span, state), transition, input));
+            checked.push(self.transition(span, init.span, state, transition, input));
         }
         Expr { kind: ExprKind::State(kind, init.into(), checked), ty: class, span }
     }
@@ -400,7 +410,9 @@ impl Infer {
     /// A transition of a state with the class that triggers it.
     fn transition(
         &mut self,
-        (form, init, state): (Span, Span, TyId),
+        form: Span,
+        init: Span,
+        state: TyId,
         transition: &ast::Expr,
         input: &ast::Expr,
     ) -> (Expr, Expr) {

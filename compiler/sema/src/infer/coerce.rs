@@ -31,7 +31,8 @@ impl Infer {
                 found
             }
             Some(Coercion::ToInt) => {
-                let (span, kind) = (found.span, ExprKind::ToInt(found.into()));
+                let span = found.span;
+                let kind = ExprKind::ToInt(found.into());
                 Expr { kind, ty: expected, span }
             }
             Some(Coercion::Natural) => Expr { ty: expected, ..found },
@@ -54,7 +55,8 @@ impl Infer {
     fn with_result(&mut self, function: TyId, arguments: usize, result: TyId) -> TyId {
         match self.hir.types.view(function) {
             View::Con(Con::Arrow, [from, to]) if arguments > 0 => {
-                let (from, to) = (*from, *to);
+                let from = *from;
+                let to = *to;
                 let to = self.with_result(to, arguments - 1, result);
                 self.hir.types.arrow(from, to)
             }
@@ -81,7 +83,9 @@ impl Infer {
 
     /// After how many arguments a function returns a `Bool` where a `Prop` is expected.
     fn predicate_arguments(&self, expected: TyId, found: TyId) -> Option<usize> {
-        let (mut expected, mut found, mut arguments) = (expected, found, 0);
+        let mut expected = expected;
+        let mut found = found;
+        let mut arguments = 0;
         loop {
             match (self.hir.types.view(expected), self.hir.types.view(found)) {
                 (View::Con(Con::Arrow, [_, wanted]), View::Con(Con::Arrow, [_, given])) => {
@@ -113,7 +117,8 @@ impl Infer {
         let mut body = function;
         for at in 0..arguments {
             let View::Con(Con::Arrow, [from, to]) = self.hir.types.view(body.ty) else { break };
-            let (from, to) = (*from, *to);
+            let from = *from;
+            let to = *to;
             let local = self.local(SmolStr::new(format!("x{at}")), from, span);
             pats.push(Pat { kind: PatKind::Var(local), ty: from, span });
             let argument = Expr { kind: ExprKind::Local(local, Vec::new()), ty: from, span };

@@ -1,4 +1,4 @@
-//! Comprehensions and bounded quantifiers (`comprehensions.md` of the manual).
+//! Comprehensions and bounded quantifiers (`expressions.md` of the manual).
 //!
 //! They stand for loops of the library, one for each generator, with the later clauses inside. A
 //! quantifier of a proposition stands for one over a type, bounded by membership.
@@ -66,8 +66,8 @@ impl Infer {
             Collected::Bag(_) => self.collection_of(span, Con::Bag, element, Vec::new()),
             Collected::Set(_) | Collected::Map(..) => self.empty_map(span, element, value),
         };
-        // What is expected is known to the parts. If it is another collection, that is reported
-        // below.
+        // The parts are checked against the expected type. If it is another collection, that is
+        // reported below.
         let fits = self.hir.types.unify(expected, empty.ty).is_ok();
         let inside = if fits { reason } else { &None };
         let mark = self.scope.mark();

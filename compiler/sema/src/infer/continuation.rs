@@ -34,7 +34,7 @@ pub struct Continuation<'a> {
     pub asked: Option<Asked<'a>>,
 }
 
-/// What may be asked for.
+/// A query.
 #[derive(Clone, Copy, Debug)]
 pub enum Asked<'a> {
     /// An expression of any type.
@@ -182,7 +182,8 @@ impl Infer {
             self.infer(body);
             return None;
         };
-        let (ty, declared) = (self.hir[id].ty, self.hir[id].span);
+        let ty = self.hir[id].ty;
+        let declared = self.hir[id].span;
         let why = Some((declared, "the message has bodies of this type".into()));
         let body = self.check(body, ty, &why);
         self.settle_overloads();

@@ -129,7 +129,8 @@ impl Infer {
         let def = &self.hir[id];
         let TypeDefKind::Data(constructors) = &def.kind else { return self.error(span) };
         let Some(constructor) = constructors.get(index as usize) else { return self.error(span) };
-        let (part, name) = (constructor.ty, def.name.clone());
+        let part = constructor.ty;
+        let name = def.name.clone();
         let whole = self.hir.types.atom(Con::Named(id, name));
         let ty = match function {
             DataFunction::Build => self.hir.types.arrow(part, whole),

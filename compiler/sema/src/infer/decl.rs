@@ -29,7 +29,7 @@ impl Infer {
                 self.parameter(item, name, ty, constraint.as_ref());
             }
             ItemKind::Message { direction, fair, name, header, ty } => {
-                self.message(item, (*direction, *fair), name, header.as_ref(), ty);
+                self.message(item, *direction, *fair, name, header.as_ref(), ty);
             }
             ItemKind::Enable { action, after, class } => {
                 self.enable(item, action, after.as_ref(), class);

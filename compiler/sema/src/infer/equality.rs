@@ -18,7 +18,7 @@ pub(super) struct Equality {
     demands: Vec<(TyId, Span)>,
     /// Comparisons whose type is determined only by the whole program.
     undecided: Vec<(TyId, Span)>,
-    /// The same for equality variables.
+    /// The undecided demands on equality variables.
     undecided_demands: Vec<(TyId, Span)>,
     /// The reported comparisons of unknown types.
     reported: Vec<NotGround>,
@@ -108,7 +108,8 @@ impl Infer {
             span.file == place.file && span.start <= place.start && place.end <= span.end
         };
         let at = self.hir.defs.iter().position(|def| is_around(&def))?;
-        let (id, generics) = (DefId(at as u32), self.hir.defs.get(at)?.scheme.generics.clone());
+        let id = DefId(at as u32);
+        let generics = self.hir.defs.get(at)?.scheme.generics.clone();
         let mut uses: Vec<Vec<TyId>> = Vec::new();
         for body in self.hir.defs.iter().map(|def| &def.body).chain(&self.hir.main) {
             body.each(&mut |part| match &part.kind {

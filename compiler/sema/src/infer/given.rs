@@ -154,7 +154,7 @@ impl Infer {
             && takes != args.len()
             && !self.ungrouped
         {
-            self.report_arity((&found, whole), (takes, args), (wanted, role));
+            self.report_arity(&found, whole, takes, args, wanted, role);
             return Expr { ty: wanted, ..self.error(span) };
         }
         let mut rest = found.ty;
@@ -165,10 +165,11 @@ impl Infer {
                 self.unify(span, left, rest, &Some((role.form, role.gives.into())));
                 return found;
             };
-            let (from, to) = (*from, *to);
+            let from = *from;
+            let to = *to;
             if let Err(clash) = self.hir.types.unify(arg.ty, from) {
                 if self.is_plain(clash) {
-                    self.report_argument(&found, (at, from), args, (wanted, role));
+                    self.report_argument(&found, at, from, args, wanted, role);
                 } else {
                     self.unify(span, arg.ty, from, &arg.reason());
                 }
@@ -224,9 +225,12 @@ impl Infer {
 
     fn report_arity(
         &mut self,
-        (found, span): (&Expr, Span),
-        (takes, args): (usize, &[Given]),
-        (wanted, role): (TyId, &Role),
+        found: &Expr,
+        span: Span,
+        takes: usize,
+        args: &[Given],
+        wanted: TyId,
+        role: &Role,
     ) {
         if matches!(found.kind, ExprKind::Error) {
             return;
@@ -251,9 +255,11 @@ impl Infer {
     fn report_argument(
         &mut self,
         found: &Expr,
-        (at, takes): (usize, TyId),
+        at: usize,
+        takes: TyId,
         args: &[Given],
-        (wanted, role): (TyId, &Role),
+        wanted: TyId,
+        role: &Role,
     ) {
         if self.ungrouped {
             return;
@@ -267,7 +273,8 @@ impl Infer {
         let given = types.show(arg.ty);
         let help = if swapped { Some(role.order) } else { None };
         let place = arg.from.unwrap_or((role.form, role.gives));
-        let (whole, parts) = ((&*wanted, &*whole), (&*given, &*taken));
+        let whole = (&*wanted, &*whole);
+        let parts = (&*given, &*taken);
         let error = problems::wrong_parameter(found.span, at, whole, parts, place, help);
         let has_location = taken.contains("Loc") || given.contains("Loc");
         self.report(match self.send_of_variables(found).filter(|_| has_location) {
@@ -279,7 +286,8 @@ impl Infer {
 
 /// The parameters of a literal lambda, and its body.
 fn parameters(function: &ast::Expr) -> (Vec<&ast::Pattern>, &ast::Expr) {
-    let (mut pats, mut body) = (Vec::new(), function);
+    let mut pats = Vec::new();
+    let mut body = function;
     while let ast::ExprKind::Lambda(pat, inner) = &body.kind {
         pats.push(pat);
         body = inner;

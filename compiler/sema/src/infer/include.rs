@@ -1,4 +1,4 @@
-//! `include`: another specification, elaborated into the same tree (`includes.md`
+//! `include`: another specification, elaborated into the same tree (`declarations.md`
 //! of the manual).
 //!
 //! The included text is checked like a separate one, but with the arguments of the `include` for
@@ -41,7 +41,7 @@ impl Infer {
         let id = IncludeId(self.hir.includes.len() as u32);
         let parent = self.unit.include;
         self.hir.includes.push(Include { name: spec, parent, main: None, span: file.span });
-        self.included(item, (id, file, &main), &program, args);
+        self.included(item, id, file, &main, &program, args);
     }
 
     /// The text of an `include` or `refines`, whichever `word` is; reports an error if there is
@@ -62,17 +62,17 @@ impl Infer {
                 self.includes.program(target).cloned()
             }
             Some(Err(NotIncluded::Missing(tried))) => {
-                let found = problems::include_not_found(file.span, (word, &file.text), tried);
+                let found = problems::include_not_found(file.span, word, &file.text, tried);
                 self.report(found);
                 None
             }
             Some(Err(NotIncluded::Unreadable(why))) => {
-                let found = problems::include_unreadable(file.span, (word, &file.text), why);
+                let found = problems::include_unreadable(file.span, word, &file.text, why);
                 self.report(found);
                 None
             }
             None => {
-                self.report(problems::include_not_found(file.span, (word, &file.text), &[]));
+                self.report(problems::include_not_found(file.span, word, &file.text, &[]));
                 None
             }
         }
@@ -97,7 +97,9 @@ impl Infer {
     fn included(
         &mut self,
         item: &ast::Item,
-        (id, file, name): (IncludeId, &ast::Name, &ast::Name),
+        id: IncludeId,
+        file: &ast::Name,
+        name: &ast::Name,
         program: &ast::Program,
         args: &[IncludeArg],
     ) {
@@ -119,8 +121,9 @@ impl Infer {
             let definitions = own.map(|(name, def)| (name.clone(), def)).collect();
             self.unit.records.extend_from_slice(outer.records());
             let prefix = format_smolstr!("{}_", self.hir[id].name);
-            let (file_name, given) = (file.text.clone(), outer.take_given());
-            self.fix_main(item, (id, file, name), main, (&given, is_readable));
+            let file_name = file.text.clone();
+            let given = outer.take_given();
+            self.fix_main(item, id, file, name, main, &given, is_readable);
             self.unit.visible.push(Visible { prefix, file: file_name, definitions, given });
         }
     }
@@ -173,9 +176,12 @@ impl Infer {
     fn fix_main(
         &mut self,
         item: &ast::Item,
-        (id, file, name): (IncludeId, &ast::Name, &ast::Name),
+        id: IncludeId,
+        file: &ast::Name,
+        name: &ast::Name,
         main: Option<Expr>,
-        (given, is_readable): (&Given, bool),
+        given: &Given,
+        is_readable: bool,
     ) {
         let Some(main) = main else {
             if is_readable {

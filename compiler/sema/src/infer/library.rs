@@ -23,7 +23,7 @@ pub(super) struct Names {
     type_places: BTreeMap<SmolStr, Span>,
     /// The values that are not checked because nothing needs them.
     other_values: BTreeSet<SmolStr>,
-    /// The same for types.
+    /// The types that are not checked because nothing needs them.
     other_types: BTreeSet<SmolStr>,
 }
 

@@ -39,10 +39,11 @@ impl Infer {
         let (value, step) = self.ends(rest);
         let same = self.hir.types.arrow(empty.ty, empty.ty);
         self.unify(span, step, same, &None);
-        // What is expected is known to the parts. If it is no map, the whole is reported below.
+        // The parts are checked against the expected type. If it is no map, the whole is reported
+        // below.
         let fits = self.hir.types.unify(expected, empty.ty).is_ok();
         self.once_each(&entries);
-        let entries = self.entries(&entries, (key, value));
+        let entries = self.entries(&entries, key, value);
         let apply = |function: Expr, argument: Expr, ty| {
             let span = function.span.to(argument.span);
             Expr { kind: ExprKind::Apply(function.into(), argument.into()), ty, span }
@@ -67,7 +68,7 @@ impl Infer {
         Some(self.constant_value(span, ConstantId(place as u32)))
     }
 
-    /// What a function takes and gives.
+    /// The argument type and the result type of a function.
     fn ends(&self, ty: TyId) -> (TyId, TyId) {
         match self.hir.types.view(ty) {
             View::Con(Con::Arrow, &[from, to]) => (from, to),
@@ -76,8 +77,9 @@ impl Infer {
     }
 
     /// The keys and values of a map, each of the same type as the first, or the elements of a set.
-    fn entries(&mut self, entries: &[Entry<'_>], (key, value): (TyId, TyId)) -> Vec<(Expr, Expr)> {
-        let (mut first_key, mut first_value): (Reason, Reason) = (None, None);
+    fn entries(&mut self, entries: &[Entry<'_>], key: TyId, value: TyId) -> Vec<(Expr, Expr)> {
+        let mut first_key: Reason = None;
+        let mut first_value: Reason = None;
         let mut checked = Vec::new();
         for (own_key, own_value) in entries {
             let own_key = self.check(own_key, key, &first_key);
@@ -130,7 +132,7 @@ impl Infer {
     }
 }
 
-/// What a key is, if it is made of names and literals: equal for keys that surely are.
+/// The text of a key, if it is made of names and literals: equal for keys that surely are.
 fn words(key: &ast::Expr) -> Option<String> {
     let all = |parts: &[ast::Expr]| {
         let parts: Option<Vec<_>> = parts.iter().map(words).collect();

@@ -1,4 +1,4 @@
-//! Message declarations (`messages.md` of the manual).
+//! Message declarations (`declarations.md` of the manual).
 
 use evc_base::Span;
 use evc_syntax::ast::{self, Direction};
@@ -15,7 +15,8 @@ impl Infer {
     pub(super) fn message(
         &mut self,
         item: &ast::Item,
-        (direction, fair): (Direction, bool),
+        direction: Direction,
+        fair: bool,
         name: &ast::Name,
         header: Option<&ast::Expr>,
         ty: &ast::Type,
@@ -34,7 +35,7 @@ impl Infer {
                 self.merge_message(id, item, direction, name, ty);
                 id
             }
-            None => self.add_message(item, (direction, fair), name, header, ty),
+            None => self.add_message(item, direction, fair, name, header, ty),
         };
         if let Some(first) = self.unit.message_place(&name.text)
             && sound == self.diagnostics.len()
@@ -71,7 +72,8 @@ impl Infer {
     fn add_message(
         &mut self,
         item: &ast::Item,
-        (direction, fair): (Direction, bool),
+        direction: Direction,
+        fair: bool,
         name: &ast::Name,
         header: Header,
         ty: TyId,
@@ -102,10 +104,12 @@ impl Infer {
         name: &ast::Name,
         ty: TyId,
     ) {
-        let (own, first) = (self.hir[id].ty, self.hir[id].span);
+        let own = self.hir[id].ty;
+        let first = self.hir[id].span;
         if self.hir.types.unify(own, ty).is_err() {
             let header = self.hir[id].header.literal().unwrap_or_default().join(" ");
-            let (found, expected) = (self.hir.types.show(ty), self.hir.types.show(own));
+            let found = self.hir.types.show(ty);
+            let expected = self.hir.types.show(own);
             let types = (found.as_str(), expected.as_str());
             self.report(problems::header_of_another_type(name.span, &header, types, first));
         }
@@ -123,7 +127,7 @@ impl Infer {
         }
     }
 
-    /// The header of a message (`messages.md` of the manual).
+    /// The header of a message (`declarations.md` of the manual).
     fn header(
         &mut self,
         direction: Direction,
@@ -186,7 +190,8 @@ impl Infer {
     pub(super) fn component(&mut self, span: Span, id: MessageId, component: Component) -> Expr {
         let body = self.hir[id].ty;
         let types = &mut self.hir.types;
-        let (one, all) = (types.atom(Con::Loc), types.interface());
+        let one = types.atom(Con::Loc);
+        let all = types.interface();
         let ty = match component {
             Component::Base | Component::Verify => types.con(Con::Class, vec![body]),
             Component::Send | Component::Sign => sender(types, &[one, body], all),

@@ -94,7 +94,8 @@ impl Infer {
 
     /// Adds the library definitions in the tree to the scope: a configuration has no imports.
     fn bind_library(&mut self) {
-        let (constants, defs) = (self.hir.constants.iter().enumerate(), self.hir.defs.iter());
+        let constants = self.hir.constants.iter().enumerate();
+        let defs = self.hir.defs.iter();
         for (index, constant) in constants.filter(|(_, constant)| constant.library) {
             let id = ConstantId(index as u32);
             self.scope.bind(constant.name.clone(), Entry::Constant(id));
@@ -119,7 +120,8 @@ impl Infer {
         if self.hir.constants.iter().any(is_declared) {
             return;
         }
-        let (con, span) = (Con::Named(TypeDefId(index as u32), def.name.clone()), def.span);
+        let con = Con::Named(TypeDefId(index as u32), def.name.clone());
+        let span = def.span;
         let loc = self.atom(Con::Loc);
         let types = &mut self.hir.types;
         let (content, generic) = types.generic();
@@ -165,7 +167,8 @@ impl Infer {
             if !is_known {
                 continue;
             }
-            let (name, arity) = (def.name.clone(), def.arity);
+            let name = def.name.clone();
+            let arity = def.arity;
             let types = &mut self.hir.types;
             let variables: Vec<_> = (0..arity).map(|_| types.generic()).collect();
             let args: Vec<_> = variables.iter().map(|(ty, _)| *ty).collect();

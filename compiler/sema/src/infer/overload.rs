@@ -68,7 +68,8 @@ impl Infer {
         for (name, types) in &written.choices {
             let Some(span) = types.first().map(|first| first.span) else { continue };
             if types.len() != written.vars.len() {
-                let (expected, found) = (written.vars.len(), types.len());
+                let expected = written.vars.len();
+                let found = types.len();
                 self.report(problems::choice_size(span, expected, found));
                 continue;
             }
@@ -136,7 +137,8 @@ impl Infer {
         let Some(declared) = self.overloads.declared.get(overloaded) else {
             return self.error(span);
         };
-        let (constant, choices) = (declared.constant.clone(), declared.choices.clone());
+        let constant = declared.constant.clone();
+        let choices = declared.choices.clone();
         let generics = declared.generics.clone();
         let args: Vec<_> = generics.iter().map(|_| self.fresh()).collect();
         let by: BTreeMap<_, _> = generics.into_iter().zip(args.iter().copied()).collect();
@@ -238,7 +240,8 @@ impl Infer {
 
     fn report_no_choice(&mut self, pending: &Use) {
         let Some(declared) = self.overloads.declared.get(pending.overloaded) else { return };
-        let (name, place) = (declared.constant.name.clone(), declared.constant.span);
+        let name = declared.constant.name.clone();
+        let place = declared.constant.span;
         let choices = self.alternatives(pending);
         let found = self.tuple_text(&pending.vars);
         self.report(problems::no_choice(pending.span, &name, place, &choices, &found));

@@ -1,5 +1,5 @@
 //! Types and constants that are declared without a definition: type parameters, constants, and
-//! implementations of sets and maps (`declarations.md` and `messages.md` and `types.md` of the
+//! implementations of sets and maps (`declarations.md` and `types.md` of the
 //! manual).
 
 use evc_syntax::ast::{self, TypeKind};
@@ -253,10 +253,12 @@ impl Infer {
         key: &ast::Type,
         value: &ast::Type,
     ) {
-        let (key, value) = (self.ty(key), self.ty(value));
+        let key = self.ty(key);
+        let value = self.ty(value);
         let signature = self.hir.types.con(Con::MapSig, [key, value]);
         let (map, implementation) = self.implementation(item, name, "map", signature);
-        let (bool, unit) = (self.atom(Con::Bool), self.atom(Con::Unit));
+        let bool = self.atom(Con::Bool);
+        let unit = self.atom(Con::Unit);
         let found = self.hir.types.con(Con::Sum, [value, unit]);
         let kind = TypeDefKind::Map { implementation: implementation.clone().into() };
         self.define_type(map.0, kind);

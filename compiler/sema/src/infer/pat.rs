@@ -47,10 +47,10 @@ impl Infer {
             ast::PatternKind::Wild => PatKind::Wild,
             ast::PatternKind::Var(name) if place == Place::Arm => match name.text.as_str() {
                 "true" => {
-                    self.literal_pat(pat, ty, (reason, place), (Con::Bool, PatKind::Bool(true)))
+                    self.literal_pat(pat, ty, reason, place, (Con::Bool, PatKind::Bool(true)))
                 }
                 "false" => {
-                    self.literal_pat(pat, ty, (reason, place), (Con::Bool, PatKind::Bool(false)))
+                    self.literal_pat(pat, ty, reason, place, (Con::Bool, PatKind::Bool(false)))
                 }
                 "nil" => self.list_pat(pat, &[], ty, reason, place),
                 text if self.option_constructor(text) == Some(OptionConstructor::None) => {
@@ -63,7 +63,7 @@ impl Infer {
             },
             ast::PatternKind::Var(name) => PatKind::Var(self.bind_variable(name, ty)),
             ast::PatternKind::Unit => {
-                self.literal_pat(pat, ty, (reason, place), (Con::Unit, PatKind::Unit))
+                self.literal_pat(pat, ty, reason, place, (Con::Unit, PatKind::Unit))
             }
             ast::PatternKind::Tuple(parts) => self.tuple_pat(pat, parts, ty, reason, place),
             ast::PatternKind::Record(fields) => {
@@ -91,7 +91,7 @@ impl Infer {
                 PatKind::Cons(head.into(), tail.into())
             }
             ast::PatternKind::Constructor(name, inner) => {
-                self.constructor_pat(pat, (name, inner), ty, reason, place)
+                self.constructor_pat(pat, name, inner, ty, reason, place)
             }
         };
         Pat { kind, ty, span: pat.span }
@@ -101,7 +101,8 @@ impl Infer {
     fn unify_pat(
         &mut self,
         pat: &ast::Pattern,
-        (ty, matched): (TyId, TyId),
+        ty: TyId,
+        matched: TyId,
         reason: &Reason,
         place: Place,
     ) -> bool {
@@ -165,11 +166,12 @@ impl Infer {
         &mut self,
         pat: &ast::Pattern,
         ty: TyId,
-        (reason, place): (&Reason, Place),
+        reason: &Reason,
+        place: Place,
         (con, kind): (Con, PatKind),
     ) -> PatKind {
         let own = self.atom(con);
-        if self.unify_pat(pat, (ty, own), reason, place) { kind } else { PatKind::Wild }
+        if self.unify_pat(pat, ty, own, reason, place) { kind } else { PatKind::Wild }
     }
 
     fn literal_arm(
@@ -200,7 +202,7 @@ impl Infer {
                 return PatKind::Wild;
             }
         };
-        self.literal_pat(pat, ty, (reason, Place::Arm), one)
+        self.literal_pat(pat, ty, reason, Place::Arm, one)
     }
 
     fn tuple_pat(
@@ -213,7 +215,7 @@ impl Infer {
     ) -> PatKind {
         let types: Vec<_> = parts.iter().map(|_| self.fresh()).collect();
         let product = self.hir.types.product(&types);
-        self.unify_pat(pat, (ty, product), reason, place);
+        self.unify_pat(pat, ty, product, reason, place);
         PatKind::Tuple(
             parts
                 .iter()
@@ -227,7 +229,7 @@ impl Infer {
     fn option_pat(&mut self, pat: &ast::Pattern, ty: TyId, reason: &Reason, place: Place) -> TyId {
         let value = self.fresh();
         let option = self.option_of(value);
-        self.unify_pat(pat, (ty, option), reason, place);
+        self.unify_pat(pat, ty, option, reason, place);
         value
     }
 
@@ -244,7 +246,7 @@ impl Infer {
         }
         let element = self.fresh();
         let list = self.hir.types.con(Con::List, vec![element]);
-        self.unify_pat(pat, (ty, list), reason, place);
+        self.unify_pat(pat, ty, list, reason, place);
         element
     }
 
@@ -275,7 +277,8 @@ impl Infer {
     fn constructor_pat(
         &mut self,
         pat: &ast::Pattern,
-        (name, inner): (&ast::Name, &ast::Pattern),
+        name: &ast::Name,
+        inner: &ast::Pattern,
         ty: TyId,
         reason: &Reason,
         place: Place,
@@ -291,9 +294,10 @@ impl Infer {
                 PatKind::Inl(self.pattern(inner, value, reason, place).into())
             }
             Named::Left | Named::Right => {
-                let (left, right) = (self.fresh(), self.fresh());
+                let left = self.fresh();
+                let right = self.fresh();
                 let sum = self.hir.types.con(Con::Sum, vec![left, right]);
-                self.unify_pat(pat, (ty, sum), reason, place);
+                self.unify_pat(pat, ty, sum, reason, place);
                 if matches!(named, Named::Left) {
                     PatKind::Inl(self.pattern(inner, left, reason, place).into())
                 } else {
@@ -311,7 +315,7 @@ impl Infer {
                     None => (self.fresh(), name.span),
                 };
                 let before = self.diagnostics.len();
-                self.unify_pat(pat, (ty, own), reason, place);
+                self.unify_pat(pat, ty, own, reason, place);
                 if let Some(found) = self.diagnostics.get_mut(before) {
                     let words =
                         format!("`{}` is a constructor of `{}`", name.text, self.hir[id].name);

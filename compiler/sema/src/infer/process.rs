@@ -1,4 +1,4 @@
-//! `process` (`processes.md` of the manual).
+//! `process` (`classes.md` of the manual).
 //!
 //! A process `P` defines three classes. `P'memory` and `P'state` have a transition for each handler
 //! that gives a next state. `P` composes each handler that sends with its class and `P'memory`.
@@ -54,7 +54,7 @@ impl Infer {
         }
         let state = self.fresh();
         let needs = "the initial state is a function of the location";
-        let init = self.function_of_location(&process.init, (name.span, state), needs, &None);
+        let init = self.function_of_location(&process.init, name.span, state, needs, &None);
         let handlers = process.handlers.iter().map(|own| self.handler(own, init.span, state));
         let handlers: Vec<Handler> = handlers.collect();
         self.scope.leave(mark);

@@ -1,4 +1,4 @@
-//! Records (`records.md` of the manual): types, values, patterns and fields.
+//! Records (`types.md` of the manual): types, values, patterns and fields.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -147,7 +147,8 @@ impl Infer {
             fields.iter().for_each(|field| drop(self.infer(&field.value)));
             return Expr { ty: expected, ..self.error(span) };
         };
-        // What is expected is known to the fields. If it is another type, that is reported below.
+        // The fields are checked against the expected type. If it is another type, that is reported
+        // below.
         let fits = self.hir.types.unify(expected, ty).is_ok();
         let mut values = BTreeMap::new();
         for Field { name, value } in fields {

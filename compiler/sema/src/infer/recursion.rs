@@ -49,7 +49,8 @@ impl Infer {
         span: Span,
         binding: &ast::Binding,
         body: &ast::Expr,
-        (expected, reason): (TyId, &Reason),
+        expected: TyId,
+        reason: &Reason,
     ) -> Expr {
         let mark = self.scope.mark();
         self.enter_binding(binding);
@@ -94,7 +95,7 @@ impl Infer {
         self.enter_binding(binding);
         let id = self.add_definition(item, name, DefKind::ClassRec);
         self.scope.bind(name.text.clone(), Entry::Global(id));
-        let body = self.recursive_class(binding, arg, (x, y));
+        let body = self.recursive_class(binding, arg, x, y);
         if let ExprKind::ClassRec(_, x, y) = &body.kind
             && let Some(place) = names_global(id, [x, y])
         {
@@ -108,9 +109,11 @@ impl Infer {
         &mut self,
         binding: &ast::Binding,
         arg: &ast::Pattern,
-        (x, y): (&ast::Expr, &ast::Expr),
+        x: &ast::Expr,
+        y: &ast::Expr,
     ) -> Expr {
-        let (from, element) = (self.fresh(), self.fresh());
+        let from = self.fresh();
+        let element = self.fresh();
         let class = self.hir.types.con(Con::Class, vec![element]);
         let mark = self.scope.mark();
         let pat = self.pat(arg, from, &None);

@@ -37,7 +37,7 @@ impl Infer {
         args: &[IncludeArg],
         steps: &[(ast::Name, ast::Expr)],
     ) {
-        // What an included specification refines is judged where that is specified.
+        // The refinements of an included specification are judged in its own file.
         if self.unit.include.is_some() {
             return;
         }

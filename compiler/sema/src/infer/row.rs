@@ -24,12 +24,13 @@ impl Infer {
     pub(super) fn row(
         &mut self,
         span: Span,
-        (first, rest): (&ast::Expr, Rest<'_>),
+        first: &ast::Expr,
+        rest: Rest<'_>,
         expected: Option<(TyId, &Reason)>,
     ) -> Expr {
         let Some((operator, _)) = rest.first() else { return self.infer(first) };
         if self.class_operator_of(operator).is_some() {
-            return self.classes(span, (first, rest), expected);
+            return self.classes(span, first, rest, expected);
         }
         let function = self.name(operator.span, &operator.text);
         let (ExprKind::Builtin(Builtin::Append), Some((list, _))) =
@@ -42,8 +43,8 @@ impl Infer {
         let all = std::iter::once(first).chain(rest.iter().map(|(_, operand)| operand));
         let lists = all.map(|operand| self.check(operand, list, &reason)).collect();
         let joined = |a: Expr, b: Expr| {
-            let (span, partial) =
-                (a.span.to(b.span), ExprKind::Apply(function.clone().into(), a.into()));
+            let span = a.span.to(b.span);
+            let partial = ExprKind::Apply(function.clone().into(), a.into());
             let partial = Expr { kind: partial, ty: function.ty, span };
             Expr { kind: ExprKind::Apply(partial.into(), b.into()), ty: list, span }
         };
@@ -54,7 +55,8 @@ impl Infer {
     fn classes(
         &mut self,
         span: Span,
-        (first, rest): (&ast::Expr, Rest<'_>),
+        first: &ast::Expr,
+        rest: Rest<'_>,
         expected: Option<(TyId, &Reason)>,
     ) -> Expr {
         let operands = || std::iter::once(first).chain(rest.iter().map(|(_, operand)| operand));
@@ -106,7 +108,8 @@ impl Infer {
 
     /// A name for a value.
     fn named(&mut self, value: Expr, named: &mut Vec<(Pat, Expr)>) -> Expr {
-        let (ty, span) = (value.ty, value.span);
+        let ty = value.ty;
+        let span = value.span;
         let id = self.local("part".into(), ty, span);
         named.push((Pat { kind: PatKind::Var(id), ty, span }, value));
         Expr { kind: ExprKind::Local(id, Vec::new()), ty, span }
@@ -115,7 +118,9 @@ impl Infer {
     /// One operator more.
     fn calculated(&mut self, left: Expr, operator: &ast::Name, right: &ast::Expr) -> Expr {
         let function = self.name(operator.span, &operator.text);
-        let (first, second, result) = (self.fresh(), self.fresh(), self.fresh());
+        let first = self.fresh();
+        let second = self.fresh();
+        let result = self.fresh();
         let rest = self.hir.types.arrow(second, result);
         let whole = self.hir.types.arrow(first, rest);
         self.unify(operator.span, whole, function.ty, &None);

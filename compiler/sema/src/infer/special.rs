@@ -33,7 +33,8 @@ impl Infer {
             let used = format!("MSG({})", written(header));
             self.report(problems::action_is_never_sent(span, &used, &self.hir[id]));
         }
-        let (ty, declared) = (self.hir[id].ty, self.hir[id].span);
+        let ty = self.hir[id].ty;
+        let declared = self.hir[id].span;
         let why = Some((declared, "the message with this header has bodies of this type".into()));
         let body = self.check(body, ty, &why);
         self.constant(span, ExprKind::Msg(id, body.into()), Con::Msg)
@@ -66,8 +67,10 @@ impl Infer {
     pub(super) fn wait(
         &mut self,
         span: Span,
-        (seconds, value): (&ast::Expr, &ast::Expr),
-        (ty, reason): (TyId, &Reason),
+        seconds: &ast::Expr,
+        value: &ast::Expr,
+        ty: TyId,
+        reason: &Reason,
     ) -> Expr {
         let int = self.atom(Con::Int);
         let why = Some((span, "`wait` takes a number of seconds".into()));

@@ -38,7 +38,8 @@ impl Infer {
                 self.hir.types.con(Con::Sum, args)
             }
             ast::TypeKind::Arrow(from, to) | ast::TypeKind::DependentArrow(_, from, to) => {
-                let (from, to) = (self.part(from), self.part(to));
+                let from = self.part(from);
+                let to = self.part(to);
                 self.hir.types.arrow(from, to)
             }
             ast::TypeKind::Subset(name, base, predicate) => self.subset(name, base, predicate),

@@ -42,7 +42,7 @@ pub(super) struct Unit {
 /// The definitions of an included text, as the including text sees them.
 #[derive(Debug)]
 pub(super) struct Visible {
-    /// What precedes each name: that of the specification, and `_`.
+    /// The prefix of each name: that of the specification, and `_`.
     pub(super) prefix: SmolStr,
     /// The name after `include`.
     pub(super) file: SmolStr,

@@ -43,12 +43,12 @@ impl Infer {
         self.level += 1;
     }
 
-    /// The same for a binding with a text, whose variables are also known in inner bindings.
+    /// Enters a binding with a text, whose variables are also known in inner bindings.
     pub(super) fn enter_binding(&mut self, binding: &ast::Binding) {
         self.enter_text(Part::Binding(binding));
     }
 
-    /// The same for any part of a text.
+    /// Enters any part of a text.
     pub(super) fn enter_text(&mut self, text: Part<'_>) {
         self.enter();
         each_own_variable(text, &mut |name| {
@@ -132,7 +132,8 @@ impl Infer {
     pub(super) fn explicit_clash(
         &mut self,
         span: Span,
-        (wanted, given): (TyId, TyId),
+        wanted: TyId,
+        given: TyId,
         mismatch: &Mismatch,
         reason: &Reason,
     ) -> bool {
@@ -142,12 +143,12 @@ impl Infer {
         let other = if self.written(wanted).is_some() { given } else { wanted };
         let found = match self.written(other) {
             Some((second, at)) if at != place => {
-                problems::variables_differ(span, (&name, place), (&second, at), mismatch)
+                problems::variables_differ(span, &name, place, &second, at, mismatch)
             }
             _ => {
                 let other = self.hir.types.show(other);
                 let reason = self.in_words(reason);
-                problems::variable_not_general(span, (&name, place), &other, mismatch, reason)
+                problems::variable_not_general(span, &name, place, &other, mismatch, reason)
             }
         };
         self.report(found);

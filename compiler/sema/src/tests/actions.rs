@@ -31,15 +31,15 @@ fn an_action_is_a_message_with_one_component() {
          let a = vote'send ;; let b = vote'verify ;; let c = vote''broadcast ;; let d = vote ;;
          let e = MSG(``vote``, 1) ;;",
         expect![[r#"
-            error[EV0118]: `vote'send` does not exist: nobody sends an action
+            error[EV0118]: `vote'send` does not exist: an action cannot be sent
               2:18 `vote'send` cannot be sent
               1:8 `vote` `vote` is an action
               help: write `vote'base` where it happens, and `enable vote from …` for when
-            error[EV0118]: `vote'verify` does not exist: nobody sends an action
+            error[EV0118]: `vote'verify` does not exist: an action cannot be sent
               2:39 `vote'verify` cannot be sent
               1:8 `vote` `vote` is an action
               help: write `vote'base` where it happens, and `enable vote from …` for when
-            error[EV0118]: `vote''broadcast` does not exist: nobody sends an action
+            error[EV0118]: `vote''broadcast` does not exist: an action cannot be sent
               2:62 `vote''broadcast` cannot be sent
               1:8 `vote` `vote` is an action
               help: write `vote'base` where it happens, and `enable vote from …` for when
@@ -47,7 +47,7 @@ fn an_action_is_a_message_with_one_component() {
               2:89 `vote` the name of a message
               1:8 `vote` declared here
               help: the class of its bodies is `vote'base`
-            error[EV0118]: `MSG(``vote``)` does not exist: nobody sends an action
+            error[EV0118]: `MSG(``vote``)` does not exist: an action cannot be sent
               3:18 `MSG(``vote``, 1)` cannot be sent
               1:8 `vote` `vote` is an action
               help: write `vote'base` where it happens, and `enable vote from …` for when
@@ -277,13 +277,13 @@ fn the_axiom_of_an_action() {
         message tick [action]
           header ``s tick``
           body Int
-          nobody sends it: a process does it by itself
+          it has no sender: a process takes it by itself
           if it stays enabled, it happens in the end
 
         message never [action]
           header ``s never``
           body Unit
-          nobody sends it: a process does it by itself
+          it has no sender: a process takes it by itself
 
         assumption s_tick-enabled
           forall most : Int.

@@ -67,7 +67,8 @@ fn check_tree(files: &[(&str, &str)], expect: Expect) {
     }
     for message in &hir.messages {
         let header = message.header.literal().map(|tokens| tokens.join(" "));
-        let (direction, name) = (message.direction, &message.name);
+        let direction = message.direction;
+        let name = &message.name;
         let ty = hir.types.show(message.ty);
         out += &format!("{direction:?} {name} {header:?} : {ty}{}\n", of(message.include));
     }

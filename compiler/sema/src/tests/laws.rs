@@ -103,18 +103,24 @@ impl Writer<'_> {
                 format!("(let {name} = {value} in {})", self.under(&[id], body, at))
             }
             Term::If(a, b, c) => {
-                let (a, b, c) = (self.text(a, at), self.text(b, at), self.text(c, at));
+                let a = self.text(a, at);
+                let b = self.text(b, at);
+                let c = self.text(c, at);
                 format!("(if {a} then {b} else {c})")
             }
             Term::Sum(value, left, right) => {
                 let value = self.text(value, at);
-                let ((x, left_name), (y, right_name)) = (self.fresh(), self.fresh());
-                let (left, right) = (self.under(&[x], left, at), self.under(&[y], right, at));
+                let (x, left_name) = self.fresh();
+                let (y, right_name) = self.fresh();
+                let left = self.under(&[x], left, at);
+                let right = self.under(&[y], right, at);
                 format!("(case {value} of inl {left_name} => {left} inr {right_name} => {right})")
             }
             Term::List(value, empty, full) => {
-                let (value, empty) = (self.text(value, at), self.text(empty, at));
-                let ((x, head), (y, tail)) = (self.fresh(), self.fresh());
+                let value = self.text(value, at);
+                let empty = self.text(empty, at);
+                let (x, head) = self.fresh();
+                let (y, tail) = self.fresh();
                 let full = self.under(&[x, y], full, at);
                 format!("(case {value} of [] => {empty} {head} . {tail} => {full})")
             }
@@ -201,7 +207,8 @@ proptest! {
         let write = |name: &dyn Fn(usize) -> String| {
             join(declarations(&terms, name).iter().map(|(text, _)| text))
         };
-        let (a, b) = (inferred(&write(&plain)), inferred(&write(&strange)));
+        let a = inferred(&write(&plain));
+        let b = inferred(&write(&strange));
         for number in 0..terms.len() {
             prop_assert_eq!(a.get(&plain(number)), b.get(&strange(number)));
         }

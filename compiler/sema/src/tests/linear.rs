@@ -24,7 +24,8 @@ fn check_growth(text: impl Fn(usize) -> String, parts: usize, expect: Expect) {
     let first = (two.0 - one.0, two.1 - one.1);
     let second = (three.0 - two.0, three.1 - two.1);
     assert_eq!(first, second, "each part adds the same");
-    let (types, steps) = (first.0 as f64 / parts as f64, first.1 as f64 / parts as f64);
+    let types = first.0 as f64 / parts as f64;
+    let steps = first.1 as f64 / parts as f64;
     expect.assert_eq(&format!("{types} types and {steps} steps each"));
 }
 

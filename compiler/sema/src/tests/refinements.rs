@@ -48,7 +48,8 @@ fn check(texts: &[(&str, &str)], expect: Expect) -> Hir {
             out.push_str(&format!("  {} : {}\n", message.name, spec.types.show(message.ty)));
         }
         for step in &refinement.steps {
-            let (action, ty) = (&spec[step.action].name, hir.types.show(step.class.ty));
+            let action = &spec[step.action].name;
+            let ty = hir.types.show(step.class.ty);
             out.push_str(&format!("  {action} from a class of type {ty}\n"));
         }
     }

@@ -18,7 +18,7 @@ pub(super) fn check(hir: &Hir) -> Vec<Diagnostic> {
     found
 }
 
-/// What is known to be a location of a node.
+/// The expressions that are known to be locations of nodes.
 #[derive(Default)]
 struct Inside<'h> {
     /// The variables that contain the location of the process.

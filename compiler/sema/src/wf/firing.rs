@@ -373,7 +373,7 @@ impl<'h> Firings<'h> {
         Firing { may, does: class.does }
     }
 
-    /// What is known about the bag that a function returns.
+    /// The known size of the bag that a function returns.
     fn bag(&mut self, function: &'h Expr) -> Bag {
         if !self.step() {
             return Bag::Unknown;
@@ -406,7 +406,7 @@ impl<'h> Firings<'h> {
         }
     }
 
-    /// What is known about the bag that a function returns for at least this number of arguments.
+    /// The known size of the bag that a function returns for at least this number of arguments.
     fn bag_of(&mut self, function: &'h Expr, args: usize) -> Bag {
         if function.under_lambdas().1 < args { Bag::Unknown } else { self.bag(function) }
     }

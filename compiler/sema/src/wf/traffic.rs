@@ -1,5 +1,5 @@
-//! Messages that are sent and never received, or received and never sent, signatures that nobody
-//! looks at, and actions that never happen.
+//! Messages that are sent and never received, or received and never sent, signatures that no class
+//! checks, and actions that never happen.
 
 use std::collections::{BTreeMap, BTreeSet};
 

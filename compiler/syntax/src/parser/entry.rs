@@ -103,9 +103,12 @@ struct Piece {
 /// Splits a text into entries.
 fn pieces(file: FileId, text: &str) -> Vec<Piece> {
     let (tokens, _) = lexer::lex(file, text, 0);
-    let (mut found, mut first, mut before) = (Vec::new(), None, None);
+    let mut found = Vec::new();
+    let mut first = None;
+    let mut before = None;
     for (start, token, end) in tokens {
-        let (start, end) = (start as usize, end as usize);
+        let start = start as usize;
+        let end = end as usize;
         let is_semicolon = token == Token::Semicolon;
         if is_semicolon && before == Some(start) {
             let begin = first.take().unwrap_or(start - 1);

@@ -24,8 +24,8 @@ const RUN: Level = 8;
 const APPLY: Level = 28;
 const ATOM: Level = 29;
 
-/// What follows an expression. It matters for expressions that extend as far to the right as
-/// possible, because they might include it.
+/// The token that follows an expression. It matters for expressions that extend as far to the right
+/// as possible, because they might include it.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Follow {
     /// Nothing.
@@ -327,7 +327,9 @@ impl Printer {
         let ExprKind::Infix(_, operator, _) = &e.kind else { return self.atom(e) };
         let (level, right) = self.strength(&operator.text);
         let same = |this: &Self, e: &Expr| this.level(&e.kind) == level;
-        let (mut operands, mut operators, mut spine) = (Vec::new(), Vec::new(), e);
+        let mut operands = Vec::new();
+        let mut operators = Vec::new();
+        let mut spine = e;
         while let ExprKind::Infix(a, operator, b) = &spine.kind {
             let (next, operand) = if right { (b, a) } else { (a, b) };
             operands.push(&**operand);
@@ -367,7 +369,8 @@ impl Printer {
 
     /// `f x y`
     fn apply(&mut self, e: &Expr) -> Doc {
-        let (mut function, mut args) = (e, Vec::new());
+        let mut function = e;
+        let mut args = Vec::new();
         while let ExprKind::Apply(f, x) = &function.kind {
             args.push(&**x);
             function = f;
@@ -388,7 +391,8 @@ impl Printer {
     fn connectives(&mut self, c: Connective, e: &Expr, follow: Follow) -> Doc {
         let (level, word) = connective(c);
         let before = if c == Connective::Implies { Follow::Weak } else { Follow::Strong };
-        let (mut docs, mut spine) = (Vec::new(), e);
+        let mut docs = Vec::new();
+        let mut spine = e;
         while let ExprKind::Connective(next, a, b) = &spine.kind {
             if *next != c {
                 break;
@@ -402,7 +406,8 @@ impl Printer {
     }
 
     fn delegations(&mut self, e: &Expr, follow: Follow) -> Doc {
-        let (mut docs, mut spine) = (Vec::new(), e);
+        let mut docs = Vec::new();
+        let mut spine = e;
         while let ExprKind::Delegate(x, p, y) = &spine.kind {
             docs.push(self.expr(x, Place::new(OR, Follow::Weak)));
             docs.extend([Doc::Line, token(">>"), Doc::Space]);
@@ -416,7 +421,8 @@ impl Printer {
 
     /// `forall x : T. exists y : U. e`: nested quantifiers stay on one line.
     fn quantified(&mut self, e: &Expr, follow: Follow) -> Doc {
-        let (mut docs, mut rest) = (Vec::new(), e);
+        let mut docs = Vec::new();
+        let mut rest = e;
         while let ExprKind::Quantified { quantifier, names, ty, body } = &rest.kind {
             if !docs.is_empty() {
                 docs.push(Doc::Fill);
@@ -434,7 +440,8 @@ impl Printer {
 
     /// `\x. \y. e`: nested parameters stay on one line.
     fn lambda(&mut self, e: &Expr, follow: Follow) -> Doc {
-        let (mut docs, mut body) = (Vec::new(), e);
+        let mut docs = Vec::new();
+        let mut body = e;
         while let ExprKind::Lambda(pattern, inner) = &body.kind {
             if !docs.is_empty() {
                 docs.push(Doc::Space);
@@ -449,7 +456,8 @@ impl Printer {
 
     /// `if a then b else if c then d else e`, with aligned `else` branches.
     fn conditional(&mut self, e: &Expr, follow: Follow) -> Doc {
-        let (mut docs, mut rest) = (Vec::new(), e);
+        let mut docs = Vec::new();
+        let mut rest = e;
         while let ExprKind::If(condition, yes, no) = &rest.kind {
             let condition = self.whole(condition);
             let yes = self.whole(yes);
@@ -467,7 +475,8 @@ impl Printer {
     /// otherwise only if necessary.
     fn locals(&mut self, e: &Expr, own_lines: bool, follow: Follow) -> Doc {
         let outside = self.scope.enter();
-        let (mut docs, mut rest) = (Vec::new(), e);
+        let mut docs = Vec::new();
+        let mut rest = e;
         while let ExprKind::Let(kind, binding, body) = &rest.kind {
             let word = match kind {
                 LetKind::Let => "let",

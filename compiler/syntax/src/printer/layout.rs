@@ -74,7 +74,8 @@ fn fits(group: Option<&Doc>, rest: &[Frame<'_>], column: usize, indent: usize) -
         group.iter().map(|doc| Measured { doc, flat: true, own: true }).collect();
     let mut used = column;
     // Whether a token of the group was passed, and whether the last one must end its line.
-    let (mut inside, mut ended) = (false, false);
+    let mut inside = false;
+    let mut ended = false;
     loop {
         let Some(Measured { doc, flat, own }) = stack.pop().or_else(|| {
             rest.next().map(|frame| Measured { doc: frame.doc, flat: frame.flat, own: false })
@@ -208,8 +209,8 @@ impl Writer {
             if line.is_empty() {
                 continue;
             }
-            let (more, less) =
-                (column.saturating_sub(comment.column), comment.column.saturating_sub(column));
+            let more = column.saturating_sub(comment.column);
+            let less = comment.column.saturating_sub(column);
             let moved = line.get(less.min(least)..).unwrap_or(line);
             self.out.extend(std::iter::repeat_n(' ', more));
             self.out.push_str(moved);
@@ -218,7 +219,8 @@ impl Writer {
     }
 
     fn write(&mut self, text: &str) {
-        let (last, first) = (self.out.chars().next_back(), text.chars().next());
+        let last = self.out.chars().next_back();
+        let first = text.chars().next();
         match self.pending {
             _ if self.out.is_empty() => {}
             // At the beginning of a line, it would look like a comment of another language.

@@ -29,7 +29,7 @@ pub(super) enum Sort {
 pub(super) struct Piece<'s> {
     /// Its characters.
     pub(super) text: &'s str,
-    /// What it is.
+    /// Its sort.
     pub(super) sort: Sort,
     /// Whether an empty line comes before it.
     pub(super) blank: bool,

@@ -7,7 +7,7 @@ use crate::ast::{Literal, Name, Pattern, PatternKind, Quantifier, Type, TypeKind
 use super::Printer;
 use super::doc::{Doc, align, concat, group, token};
 
-/// How tightly the context of a pattern or type binds (`patterns.md` and `types.md` of the manual).
+/// How tightly the context of a pattern or type binds (`types.md` of the manual).
 /// Terms that bind less tightly get parentheses.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Tightness {

@@ -80,7 +80,8 @@ fn place(remark: &Remark<'_>, places: &[Place], earlier: usize) -> (usize, bool)
 /// Finds the printed token of each source token.
 fn align(leaves: &mut [&mut Leaf], pieces: &[Piece<'_>]) -> Vec<Place> {
     let mut places = Vec::with_capacity(pieces.len());
-    let (mut leaf, mut piece) = (0, 0);
+    let mut leaf = 0;
+    let mut piece = 0;
     while piece < pieces.len() {
         // The loose tokens before the next token that occurs in both texts.
         let loose = |piece: &&Piece<'_>| piece.sort == Sort::Loose;

@@ -73,13 +73,15 @@ const TEXTS: &[&str] = &[
 fn elsewhere_they_are_names() {
     for (word, name) in WORDS {
         for text in TEXTS {
-            let (reserved, plain) = (text.replace("WORD", word), text.replace("WORD", name));
+            let reserved = text.replace("WORD", word);
+            let plain = text.replace("WORD", name);
             let (tree, found) = parse(FILE, &reserved);
             assert_eq!(render(&reserved, &found), "", "{reserved}");
             let (expected, found) = parse(FILE, &plain);
             assert_eq!(render(&plain, &found), "", "{plain}");
             assert_eq!(dump_ast(&tree), dump_ast(&expected).replace(name, word), "{reserved}");
-            let (formatted, expected) = (format(FILE, &reserved), format(FILE, &plain));
+            let formatted = format(FILE, &reserved);
+            let expected = format(FILE, &plain);
             let expected = expected.expect("it is valid").replace(name, word);
             assert_eq!(formatted.expect("it is valid"), expected);
             let (tree, found) = parse(FILE, &expected);

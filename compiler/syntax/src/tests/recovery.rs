@@ -265,7 +265,8 @@ fn unfinished_texts_never_crash() {
                 [map] m : K, V class C = X >> p >> State(a, b, c) ;; invariant i on a in X = a \
                 main C progress p on a then b in X with c in Y and condition (s). s == t";
     for end in 0..text.len() {
-        let (start, end) = (text.get(..end).unwrap(), text.get(end..).unwrap());
+        let start = text.get(..end).unwrap();
+        let end = text.get(end..).unwrap();
         for piece in [start.to_owned(), end.to_owned(), format!("{end}{start}")] {
             let (_, diagnostics) = parse(FILE, &piece);
             for d in diagnostics {

@@ -147,7 +147,8 @@ fn ends_in_types_with_commas(scene: &Scene<'_, '_>) -> bool {
     if tokens.next() != Some(Token::CloseParen) {
         return false;
     }
-    let (mut depth, mut commas) = (1_u32, false);
+    let mut depth = 1_u32;
+    let mut commas = false;
     for token in tokens.by_ref() {
         match token {
             Token::CloseParen => depth += 1,
@@ -221,12 +222,12 @@ pub(super) fn misspelt(name: &str) -> Option<&'static str> {
     known.or_else(|| similar(name, WORDS.iter().copied()))
 }
 
-/// What to write instead of a declaration keyword of another language.
+/// The replacement for a declaration keyword of another language.
 fn foreign(name: &str) -> Option<&'static str> {
     FOREIGN.iter().find(|(words, _)| words.contains(&name)).map(|(_, help)| *help)
 }
 
-/// What to write instead of a name at the beginning of a declaration.
+/// The replacement for a name at the beginning of a declaration.
 fn instead_of(name: &str, next: Option<Token<'_>>) -> String {
     if let Some(help) = foreign(name) {
         return help.to_owned();

@@ -94,7 +94,8 @@ fn observations(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     }
     let observed = scene.previous(1).is_some_and(|token| token.1 == Token::Observes);
     if observed && allowed.only("@") && (begins_operand(&found.1) || is_operator(&found.1)) {
-        let (value, rest) = (scene.slice(scene.previous(0)?), scene.slice(found));
+        let value = scene.slice(scene.previous(0)?);
+        let rest = scene.slice(found);
         return Trap::new(
             "`observes` applies only to what directly follows it",
             format!("put the value in parentheses: `observes ({value} {rest} …)`"),
@@ -236,7 +237,7 @@ fn separators(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     }
 }
 
-/// What an open brace contains: `{a; b}`, `{a -> x; b -> y}` or `{| a; b |}`.
+/// The form inside an open brace: `{a; b}`, `{a -> x; b -> y}` or `{| a; b |}`.
 fn parts_in_braces(scene: &Scene<'_, '_>, brace: &Spanned<'_>) -> &'static str {
     let inside = scene.before.iter().filter(|token| token.0 > brace.0 && token.1 != Token::Comment);
     let mut inside = inside.map(|token| token.1).peekable();
@@ -349,8 +350,10 @@ fn operands(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
 
 /// `1 + if a then b else c`, `f \x. x`
 fn open_forms(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
-    let (found, previous) = (scene.found.as_ref()?, scene.previous(0)?);
-    let (text, before) = (scene.slice(found), scene.slice(previous));
+    let found = scene.found.as_ref()?;
+    let previous = scene.previous(0)?;
+    let text = scene.slice(found);
+    let before = scene.slice(previous);
     let follows_operator = is_operator(&previous.1);
     if !(is_open_form(&found.1) && (follows_operator || ends_operand(&previous.1))) {
         return None;

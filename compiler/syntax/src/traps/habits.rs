@@ -246,7 +246,8 @@ fn is_declared_infix(tokens: &[Spanned<'_>], name: &str) -> bool {
 fn misspelt_words(text: &str, tokens: &[Spanned<'_>]) -> Vec<(usize, &'static str)> {
     let mut found = Vec::new();
     // Whether a type follows the colon, and whether names would continue the previous type.
-    let (mut is_typed, mut goes_on) = (false, false);
+    let mut is_typed = false;
+    let mut goes_on = false;
     let mut previous = 0;
     for (at, &(start, token, end)) in tokens.iter().enumerate() {
         match token {

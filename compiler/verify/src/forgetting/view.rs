@@ -12,9 +12,9 @@ use evc_claims::Refused;
 use evc_interp::{Message, Messages};
 use evc_runtime::{Function, Header, Process, Schema, Value};
 
+use crate::error::{Outcome, input};
 use crate::process::DifferentialProcess;
 use crate::task::Task;
-use crate::trouble::{Outcome, input};
 
 /// The lag, unless the configuration sets it.
 const LAG: u64 = 1;
@@ -32,7 +32,7 @@ pub(super) struct Moment {
     pub(super) epoch: bool,
 }
 
-/// What a search compares of a moment.
+/// The part of a moment that a search compares.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct View {
     /// For each process whether it has to boot and whether it has halted, and its variables.
@@ -78,7 +78,7 @@ impl Views {
                 Forgotten::Class(name) => {
                     return Err(input(format!(
                         "`[verify.forget]` names `{name}`, which is not a state variable: {}",
-                        evc_base::alternatives(name, ("variable", "variables"), &variables)
+                        evc_base::alternatives(name, "variable", "variables", &variables)
                     )));
                 }
             }

@@ -8,15 +8,15 @@ use evc_reference::Claim;
 use evc_runtime::Header;
 
 use super::residuals::{Goal, Residuals};
+use crate::error::Outcome;
 use crate::findings::Evidence;
 use crate::observations::Observations;
 use crate::task::Task;
-use crate::trouble::Outcome;
 
 /// The maximum number of steps between residuals that are computed for a claim.
 const WORK_MAX: u64 = 20_000_000;
 
-/// The same to find out whether it is vacuous.
+/// The maximum number of these steps to find out whether it is vacuous.
 const APPLICATION_WORK_MAX: u64 = 200_000;
 
 /// A claim with its observations.
@@ -219,7 +219,7 @@ impl MonitoredClaim {
         }
     }
 
-    /// What is known of it after a search on a network that has found no violation of it.
+    /// The evidence about it after a search on a network that has found no violation of it.
     pub(crate) fn evidence(&self, network: Network) -> Evidence {
         match &self.obstacle {
             Some(obstacle) => Evidence::NeedsCauses(Some(obstacle.clone())),

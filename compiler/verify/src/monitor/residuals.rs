@@ -15,7 +15,7 @@ const RESIDUALS_MAX: usize = 10_000;
 /// The number of residuals that a claim may have before they are refined.
 const MANY: usize = 32;
 
-/// What is left of a claim after some steps.
+/// The residual of a claim after some steps.
 #[derive(Clone)]
 pub(crate) struct Residual {
     formula: Formula,

@@ -44,7 +44,7 @@ enum Token {
     Passed,
 }
 
-/// What a node has done with a message.
+/// The result of a node's step.
 #[derive(Default)]
 pub(super) struct Handled {
     /// Whether it was an event of its version.
@@ -138,7 +138,8 @@ impl Mixed {
         let (Some(machine), Some(shadow)) = (&mut self.shadow, &self.shared.shadow) else {
             return Ok(());
         };
-        let (is_new, mut observations) = (self.stage == Stage::New, Effects::new());
+        let is_new = self.stage == Stage::New;
+        let mut observations = Effects::new();
         match machine.step(msg, &mut observations) {
             Err(fault) if !is_new => {
                 let reason = format!("a class that it observes faults at an old node: {fault}");
@@ -157,7 +158,8 @@ impl Mixed {
         let installed = upgrade.new.program.at(*loc)?;
         let mut new = installed.clone();
         if let (Some(old), Some(new), true) = (&self.machine, &mut new, has_state) {
-            let (mut state, mut initial) = (Vec::new(), Vec::new());
+            let mut state = Vec::new();
+            let mut initial = Vec::new();
             old.save(&mut state);
             upgrade.old.program.at(*loc)?.iter().for_each(|old| old.save(&mut initial));
             let plan = Plan::new(&upgrade.old.layout, &upgrade.new.layout, &upgrade.drop);

@@ -56,7 +56,8 @@ impl Shadow {
             let is_same = var.parts == own.names && var.ty == own.ty;
             Some((VarId(id), own.id, own.is_placed && is_same))
         });
-        let (first, is_changed) = (hir.messages.len() as u32, is_changed.collect());
+        let first = hir.messages.len() as u32;
+        let is_changed = is_changed.collect();
         Self { program, first, is_changed, shared: shared.collect() }
     }
 

@@ -14,7 +14,7 @@ use evc_ir::{PartName, System, Ty, VarId};
 use evc_runtime::upgrade::{Change, Description, Layout, Plan};
 use evc_runtime::{Header, Loc, Schema, Value};
 
-use crate::trouble::{Outcome, Trouble, input};
+use crate::error::{Outcome, VerifyError, input};
 
 /// An upgrade from an older version of a specification.
 pub struct Upgrade {
@@ -101,7 +101,9 @@ impl Upgrade {
         let drop = new.config.drop.clone();
         let changes = Plan::new(&before.layout, &after.layout, &drop).changes();
         let variables = variables(&new.analysis.hir, &system, &changes, &novelties);
-        let (old, new, doubt) = (before, after, Mutex::default());
+        let old = before;
+        let new = after;
+        let doubt = Mutex::default();
         Ok(Arc::new(Self {
             old,
             new,
@@ -135,7 +137,7 @@ impl Upgrade {
 impl Version {
     fn of(deployment: &Deployment) -> Outcome<(Self, System)> {
         let sources = &deployment.analysis.sources;
-        let system = evc_analysis::lower(&deployment.analysis).map_err(Trouble::NotLowered)?;
+        let system = evc_analysis::lower(&deployment.analysis).map_err(VerifyError::NotLowered)?;
         let description = Description::new(&Storage::of(&system, sources).description, &[]);
         let program = deployment.program(&system)?.stored(&system, sources);
         Ok((Self { program, layout: description.layout().map_err(input)? }, system))
@@ -193,7 +195,8 @@ fn variables(
     novelties: &BTreeMap<DefId, Novelty>,
 ) -> Vec<Variable> {
     // The states of the text, and those whose transitions may fire together and fill a bag.
-    let (mut states, mut crowded) = (BTreeSet::new(), BTreeSet::new());
+    let mut states = BTreeSet::new();
+    let mut crowded = BTreeSet::new();
     for expr in hir.defs.iter().skip(hir.library).map(|def| &def.body).chain(&hir.main) {
         expr.each(&mut |part| {
             if let ExprKind::State(_, _, transitions) = &part.kind {

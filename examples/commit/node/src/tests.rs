@@ -54,7 +54,8 @@ fn a_table_does_what_the_specification_does_in_every_state() {
         let mut known: BTreeSet<_> = left.iter().cloned().collect();
         while let Some((process, tabled)) = left.pop() {
             for msg in &MESSAGES {
-                let (mut process, mut tabled) = (process.clone(), tabled.clone());
+                let mut process = process.clone();
+                let mut tabled = tabled.clone();
                 assert_eq!(sends(&mut process, msg), sends(&mut tabled, msg), "{r}: {msg:?}");
                 let pair = (process, tabled);
                 if known.insert(pair.clone()) {
@@ -72,7 +73,8 @@ fn a_table_does_what_the_specification_does_with_random_messages() {
     for r in 4..30 {
         let first = machine(process(r)).process();
         for _ in 0..50 {
-            let (mut process, mut tabled) = (process(r), first.clone());
+            let mut process = process(r);
+            let mut tabled = first.clone();
             for _ in 0..3 * r {
                 let msg = &MESSAGES[rng.below(5) as usize];
                 assert_eq!(sends(&mut process, msg), sends(&mut tabled, msg), "{r}: {msg:?}");

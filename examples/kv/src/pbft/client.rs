@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 
 use evc_net::Companion;
 use evc_net::companion::Turn;
-use evc_net::handshake::Serial;
+use evc_net::handshake::MessageId;
 use evc_runtime::Loc;
 use tokio::sync::{mpsc, oneshot};
 use tracing::warn;
@@ -26,7 +26,7 @@ const WAITING_MAX: usize = 1024;
 pub struct Client {
     proxy: Loc,
     node: Companion<Messages>,
-    /// What the replicas are to tell again with their replies: after a restart, those to an earlier
+    /// The number that the replicas repeat in their replies: after a restart, those to an earlier
     /// run may still come.
     run: i64,
     orders: mpsc::Receiver<Order>,
@@ -40,7 +40,7 @@ impl Client {
     /// The client `node` of a proxy, and where it takes its orders.
     pub fn new(proxy: Loc, node: Companion<Messages>) -> (Self, mpsc::Sender<Order>) {
         let (sender, orders) = mpsc::channel(ORDERS_MAX);
-        let run = Serial::begin().run.cast_signed();
+        let run = MessageId::begin().run.cast_signed();
         (Self { proxy, node, run, orders, queue: VecDeque::new(), asked: Vec::new() }, sender)
     }
 
@@ -56,7 +56,7 @@ impl Client {
                 turn = self.node.next() => match turn {
                     Some(Turn::Message(Msg::Result(replies))) => self.answer(&replies),
                     Some(Turn::Message(msg)) => warn!("{}: it sent {msg:?}", self.proxy),
-                    // Whoever waits for an answer has lost the connection after a restart.
+                    // A restart closes the connections that wait for an answer.
                     Some(Turn::Save(save)) => save.with(Vec::new()),
                     None => return,
                 },
@@ -74,7 +74,8 @@ impl Client {
 
     /// Asks for what waits, as far as there is room.
     fn ask(&mut self) {
-        let (mut orders, mut bytes) = (Vec::new(), 0);
+        let mut orders = Vec::new();
+        let mut bytes = 0;
         while let Some(order) =
             self.queue.pop_front_if(|next| bytes == 0 || bytes + next.requests.len() <= BYTES_MAX)
         {

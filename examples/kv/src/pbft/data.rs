@@ -69,7 +69,7 @@ struct Node {
     /// How many keys it has.
     count: usize,
     parts: Parts,
-    /// Its digest, when somebody has asked for it.
+    /// Its digest, computed on first use.
     digest: OnceLock<Hash>,
 }
 
@@ -202,7 +202,7 @@ impl Keys for Data {
     }
 }
 
-/// Nobody can find other data with the same digest.
+/// Finding other data with the same digest is infeasible.
 impl PartialEq for Data {
     fn eq(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0) || self.0.digest() == other.0.digest()

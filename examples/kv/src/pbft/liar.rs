@@ -28,7 +28,8 @@ impl Server {
         Self { at, node, lies }
     }
 
-    /// What it tells `to` instead of a message. What it proposes, only some are told.
+    /// The message that it sends to `to` instead of the right one. Only some replicas get its
+    /// proposals.
     fn lie(&self, to: Loc, msg: Message, is_told: bool) -> Message {
         let other = Digest::of(&to);
         match msg {

@@ -1,4 +1,4 @@
-//! What a server asks the replicas for, and what they answer.
+//! The requests of a server to the replicas, and their answers.
 //!
 //! They are the types `Op` and `Result` of the specification. A server asks for the orders of all
 //! connections that wait, together, so that one signature is for many. Both types are the bytes
@@ -59,7 +59,9 @@ impl Orders {
     /// Performs them: what is answered, and the data after that. They end early at what is no
     /// order, which only a server that lies can send.
     pub fn perform(&self, data: Data) -> (Replies, Data) {
-        let (mut input, mut store, mut out) = (Reader::new(&self.0), Store::of(data), Vec::new());
+        let mut input = Reader::new(&self.0);
+        let mut store = Store::of(data);
+        let mut out = Vec::new();
         wire::put_i64(input.take_i64().unwrap_or_default(), &mut out);
         while let Ok((version, script)) = order(&mut input) {
             let mut replies = Vec::new();
@@ -86,7 +88,8 @@ impl Replies {
     /// If they are not what [`Orders::perform`] has written.
     pub fn read(&self) -> Result<(i64, Vec<Vec<u8>>), WireError> {
         let mut input = Reader::new(&self.0);
-        let (run, mut replies) = (input.take_i64()?, Vec::new());
+        let run = input.take_i64()?;
+        let mut replies = Vec::new();
         while input.remaining() > 0 {
             replies.push(bytes::decode(&mut input)?.to_vec());
         }

@@ -86,7 +86,7 @@ fn digit(byte: u8) -> u8 {
     }
 }
 
-/// What a character means behind `\`.
+/// The meaning of a character after `\`.
 fn control(escaped: u8) -> u8 {
     match escaped {
         b'n' => b'\n',

@@ -40,10 +40,8 @@ fn integers_are_counted_up() {
 fn integers_are_added_and_subtracted() {
     let lines = ["INCRBY n 5", "DECR n", "DECRBY n 9", "INCRBY n -1", "DECRBY n -6", "GET n"];
     assert_eq!(replies(&lines), [":5", ":4", ":-5", ":-6", ":0", "$1 0"]);
-    let (not, over) = (
-        "-ERR value is not an integer or out of range",
-        "-ERR increment or decrement would overflow",
-    );
+    let not = "-ERR value is not an integer or out of range";
+    let over = "-ERR increment or decrement would overflow";
     let lines = ["DECRBY n 9223372036854775807", "DECR n", "DECR n", "INCRBY n x", "DECRBY n x"];
     assert_eq!(replies(&lines), [":-9223372036854775807", ":-9223372036854775808", over, not, not]);
     let least = "DECRBY n -9223372036854775808";

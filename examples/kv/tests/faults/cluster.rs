@@ -45,7 +45,8 @@ impl Cluster {
         let more = "r1 = \"127.0.0.1:1\"\nr2 = \"127.0.0.1:1\"\nr3 = \"127.0.0.1:1\"\n";
         let both = Addresses::fresh(&format!("{text}#####{more}")).unwrap();
         let (text, more) = both.text().split_once("#####").unwrap();
-        let (all, listen) = (Addresses::new(text), Addresses::new(more));
+        let all = Addresses::new(text);
+        let listen = Addresses::new(more);
         let link = Proxy::start(all.of("v1").unwrap()).unwrap();
         let far = all.with("v1", &link.address().to_string());
         std::fs::write(folder.join("roles.toml"), all.text()).unwrap();

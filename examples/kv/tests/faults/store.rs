@@ -91,7 +91,8 @@ pub struct Worker {
 
 impl Worker {
     pub fn new(number: usize, work: &Arc<Work>) -> Self {
-        let (chance, work) = (Rng::new(number as u64), Arc::clone(work));
+        let chance = Rng::new(number as u64);
+        let work = Arc::clone(work);
         Self { number, given: 0, chance, replica: number, connection: None, work }
     }
 

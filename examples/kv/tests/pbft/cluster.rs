@@ -61,7 +61,8 @@ impl Cluster {
             format!("{}{signers}#####\n{}", include_str!("../../pbft.toml"), listen.concat());
         let both = Addresses::fresh(&text).unwrap();
         let (text, more) = both.text().split_once("#####").unwrap();
-        let (all, listen) = (Addresses::new(text), Addresses::new(more));
+        let all = Addresses::new(text);
+        let listen = Addresses::new(more);
         let link = Proxy::start(all.of("r2").unwrap()).unwrap();
         let far = all.with("r2", &link.address().to_string());
         std::fs::write(folder.join("all.toml"), all.text()).unwrap();
@@ -70,7 +71,8 @@ impl Cluster {
         let start = |number: u32| {
             let mut command = Command::new(env!("CARGO_BIN_EXE_kv"));
             let config = if number == 1 { "r1.toml" } else { "all.toml" };
-            let (replica, proxy) = (format!("r{number}"), format!("p{number}"));
+            let replica = format!("r{number}");
+            let proxy = format!("p{number}");
             command.args(["--protocol", "pbft", "--config"]).arg(folder.join(config));
             command.args(["--node", &replica, "--node", &proxy]);
             command.args(["--listen", listen.of(&format!("x{number}")).unwrap()]);

@@ -67,7 +67,8 @@ impl Programs {
             fs::write(&path, text).unwrap();
             path
         };
-        let (new, back) = (version("forward", FORWARD), version("back", BACK));
+        let new = version("forward", FORWARD);
+        let back = version("back", BACK);
         let build = |name: &str, workspace: &Path, variables: &[(&str, &PathBuf)]| {
             let target =
                 folder.join(if variables.is_empty() { "released target" } else { "target" });

@@ -1,7 +1,7 @@
 //! A ring leader election node, compiled from its specification by build.rs.
 //!
-//! What a user of the library writes: a module that includes the compiled specification, and a
-//! `main` that leaves the rest to [`node_main`]. It does what the program made by `evc build` does:
+//! A complete node program: a module that includes the compiled specification, and a `main` that
+//! leaves the rest to [`node_main`]. It does what the program made by `evc build` does:
 //!
 //! ```text
 //! cargo run -p leader-ring-node -- --config examples/leader-ring/three.toml --until leader

@@ -76,7 +76,8 @@ fn replicas_of_both_kinds_perform_the_same() {
 
     let config = Config::read(&path).unwrap();
     let performed = block_on(performed(&config, &interpreted(&config))).unwrap();
-    let (ours, theirs) = (&performed[&Loc::new("r1")], &performed[&Loc::new("r2")]);
+    let ours = &performed[&Loc::new("r1")];
+    let theirs = &performed[&Loc::new("r2")];
     assert_eq!(ours, theirs);
     let slot = |(index, command): (usize, &Value)| match command {
         Value::Tuple(parts) => assert_eq!(parts[0], Value::Int(index as i64 + 1)),

@@ -12,7 +12,8 @@ fn written(raw: &str, value: &str) -> String {
     let ends = value.char_indices().map(|(at, c)| (c, at, at + c.len_utf8()));
     let shown = ends.map(|(c, start, end)| {
         let place = text.place(start, end);
-        let (start, end) = (place.start as usize - offset, place.end as usize - offset);
+        let start = place.start as usize - offset;
+        let end = place.end as usize - offset;
         format!("{c:?} {}", raw[start..end].escape_debug())
     });
     shown.collect::<Vec<_>>().join("\n")

@@ -22,7 +22,7 @@ impl Tables<'_> {
         for (key, span, _) in entries(table) {
             if !Failures::KEYS.contains(&key) {
                 self.error(span, format!("`[environment]` has no `{key}`"), "unknown").help =
-                    Some(evc_base::alternatives(key, ("key", "keys"), &Failures::KEYS));
+                    Some(evc_base::alternatives(key, "key", "keys", &Failures::KEYS));
             }
         }
     }
@@ -161,7 +161,7 @@ impl Tables<'_> {
                 _ => {
                     has_unknown_key = true;
                     self.error(span, format!("a client has no `{key}`"), "unknown").help =
-                        Some(evc_base::alternatives(key, ("key", "keys"), &KEYS));
+                        Some(evc_base::alternatives(key, "key", "keys", &KEYS));
                 }
             }
         }

@@ -34,7 +34,7 @@ impl Value {
     }
 }
 
-/// What is called with each signed value, without its content, and the digest of that.
+/// A visitor of each signed value, without its content, and the digest of that.
 pub type Visit<'v> = dyn FnMut(&Signed<()>, &Digest) + 'v;
 
 /// Calls `visit` with each signed value in a value, inner ones first, and the digest of its

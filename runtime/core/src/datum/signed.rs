@@ -50,7 +50,8 @@ impl<T> Signed<T> {
             NONE => {}
             ALONE => signed.prove(take::<SIGNATURE_BYTES>(input)?),
             AMONG => {
-                let (signature, place) = (take(input)?, Place::read(input)?);
+                let signature = take(input)?;
+                let place = Place::read(input)?;
                 signed.prove(Proof { signature, place: Some(Arc::new(place)) });
             }
             _ => return Err(WireError::UnknownVariant(kind.into())),
@@ -61,7 +62,8 @@ impl<T> Signed<T> {
 
 impl Place {
     fn read(input: &mut Reader<'_>) -> Result<Self, WireError> {
-        let (salt, levels) = (take(input)?, input.take_len()?);
+        let salt = take(input)?;
+        let levels = input.take_len()?;
         let beside = (0..levels).map(|_| take(input)).collect::<Result<_, _>>()?;
         Ok(Self { salt, beside })
     }

@@ -14,7 +14,8 @@ fn recursion_ends_in_a_fault_and_not_in_the_stack() {
 }
 
 fn sum(mut n: u32) -> Result<u32, Fault> {
-    let (mut turns, mut sum) = (Turns::new(), 0);
+    let mut turns = Turns::new();
+    let mut sum = 0;
     while n > 0 {
         turns.next(Site::UNKNOWN)?;
         (n, sum) = (n - 1, sum + n);

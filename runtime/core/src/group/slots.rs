@@ -45,7 +45,7 @@ impl<T> Slots<T> {
         self.items.push(Some(item));
     }
 
-    /// What is at a place.
+    /// The entry at a place.
     pub fn get_mut(&mut self, place: usize) -> Option<&mut T> {
         self.items.get_mut(place)?.as_mut()
     }
@@ -110,9 +110,9 @@ pub struct Index<K> {
 #[expect(clippy::disallowed_types, reason = "nothing goes through it, so its order is not seen")]
 type Table<K> = std::collections::HashMap<K, Places, BuildHasherDefault<Mixer>>;
 
-/// Hashes keys, which consist of a few numbers, with one multiplication per number. Whoever can
-/// choose keys can make them collide. Lookups are then as slow as asking every machine, but no
-/// slower.
+/// Hashes keys, which consist of a few numbers, with one multiplication per number. An attacker
+/// that chooses keys can make them collide. Lookups are then as slow as asking every machine, but
+/// no slower.
 #[derive(Clone, Copy, Debug, Default)]
 struct Mixer(u64);
 

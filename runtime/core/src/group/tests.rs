@@ -85,7 +85,8 @@ fn a_machine_handles_an_event_once() {
 
 #[test]
 fn a_fault_undoes_what_all_have_done() {
-    let (mut group, before) = (group(), group());
+    let before = group();
+    let mut group = group();
     group.spawn(Adder { name: 4, sum: 0, halted: false, begun: false });
     assert_eq!(step(&mut group, None, 13), [(1, 13), (2, 13)]);
     assert_eq!(group, before);
@@ -139,7 +140,8 @@ fn a_machine_that_is_new_handles_what_does_not_concern_it() {
         (Concerned::Key(1, Risk::Any), vec![(1, 1), (1, 1), (4, 1)]),
         (Concerned::Key(4, Risk::Any), vec![(4, 1)]),
     ] {
-        let (mut group, mut out) = (group(), Vec::new());
+        let mut group = group();
+        let mut out = Vec::new();
         group.spawn(Adder { name: 4, sum: 0, halted: false, begun: false });
         group.step(&(concerned, 1), &mut out).unwrap();
         assert_eq!(out, expected, "{concerned:?}");
@@ -148,7 +150,8 @@ fn a_machine_that_is_new_handles_what_does_not_concern_it() {
 
 #[test]
 fn an_event_at_which_machines_are_stepped_twice_is_undone_as_one() {
-    let (mut group, mut out) = (group(), Vec::new());
+    let mut group = group();
+    let mut out = Vec::new();
     group.step(&(Concerned::Key(2, Risk::Any), 1), &mut out).unwrap();
     group.spawn(Adder { name: 4, sum: 0, halted: false, begun: false });
     group.step(&(Concerned::None, 1), &mut out).unwrap();

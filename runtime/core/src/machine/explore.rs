@@ -23,7 +23,7 @@ pub struct Alphabet<M> {
 /// The states of a process.
 #[derive(Clone, Debug)]
 pub struct Explored<P: Process> {
-    /// What they do.
+    /// Their transitions.
     pub table: Table<P::Msg>,
     /// For each state of the table, the process in this state.
     pub processes: Vec<P>,

@@ -64,7 +64,8 @@ impl<M: Clone> Table<M> {
         });
         let before = Incoming::of(self);
         // The first class of states needs no turn, because the others together say the same.
-        let (mut step_class, mut state_class) = (0, 1);
+        let mut step_class = 0;
+        let mut state_class = 1;
         while step_class < steps.len() {
             for at in steps.members(step_class) {
                 states.mark(owners[steps.order[at] as usize]);
@@ -139,7 +140,8 @@ impl Partition {
     fn by<K: Ord>(count: usize, key: impl Fn(usize) -> K) -> Self {
         let mut order: Vec<u32> = (0..count as u32).collect();
         order.sort_by_key(|own| key(*own as usize));
-        let (mut place, mut class) = (vec![0; count], vec![0; count]);
+        let mut place = vec![0; count];
+        let mut class = vec![0; count];
         let mut ranges: Vec<(usize, usize)> = Vec::new();
         for (at, own) in order.iter().enumerate() {
             let is_new = at == 0 || key(order[at - 1] as usize) != key(*own as usize);
@@ -167,7 +169,8 @@ impl Partition {
     /// Marks a number. A number can be marked again.
     fn mark(&mut self, number: u32) {
         let class = self.class[number as usize] as usize;
-        let (at, border) = (self.place[number as usize], self.ranges[class].0 + self.marked[class]);
+        let at = self.place[number as usize];
+        let border = self.ranges[class].0 + self.marked[class];
         if at < border {
             return;
         }

@@ -6,7 +6,7 @@ use std::fmt;
 use crate::effects::Send;
 use crate::fault::Fault;
 
-/// What a step does besides changing the state.
+/// The effects of a step besides the change of the state.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Effect<M> {
     /// The messages that it sends, in order.
@@ -20,7 +20,7 @@ impl<M> Effect<M> {
     pub const NONE: Self = Self { sends: Vec::new(), fault: None };
 }
 
-/// What a state does with a message.
+/// The transition of a state for a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Step {
     /// The index of the message.

@@ -84,7 +84,8 @@ fn alphabet() -> Alphabet<Msg> {
 type Done = (Result<(), Fault>, Effects<Msg>, Effects<Msg>, bool);
 
 fn done(process: &mut impl Process<Msg = Msg>, msg: Msg) -> Done {
-    let (mut fx, mut offers) = (Effects::new(), Effects::new());
+    let mut fx = Effects::new();
+    let mut offers = Effects::new();
     let result = process.step(msg, &mut fx);
     process.offer(&mut offers).unwrap();
     (result, fx, offers, process.halted())
@@ -99,7 +100,8 @@ fn a_table_does_what_its_process_does() {
     // All halted lifts are equivalent.
     assert_eq!(merged.len(), 6);
     for table in [explored.table, merged] {
-        let (mut process, mut tabled) = (Lift::new(3), table.process());
+        let mut process = Lift::new(3);
+        let mut tabled = table.process();
         assert_eq!(done(&mut process, Msg::Boot), done(&mut tabled, Msg::Boot));
         let mut rng = Rng::new(7);
         for _ in 0..2000 {
@@ -142,7 +144,8 @@ fn a_stored_state_is_restored_in_the_same_table_only() {
 fn the_parts_of_a_table_make_the_same_table() {
     let (table, _) = explore(Lift::new(3), alphabet(), 100, |_| true).unwrap().table.merged();
     let parts = || (table.messages().to_vec(), table.effects().to_vec());
-    let (states, steps) = (table.states().to_vec(), table.all_steps().to_vec());
+    let states = table.states().to_vec();
+    let steps = table.all_steps().to_vec();
     let (messages, effects) = parts();
     assert_eq!(Table::new(messages, effects, states.clone(), steps.clone()), Ok(table.clone()));
 
@@ -181,7 +184,9 @@ fn an_infinite_process_has_a_machine_within_a_bound() {
 
 /// A table with random steps.
 fn random(rng: &mut Rng) -> Table<u32> {
-    let (states, messages, effects) = (1 + rng.below(30), 1 + rng.below(3), 1 + rng.below(3));
+    let states = 1 + rng.below(30);
+    let messages = 1 + rng.below(3);
+    let effects = 1 + rng.below(3);
     let mut steps = Vec::new();
     let states = (0..states).map(|_| {
         for message in 0..messages as u32 {
@@ -230,7 +235,8 @@ fn classes(table: &Table<u32>) -> Vec<u32> {
 
 #[test]
 fn equivalent_states_are_merged_and_no_others() {
-    let (mut rng, mut merges) = (Rng::new(1), 0);
+    let mut rng = Rng::new(1);
+    let mut merges = 0;
     for _ in 0..3000 {
         let table = random(&mut rng);
         let (merged, same) = table.merged();

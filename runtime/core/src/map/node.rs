@@ -179,7 +179,7 @@ fn join<K: Clone, V: Clone>(children: &mut Vec<(K, Arc<Node<K, V>>)>, place: usi
     match (Arc::make_mut(left), Arc::unwrap_or_clone(right)) {
         (Node::Leaf(left), Node::Leaf(right)) => left.extend(right),
         (Node::Branch(left), Node::Branch(mut right)) => {
-            // What separated the two now separates the first of their children.
+            // The key that separated the two now separates their first children.
             if let Some((first, _)) = right.first_mut() {
                 *first = bound;
             }

@@ -62,9 +62,11 @@ proptest! {
     /// it before a change is what it was.
     #[test]
     fn is_a_map(changes in changes()) {
-        let (mut map, mut model) = (Map::EMPTY, BTreeMap::new());
+        let mut map = Map::EMPTY;
+        let mut model = BTreeMap::new();
         for (key, value) in changes {
-            let (before, expected) = (map.clone(), model.clone());
+            let before = map.clone();
+            let expected = model.clone();
             match value {
                 Some(value) => prop_assert_eq!(map.insert(key, value), model.insert(key, value)),
                 None => prop_assert_eq!(map.remove(&key), model.remove(&key)),
@@ -104,7 +106,8 @@ fn a_map_holds_what_was_put_last() {
 fn an_entry_becomes_what_it_was() {
     let map = put(1, 'a', Map::new());
     for key in [1, 2] {
-        let (mut changed, before) = (put(key, 'b', map.clone()), map.get(&key).copied());
+        let mut changed = put(key, 'b', map.clone());
+        let before = map.get(&key).copied();
         restore(&mut changed, &key, before);
         assert_eq!(changed, map);
     }

@@ -48,7 +48,8 @@ fn compress(state: &mut [u32; 8], block: &[u8; BLOCK]) {
         *word = u32::from_be_bytes(*bytes);
     }
     for t in 16..64 {
-        let (x, y) = (w[t - 15], w[t - 2]);
+        let x = w[t - 15];
+        let y = w[t - 2];
         let s0 = x.rotate_right(7) ^ x.rotate_right(18) ^ (x >> 3);
         let s1 = y.rotate_right(17) ^ y.rotate_right(19) ^ (y >> 10);
         w[t] = w[t - 16].wrapping_add(s0).wrapping_add(w[t - 7]).wrapping_add(s1);

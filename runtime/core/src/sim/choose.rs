@@ -61,7 +61,7 @@ pub enum Refusal {
     Running(Loc),
     /// The node offers no action at this place.
     NotOffered(Loc, usize),
-    /// The specification has no such message, so nobody can send it to the node.
+    /// The specification has no such message, so it cannot be sent to the node.
     NoMessage(Loc),
 }
 
@@ -89,7 +89,7 @@ impl fmt::Display for Refusal {
 
 impl std::error::Error for Refusal {}
 
-/// What a replayed run did instead of the recorded step.
+/// The step that a replayed run took instead of the recorded one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Made {
     /// Another step or other totals, as they would be written.
@@ -105,7 +105,7 @@ pub struct Divergence {
     pub line: Option<usize>,
     /// The line of the trace.
     pub recorded: String,
-    /// What happened instead.
+    /// The actual step.
     pub made: Made,
 }
 
@@ -147,7 +147,9 @@ fn same_but_for_place(made: &str, recorded: &str) -> bool {
 /// The fault without its file, line and column.
 fn without_place(fault: &str) -> Option<&str> {
     let mut place = fault.splitn(4, ':');
-    let (_, line, column) = (place.next()?, place.next()?, place.next()?);
+    let _ = place.next()?;
+    let line = place.next()?;
+    let column = place.next()?;
     let is_number = |text: &str| !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
     place.next().filter(|_| is_number(line) && is_number(column))
 }
@@ -282,7 +284,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
     /// # Errors
     /// If it goes another way.
     pub fn replay(&mut self, written: &Written<'_>) -> Result<Trace, Box<Divergence>> {
-        let (mut records, mut incidents) = (Vec::new(), Vec::new());
+        let mut records = Vec::new();
+        let mut incidents = Vec::new();
         for line in &written.lines {
             match self.follow(line)? {
                 Step::Event(record) => records.push(*record),

@@ -44,7 +44,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
     }
 }
 
-/// What a name in the body of a lie stands for: something predefined, `signed`, a location, or a
+/// The meaning of a name in the body of a lie: something predefined, `signed`, a location, or a
 /// data constructor.
 pub(super) fn meaning(name: &str) -> Option<Value> {
     let signed = || (name == "signed").then(|| text::signed(|_| true));

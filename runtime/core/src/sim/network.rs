@@ -23,7 +23,7 @@ pub struct Network {
 /// One effect of a network, with the links and the time to which it applies.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Layer {
-    /// What it does.
+    /// Its effect.
     pub effect: Effect,
     /// On which links.
     pub links: Links,
@@ -33,7 +33,7 @@ pub struct Layer {
     pub ends_ms: Option<u64>,
 }
 
-/// What a layer does to a message.
+/// The effect of a layer on a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Effect {
     /// Delays it. Only the timed schedule uses this.
@@ -149,7 +149,8 @@ impl Passage {
 /// Whether two locations are on different sides.
 fn separated(sides: &[BTreeSet<Loc>], from: Option<Loc>, to: Loc) -> bool {
     let side = |loc: Loc| sides.iter().position(|side| side.contains(&loc));
-    let (here, there) = (from.and_then(side), side(to));
+    let here = from.and_then(side);
+    let there = side(to);
     here.is_some() && there.is_some() && here != there
 }
 

@@ -241,7 +241,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
 
     /// Lets an action happen.
     pub(super) fn act(&mut self, next: Next, record: Recorder<'_>) {
-        let (node, Offer { place, moment, msg }) = (next.0, self.offers.take(next));
+        let node = next.0;
+        let Offer { place, moment, msg } = self.offers.take(next);
         self.tick(moment.due_ms);
         let flight = self.flight(0, Some(node), node, None, msg);
         let flight = Flight { id: self.in_flight.number(), ..flight };

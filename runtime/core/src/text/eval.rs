@@ -222,7 +222,8 @@ fn flat(mut components: Vec<Value>) -> Value {
 }
 
 fn closure(lambda: &Arc<Lambda>, variables: &[Value]) -> Value {
-    let (lambda, captured) = (Arc::clone(lambda), variables.to_vec());
+    let lambda = Arc::clone(lambda);
+    let captured = variables.to_vec();
     Value::Function(Function::new(move |argument| {
         let mut variables = captured.clone();
         bind(&lambda.pattern, argument, &mut variables, lambda.position)

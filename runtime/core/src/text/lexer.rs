@@ -189,7 +189,8 @@ impl<'a> Lexer<'a> {
             return None;
         }
         ahead.skip_blanks().ok()?;
-        let (start, position) = (offset(&ahead), ahead.position);
+        let start = offset(&ahead);
+        let position = ahead.position;
         let (name, end) = if ahead.peek() == Some('"') {
             (ahead.quoted(position, '"').ok()?, offset(&ahead))
         } else {
@@ -222,7 +223,8 @@ impl<'a> Lexer<'a> {
     }
 
     fn number(&mut self) -> Result<Word<'a>, TextError> {
-        let (position, start) = (self.position, self.rest);
+        let position = self.position;
+        let start = self.rest;
         let magnitude = if self.skip("0x") {
             u64::from_str_radix(self.take_while(|c| c.is_ascii_hexdigit()), 16)
         } else {

@@ -5,7 +5,7 @@
 
 use super::lexer::{LocForm, is_name};
 
-/// The reserved words of evml (`lexical.md` of the manual).
+/// The reserved words of evml (`types.md` of the manual).
 pub const RESERVED: &[&str] = &[
     "abstype",
     "and",

@@ -110,7 +110,8 @@ type Names<'n> = dyn Fn(&str) -> Option<Value> + 'n;
 /// The expression that `text` is.
 pub(super) fn parse(text: &str, names: &Names<'_>) -> Result<Expr, TextError> {
     let depth_max = stack::limit(DEPTH_MAX.0, DEPTH_MAX.1);
-    let (words, scope) = (words(text)?, Vec::new());
+    let words = words(text)?;
+    let scope = Vec::new();
     let mut parser = Parser { words, next: 0, names, scope, depth: 0, depth_max };
     let expr = parser.expr()?;
     match parser.peek() {

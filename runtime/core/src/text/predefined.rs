@@ -59,8 +59,8 @@ fn put() -> Value {
 }
 
 /// The function `signed` of a location and a value that it has signed, for the names in scope of a
-/// text. Nobody can write what others sign, so the text may only name locations for which `may`
-/// holds.
+/// text. A text cannot forge the signatures of others, so the text may only name locations for
+/// which `may` holds.
 pub fn signed(may: impl Fn(Loc) -> bool + Send + Sync + 'static) -> Value {
     function(move |signer| match signer {
         Value::Loc(signer) if may(signer) => {
@@ -88,7 +88,7 @@ fn message(parts: &Value) -> Option<Value> {
     Some(Value::Msg(Arc::new(Msg { header, body, authentic: false })))
 }
 
-/// What `ordered-map` of the library implements maps with.
+/// The implementation of the library's `ordered-map`.
 fn ordered_map() -> Value {
     let update = binary(|key, value| {
         function(move |map| {
@@ -118,7 +118,7 @@ fn ordered_map() -> Value {
     ])
 }
 
-/// What `ordered-set` of the library implements sets with: maps to nothing.
+/// The implementation of the library's `ordered-set`: maps to the unit.
 fn ordered_set() -> Value {
     let add = |key: &Value, set| Value::Map(map::put(key.clone(), Value::Unit, set));
     Value::tuple([

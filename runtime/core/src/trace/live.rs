@@ -77,7 +77,7 @@ const HONEST_VERSION: u64 = 1;
 pub enum Origin {
     /// The configuration: the node had it when it started.
     Start,
-    /// Nobody: it is an action, at this place among those that the process offered.
+    /// No sender: it is an action, at this place among those that the process offered.
     Action(usize),
     /// A client, which does not record a trace.
     Client(Loc),

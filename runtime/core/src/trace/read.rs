@@ -32,7 +32,7 @@ pub struct Line<'t> {
     pub version: u64,
     /// The virtual time of the step, in milliseconds.
     pub time_ms: u64,
-    /// What the environment chose.
+    /// The choice of the environment.
     pub choice: Choice,
     /// Whether the message was a lie, which is in flight only when it is received.
     pub is_lie: bool,
@@ -118,8 +118,11 @@ impl<'t> Written<'t> {
         let numbered = text.lines().enumerate().map(|(index, line)| (index + 1, line));
         let mut all = numbered.filter(|(_, line)| !line.trim().is_empty());
         let first = all.next().map_or("", |(_, line)| line);
-        let (version, liars) = (version(first)?, liars(first)?);
-        let (mut posted, mut lines, mut summary) = (Vec::new(), Vec::new(), None);
+        let version = version(first)?;
+        let liars = liars(first)?;
+        let mut posted = Vec::new();
+        let mut lines = Vec::new();
+        let mut summary = None;
         for (number, text) in all {
             let json = Json::parse(text).map_err(|error| TraceError::Json(number, error))?;
             if summary.is_some() {
@@ -133,7 +136,7 @@ impl<'t> Written<'t> {
             } else if json.get("posted").is_some() && lines.is_empty() {
                 posted.push(message(number, &json)?);
             } else {
-                lines.push(line((number, version), text, &json)?);
+                lines.push(line(number, version, text, &json)?);
             }
         }
         Ok(Self { liars, posted, lines, summary: summary.ok_or(TraceError::Cut)? })
@@ -190,7 +193,8 @@ pub(super) fn header(json: &Json) -> Option<Header> {
 }
 
 fn line<'t>(
-    (number, version): (usize, u64),
+    number: usize,
+    version: u64,
     text: &'t str,
     json: &Json,
 ) -> Result<Line<'t>, TraceError> {

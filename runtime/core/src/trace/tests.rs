@@ -46,7 +46,8 @@ fn all_kinds() -> Trace {
     ];
     let summary = Summary { events: 3, outputs: 1, faults: 1, lost: 1, ..Summary::default() };
     let incident = |step, happening| Incident { step, time_ms: 4 * step, happening };
-    let (n1, to) = (Loc::new("n1"), Loc::new("q"));
+    let n1 = Loc::new("n1");
+    let to = Loc::new("q");
     let incidents = vec![
         incident(1, Happening::Duplicated { message: 4, copy: 7, to, cause }),
         incident(4, Happening::Lost { message: 3, to, cause: None }),
@@ -75,7 +76,8 @@ fn a_trace_is_json_lines() {
 
 #[test]
 fn choices_are_read_back() {
-    let (text, n1) = (all_kinds().to_json_lines(), Loc::new("n1"));
+    let text = all_kinds().to_json_lines();
+    let n1 = Loc::new("n1");
     let written = Written::read(&text).unwrap();
     let choices: Vec<Choice> = written.lines.iter().map(|line| line.choice).collect();
     let recovered = [Recovery::Fresh, Recovery::Kept].map(|how| Choice::Recover(n1, how));

@@ -150,7 +150,7 @@ pub(crate) struct Part {
     pub carry: Option<Carry>,
 }
 
-/// What a part is for.
+/// The role of a part.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Role {
     State,
@@ -240,7 +240,8 @@ impl Layout {
 impl Part {
     fn parse(word: &str, rest: &str) -> Option<Self> {
         let (name, rest) = rest.split_once(" : ")?;
-        let (name, aliases) = (name.to_owned(), Vec::new());
+        let name = name.to_owned();
+        let aliases = Vec::new();
         let role = match word {
             "state" => Role::State,
             "argument" => Role::Argument,

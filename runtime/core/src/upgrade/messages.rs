@@ -79,7 +79,8 @@ impl Table {
         let only = |these: &Self, those: &Self| -> Vec<Declaration> {
             these.messages.iter().filter(|own| those.find(&own.header).is_none()).cloned().collect()
         };
-        let (only_here, only_there) = (only(self, other), only(other, self));
+        let only_here = only(self, other);
+        let only_there = only(other, self);
         let changed = self.messages.iter().filter_map(|here| {
             let there = other.find(&here.header).filter(|there| there.body != here.body)?;
             Some(Conflict::Body { here: here.clone(), there: there.clone() })
@@ -168,7 +169,7 @@ pub enum Conflict {
     Name {
         /// A header in this version.
         here: Header,
-        /// The same in the other one.
+        /// Its header in the other version.
         there: Header,
     },
     /// No message is the same.

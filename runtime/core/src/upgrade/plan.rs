@@ -54,8 +54,8 @@ impl<'l> Plan<'l> {
         plan
     }
 
-    /// What happens to the parts of the machine of a location, and to those of spawned machines
-    /// that are not just kept.
+    /// The changes of the parts of the machine of a location, and to those of spawned machines that
+    /// are not just kept.
     pub fn changes(&self) -> Vec<Change> {
         let spawned = self.pairings.values().skip(1).flat_map(|pairing| &pairing.changes);
         let spawned: BTreeSet<_> = spawned.filter(|own| !matches!(own, Change::Kept(_))).collect();
@@ -128,7 +128,8 @@ impl<'l> Plan<'l> {
         let namesakes = |layout: &Layout, group: &Part| -> Vec<usize> {
             group.kinds().iter().copied().filter(|own| layout.kind(*own).name == *name).collect()
         };
-        let (old, new) = (namesakes(self.old, old_group), namesakes(self.new, new_group));
+        let old = namesakes(self.old, old_group);
+        let new = namesakes(self.new, new_group);
         let is_certain = old.len() == new.len() && (old.len() == 1 || self.is_one_version());
         let place = old.iter().position(|own| *own == kind).filter(|_| is_certain)?;
         new.get(place).copied()
@@ -172,7 +173,7 @@ impl<'l> Plan<'l> {
 struct Matcher<'p> {
     plan: &'p Plan<'p>,
     old: &'p Kind,
-    /// What the names of the parts begin with in reports.
+    /// The prefix of the names of the parts in reports.
     prefix: String,
     /// The numbers of the old parts that are taken over, or named in a refusal.
     accounted: BTreeSet<usize>,
@@ -215,12 +216,14 @@ impl Matcher<'_> {
         if let Some(number) = namesake.filter(|_| !self.plan.drops(&self.name(part))) {
             let text =
                 |part: &Part| part.typed.as_ref().map_or("Class", |own| &own.text).to_owned();
-            let (old, new) = (text(self.old.part(number)), text(part));
+            let old = text(self.old.part(number));
+            let new = text(part);
             self.accounted.insert(number);
             self.pairing.refusals.push(Refusal::Type { part: self.name(part), old, new });
             return Source::Initial;
         }
-        let (declaration, value) = (part.declaration(), part.initial.clone());
+        let declaration = part.declaration();
+        let value = part.initial.clone();
         self.pairing
             .changes
             .push(Change::Begins { part: self.prefix.clone() + &declaration, value });
@@ -230,7 +233,8 @@ impl Matcher<'_> {
     /// The initial value as a source. That of a spawned machine is known only if it is a literal.
     fn initial(&mut self, part: &Part, why: &str) -> Source {
         if !self.is_root() && part.typed.is_some() && part.initial.is_none() {
-            let (kind, why) = (self.old.name.clone(), why.to_owned());
+            let kind = self.old.name.clone();
+            let why = why.to_owned();
             self.pairing.refusals.push(Refusal::Running { kind, group: String::new(), why });
         }
         Source::Initial
@@ -244,7 +248,8 @@ impl Matcher<'_> {
         let expected = carry.function.as_ref().map(|(_, typed)| typed).or(part.typed.as_ref());
         if !self.takes(part, expected, number) {
             let expected = expected.map_or("Class", |typed| &typed.text).to_owned();
-            let (part, from) = (part.name.clone(), old.declaration());
+            let part = part.name.clone();
+            let from = old.declaration();
             self.accounted.insert(number);
             self.pairing.refusals.push(Refusal::Carry { part, from, expected });
             return Some(Source::Initial);
@@ -267,7 +272,8 @@ impl Matcher<'_> {
 
     /// The constructors of an old part that a new type lacks; `None` if the types do not fit.
     fn lacks(&self, old: &Part, new: Option<&Typed>) -> Option<Vec<String>> {
-        let (old_types, new_types) = (&self.plan.old.types, &self.plan.new.types);
+        let old_types = &self.plan.old.types;
+        let new_types = &self.plan.new.types;
         match (&old.typed, new) {
             (Some(old), Some(new)) => Widening::lacks((old_types, &old.ty), (new_types, &new.ty)),
             (None, None) => Some(Vec::new()),

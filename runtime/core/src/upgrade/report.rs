@@ -1,11 +1,11 @@
-//! What a takeover does with the parts of a state, and why it is refused.
+//! The report of a takeover: the changes of the parts of a state, and the reasons for a refusal.
 
 use std::fmt;
 
 use crate::fault::Fault;
 use crate::value::Value;
 
-/// What happens to a part. Parts of spawned machines have the name of their kind and a dot before
+/// The change of a part. Parts of spawned machines have the name of their kind and a dot before
 /// their own.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Change {

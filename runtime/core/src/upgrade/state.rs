@@ -17,7 +17,7 @@ pub(crate) struct State {
     pub parts: Vec<Content>,
 }
 
-/// What a part contains.
+/// The content of a part.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Content {
     Value(Value),

@@ -13,7 +13,8 @@ fn layout(parts: &[&str]) -> Layout {
 
 /// The changes from some parts to others, or why no state can be taken over.
 fn planned(old: &[&str], new: &[&str], drop: &[&str]) -> String {
-    let (old, new) = (layout(old), layout(new));
+    let old = layout(old);
+    let new = layout(new);
     let drop: Vec<String> = drop.iter().map(ToString::to_string).collect();
     let plan = Plan::new(&old, &new, &drop);
     match plan.refusals() {

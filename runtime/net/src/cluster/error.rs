@@ -31,7 +31,7 @@ pub enum RunError {
         loc: Loc,
         /// Its address.
         address: String,
-        /// What the system says.
+        /// The operating system's error.
         source: std::io::Error,
     },
     /// Cannot listen at the address for metrics.
@@ -39,7 +39,7 @@ pub enum RunError {
     Metrics {
         /// The address.
         address: String,
-        /// What the system says.
+        /// The operating system's error.
         source: std::io::Error,
     },
     /// Nodes may lie only on a cluster whose nodes all run on this machine.
@@ -59,7 +59,7 @@ pub enum RunError {
     Trace {
         /// The file.
         path: String,
-        /// What the system says.
+        /// The operating system's error.
         source: std::io::Error,
     },
     /// Traces of several runs of one node cannot be joined.
@@ -73,7 +73,7 @@ pub enum RunError {
     Data {
         /// The node's location.
         loc: Loc,
-        /// What happened.
+        /// The error of the data folder.
         source: DataError,
     },
     /// The system refuses something that every run needs.
@@ -84,7 +84,7 @@ pub enum RunError {
     Panicked {
         /// The node's location.
         loc: Loc,
-        /// What happened.
+        /// The error of the data folder.
         source: JoinError,
     },
 }

@@ -1,23 +1,20 @@
 //! Runs nodes as the main work of a program, which signals stop and reconfigure.
 
-use std::path::Path;
 use std::sync::Arc;
 
 use evc_runtime::{Loc, Process, Schema};
 use tokio::sync::Notify;
-use tokio::task::{JoinSet, spawn_blocking};
-use tracing::{info, warn};
+use tokio::task::JoinSet;
+use tracing::info;
 
+use super::reload::{Check, follow};
 use super::{Cluster, Options, RunError};
-use crate::addresses::{Addresses, Moves, is_of_this_machine};
+use crate::addresses::is_of_this_machine;
 use crate::config::{Config, Place};
 use crate::gateway::Gateways;
 use crate::journal::Predecessor;
 use crate::signals::{Signal, Signals};
 use crate::streams;
-
-/// A condition on a configuration that is read again.
-type Check = fn(&Config) -> Result<(), RunError>;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     /// Does the same as [`Cluster::run`] until a signal (SIGINT, or SIGTERM where it exists) ends
@@ -163,37 +160,6 @@ async fn until_signal<P: Process, S: Schema<Msg = P::Msg>>(
             },
             ended = &mut running => return ended.map(|()| streams::drain()),
         }
-    }
-}
-
-/// Reads the configuration after each notification, on a thread that may block.
-async fn follow(file: String, addresses: Addresses, check: Check, hangup: Arc<Notify>) {
-    loop {
-        hangup.notified().await;
-        let file = file.clone();
-        let addresses = addresses.clone();
-        if let Err(error) = spawn_blocking(move || read_again(&file, &addresses, check)).await {
-            warn!("the addresses stay as they are because of a bug in this program: {error}");
-        }
-    }
-}
-
-/// Takes over the addresses of a configuration that has changed.
-fn read_again(file: &str, addresses: &Addresses, check: Check) {
-    let config = Config::read(Path::new(file)).map_err(RunError::from);
-    let config = config.and_then(|config| check(&config).map(|()| config));
-    let Moves { moved, unknown } = match config {
-        Ok(config) => addresses.change(&config),
-        Err(error) => return warn!("the addresses stay as they are: {error}"),
-    };
-    let moved: Vec<_> = moved.into_iter().map(Loc::name).collect();
-    let moved = match moved[..] {
-        [] => "no location has moved".to_owned(),
-        _ => format!("new addresses of {}", moved.join(", ")),
-    };
-    info!("`{file}` is read again: {moved}; other changes need a restart");
-    for loc in unknown {
-        warn!("`{loc}` is not known before the nodes start again");
     }
 }
 

@@ -1,4 +1,4 @@
-//! What a node that starts knows about versions: from its process, its folder and `--from`.
+//! The versions of a starting node: from its process, its folder and `--from`.
 
 use evc_runtime::upgrade::Table;
 use evc_runtime::{Loc, Process};
@@ -52,7 +52,8 @@ impl Node<'_> {
                 .filter(|loc| *loc != at)
                 .for_each(|loc| keys.scopes.meet(loc, older_evc));
         }
-        let (is_told, nodes) = (named.is_some(), config.internal().collect());
+        let is_told = named.is_some();
+        let nodes = config.internal().collect();
         Ok(Versions::new(Knowledge { table, old, is_told, nodes, agreement, notes }))
     }
 }

@@ -32,7 +32,7 @@ pub(super) fn read(file: &str, text: &str) -> Result<Config, ConfigError> {
     Err(ConfigError::Invalid { file: file.to_owned(), findings: findings.collect() })
 }
 
-/// What a finding says, without an excerpt of the text.
+/// The text of a finding, without an excerpt of the file.
 fn on_one_line(finding: &Diagnostic) -> String {
     let notes: Vec<_> = finding.notes.iter().map(|note| note.trim()).collect();
     let notes = if notes.is_empty() { String::new() } else { format!(": {}", notes.join(", ")) };

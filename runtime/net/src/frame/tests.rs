@@ -3,7 +3,8 @@
 use super::{FrameError, PAYLOAD_BYTES_MAX, frame, read, whole};
 
 async fn payloads(mut bytes: &[u8]) -> Result<Vec<Vec<u8>>, FrameError> {
-    let (mut all, mut payload) = (Vec::new(), Vec::new());
+    let mut all = Vec::new();
+    let mut payload = Vec::new();
     while read(&mut bytes, &mut payload).await? {
         all.push(payload.clone());
     }

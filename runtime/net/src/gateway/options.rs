@@ -85,7 +85,7 @@ fn external(name: Option<&str>, config: &Config) -> Result<Loc, String> {
         }
         (Some(name), _) => {
             locations.iter().copied().find(|loc| loc.name() == name).ok_or_else(|| {
-                let help = alternatives(name, ("external location", "external locations"), &names);
+                let help = alternatives(name, "external location", "external locations", &names);
                 format!("`{name}` is not an external location: {help}")
             })
         }

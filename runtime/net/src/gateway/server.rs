@@ -17,10 +17,10 @@ use super::reply::Reply;
 use super::request::Parser;
 use super::session::{Session, Shared, State};
 use crate::config::Config;
+use crate::counters::Counters;
 use crate::embedded::{EmbeddedClient, Receiver};
 use crate::link::FLUSH_TIME_MAX;
 use crate::listener::{ACCEPT_PAUSE, report_panic};
-use crate::tally::Tally;
 
 /// The greatest number of connections to one gateway.
 pub(super) const CONNECTIONS_MAX: usize = 64;
@@ -54,7 +54,7 @@ impl<S: Schema> Server<S> {
             parser: Parser::new(Arc::clone(&schema), config, type_parameters),
             state: Mutex::new(state),
             news: watch::Sender::new(()),
-            tally: Tally::default(),
+            counters: Counters::default(),
         };
         Ok(Self { socket, schema, receiver, shared: Arc::new(shared) })
     }

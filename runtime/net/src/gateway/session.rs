@@ -21,10 +21,10 @@ use super::lines::{Line, Lines};
 use super::reply::Reply;
 use super::request::{Parser, Request};
 use super::value::shortened;
+use crate::counters::Counters;
 use crate::embedded::Sender;
-use crate::observe::{Hushed, Loss};
-use crate::socket::SILENCE_MAX;
-use crate::tally::Tally;
+use crate::observe::{Loss, Suppressed};
+use crate::socket::PEER_TIMEOUT;
 
 /// The length from which a session adds no further messages, or replies, to its unwritten ones.
 const BATCH_BYTES: usize = 64 << 10;
@@ -41,7 +41,7 @@ pub(super) struct Shared<S: Schema> {
     /// The signal for sessions that the state has news for them.
     pub news: watch::Sender<()>,
     /// The counters that limit the lines of the log.
-    pub tally: Tally,
+    pub counters: Counters,
 }
 
 /// The state of a gateway.
@@ -62,8 +62,8 @@ impl<S: Schema> Shared<S> {
 
     /// Logs a problem, less often while its cause persists.
     pub fn warn(&self, cause: &'static str, problem: std::fmt::Arguments<'_>) {
-        if let Some(hushed) = self.tally.add(cause, None) {
-            warn!("{}: {problem}{}", self.at, Hushed(hushed));
+        if let Some(suppressed) = self.counters.add(cause, None) {
+            warn!("{}: {problem}{}", self.at, Suppressed(suppressed));
         }
     }
 }
@@ -108,7 +108,7 @@ impl<S: Schema> Session<S> {
     /// Serves the client until one side ends the connection.
     pub async fn run(mut self) {
         let ended = match self.serve().await {
-            Ok(()) => timeout(SILENCE_MAX, self.close()).await.unwrap_or_else(|e| Err(e.into())),
+            Ok(()) => timeout(PEER_TIMEOUT, self.close()).await.unwrap_or_else(|e| Err(e.into())),
             Err(error) => Err(error),
         };
         let at = self.shared.at;

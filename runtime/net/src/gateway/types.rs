@@ -11,7 +11,7 @@ pub(super) struct Message {
     pub header: Header,
     /// The type of its body.
     pub ty: Ty,
-    /// The same as evml text.
+    /// The type as evml text.
     pub text: String,
 }
 

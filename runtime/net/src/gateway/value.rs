@@ -21,7 +21,7 @@ const QUOTED_MAX: usize = 40;
 pub(super) struct Mismatch {
     /// The way to the part, such as `[1].inl`.
     pub path: String,
-    /// What was expected and what was found.
+    /// The message, with the expected and the found value.
     pub problem: String,
 }
 
@@ -229,7 +229,7 @@ pub(super) fn location(json: &Json, known: &[Loc], nouns: (&str, &str)) -> Resul
 
 /// The mismatch of a JSON value that is none of some names.
 pub(super) fn unknown_name(json: &Json, names: &[&str], (one, many): (&str, &str)) -> Mismatch {
-    let help = alternatives(&shortened(json.as_str().unwrap_or_default()), (one, many), names);
+    let help = alternatives(&shortened(json.as_str().unwrap_or_default()), one, many, names);
     Mismatch::new(format!("expected a known {one}, found {}; {help}", describe(json)))
 }
 

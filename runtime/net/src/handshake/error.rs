@@ -77,13 +77,13 @@ pub enum HandshakeError {
         "`{0}` was started without the data folder that it had, and has forgotten what it did; it \
          can come back only with that folder"
     )]
-    Lost(Loc),
+    FolderLost(Loc),
     /// The peer keeps its state on disk, and was started with an old one.
     #[error(
         "`{0}` was started with an old copy of its data folder, and has forgotten what it did since \
          then; it can come back only with the newest one"
     )]
-    Old(Loc),
+    StaleFolder(Loc),
     /// The accepting peer refused.
     #[error(
         "the peer (protocol version {theirs}) refused this node (protocol version {ours}, \
@@ -136,8 +136,8 @@ impl HandshakeError {
             | Self::WithoutTls
             | Self::NotCertified(_)
             | Self::Restarted(_)
-            | Self::Lost(_)
-            | Self::Old(_) => true,
+            | Self::FolderLost(_)
+            | Self::StaleFolder(_) => true,
             Self::Cut(_)
             | Self::TimedOut
             | Self::Magic
@@ -173,8 +173,8 @@ impl HandshakeError {
             | Self::Tls(_)
             | Self::Incompatible(_)
             | Self::Restarted(_)
-            | Self::Lost(_)
-            | Self::Old(_)
+            | Self::FolderLost(_)
+            | Self::StaleFolder(_)
             | Self::UnwantedTls => self.to_string(),
         }
     }

@@ -3,9 +3,11 @@
 use evc_runtime::Loc;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, duplex};
 
-use super::{HandshakeError, Hello, Lasting, Proof, Serial, Welcome, accept, dial, version};
+use super::{
+    AcceptPolicy, HandshakeError, Hello, MessageId, Proof, RestartGuard, accept, dial, version,
+};
 
-const FIRST: Serial = Serial { run: 0x0304, number: 7 };
+const FIRST: MessageId = MessageId { run: 0x0304, number: 7 };
 
 fn hello(fingerprint: u128) -> Hello {
     Hello {
@@ -17,30 +19,31 @@ fn hello(fingerprint: u128) -> Hello {
     }
 }
 
-fn welcome() -> Welcome {
-    let (p, q) = (Loc::new("p"), Loc::new("q"));
-    Welcome {
+fn policy() -> AcceptPolicy {
+    let p = Loc::new("p");
+    let q = Loc::new("q");
+    AcceptPolicy {
         version: version(false),
         fingerprint: 5,
         at: q,
         known: vec![p, q],
-        lasting: Lasting::default(),
+        restart_guard: RestartGuard::default(),
     }
 }
 
 async fn shake(
     hello: Hello,
-    welcome: Welcome,
+    policy: AcceptPolicy,
 ) -> (Result<(), HandshakeError>, Result<Hello, HandshakeError>) {
     let (mut here, mut there) = duplex(4096);
     let dialling = async move { dial(&mut here, hello).await };
-    let accepting = async move { accept(&mut there, &welcome, &Proof::NotAsked).await };
+    let accepting = async move { accept(&mut there, &policy, &Proof::NotAsked).await };
     tokio::join!(dialling, accepting)
 }
 
 #[tokio::test]
 async fn both_sides_agree() {
-    let (dialled, accepted) = shake(hello(5), welcome()).await;
+    let (dialled, accepted) = shake(hello(5), policy()).await;
     dialled.unwrap();
     assert_eq!(accepted.unwrap(), hello(5));
 }
@@ -56,15 +59,17 @@ async fn the_hello_is_as_documented() {
     };
     let (dialled, bytes) = tokio::join!(dial(&mut here, hello(0x0102)), answer);
     dialled.unwrap();
-    let (run, number) = ([0, 0, 0, 0, 0, 0, 3, 4], [0, 0, 0, 0, 0, 0, 0, 7]);
+    let run = [0, 0, 0, 0, 0, 0, 3, 4];
+    let number = [0, 0, 0, 0, 0, 0, 0, 7];
     let expected = [&b"evml\0\x02"[..], &[0; 14], &[1, 2], &run, &number, b"\x01p\x01q"].concat();
     assert_eq!(bytes, expected);
 }
 
 #[tokio::test]
 async fn both_sides_learn_both_fingerprints() {
-    let (dialled, accepted) = shake(hello(4), welcome()).await;
-    let (ours, theirs) = (format!("{:032x}", 5), format!("{:032x}", 4));
+    let (dialled, accepted) = shake(hello(4), policy()).await;
+    let ours = format!("{:032x}", 5);
+    let theirs = format!("{:032x}", 4);
     for text in [dialled.unwrap_err().to_string(), accepted.unwrap_err().to_string()] {
         assert!(text.contains(&ours) && text.contains(&theirs), "{text}");
     }
@@ -73,29 +78,30 @@ async fn both_sides_learn_both_fingerprints() {
 #[test]
 fn a_location_that_lasts_has_one_run() {
     let [p, q] = ["p", "q"].map(Loc::new);
-    let lasting = Lasting::new([p], false);
-    let admits = |(loc, run)| lasting.admit(loc, Serial { run, number: 0 }).is_ok();
+    let restart_guard = RestartGuard::new([p], false);
+    let admits = |(loc, run)| restart_guard.admit(loc, MessageId { run, number: 0 }).is_ok();
     let admitted = [(p, 1), (p, 1), (p, 2), (q, 1), (q, 2)].map(admits);
     assert_eq!(admitted, [true, true, false, true, true]);
 }
 
 #[test]
 fn a_location_with_a_data_folder_has_one_run_everywhere() {
-    let (p, kept) = (Loc::new("p"), Serial::lasting().run);
-    let lasting = Lasting::new([p], true);
-    let admits = |run| lasting.admit(p, Serial { run, number: 5 }).is_ok();
+    let p = Loc::new("p");
+    let kept = MessageId::restart_guard().run;
+    let restart_guard = RestartGuard::new([p], true);
+    let admits = |run| restart_guard.admit(p, MessageId { run, number: 5 }).is_ok();
     assert_eq!([1, 2, kept, kept, 2, kept ^ 1].map(admits), [true, true, true, true, false, false]);
     // An old copy of its folder has sent fewer messages than were received from it.
-    lasting.note(p, Serial { run: kept, number: 6 });
-    let old = lasting.admit(p, Serial { run: kept, number: 5 });
-    assert!(matches!(old, Err(HandshakeError::Old(_))));
-    assert!(lasting.admit(p, Serial { run: kept, number: 6 }).is_ok());
+    restart_guard.note(p, MessageId { run: kept, number: 6 });
+    let old = restart_guard.admit(p, MessageId { run: kept, number: 5 });
+    assert!(matches!(old, Err(HandshakeError::StaleFolder(_))));
+    assert!(restart_guard.admit(p, MessageId { run: kept, number: 6 }).is_ok());
 }
 
 #[tokio::test]
 async fn what_a_peer_says_is_shown_escaped() {
     let stranger = Hello { from: Loc::new("\u{1b}[2Jp\n"), ..hello(5) };
-    let (dialled, accepted) = shake(stranger, welcome()).await;
+    let (dialled, accepted) = shake(stranger, policy()).await;
     let shown = r"`\u{1b}[2Jp\n`";
     assert!(accepted.unwrap_err().to_string().contains(shown));
     assert!(dialled.unwrap_err().to_string().contains(shown));
@@ -124,6 +130,6 @@ async fn silence_is_not_waited_for() {
     let error = dial(&mut here, hello(5)).await.unwrap_err();
     assert!(matches!(error, HandshakeError::TimedOut), "{error}");
     there.read_exact(&mut [0; 42]).await.unwrap();
-    let error = accept(&mut there, &welcome(), &Proof::NotAsked).await.unwrap_err();
+    let error = accept(&mut there, &policy(), &Proof::NotAsked).await.unwrap_err();
     assert!(matches!(error, HandshakeError::TimedOut), "{error}");
 }

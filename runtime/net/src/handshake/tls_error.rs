@@ -1,4 +1,4 @@
-//! What errors of TLS mean, for users.
+//! Explanations of TLS errors, for users.
 
 use tokio_rustls::rustls::{AlertDescription, Error};
 

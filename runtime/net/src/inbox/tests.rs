@@ -8,7 +8,7 @@ use crate::tests::kit::within;
 /// Delivers messages with this total size as soon as there is room.
 async fn deliver(slot: &Slot<usize>, numbers: std::ops::Range<usize>, size: usize) -> bool {
     slot.room().await;
-    let mut batch = numbers.map(|msg| Delivery { from: None, msg, doubt: None }).collect();
+    let mut batch = numbers.map(|msg| Delivery { from: None, msg, unverified: None }).collect();
     slot.deliver(&mut batch, slot.reserve(size))
 }
 
@@ -16,7 +16,8 @@ async fn deliver(slot: &Slot<usize>, numbers: std::ops::Range<usize>, size: usiz
 async fn a_full_inbox_makes_others_wait() {
     let (slot, mut inbox) = inbox();
     assert!(deliver(&slot, 0..INBOX_MAX, 0).await);
-    let (count, waiting) = (2 * INBOX_MAX, slot.waiting());
+    let count = 2 * INBOX_MAX;
+    let waiting = slot.waiting();
     assert_eq!(waiting(), INBOX_MAX);
     let delivering = tokio::spawn(async move {
         for number in INBOX_MAX..count {

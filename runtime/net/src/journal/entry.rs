@@ -1,4 +1,4 @@
-//! What a node writes to its log: one entry for each event.
+//! The entries of a node's log: one for each event.
 //!
 //! A process is a deterministic function of its events, so these entries suffice to restore its
 //! state, its messages to itself and its timers. A batch contains the entries of some consecutive
@@ -18,7 +18,7 @@
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Loc, Schema};
 
-use crate::handshake::Serial;
+use crate::handshake::MessageId;
 use crate::renumbering::Renumbering;
 
 /// An event of a node.
@@ -27,7 +27,7 @@ pub(crate) enum Entry<M> {
     /// The node had the message when it started for the first time.
     Initial(M),
     /// A message from another location.
-    Received(Loc, Serial, M),
+    Received(Loc, MessageId, M),
     /// The next message of the node to itself.
     Own,
     /// An action.
@@ -54,11 +54,11 @@ pub(crate) fn put<S: Schema>(schema: &S, pause: u64, entry: &Entry<&S::Msg>, out
             wire::put_variant(INITIAL, out);
             put_msg(schema, msg, out);
         }
-        Entry::Received(from, serial, msg) => {
+        Entry::Received(from, message_id, msg) => {
             wire::put_variant(RECEIVED, out);
             wire::put_loc(*from, out);
-            wire::put_u64(serial.run, out);
-            wire::put_u64(serial.number, out);
+            wire::put_u64(message_id.run, out);
+            wire::put_u64(message_id.number, out);
             put_msg(schema, msg, out);
         }
         Entry::Own => wire::put_variant(OWN, out),
@@ -96,8 +96,8 @@ pub(crate) fn take<S: Schema>(
         INITIAL => Entry::Initial(take_msg(schema, numbers, input)?),
         RECEIVED => {
             let from = input.take_loc()?;
-            let serial = Serial { run: input.take_u64()?, number: input.take_u64()? };
-            Entry::Received(from, serial, take_msg(schema, numbers, input)?)
+            let message_id = MessageId { run: input.take_u64()?, number: input.take_u64()? };
+            Entry::Received(from, message_id, take_msg(schema, numbers, input)?)
         }
         OWN => Entry::Own,
         ACTION => Entry::Action(take_msg(schema, numbers, input)?),

@@ -10,7 +10,7 @@ pub enum DataError {
     Folder {
         /// The folder.
         folder: String,
-        /// What the system says.
+        /// The operating system's error.
         source: std::io::Error,
     },
     /// Two programs would write to the same files.
@@ -61,7 +61,7 @@ pub enum DataError {
     Predecessor {
         /// Its name.
         name: String,
-        /// What is wrong.
+        /// The description of the problem.
         problem: String,
     },
     /// The events were handled by another version of the specification.
@@ -74,7 +74,7 @@ pub enum DataError {
     Changed {
         /// The folder.
         folder: String,
-        /// What has changed.
+        /// The part that has changed.
         what: &'static str,
     },
     /// The log contains something that this program does not understand.
@@ -82,7 +82,7 @@ pub enum DataError {
     Unreadable {
         /// The folder.
         folder: String,
-        /// What is wrong.
+        /// The description of the problem.
         problem: String,
     },
 }

@@ -21,11 +21,11 @@ pub(crate) struct Head {
     pub parameters: String,
     /// The parts of its state; none if states cannot be stored.
     pub shape: Vec<String>,
-    /// What other versions need; folders of formats 1 and 2 lack it.
+    /// The details for other versions; folders of formats 1 and 2 lack it.
     pub details: Option<Details>,
 }
 
-/// What a head says for other versions.
+/// The details of a head that other versions need.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Details {
     pub table: Table,
@@ -165,7 +165,7 @@ impl Head {
         these.signs == those.signs && these.parameters.iter().all(is_same)
     }
 
-    /// What keeps the events of this log from having the same effects at another node, if anything.
+    /// The difference that would give the events of this log other effects at another node, if any.
     pub fn difference(&self, now: &Self) -> Option<&'static str> {
         let has_messages = match (&self.details, &now.details) {
             _ if self.messages == now.messages => true,

@@ -14,7 +14,7 @@ use crate::journal::takeover::Report;
 
 pub use crate::journal::replay::Happened;
 
-/// What the data folder of a node contains.
+/// The contents of the data folder of a node.
 #[derive(Clone, Debug)]
 pub struct Contents {
     /// The name of the node.
@@ -27,7 +27,7 @@ pub struct Contents {
     pub state: Option<(u64, usize)>,
     /// How many writes followed, and their length in bytes.
     pub writes: (usize, usize),
-    /// What is unusual, such as an incomplete write at the end.
+    /// Irregularities, such as an incomplete write at the end.
     pub notices: Vec<String>,
 }
 

@@ -23,7 +23,7 @@ use evc_runtime::value::Msg;
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Datum, Loc, Process, Schema, Value, schema};
 
-use crate::handshake::Serial;
+use crate::handshake::MessageId;
 
 /// A delayed message.
 #[derive(Clone)]
@@ -32,11 +32,11 @@ pub(crate) struct Timer<M> {
     pub due: u64,
     pub to: Loc,
     pub msg: M,
-    /// What sent it.
+    /// The event that sent it.
     pub sent: Sent,
 }
 
-/// What a node knows about others.
+/// The state of a node's exchanges with others.
 #[derive(Clone, Default)]
 pub(crate) struct Contacts {
     /// How many initial messages it has handled.
@@ -45,13 +45,13 @@ pub(crate) struct Contacts {
     pub sent: BTreeMap<Loc, u64>,
     /// The run of each location from which it has received something, and the number of the next
     /// message.
-    pub met: BTreeMap<Loc, Serial>,
+    pub met: BTreeMap<Loc, MessageId>,
 }
 
 impl Contacts {
     /// Notes a message that was received.
-    pub fn meet(&mut self, from: Loc, Serial { run, number }: Serial) {
-        self.met.insert(from, Serial { run, number: number.wrapping_add(1) });
+    pub fn meet(&mut self, from: Loc, MessageId { run, number }: MessageId) {
+        self.met.insert(from, MessageId { run, number: number.wrapping_add(1) });
     }
 }
 
@@ -96,7 +96,7 @@ impl<P, M> Past<P, M> {
         }
     }
 
-    /// The same with another process, and with the messages that `convert` gives.
+    /// The state with another process, and with the messages that `convert` gives.
     pub fn with<Q, N>(self, process: Q, convert: impl Fn(M) -> Option<N>) -> Past<Q, N> {
         let all = |messages: VecDeque<M>| messages.into_iter().filter_map(&convert).collect();
         let timers =
@@ -132,7 +132,7 @@ impl<P: Process> Past<P, P::Msg> {
             wire::put_u64(*number, &mut out);
         }
         wire::put_len(met.len(), &mut out);
-        for (loc, Serial { run, number }) in met {
+        for (loc, MessageId { run, number }) in met {
             wire::put_loc(*loc, &mut out);
             wire::put_u64(*run, &mut out);
             wire::put_u64(*number, &mut out);
@@ -172,7 +172,8 @@ impl<P: Process> Past<P, P::Msg> {
 impl<'b> Stored<'b> {
     /// Reads a state.
     pub fn read(bytes: &'b [u8]) -> Result<Self, WireError> {
-        let (mut past, mut input) = (Self::none(&[]), Reader::trusting(bytes));
+        let mut past = Self::none(&[]);
+        let mut input = Reader::trusting(bytes);
         let input = &mut input;
         (past.age, past.events) = (input.take_u64()?, input.take_u64()?);
         (past.received, past.delays) = (input.take_u64()?, input.take_u64()?);
@@ -182,14 +183,16 @@ impl<'b> Stored<'b> {
         }
         for _ in 0..input.take_len()? {
             let loc = input.take_loc()?;
-            let serial = Serial { run: input.take_u64()?, number: input.take_u64()? };
-            past.contacts.met.insert(loc, serial);
+            let message_id = MessageId { run: input.take_u64()?, number: input.take_u64()? };
+            past.contacts.met.insert(loc, message_id);
         }
         for _ in 0..input.take_len()? {
             past.own.push_back(message(input)?);
         }
         for _ in 0..input.take_len()? {
-            let (number, due, to) = (input.take_u64()?, input.take_u64()?, input.take_loc()?);
+            let number = input.take_u64()?;
+            let due = input.take_u64()?;
+            let to = input.take_loc()?;
             let sent = Sent { event: input.take_u64()?, send: take_usize(input)? };
             let msg = message(input)?;
             past.timers.insert(number, Timer { due, to, msg, sent });

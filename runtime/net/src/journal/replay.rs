@@ -9,7 +9,7 @@ use evc_runtime::trace::live::{Origin, Sent};
 use evc_runtime::wire::Reader;
 use evc_runtime::{Effects, Fault, Loc, Process, Record, Schema, Send};
 
-use crate::handshake::Serial;
+use crate::handshake::MessageId;
 use crate::journal::entry::{self, Entry};
 use crate::journal::past::{Past, Timer};
 use crate::renumbering::Renumbering;
@@ -23,7 +23,7 @@ pub enum Happened {
     Departed(Sent),
 }
 
-/// What is shown each event, with the age of the node in milliseconds.
+/// A callback for each event, with the age of the node in milliseconds.
 pub(crate) type Viewer<'s> = &'s mut (dyn FnMut(u64, Happened) + 's);
 
 /// A node whose events are repeated.
@@ -62,8 +62,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
                 past.contacts.initial += 1;
                 msg
             }
-            Entry::Received(from, serial, msg) => {
-                past.contacts.meet(from, serial);
+            Entry::Received(from, message_id, msg) => {
+                past.contacts.meet(from, message_id);
                 msg
             }
             Entry::Own => {
@@ -114,11 +114,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
             Entry::Received(from, _, _) if self.past.outputs.contains_key(from) => {
                 Origin::Client(*from)
             }
-            Entry::Received(from, Serial { run, number }, _) => {
+            Entry::Received(from, MessageId { run, number }, _) => {
                 Origin::Node { from: *from, run: *run, number: *number }
             }
             Entry::Own => {
-                let (run, number) = (self.run, self.past.received);
+                let run = self.run;
+                let number = self.past.received;
                 Origin::Node { from: self.at, run, number }
             }
             Entry::Action(msg) => {
@@ -138,7 +139,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
 
     /// Shows an event.
     fn show(&mut self, origin: Origin, msg: &P::Msg, halted: bool, fault: Option<Fault>) {
-        let (at, schema, age) = (self.at, self.schema, self.past.age);
+        let at = self.at;
+        let schema = self.schema;
+        let age = self.past.age;
         let sends = self.fx.sends().iter().map(|Send { delay_ms, to, msg }| SendRecord {
             to: *to,
             delay_ms: *delay_ms,

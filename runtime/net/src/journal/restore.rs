@@ -100,7 +100,7 @@ struct Old<P, S> {
     config: Config,
 }
 
-/// The same without its types.
+/// An installed version, without its types.
 trait Installed {
     fn version(&self) -> u128;
     fn table(&self) -> Table;
@@ -129,7 +129,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Installed for Old<P, S> {
     }
 
     fn head(&self) -> Option<Head> {
-        let (parameters, signs) = (&self.config.parameters, signs(&self.config, self.at));
+        let parameters = &self.config.parameters;
+        let signs = signs(&self.config, self.at);
         Some(Head::of(self.at, parameters, signs, &self.schema, self.process.as_ref()?))
     }
 
@@ -320,7 +321,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
             }
         };
         let comprised = past.events;
-        let (run, signs) = (kept.run.unwrap_or_default(), signs(config, at));
+        let run = kept.run.unwrap_or_default();
+        let signs = signs(config, at);
         let replay = Replay { at, run, schema, signs, past, fx: Effects::new(), see };
         let past = repeat(&folder, config, replay)?;
         Ok(Restored { past, head, lineage, comprised, takeover })

@@ -15,14 +15,14 @@ use crate::journal::error::DataError;
 use crate::journal::head::Head;
 use crate::journal::past::{Past, Stored};
 
-/// What a takeover has done.
+/// The report of a takeover.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
-    /// What has written the state: the name of a version, or words for it.
+    /// The writer of the state: the name of a version, or words for it.
     pub from: String,
     /// How many events the old version has repeated.
     pub repeated: u64,
-    /// What has happened to the parts of the state.
+    /// The changes of the parts of the state.
     pub changes: Vec<Change>,
     /// The classes of the first event that do not act here, unless the specification reacts to the
     /// takeover instead.
@@ -175,7 +175,8 @@ impl<S: Schema> Heir<'_, S> {
         }
         let declared =
             |head: &Head| Some(head.details.as_ref()?.table.find(&msg.header)?.body.clone());
-        let (old, new) = (declared(&author.head), declared(self.head));
+        let old = declared(&author.head);
+        let new = declared(self.head);
         match self.schema.message(&msg.header, &msg.body) {
             Err(evc_runtime::SchemaError::UnknownHeader(_)) => Err(Unfit::Gone),
             Ok(read) if old.is_none() || old == new => Ok(self.schema.mark(read, msg.authentic)),

@@ -57,7 +57,7 @@ struct Waiting {
     state: Progress,
     /// The number of the state that is expected.
     number: u64,
-    /// What writes the state that is expected, when its log has begun.
+    /// The writer of the state that is expected, when its log has begun.
     keep: Option<Keep>,
     /// The length of the last state.
     state_bytes: usize,
@@ -95,16 +95,16 @@ impl<F> Log<F> {
 }
 
 /// The log with what its threads need to wait for each other.
-struct Desk<F> {
+struct SharedLog<F> {
     log: Mutex<Log<F>>,
     /// Notifies a thread that no batch is being written, or that the log has ended.
-    calm: Condvar,
+    idle: Condvar,
 }
 
-impl<F> Desk<F> {
+impl<F> SharedLog<F> {
     fn new(store: Store<F>) -> Self {
         let log = Log { store, unsynced: VecDeque::new(), is_awaited: false, has_failed: false };
-        Self { log: Mutex::new(log), calm: Condvar::new() }
+        Self { log: Mutex::new(log), idle: Condvar::new() }
     }
 
     fn lock(&self) -> MutexGuard<'_, Log<F>> {
@@ -113,13 +113,13 @@ impl<F> Desk<F> {
     }
 
     /// Waits until no batch is being written. Other threads may take jobs in the meantime.
-    fn rest(&self, mut log: MutexGuard<'_, Log<F>>) {
+    fn wait_idle(&self, mut log: MutexGuard<'_, Log<F>>) {
         log.is_awaited = true;
-        drop(self.calm.wait(log).unwrap_or_else(PoisonError::into_inner));
+        drop(self.idle.wait(log).unwrap_or_else(PoisonError::into_inner));
     }
 }
 
-/// What happens to the state of the node.
+/// The progress of storing the node's state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Progress {
     /// The last one is written.
@@ -167,10 +167,10 @@ impl Shared {
 
     /// Writes until the log has ended. The thread that has the log takes the next job, so the
     /// batches are in the order of the jobs.
-    fn write<F: Files>(&self, head: &[u8], desk: &Desk<F>) -> Result<(), StoreError> {
-        let mut pen = desk.lock().store.pen();
+    fn write<F: Files>(&self, head: &[u8], shared_log: &SharedLog<F>) -> Result<(), StoreError> {
+        let mut batch_writer = shared_log.lock().store.batch_writer();
         loop {
-            let mut log = desk.lock();
+            let mut log = shared_log.lock();
             if log.has_failed {
                 return Ok(());
             }
@@ -181,44 +181,45 @@ impl Shared {
                 }
                 continue;
             };
-            let is_calm = log.store.is_calm();
+            let is_idle = log.store.is_idle();
             match job {
                 Job::Entries(entries, last) => match log.change(|store| store.place(&entries))? {
                     Some(placed) => {
                         log.unsynced.push_back((placed.number(), last));
                         drop(log);
-                        pen.write(&placed)?;
-                        self.written(desk, &placed);
+                        batch_writer.write(&placed)?;
+                        self.written(shared_log, &placed);
                     }
                     None => {
                         self.lock().jobs.push_front(Job::Entries(entries, last));
-                        desk.rest(log);
+                        shared_log.wait_idle(log);
                     }
                 },
-                Job::Log(_) if !is_calm => {
+                Job::Log(_) if !is_idle => {
                     self.lock().jobs.push_front(job);
-                    desk.rest(log);
+                    shared_log.wait_idle(log);
                 }
                 Job::Log(expected) => log.change(|store| self.begin(head, store, expected))?,
                 Job::Failed(error) => return Err(error),
             }
-            self.warn(&pen.notices());
+            self.warn(&batch_writer.notices());
         }
     }
 
     /// Notes that a batch is written, and tells the node what would survive a crash now.
-    fn written<F: Files>(&self, desk: &Desk<F>, placed: &Placed) {
-        let mut log = desk.lock();
+    fn written<F: Files>(&self, shared_log: &SharedLog<F>, placed: &Placed) {
+        let mut log = shared_log.lock();
         log.store.written(placed);
-        let (synced, mut last) = (log.store.synced(), None);
+        let synced = log.store.synced();
+        let mut last = None;
         while let Some((_, entry)) = log.unsynced.pop_front_if(|(number, _)| *number < synced) {
             last = Some(entry);
         }
-        let is_awaited = log.store.is_calm() && std::mem::take(&mut log.is_awaited);
+        let is_awaited = log.store.is_idle() && std::mem::take(&mut log.is_awaited);
         let notices = log.store.notices();
         drop(log);
         if is_awaited {
-            desk.calm.notify_one();
+            shared_log.idle.notify_one();
         }
         if let Some(last) = last {
             // Another thread may have noted more in the meantime.
@@ -235,7 +236,9 @@ impl Shared {
         store: &mut Store<F>,
         expected: u64,
     ) -> Result<(), StoreError> {
-        let (at, log, states) = (self.at, store.begin(head)?, store.states());
+        let at = self.at;
+        let log = store.begin(head)?;
+        let states = store.states();
         let keep: Keep = Box::new(move |state| keep(at, states, log, state));
         let mut waiting = self.lock();
         // Another state has other events before it.
@@ -253,16 +256,16 @@ impl Shared {
     }
 
     /// Ends all threads of the log, because one of them has failed.
-    fn fail<F>(&self, desk: &Desk<F>, error: StoreError) {
+    fn fail<F>(&self, shared_log: &SharedLog<F>, error: StoreError) {
         let mut waiting = self.lock();
         waiting.has_ended = true;
         waiting.failure.get_or_insert(error);
         waiting.jobs.clear();
         drop(waiting);
         self.work.notify_all();
-        // Who has the log looks for jobs before it waits.
-        drop(desk.lock());
-        desk.calm.notify_all();
+        // The thread that holds the lock looks for jobs before it waits.
+        drop(shared_log.lock());
+        shared_log.idle.notify_all();
     }
 
     /// Notes that a thread of the log has ended.
@@ -299,7 +302,7 @@ impl Shared {
         self.news.notify_one();
     }
 
-    /// What writes the state, as soon as its log has begun; nothing if the log has ended.
+    /// The writer of the state, as soon as its log has begun; nothing if the log has ended.
     fn keep(&self) -> Option<Keep> {
         let waits = |waiting: &mut Waiting| waiting.keep.is_none() && !waiting.has_ended;
         let waiting = self.begun.wait_while(self.lock(), waits);
@@ -369,20 +372,21 @@ impl Writer {
     /// If the system provides no thread.
     pub fn start<F: Files>(at: Loc, head: Vec<u8>, store: Store<F>) -> std::io::Result<Self> {
         let shared = Arc::new(Shared::new(at));
-        let desk = Arc::new((head, Desk::new(store)));
+        let shared_log = Arc::new((head, SharedLog::new(store)));
         // If there is no further thread, the ones before it end with this.
         let writer = Self(Arc::clone(&shared));
         for _ in 0..WRITES_MAX {
-            let (own, desk) = (Arc::clone(&shared), Arc::clone(&desk));
+            let own = Arc::clone(&shared);
+            let shared_log = Arc::clone(&shared_log);
             shared.lock().threads += 1;
             thread::Builder::new().name(format!("log of {at}")).spawn(move || {
-                let (head, log) = &*desk;
+                let (head, log) = &*shared_log;
                 let written = catch_unwind(AssertUnwindSafe(|| own.write(head, log)));
                 if let Err(error) = written.unwrap_or_else(|_| Err(bug(at))) {
                     own.fail(log, error);
                 }
                 // It keeps the folder locked.
-                drop(desk);
+                drop(shared_log);
                 own.leave();
             })?;
         }
@@ -407,7 +411,7 @@ impl Writer {
         Saving { shared: Arc::clone(&self.0), has_come: false }
     }
 
-    /// What happens to the state, and the length of the last one that was written.
+    /// The progress of storing the state, and the length of the last one that was written.
     pub fn state(&self) -> (Progress, usize) {
         let waiting = self.0.lock();
         (waiting.state, waiting.state_bytes)
@@ -465,7 +469,8 @@ impl Saving {
     pub fn finish(mut self, state: impl FnOnce() -> Vec<u8> + Send + 'static) {
         self.has_come = true;
         self.shared.lock().state = Progress::Writing;
-        let (at, shared) = (self.shared.at, Arc::clone(&self.shared));
+        let at = self.shared.at;
+        let shared = Arc::clone(&self.shared);
         let thread = thread::Builder::new().name(format!("state of {at}"));
         if let Err(error) = thread.spawn(move || shared.save(state)) {
             warn!("{at}: its state cannot be written now, because there is no thread: {error}");

@@ -80,7 +80,7 @@ async fn counters_begin_with_0() {
         assert!(answer.lines().any(|other| other == line), "{line} is not in\n{answer}");
     }
     assert!(!answer.contains("to=\"a\",cause=\"no such location\""), "{answer}");
-    assert_eq!(nodes.tally("a").causes_counted(), []);
+    assert_eq!(nodes.counters("a").causes_counted(), []);
     nodes.stop().await;
 }
 

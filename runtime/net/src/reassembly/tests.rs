@@ -10,7 +10,7 @@ use tokio::time::{Instant, sleep};
 
 use super::{BUDGET_BYTES, Budget, PIECE_BYTES, Reassembly};
 use crate::frame::{PAYLOAD_BYTES_MAX, frame};
-use crate::socket::SILENCE_MAX;
+use crate::socket::PEER_TIMEOUT;
 
 const NAMES: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
 
@@ -35,7 +35,7 @@ impl Peer {
         let budget = Arc::clone(budget);
         let from = Loc::new(from);
         let read = tokio::spawn(async move {
-            let reassembly = Reassembly { budget: &budget, from, is_near: false };
+            let reassembly = Reassembly { budget: &budget, from, is_local: false };
             let mut payload = Vec::new();
             let read = reassembly.read(&mut BufReader::new(input), &mut payload).await;
             read.map(|_| payload.len()).map_err(|error| error.to_string())
@@ -73,10 +73,10 @@ async fn a_peer_that_stalls_anywhere_in_a_frame_is_disconnected() {
 #[tokio::test(start_paused = true)]
 async fn idle_and_slow_peers_stay_connected() {
     let mut peer = Peer::new(&budget(), "a");
-    sleep(100 * SILENCE_MAX).await;
+    sleep(100 * PEER_TIMEOUT).await;
     for piece in framed(10 * PIECE_BYTES).chunks(PIECE_BYTES / 2) {
         peer.stream.write_all(piece).await.unwrap();
-        sleep(SILENCE_MAX / 3).await;
+        sleep(PEER_TIMEOUT / 3).await;
     }
     assert_eq!(peer.read.await.unwrap(), Ok(10 * PIECE_BYTES));
 }
@@ -101,5 +101,5 @@ async fn only_long_frames_wait_for_an_exhausted_budget() {
     }
     assert_eq!(Peer::new(&budget, "e").send(PIECE_BYTES).await, Duration::ZERO);
     let waited = Peer::new(&budget, "f").send(PIECE_BYTES + 1).await;
-    assert!(SILENCE_MAX / 2 < waited && waited <= SILENCE_MAX, "{waited:?}");
+    assert!(PEER_TIMEOUT / 2 < waited && waited <= PEER_TIMEOUT, "{waited:?}");
 }

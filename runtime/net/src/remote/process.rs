@@ -108,7 +108,8 @@ impl Remote {
             let installed: Installed = link.ask(&Question::Install(loc))?;
             Ok(match installed {
                 Sum::Inl(process) => Ok(process.into_iter().next().map(|(halted, offers)| {
-                    let (number, offers) = (link.number(), offered(offers));
+                    let number = link.number();
+                    let offers = offered(offers);
                     RemoteProcess { remote: self.clone(), loc, number, halted, offers }
                 })),
                 Sum::Inr(complaint) => Err(fault(complaint)),
@@ -116,9 +117,10 @@ impl Remote {
         })?
     }
 
-    /// What its messages look like.
+    /// The schema of its messages.
     pub fn schema(&self) -> Messages {
-        let (header, body) = (Header::boot(), Value::Unit);
+        let header = Header::boot();
+        let body = Value::Unit;
         let boot = Msg { number: 0, header, body, authentic: false, is_action: false };
         Messages { remote: self.clone(), boot }
     }
@@ -187,7 +189,8 @@ impl Clone for RemoteProcess {
         });
         // After a failure, the number does not matter.
         let number = copied.unwrap_or(self.number);
-        let (remote, offers) = (self.remote.clone(), self.offers.clone());
+        let remote = self.remote.clone();
+        let offers = self.offers.clone();
         Self { remote, loc: self.loc, number, halted: self.halted, offers }
     }
 }

@@ -196,7 +196,8 @@ impl<P: Program> Host<'_, P> {
     /// Assigns a number to a message.
     fn keep(&mut self, msg: MsgOf<P>) -> Numbered {
         let header = self.schema.header(&msg).tokens().to_vec();
-        let (body, authentic) = (self.schema.body(&msg), self.schema.authentic(&msg));
+        let body = self.schema.body(&msg);
+        let authentic = self.schema.authentic(&msg);
         let is_action = self.schema.is_action(&msg);
         let next = self.messages.len() as i64;
         let number = *self.numbers.entry(msg.clone()).or_insert(next);

@@ -93,10 +93,12 @@ fn processes_of_another_program_take_the_same_steps_by_themselves() {
         all.push_str(&there);
         // The same as a state of a search.
         let process = remote.at(Loc::new("a")).unwrap().unwrap();
-        let (mut state, mut process) = (RemoteState::of(&process).unwrap(), process);
+        let mut state = RemoteState::of(&process).unwrap();
+        let mut process = process;
         let again = remote.schema().message(&Header::new(["again"]), &Value::Int(1)).unwrap();
         for _ in 0..6 {
-            let (mut fx, mut expected) = (Effects::new(), Effects::new());
+            let mut fx = Effects::new();
+            let mut expected = Effects::new();
             assert_eq!(state.offer(&mut fx), process.offer(&mut expected));
             assert_eq!(fx, expected);
             state.step(again.clone(), &mut fx).unwrap();
@@ -117,7 +119,8 @@ fn run<P: Process, S: Schema<Msg = P::Msg>>(
         .with(Effect::Delay(Delay::Uniform(1, 9)))
         .with(Effect::Loss(often))
         .with(Effect::Duplication(often));
-    let (b, fresh) = (Loc::new("b"), Some((5, Recovery::Fresh)));
+    let b = Loc::new("b");
+    let fresh = Some((5, Recovery::Fresh));
     let crashes = vec![Crash { loc: b, when: When::Step(6), recovery: fresh }];
     let posts = [("start", 1), ("again", 4), ("later", 2), ("odd", 0), ("burst", 3), ("odd", -1)];
     let posts = posts.map(|(header, n)| {
@@ -155,7 +158,8 @@ fn a_world_cannot_tell_where_its_processes_are() {
 #[test]
 fn messages_are_judged_by_their_program() {
     let (remote, _) = remote();
-    let (schema, ping) = (remote.schema(), Header::new(["ping"]));
+    let schema = remote.schema();
+    let ping = Header::new(["ping"]);
     let sent = schema.message(&ping, &Value::Int(3)).unwrap();
     assert_eq!(sent, schema.message(&ping, &Value::Int(3)).unwrap());
     assert_eq!((schema.header(&sent), schema.body(&sent)), (&ping, Value::Int(3)));
@@ -174,7 +178,8 @@ fn processes_are_compared_by_what_they_show() {
     let (remote, _) = remote();
     let [a, b] = ["a", "b"].map(|name| remote.at(Loc::new(name)).unwrap().unwrap());
     assert!(a == a.clone() && a < b);
-    let (mut halted, mut fx) = (a.clone(), evc_runtime::Effects::new());
+    let mut halted = a.clone();
+    let mut fx = evc_runtime::Effects::new();
     let odd = remote.schema().message(&Header::new(["odd"]), &Value::Int(-1)).unwrap();
     halted.step(odd, &mut fx).unwrap();
     assert!(halted.halted() && !a.halted() && halted != a);
@@ -200,13 +205,16 @@ fn equal_states_have_one_number_whatever_leads_there() {
         messages.map(|(name, n)| schema.message(&Header::new([name]), &Value::Int(n)).unwrap());
     let origin = remote.at(Loc::new("a")).unwrap().unwrap();
     let start = (RemoteState::of(&origin).unwrap(), origin);
-    let (mut known, mut at) = (vec![start], 0);
+    let mut known = vec![start];
+    let mut at = 0;
     while let Some((state, process)) = known.get(at).cloned() {
         at += 1;
         let more = known.len() < 60 && !process.halted();
         for msg in messages.iter().filter(|_| more) {
-            let (mut state, mut process) = (state.clone(), process.clone());
-            let (mut fx, mut expected) = (Effects::new(), Effects::new());
+            let mut state = state.clone();
+            let mut process = process.clone();
+            let mut fx = Effects::new();
+            let mut expected = Effects::new();
             let done = state.step(msg.clone(), &mut fx);
             assert_eq!(done, process.step(msg.clone(), &mut expected));
             assert_eq!(fx, expected);

@@ -35,7 +35,7 @@ impl Secret {
         self.0.verifying_key().to_bytes()
     }
 
-    /// What is hashed with a value in a tree: nobody else can compute it.
+    /// The salt of a value in a tree, which only the owner of the key can compute.
     pub fn salt(&self, content: &[u8; HASH_BYTES]) -> [u8; SALT_BYTES] {
         let hash = Sha256::new().chain_update(b"evml salt 1").chain_update(self.0.as_bytes());
         let hash = hash.chain_update(content).finalize();
@@ -75,15 +75,16 @@ impl Checker {
         };
         // `k` is split into halves for `A` and `2^128 A`, so the sum takes half as many steps.
         let (low, high) = halves(&hash.to_bytes());
-        let (low, high) = (HalfWidthScalar::from_bytes(low), HalfWidthScalar::from_bytes(high));
+        let low = HalfWidthScalar::from_bytes(low);
+        let high = HalfWidthScalar::from_bytes(high);
         let sum = EdwardsPoint::vartime_triple_scalar_mul_basepoint(
             &low, &self.low, &high, &self.high, &scalar,
         );
-        let is_near = |point: EdwardsPoint| (sum - point).is_small_order();
-        sum.compress() == point || point.decompress().is_some_and(is_near)
+        let is_local = |point: EdwardsPoint| (sum - point).is_small_order();
+        sum.compress() == point || point.decompress().is_some_and(is_local)
     }
 
-    /// What the equation consists of; `None` if the signature contains no scalar.
+    /// The terms of the equation; `None` if the signature contains no scalar.
     fn terms(&self, message: &[u8], signature: &[u8; SIGNATURE_BYTES]) -> Option<Terms> {
         let (point, scalar) = halves(signature);
         let scalar = Option::from(Scalar::from_canonical_bytes(scalar))?;
@@ -113,7 +114,7 @@ pub(super) struct Statement<'s> {
 ///
 /// It adds up the equations, each multiplied by another number. If one does not hold, the sum does
 /// not either, except for one in 2^128 choices of the numbers. They follow from everything that is
-/// checked, so nobody can choose signatures for them.
+/// checked, so an attacker cannot choose signatures for them.
 pub(super) fn all_hold(statements: &[Statement<'_>]) -> bool {
     if let [Statement { key, message, signature }] = statements {
         return key.accepts(message, signature);
@@ -127,7 +128,9 @@ pub(super) fn all_hold(statements: &[Statement<'_>]) -> bool {
         // The hash is one of the point, the key and the message.
         seed.chain_update(scalar.as_bytes()).chain_update(hash.as_bytes())
     });
-    let (mut of_base, mut scalars, mut points) = (Scalar::ZERO, Vec::new(), Vec::new());
+    let mut of_base = Scalar::ZERO;
+    let mut scalars = Vec::new();
+    let mut points = Vec::new();
     for (number, (point, scalar, hash, key)) in (0_u64..).zip(terms) {
         let factor = seed.clone().chain_update(number.to_be_bytes()).finalize();
         let factor = factor.first_chunk().expect("a hash is longer");

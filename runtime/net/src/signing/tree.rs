@@ -18,7 +18,8 @@ fn leaf(salt: &[u8; SALT_BYTES], value: &Digest) -> Hash {
 }
 
 fn join(one: &Hash, other: &Hash) -> Hash {
-    let (first, second) = (one.min(other), one.max(other));
+    let first = one.min(other);
+    let second = one.max(other);
     Sha256::new().chain_update([1]).chain_update(first).chain_update(second).finalize().into()
 }
 

@@ -39,7 +39,7 @@ use super::keys::{Statement, all_hold};
 use super::{SignatureError, Signer, Signers, tree};
 use crate::handshake::push_name;
 
-/// What a signature is for.
+/// The subject of a signature.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 enum Subject {
     /// The digest of a value.
@@ -81,7 +81,7 @@ impl Hash for Claim {
 }
 
 impl Claim {
-    /// What a signed value with that digest claims; `None` if it has no signature.
+    /// The claim of a signed value with that digest; `None` if it has no signature.
     fn of(value: &Signed<()>, content: &Digest) -> Option<Self> {
         let Proof { signature, place } = value.proof()?;
         let subject = match place {
@@ -110,7 +110,8 @@ impl Remembered {
         self.recent.insert(claim);
     }
 
-    /// Whether the signature is remembered. What is used again is remembered for longer.
+    /// Whether the signature is remembered. A claim that is used again stays in the cache for
+    /// longer.
     fn contains(&mut self, claim: &Claim) -> bool {
         if self.recent.contains(claim) {
             return true;
@@ -203,7 +204,8 @@ impl Signers {
             if result.is_err() {
                 return;
             }
-            let (own, claim) = (*value.signer(), Claim::of(value, content));
+            let own = *value.signer();
+            let claim = Claim::of(value, content);
             if claim.as_ref().is_some_and(|claim| self.keys.values.is_valid(claim)) {
                 return;
             }
@@ -262,7 +264,8 @@ impl Signers {
         schema: &S,
         msg: &S::Msg,
     ) -> Result<Vec<Claim>, SignatureError> {
-        let (mut claims, mut missing) = (Vec::new(), None);
+        let mut claims = Vec::new();
+        let mut missing = None;
         schema.each_signed(msg, &mut |value, content| {
             let signer = *value.signer();
             match Claim::of(value, content) {
@@ -316,7 +319,8 @@ impl Signers {
         let mut shares = JoinSet::new();
         let mut claims = claims.into_iter().peekable();
         while claims.peek().is_some() {
-            let (signers, share) = (Arc::clone(self), claims.by_ref().take(share).collect());
+            let signers = Arc::clone(self);
+            let share = claims.by_ref().take(share).collect();
             let permit = Arc::clone(&self.keys.values.threads).acquire_owned().await;
             shares.spawn_blocking(move || {
                 let _permit = permit;
@@ -401,7 +405,8 @@ mod tests {
             let subject = Subject::Value(*Digest::of(&(number as i64)).bytes());
             Claim { signature: [0; SIGNATURE_BYTES], signer: Loc::new("a"), subject }
         };
-        let (mut remembered, used) = (Remembered::default(), claim(0));
+        let mut remembered = Remembered::default();
+        let used = claim(0);
         remembered.insert(used);
         for number in 1..4 * REMEMBERED as u64 {
             remembered.insert(claim(number));

@@ -3,7 +3,7 @@
 //! A machine that loses power or its network does not close its connections. The system would
 //! retransmit for a quarter of an hour, and not notice at all if there is nothing to send. So every
 //! connection between nodes is configured, on both sides, to be cut when the other machine does not
-//! answer for [`SILENCE_MAX`]. The system sends probes on idle connections, so the protocol needs
+//! answer for [`PEER_TIMEOUT`]. The system sends probes on idle connections, so the protocol needs
 //! no heartbeats. A machine also answers for a busy or stopped program.
 
 #[cfg(test)]
@@ -20,11 +20,11 @@ use tokio::time::{sleep, timeout};
 
 /// How long the other machine may not answer, or a program may not read although the system's
 /// buffers are full, before the connection is cut.
-pub const SILENCE_MAX: Duration = Duration::from_secs(10);
+pub const PEER_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// After how long without traffic the system sends a probe, and how long it waits until the next
 /// one.
-const QUESTIONS: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(1));
+const KEEPALIVE: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(1));
 
 /// The time limit for resolving a host, and for connecting to an address.
 const CONNECT_TIME_MAX: Duration = Duration::from_secs(5);
@@ -65,13 +65,13 @@ pub async fn connect(address: &str) -> io::Result<TcpStream> {
 pub fn prepare(stream: &TcpStream) -> io::Result<()> {
     stream.set_nodelay(true)?;
     let socket = SockRef::from(stream);
-    let (begin, again) = QUESTIONS;
-    let count = (SILENCE_MAX - begin).as_secs() / again.as_secs();
+    let (begin, again) = KEEPALIVE;
+    let count = (PEER_TIMEOUT - begin).as_secs() / again.as_secs();
     let questions = TcpKeepalive::new().with_time(begin).with_interval(again);
     socket.set_tcp_keepalive(&questions.with_retries(count as u32))?;
     // Other systems have fixed limits for unacknowledged data.
     #[cfg(any(target_os = "linux", target_os = "android"))]
-    socket.set_tcp_user_timeout(Some(SILENCE_MAX))?;
+    socket.set_tcp_user_timeout(Some(PEER_TIMEOUT))?;
     Ok(())
 }
 
@@ -84,7 +84,8 @@ async fn first<T: Send + 'static, Attempt>(
 where
     Attempt: Future<Output = io::Result<T>> + Send + 'static,
 {
-    let (mut attempts, mut failures) = (JoinSet::new(), Vec::new());
+    let mut attempts = JoinSet::new();
+    let mut failures = Vec::new();
     let mut addresses = addresses.into_iter();
     loop {
         if let Some(address) = addresses.next() {

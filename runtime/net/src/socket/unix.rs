@@ -23,7 +23,7 @@ pub struct Acceptor {
 type File = (u64, u64);
 
 impl Acceptor {
-    /// Creates the socket at a path, where nothing may be but one that nobody listens to.
+    /// Creates the socket at a path, which must be free or a socket without a listener.
     pub async fn bind(path: &str) -> io::Result<Self> {
         let listener = match UnixListener::bind(path) {
             Err(error) if error.kind() == ErrorKind::AddrInUse => {

@@ -25,7 +25,7 @@ async fn what_a_process_offers_happens_once() {
     let mut expected: Vec<_> = (1..=100).map(|n| format!("a done {n}")).collect();
     expected.sort();
     assert_eq!(done, expected);
-    assert_eq!(nodes.tally("a").events(), 101);
+    assert_eq!(nodes.counters("a").events(), 101);
     nodes.stop().await;
 }
 
@@ -63,7 +63,8 @@ async fn a_run_with_actions_is_replayed() {
     let deployment = Deployment { nodes: vec![a], boot: false, initial: Vec::new() };
     let joined = join(&[("a", &text)], &deployment).unwrap();
     let written = Written::read(&joined.trace).unwrap();
-    let (nodes, external) = (vec![player("a")], vec![Loc::new("client")]);
+    let nodes = vec![player("a")];
+    let external = vec![Loc::new("client")];
     let mut world =
         sim::World::new(Messages::new(), nodes, external, sim::Options::calm(deployment.boot));
     assert!(world.post(a, msg("plan", 9)));
@@ -78,7 +79,7 @@ fn nobody_can_send_an_action() {
     let refused = config_with(initial, "boot = true").messages(&Messages::new());
     let refused = refused.unwrap_err();
     assert!(matches!(refused, ConfigError::At { .. }));
-    let expected = "test.toml:11: `act` is an action: nobody can send it";
+    let expected = "test.toml:11: `act` is an action, which cannot be sent";
     assert_eq!(refused.to_string(), expected);
     let rejection = Rejection::Action(Header::new(["act"]));
     assert_eq!(rejection.cause(), "rejected: message");

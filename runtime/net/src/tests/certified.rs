@@ -121,8 +121,8 @@ async fn talk(config: &Config) {
     for i in 1..=1000 {
         assert_eq!(super::kit::receive(&mut client).await, format!("a done {i}"));
     }
-    assert_eq!(nodes.tally("a").causes_counted(), []);
-    assert_eq!(nodes.tally("b").causes_counted(), []);
+    assert_eq!(nodes.counters("a").causes_counted(), []);
+    assert_eq!(nodes.counters("b").causes_counted(), []);
     nodes.stop().await;
 }
 
@@ -197,14 +197,14 @@ async fn nobody_speaks_for_another_location() {
         fingerprint: evc_runtime::Schema::fingerprint(&Messages::new()),
         from: Loc::new(from),
         to: Loc::new(to),
-        first: crate::handshake::Serial::begin(),
+        first: crate::handshake::MessageId::begin(),
     };
     let route = |hello, address| crate::link::Route {
         hello,
         speaker: super::kit::speaker(evc_runtime::Schema::fingerprint(&Messages::new())),
         address: crate::addresses::Address::fixed(address),
         security: from.clone(),
-        door: None,
+        local_dialer: None,
         at_once: false,
         stays_connected: false,
     };
@@ -366,9 +366,9 @@ async fn no_byte_of_a_failed_write_arrives() {
     let [dialer, listener] = known.map(|at| Security::of(&config, at).unwrap());
     let bytes = vec![7; 200_000];
     for (cut, capacity) in (5_000..200_000).step_by(4_999).zip([100, 40_000, 300_000].repeat(20)) {
-        let (near, far) = cut_after(cut, capacity);
+        let (local, far) = cut_after(cut, capacity);
         let send = async {
-            let mut connection = dialer.dial(near, Loc::new("b")).await.unwrap();
+            let mut connection = dialer.dial(local, Loc::new("b")).await.unwrap();
             let mut accepted = 0;
             while let Ok(count @ 1..) = connection.write(&bytes[accepted..]).await {
                 accepted += count;

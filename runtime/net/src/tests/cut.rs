@@ -10,8 +10,8 @@ use crate::connection::Connection;
 
 /// Both ends of a connection that buffers `capacity` bytes. The first end can write `bytes` bytes.
 pub fn cut_after(bytes: usize, capacity: usize) -> (Connection, Connection) {
-    let (near, far) = duplex(capacity);
-    let (reader, writer) = split(near);
+    let (local, far) = duplex(capacity);
+    let (reader, writer) = split(local);
     (Connection::over(join(reader, Limited { writer, left: bytes })), Connection::over(far))
 }
 

@@ -68,7 +68,8 @@ async fn refusal(config: &Config, folder: &Path, schema: Messages) -> DataError 
 
 #[tokio::test]
 async fn a_killed_node_goes_on() {
-    let (config, folder) = (config(), Folder::new("killed"));
+    let config = config();
+    let folder = Folder::new("killed");
     let mut client = client(&config).await;
     let mut running = start(&config, &folder.0, &["a", "b"]).await;
     // The node sends itself so many messages, one after the other.
@@ -88,7 +89,8 @@ async fn a_killed_node_goes_on() {
 
 #[tokio::test]
 async fn a_node_without_its_folder_is_refused() {
-    let (config, folder) = (config(), Folder::new("lost"));
+    let config = config();
+    let folder = Folder::new("lost");
     let mut client = client(&config).await;
     let running = start(&config, &folder.0, &["a", "b"]).await;
     exchange(&mut client, 1).await;
@@ -102,7 +104,8 @@ async fn a_node_without_its_folder_is_refused() {
 
 #[tokio::test]
 async fn a_folder_belongs_to_one_program_and_specification() {
-    let (config, folder) = (config(), Folder::new("owner"));
+    let config = config();
+    let folder = Folder::new("owner");
     let mut client = client(&config).await;
     let running = start(&config, &folder.0, &["a", "b"]).await;
     exchange(&mut client, 1).await;
@@ -121,14 +124,17 @@ async fn a_folder_belongs_to_one_program_and_specification() {
     start(&elsewhere, &folder.0, &["a"]).await.stop().await;
     let data = Some(folder.0.clone());
     let options = Options { data, ..Options::watched(Arc::new(Silent)) };
-    let (schema, nodes) = (Messages::of_another_specification(), vec![player("a")]);
+    let schema = Messages::of_another_specification();
+    let nodes = vec![player("a")];
     assert!(Cluster::bind(&elsewhere, schema, nodes, options).await.is_ok());
 }
 
 #[tokio::test]
 async fn a_node_waits_for_its_state_when_the_next_log_is_long() {
-    let (config, folder) = (config(), Folder::new("full"));
-    let (schema, (at, process)) = (Messages::new(), player("a"));
+    let config = config();
+    let folder = Folder::new("full");
+    let schema = Messages::new();
+    let (at, process) = player("a");
     let process = process.unwrap();
     let restorer = Restorer { at, config: &config, schema: &schema, process, predecessor: None };
     let mut journal = journal::open(&folder.0, restorer).unwrap().journal;

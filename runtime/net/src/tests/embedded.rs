@@ -42,7 +42,8 @@ async fn nodes_of_other_programs_reach_it_too() {
     let config = config();
     let b = start(&config, &["b"]).await;
     let (mut client, stopper) = run(&config, &["a"]).await;
-    let (a, b_loc) = (Loc::new("a"), Loc::new("b"));
+    let a = Loc::new("a");
+    let b_loc = Loc::new("b");
     client.send(a, &msg("start", 1)).unwrap();
     assert_eq!(receive(&mut client).await, Some((a, 2)));
     client.send(b_loc, &msg("burst", 1)).unwrap();

@@ -27,7 +27,7 @@ async fn a_fault_is_reported_with_its_place_and_has_no_effect() {
     send(&client, "a", msg("burst", 1)).await;
     // `done 0` belongs to the faulted step, so it was not sent.
     assert_eq!(receive(&mut client).await, "a done 1");
-    assert_eq!(nodes.tally("a").count("fault"), 1);
+    assert_eq!(nodes.counters("a").count("fault"), 1);
     nodes.stop().await;
 }
 
@@ -49,9 +49,10 @@ async fn every_message_to_an_absent_location_is_counted() {
     let mut nodes = start(&config, &["a"]).await;
     post_from_b(&config, msg("burst", 3000)).await;
     nodes.until(Seen::Output("a -> client  done 3000".into())).await;
-    let tally = Arc::clone(&nodes.tallies[&Loc::new("a")]);
+    let counters = Arc::clone(&nodes.tallies[&Loc::new("a")]);
     nodes.stop().await;
-    let (full, stopped) = (tally.count("lost: queue full"), tally.count("lost: stopped"));
+    let full = counters.count("lost: queue full");
+    let stopped = counters.count("lost: stopped");
     assert_eq!(full + stopped, 3000);
     // The full queue, and possibly one message that the link is writing and one that the node is
     // sending.

@@ -12,7 +12,7 @@ use super::kit::{
 };
 use crate::config::Config;
 use crate::frame;
-use crate::handshake::{self, Hello, Serial, TAKEN, version};
+use crate::handshake::{self, Hello, MessageId, TAKEN, version};
 use crate::listener::CONNECTIONS_MAX;
 use crate::node::OWN_MAX;
 
@@ -22,11 +22,11 @@ async fn connect(config: &Config) -> TcpStream {
 
 /// An accepted connection to `a` from a peer that claims to be `from`.
 pub async fn introduce(config: &Config, from: &str) -> TcpStream {
-    resume(config, from, Serial::begin()).await
+    resume(config, from, MessageId::begin()).await
 }
 
 /// The same for a peer whose next message has this number.
-async fn resume(config: &Config, from: &str, first: Serial) -> TcpStream {
+async fn resume(config: &Config, from: &str, first: MessageId) -> TcpStream {
     let mut stream = connect(config).await;
     let fingerprint = Messages::new().fingerprint();
     let hello = Hello {
@@ -62,7 +62,7 @@ async fn survives(config: &Config, mut nodes: Running, mut peer: TcpStream, caus
     let mut rest = Vec::new();
     let end = within(peer.read_to_end(&mut rest)).await;
     assert!(end.is_err() || !rest.ends_with(&[TAKEN]), "{end:?} {rest:?}");
-    assert_eq!(nodes.tally("a").count(cause), 1);
+    assert_eq!(nodes.counters("a").count(cause), 1);
     exchange(&mut client(config).await, 1).await;
     nodes.stop().await;
 }
@@ -134,7 +134,7 @@ async fn wrong_claims_in_the_hello() {
             fingerprint,
             from: Loc::new(from),
             to: Loc::new(to),
-            first: Serial::begin(),
+            first: MessageId::begin(),
         };
         let error = handshake::dial(&mut peer, hello).await.unwrap_err();
         assert!(error.to_string().contains(reason), "{error}");
@@ -214,7 +214,7 @@ async fn a_location_that_forgets_its_connections_leaves_room_for_others() {
         }
     }
     exchange(&mut client(&config).await, 1).await;
-    assert_eq!(nodes.tally("a").count("rejected: too many connections"), 0);
+    assert_eq!(nodes.counters("a").count("rejected: too many connections"), 0);
     nodes.stop().await;
 }
 
@@ -271,16 +271,16 @@ async fn messages_that_a_node_sends_again_are_skipped() {
     let config = config();
     let nodes = start(&config, &["a"]).await;
     let mut client = client(&config).await;
-    let run = Serial::begin().run;
+    let run = MessageId::begin().run;
     for numbers in [0..3, 1..2, 2..5, 7..8] {
-        let first = Serial { run, number: numbers.start.try_into().unwrap() };
+        let first = MessageId { run, number: numbers.start.try_into().unwrap() };
         let messages: Vec<_> = numbers.map(|number| msg("pong", number)).collect();
         say_on(resume(&config, "b", first).await, &messages).await;
     }
     // Another run begins anew, and clients need not count.
     say(&config, "b", &[msg("pong", 8)]).await;
     for number in [9, 10] {
-        let first = Serial { run, number: 0 };
+        let first = MessageId { run, number: 0 };
         say_on(resume(&config, "client", first).await, &[msg("pong", number)]).await;
     }
     for number in [0, 1, 2, 3, 4, 7, 8, 9, 10] {

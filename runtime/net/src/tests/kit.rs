@@ -23,7 +23,7 @@ use crate::versions::Versions;
 use crate::{
     Addresses, Client, Cluster, Config, DialError, Loss, Observer, Options, Program, Rejection,
 };
-use crate::{RunError, Stopper, Tally};
+use crate::{Counters, RunError, Stopper};
 
 /// Only a faulty program takes this long.
 pub const LIMIT: Duration = Duration::from_secs(60);
@@ -145,7 +145,9 @@ impl Process for Player {
     type Msg = Msg;
 
     fn step(&mut self, received: Msg, fx: &mut Effects<Msg>) -> Result<(), Fault> {
-        let (a, b, client) = (Loc::new("a"), Loc::new("b"), Loc::new("client"));
+        let a = Loc::new("a");
+        let b = Loc::new("b");
+        let client = Loc::new("client");
         let n = received.n;
         match HEADERS[received.kind] {
             "start" => fx.send(b, msg("ping", n)),
@@ -253,7 +255,9 @@ pub fn config() -> Config {
 }
 
 pub fn config_with(rest: &str, head: &str) -> Config {
-    let (a, b, client) = (unused(), unused(), unused());
+    let a = unused();
+    let b = unused();
+    let client = unused();
     let text = format!(
         "{head}\n[locations]\na = '{a}'\nb = '{b}'\nclient = '{client}'\n\
          [groups]\nexternal = ['client']\n{rest}"
@@ -339,14 +343,14 @@ impl Observer for Eyes {
 pub fn watch(at: Loc) -> (Watch, mpsc::UnboundedReceiver<Seen>) {
     let (sender, seen) = mpsc::unbounded_channel();
     let observer = Arc::new(Eyes(sender, false));
-    (Watch { at, tally: Arc::default(), observer, recorder: None }, seen)
+    (Watch { at, counters: Arc::default(), observer, recorder: None }, seen)
 }
 
 /// Nodes that run in parallel to the test.
 pub struct Running {
     pub stopper: Stopper,
     pub addresses: Addresses,
-    pub tallies: BTreeMap<Loc, Arc<Tally>>,
+    pub tallies: BTreeMap<Loc, Arc<Counters>>,
     pub seen: mpsc::UnboundedReceiver<Seen>,
     task: JoinHandle<Result<(), RunError>>,
 }
@@ -386,7 +390,8 @@ pub async fn try_start(
     let (sender, seen) = mpsc::unbounded_channel();
     let options = options(Arc::new(Eyes(sender, events)));
     let cluster = Cluster::bind(config, Messages::new(), nodes, options).await?;
-    let (stopper, addresses) = (cluster.stopper(), cluster.addresses());
+    let stopper = cluster.stopper();
+    let addresses = cluster.addresses();
     let tallies = cluster.tallies();
     Ok(Running { stopper, addresses, tallies, seen, task: tokio::spawn(cluster.run()) })
 }
@@ -405,7 +410,7 @@ impl Running {
         .await;
     }
 
-    pub fn tally(&self, name: &str) -> &Tally {
+    pub fn counters(&self, name: &str) -> &Counters {
         &self.tallies[&Loc::new(name)]
     }
 

@@ -13,9 +13,9 @@ use super::kit::{
 use crate::Stopper;
 use crate::addresses::{Address, Moves};
 use crate::client::listen;
-use crate::connection::Door;
+use crate::connection::LocalDialer;
 use crate::frame;
-use crate::handshake::{self, Hello, Lasting, Proof, Serial, TAKEN, Welcome, version};
+use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, TAKEN, version};
 use crate::link::{Link, Route};
 use crate::security::Security;
 use crate::signing::PublicKeys;
@@ -79,8 +79,10 @@ async fn a_peer_that_restarts_is_reached_again() {
 
 #[tokio::test]
 async fn all_locations_move_at_once() {
-    let (before, after) = (config(), config());
-    let (mut a, b) = (start(&before, &["a"]).await, start(&before, &["b"]).await);
+    let before = config();
+    let after = config();
+    let mut a = start(&before, &["a"]).await;
+    let b = start(&before, &["b"]).await;
     let mut guest = client(&before).await;
     exchange(&mut guest, 0).await;
     for node in [&a, &b] {
@@ -111,9 +113,10 @@ fn numbered(number: u32) -> Vec<u8> {
 }
 
 /// What `to` requires of `from`.
-fn welcome(from: Loc, to: Loc) -> Welcome {
-    let (known, lasting) = (vec![from], Lasting::default());
-    Welcome { version: version(false), fingerprint: 1, at: to, known, lasting }
+fn policy(from: Loc, to: Loc) -> AcceptPolicy {
+    let known = vec![from];
+    let restart_guard = RestartGuard::default();
+    AcceptPolicy { version: version(false), fingerprint: 1, at: to, known, restart_guard }
 }
 
 #[tokio::test]
@@ -122,29 +125,31 @@ async fn cuts_within_messages_repeat_nothing_and_keep_the_order() {
     const FRAMES: u32 = 200;
     let socket = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = Address::fixed(&socket.local_addr().unwrap().to_string());
-    let (from, to) = (Loc::new("a"), Loc::new("b"));
+    let from = Loc::new("a");
+    let to = Loc::new("b");
     let stopper = Stopper::new();
     let (watch, mut seen) = watch(from);
-    let hello = Hello { version: version(false), fingerprint: 1, from, to, first: Serial::begin() };
+    let hello =
+        Hello { version: version(false), fingerprint: 1, from, to, first: MessageId::begin() };
     let route = Route {
         hello,
         speaker: speaker(1),
         address,
         security: Security::Open,
-        door: None,
+        local_dialer: None,
         at_once: false,
         stays_connected: false,
     };
     let (link, work) = Link::new(route, watch, stopper.stopping());
     let work = tokio::spawn(work);
-    let welcome = welcome(from, to);
+    let policy = policy(from, to);
     let mut received = Vec::new();
     for round in 0..ROUNDS {
         for number in round * FRAMES..(round + 1) * FRAMES {
             link.send(&numbered(number)).await.unwrap();
         }
         let (mut stream, _) = within(socket.accept()).await.unwrap();
-        let hello = handshake::accept(&mut stream, &welcome, &Proof::NotAsked).await.unwrap();
+        let hello = handshake::accept(&mut stream, &policy, &Proof::NotAsked).await.unwrap();
         // Closes the connection inside a message, while more are being sent.
         within(take_frames(&mut stream, 3 + round as usize, hello, &mut received)).await;
         let mut part = vec![0; 50_000];
@@ -153,7 +158,7 @@ async fn cuts_within_messages_repeat_nothing_and_keep_the_order() {
         while within(seen.recv()).await != Some(Seen::Unreached(to, "unreached: cut")) {}
     }
     let (mut stream, _) = within(socket.accept()).await.unwrap();
-    let hello = handshake::accept(&mut stream, &welcome, &Proof::NotAsked).await.unwrap();
+    let hello = handshake::accept(&mut stream, &policy, &Proof::NotAsked).await.unwrap();
     drop(link);
     within(take_frames(&mut stream, usize::MAX, hello, &mut received)).await;
     stream.write_u8(TAKEN).await.unwrap();
@@ -166,18 +171,22 @@ async fn cuts_within_messages_repeat_nothing_and_keep_the_order() {
 
 #[tokio::test]
 async fn a_node_of_the_same_program_is_reached_without_a_socket() {
-    let (from, to) = (Loc::new("a"), Loc::new("b"));
-    let (stopper, (watch, _)) = (Stopper::new(), watch(from));
-    let hello = Hello { version: version(false), fingerprint: 1, from, to, first: Serial::begin() };
-    let (door, mut dialled) = Door::new();
+    let from = Loc::new("a");
+    let to = Loc::new("b");
+    let stopper = Stopper::new();
+    let (watch, _) = watch(from);
+    let hello =
+        Hello { version: version(false), fingerprint: 1, from, to, first: MessageId::begin() };
+    let (local_dialer, mut dialled) = LocalDialer::new();
     // Nothing listens at this address.
-    let (address, security) = (Address::fixed("nobody.invalid:7001"), Security::Open);
+    let address = Address::fixed("nobody.invalid:7001");
+    let security = Security::Open;
     let route = Route {
         hello,
         speaker: speaker(1),
         address,
         security,
-        door: Some(door),
+        local_dialer: Some(local_dialer),
         at_once: false,
         stays_connected: false,
     };
@@ -186,8 +195,8 @@ async fn a_node_of_the_same_program_is_reached_without_a_socket() {
     link.send(&numbered(7)).await.unwrap();
     drop(link);
     let mut stream = BufReader::new(within(dialled.recv()).await.unwrap());
-    let welcome = welcome(from, to);
-    handshake::accept(&mut stream, &welcome, &Proof::NotAsked).await.unwrap();
+    let policy = policy(from, to);
+    handshake::accept(&mut stream, &policy, &Proof::NotAsked).await.unwrap();
     let mut payload = Vec::new();
     assert!(within(frame::read(&mut stream, &mut payload)).await.unwrap());
     assert!(payload.starts_with(&7_u32.to_be_bytes()));
@@ -201,24 +210,27 @@ async fn a_node_of_the_same_program_is_reached_without_a_socket() {
 async fn a_peer_that_takes_nothing_any_more_is_left() {
     let socket = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = Address::fixed(&socket.local_addr().unwrap().to_string());
-    let (from, to) = (Loc::new("a"), Loc::new("b"));
-    let (stopper, (watch, mut seen)) = (Stopper::new(), watch(from));
-    let hello = Hello { version: version(false), fingerprint: 1, from, to, first: Serial::begin() };
+    let from = Loc::new("a");
+    let to = Loc::new("b");
+    let stopper = Stopper::new();
+    let (watch, mut seen) = watch(from);
+    let hello =
+        Hello { version: version(false), fingerprint: 1, from, to, first: MessageId::begin() };
     let route = Route {
         hello,
         speaker: speaker(1),
         address,
         security: Security::Open,
-        door: None,
+        local_dialer: None,
         at_once: false,
         stays_connected: false,
     };
     let (link, work) = Link::new(route, watch, stopper.stopping());
     let work = tokio::spawn(work);
-    let welcome = welcome(from, to);
+    let policy = policy(from, to);
     link.send(&numbered(0)).await.unwrap();
     let (mut stopped, _) = within(socket.accept()).await.unwrap();
-    handshake::accept(&mut stopped, &welcome, &Proof::NotAsked).await.unwrap();
+    handshake::accept(&mut stopped, &policy, &Proof::NotAsked).await.unwrap();
     // More than the system's buffers can hold.
     for number in 1.. {
         if link.send(&numbered(number)).await.is_err() {
@@ -231,7 +243,7 @@ async fn a_peer_that_takes_nothing_any_more_is_left() {
     let (mut stream, hello) = loop {
         let (mut stream, _) = within(socket.accept()).await.unwrap();
         // Because virtual time jumps, a connection attempt may time out before it starts.
-        if let Ok(hello) = handshake::accept(&mut stream, &welcome, &Proof::NotAsked).await {
+        if let Ok(hello) = handshake::accept(&mut stream, &policy, &Proof::NotAsked).await {
             break (stream, hello);
         }
     };
@@ -248,14 +260,16 @@ async fn a_peer_that_takes_nothing_any_more_is_left() {
 async fn a_new_connection_waits_until_the_old_one_is_empty() {
     const MESSAGES: i64 = 3 * crate::INBOX_MAX as i64;
     let config = config();
-    let (stopper, (watch, mut seen)) = (Stopper::new(), watch(Loc::new("client")));
+    let stopper = Stopper::new();
+    let (watch, mut seen) = watch(Loc::new("client"));
     let schema = Arc::new(Messages::new());
     let keys = PublicKeys::of(&config, schema.fingerprint()).unwrap();
     let listening = listen(&config, &schema, &keys, watch, stopper.stopping()).await;
     let (listener, mut inbox) = listening.unwrap();
     tokio::spawn(listener.run());
-    let (from, to) = (Loc::new("a"), Loc::new("client"));
-    let mut first = Serial::begin();
+    let from = Loc::new("a");
+    let to = Loc::new("client");
+    let mut first = MessageId::begin();
     let mut connections = Vec::new();
     for numbers in [0..MESSAGES, MESSAGES..MESSAGES + 1, MESSAGES + 1..MESSAGES + 2] {
         let mut stream = TcpStream::connect(address(&config, "client")).await.unwrap();
@@ -284,7 +298,8 @@ async fn a_new_connection_waits_until_the_old_one_is_empty() {
 /// Reads up to `count` frames, and adds their numbers. They must continue from the number in the
 /// hello.
 async fn take_frames(stream: &mut TcpStream, count: usize, hello: Hello, numbers: &mut Vec<u32>) {
-    let (mut payload, stream) = (Vec::new(), &mut BufReader::new(stream));
+    let mut payload = Vec::new();
+    let stream = &mut BufReader::new(stream);
     for promised in (hello.first.number..).take(count) {
         if !frame::read(stream, &mut payload).await.unwrap() {
             return;

@@ -13,9 +13,9 @@ async fn two_nodes_and_a_client() {
     let mut client = client(&config).await;
     exchange(&mut client, 1).await;
     exchange(&mut client, 41).await;
-    assert_eq!(nodes.tally("a").events(), 4);
-    assert_eq!(nodes.tally("b").events(), 2);
-    assert_eq!(nodes.tally("b").causes_counted(), []);
+    assert_eq!(nodes.counters("a").events(), 4);
+    assert_eq!(nodes.counters("b").events(), 2);
+    assert_eq!(nodes.counters("b").causes_counted(), []);
     let seen = nodes.stop().await;
     assert!(seen.contains(&Seen::Output("a -> client  done 42".into())), "{seen:?}");
 }
@@ -55,7 +55,7 @@ async fn a_node_talks_to_itself_without_end_in_sight() {
     received.sort();
     assert_eq!(received, ["a done 0", "a done 1"]);
     nodes.until(Seen::Output("a -> client  done 0".into())).await;
-    assert_eq!(nodes.tally("a").events(), 20_002);
+    assert_eq!(nodes.counters("a").events(), 20_002);
     nodes.stop().await;
 }
 

@@ -58,7 +58,7 @@ async fn has_refused(mut nodes: Running, config: &Config, count: u64) {
     for _ in 0..count {
         nodes.until(Seen::Rejected("rejected: signature")).await;
     }
-    assert_eq!(nodes.tally("a").count("rejected: signature"), count);
+    assert_eq!(nodes.counters("a").count("rejected: signature"), count);
     exchange(&mut client(config).await, 1).await;
     let seen = nodes.stop().await;
     let acted = |seen: &Seen| matches!(seen, Seen::Output(text) if text.contains("done 7"));
@@ -86,14 +86,15 @@ async fn what_is_signed_is_seen_to_be() {
     // Its message to `a` arrives before this one, over the same connection.
     exchange(&mut client, 9).await;
     let [a, b] = nodes;
-    assert_eq!(b.tally("b").count("unsigned"), 2);
+    assert_eq!(b.counters("b").count("unsigned"), 2);
     a.stop().await;
     b.stop().await;
 }
 
 #[tokio::test]
 async fn nobody_signs_with_another_key() {
-    let (keys, own) = (Keys::new("true", &["client"]), Keys::new("false", &["client"]));
+    let keys = Keys::new("true", &["client"]);
+    let own = Keys::new("false", &["client"]);
     let plain = config();
     let config = keys.known(&plain, &["client"]);
     let nodes = start(&config, &["a", "b"]).await;
@@ -142,7 +143,8 @@ async fn refused(config: &Config) -> String {
 #[test]
 fn keys_are_read_however_they_were_saved() {
     let keys = Keys::new("saved", &["a"]);
-    let (path, public) = (keys.0.join("a.key"), keys.public("a"));
+    let path = keys.0.join("a.key");
+    let public = keys.public("a");
     let text = std::fs::read_to_string(&path).unwrap();
     let marked = format!("\u{feff}{}", text.replace('\n', "\r\n"));
     let utf16 = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
@@ -154,7 +156,8 @@ fn keys_are_read_however_they_were_saved() {
 
 #[tokio::test]
 async fn keys_that_do_not_fit_are_named() {
-    let (keys, other) = (Keys::new("fit", &["a"]), Keys::new("other", &["a"]));
+    let keys = Keys::new("fit", &["a"]);
+    let other = Keys::new("other", &["a"]);
     let plain = config();
     let config = keys.known(&plain, &["a"]);
     let path = |folder: &Path| folder.join("a.key").display().to_string();

@@ -51,7 +51,8 @@ async fn only(folder: &Path, expected: &[&str]) {
 async fn nodes_talk_and_remove_their_sockets() {
     let (folder, config) = sockets("unix-talk");
     // In programs of their own: between nodes of one program, there is no socket.
-    let (a, b) = (start(&config, &["a"]).await, start(&config, &["b"]).await);
+    let a = start(&config, &["a"]).await;
+    let b = start(&config, &["b"]).await;
     let mut client = client(&config).await;
     assert_eq!(names(&folder.0), ["a", "b", "client"]);
     exchange(&mut client, 5).await;

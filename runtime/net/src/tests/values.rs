@@ -15,12 +15,12 @@ use tokio::task::{JoinHandle, yield_now};
 use super::data::Folder;
 use super::kit::{LIMIT, address, unused, within};
 use super::signed::Keys;
-use crate::doubt::{Copier, Origin};
-use crate::handshake::{self, Hello, Serial, TAKEN, version};
+use crate::handshake::{self, Hello, MessageId, TAKEN, version};
 use crate::signing::scopes::EVERY_VERSION;
 use crate::signing::{PublicKeys, Signer, Signers};
+use crate::unverified::{ConnectionState, ProcessCopier};
 use crate::{
-    Client, ClientError, Cluster, Config, DataError, Options, RunError, Silent, Stopper, Tally,
+    Client, ClientError, Cluster, Config, Counters, DataError, Options, RunError, Silent, Stopper,
     frame,
 };
 
@@ -106,7 +106,7 @@ fn config(rest: &str) -> Config {
 
 struct Running {
     stopper: Stopper,
-    tallies: BTreeMap<Loc, Arc<Tally>>,
+    tallies: BTreeMap<Loc, Arc<Counters>>,
     task: JoinHandle<Result<(), RunError>>,
 }
 
@@ -148,7 +148,8 @@ async fn try_start(
     let options = Options { data: data.map(Path::to_owned), ..Options::watched(Arc::new(Silent)) };
     let nodes = nodes.iter().map(relay).collect();
     let cluster = Cluster::bind(config, Messages::new(), nodes, options).await?;
-    let (stopper, tallies) = (cluster.stopper(), cluster.tallies());
+    let stopper = cluster.stopper();
+    let tallies = cluster.tallies();
     Ok(Running { stopper, tallies, task: tokio::spawn(cluster.run()) })
 }
 
@@ -180,7 +181,8 @@ async fn receive(client: &mut Client<Messages>) -> String {
 
 #[tokio::test]
 async fn what_is_passed_on_is_accepted_also_after_restarts() {
-    let (keys, folder) = (Keys::new("relay", &["a", "b", "client"]), Folder::new("relay"));
+    let keys = Keys::new("relay", &["a", "b", "client"]);
+    let folder = Folder::new("relay");
     let config = keys.known(&config(""), &["a", "b", "client"]);
     let others = start(&config, &["a", "c"], None).await;
     let b = start(&config, &["b"], Some(&folder.0)).await;
@@ -208,7 +210,8 @@ async fn what_is_passed_on_is_accepted_also_after_restarts() {
 
 #[tokio::test]
 async fn values_of_one_event_share_a_signature_and_can_be_passed_on_alone() {
-    let (keys, folder) = (Keys::new("shared", &["a"]), Folder::new("shared"));
+    let keys = Keys::new("shared", &["a"]);
+    let folder = Folder::new("shared");
     let config = keys.known(&config(""), &["a"]);
     let others = start(&config, &["a", "c"], None).await;
     let b = start(&config, &["b"], Some(&folder.0)).await;
@@ -244,8 +247,9 @@ async fn values_of_one_event_share_a_signature_and_can_be_passed_on_alone() {
 async fn introduce(config: &Config) -> TcpStream {
     let mut stream = within(TcpStream::connect(address(config, "b"))).await.unwrap();
     let fingerprint = Messages::new().fingerprint();
-    let (from, to) = (Loc::new("a"), Loc::new("b"));
-    let hello = Hello { version: version(true), fingerprint, from, to, first: Serial::begin() };
+    let from = Loc::new("a");
+    let to = Loc::new("b");
+    let hello = Hello { version: version(true), fingerprint, from, to, first: MessageId::begin() };
     handshake::dial(&mut stream, hello).await.unwrap();
     stream
 }
@@ -254,7 +258,8 @@ async fn introduce(config: &Config) -> TcpStream {
 async fn no_process_sees_a_value_with_a_false_signature() {
     let keys = Keys::new("forged", &["a", "client"]);
     let config = keys.known(&config(""), &["a", "client"]);
-    let (a, print) = (Loc::new("a"), Messages::new().fingerprint());
+    let a = Loc::new("a");
+    let print = Messages::new().fingerprint();
     let own = Signer::of(&config, a, print).unwrap().unwrap();
     let signed = |scope, value: Value| {
         own.prove_own(scope, &value);
@@ -345,7 +350,8 @@ async fn only_messages_with_an_effect_are_verified() {
 fn a_message_has_the_same_effect_whether_the_process_is_copied_or_not() {
     let keys = Keys::new("copied", &["a"]);
     let config = keys.known(&config(""), &["a"]);
-    let ([a, b], print) = (["a", "b"].map(Loc::new), Messages::new().fingerprint());
+    let [a, b] = ["a", "b"].map(Loc::new);
+    let print = Messages::new().fingerprint();
     let signers = Signers::new(b, PublicKeys::of(&config, print).unwrap());
     let signer = Signer::of(&config, a, print).unwrap().unwrap();
     for (pause, is_valid) in [(0, true), (0, false), (9, true), (9, false)] {
@@ -354,16 +360,17 @@ fn a_message_has_the_same_effect_whether_the_process_is_copied_or_not() {
         if is_valid {
             signer.prove_own(EVERY_VERSION, &value.to_value());
         }
-        let (mut copier, mut fx) = (Copier { pause }, Effects::new());
+        let mut copier = ProcessCopier { pause };
+        let mut fx = Effects::new();
         let mut relay = Relay { at: b, kept: Vec::new() };
         let msg = Msg::Pass(value);
         let claims = signers.claims(&Messages::new(), &msg).unwrap();
-        let doubt = Arc::new(Origin::default()).doubt(claims);
+        let unverified = Arc::new(ConnectionState::default()).unverified(claims);
         let ahead = std::iter::empty();
-        let done = doubt.step(&signers, ahead, &mut copier, &mut relay, msg, &mut fx);
+        let done = unverified.step(&signers, ahead, &mut copier, &mut relay, msg, &mut fx);
         assert_eq!(done, is_valid.then_some(Ok(())));
         assert_eq!((relay.kept.len(), fx.sends().len()), (is_valid.into(), is_valid.into()));
-        assert_eq!(doubt.is_refused(), !is_valid);
+        assert_eq!(unverified.is_refused(), !is_valid);
     }
 }
 
@@ -371,7 +378,8 @@ fn a_message_has_the_same_effect_whether_the_process_is_copied_or_not() {
 fn signatures_of_many_waiting_messages_are_verified_together() {
     let keys = Keys::new("ahead", &["a"]);
     let config = keys.known(&config(""), &["a"]);
-    let ([a, b], print) = (["a", "b"].map(Loc::new), Messages::new().fingerprint());
+    let [a, b] = ["a", "b"].map(Loc::new);
+    let print = Messages::new().fingerprint();
     let signer = Signer::of(&config, a, print).unwrap().unwrap();
     // How many messages wait, and which of them has a false signature.
     for (waiting, forged) in [(2, 9), (7, 9), (7, 3), (7, 0)] {
@@ -387,11 +395,13 @@ fn signatures_of_many_waiting_messages_are_verified_together() {
             signers.claims(&Messages::new(), &Msg::Pass(value.clone())).unwrap()
         };
         let all: Vec<_> = messages.iter().map(claims).collect();
-        let (mut copier, mut fx) = (Copier::default(), Effects::new());
+        let mut copier = ProcessCopier::default();
+        let mut fx = Effects::new();
         let mut relay = Relay { at: b, kept: Vec::new() };
-        let doubt = Arc::new(Origin::default()).doubt(all[0].clone());
-        let (ahead, msg) = (all[1..].iter().flatten(), Msg::Pass(messages[0].clone()));
-        let done = doubt.step(&signers, ahead, &mut copier, &mut relay, msg, &mut fx);
+        let unverified = Arc::new(ConnectionState::default()).unverified(all[0].clone());
+        let ahead = all[1..].iter().flatten();
+        let msg = Msg::Pass(messages[0].clone());
+        let done = unverified.step(&signers, ahead, &mut copier, &mut relay, msg, &mut fx);
         assert_eq!(done.is_some(), forged != 0);
         for (place, claims) in all.iter().enumerate() {
             let is_verified = place == 0 || waiting > 2;

@@ -11,7 +11,7 @@ use super::kit::{
     LIMIT, LONG, Messages, Seen, address, client, config, exchange, msg, receive, send, start,
     unused, within,
 };
-use crate::handshake::{self, Hello, Lasting, Proof, Serial, Welcome, version};
+use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Proof, RestartGuard, version};
 use crate::link::{QUEUE_BYTES_MAX, QUEUE_MAX};
 use crate::{Config, LevelFilter};
 
@@ -27,10 +27,10 @@ fn moved(config: &Config, name: &str, address: String) -> Config {
 /// each.
 async fn pass_on(socket: TcpListener, to: String, cuts: u64, bytes: u64) {
     for cut in 0.. {
-        let (near, _) = socket.accept().await.unwrap();
+        let (local, _) = socket.accept().await.unwrap();
         let far = TcpStream::connect(&to).await.unwrap();
-        let ((mut near_in, mut near_out), (mut far_in, mut far_out)) =
-            (near.into_split(), far.into_split());
+        let (mut near_in, mut near_out) = local.into_split();
+        let (mut far_in, mut far_out) = far.into_split();
         let limit = if cut < cuts { bytes + cut } else { u64::MAX };
         let back = tokio::spawn(async move { tokio::io::copy(&mut far_in, &mut near_out).await });
         let mut part = (&mut near_in).take(limit);
@@ -51,7 +51,9 @@ async fn connections_that_are_cut_all_the_time() {
     let mut a = start(&through, &["a"]).await;
     let b = start(&config, &["b"]).await;
     let mut client = client(&config).await;
-    let (mut sent, mut cuts, mut done) = (0, 0, Vec::new());
+    let mut sent = 0;
+    let mut cuts = 0;
+    let mut done = Vec::new();
     while cuts < CUTS || done.last() != Some(&(sent + 1)) {
         sent += 1;
         send(&client, "a", msg("start", sent)).await;
@@ -75,7 +77,7 @@ async fn connections_that_are_cut_all_the_time() {
         }
     }
     assert!(done.is_sorted_by(|one, next| one < next), "{done:?}");
-    assert!(done.len() > CUTS as usize && done.len() as u64 <= b.tally("b").events());
+    assert!(done.len() > CUTS as usize && done.len() as u64 <= b.counters("b").events());
     a.stop().await;
     b.stop().await;
     passing.abort();
@@ -91,21 +93,23 @@ async fn a_peer_that_does_not_read_costs_little() {
     let mut nodes = start(&config, &["a", "b"]).await;
     super::hostile::say(&config, "b", &[msg("flood", 1)]).await;
     let (mut silent, _) = within(socket.accept()).await.unwrap();
-    let (fingerprint, at) = (Messages::new().fingerprint(), Loc::new("client"));
-    let welcome = Welcome {
+    let fingerprint = Messages::new().fingerprint();
+    let at = Loc::new("client");
+    let policy = AcceptPolicy {
         version: version(false),
         fingerprint,
         at,
         known: vec![Loc::new("a")],
-        lasting: Lasting::default(),
+        restart_guard: RestartGuard::default(),
     };
-    handshake::accept(&mut silent, &welcome, &Proof::NotAsked).await.unwrap();
+    handshake::accept(&mut silent, &policy, &Proof::NotAsked).await.unwrap();
     // Far more than the queue and the system's buffers can hold.
     let flood = 2 * QUEUE_BYTES_MAX / LONG;
     super::hostile::say(&config, "b", &[msg("flood", flood as i64), msg("start", 1)]).await;
     nodes.until(Seen::Output("a -> client  done 2".into())).await;
-    let tally = Arc::clone(&nodes.tallies[&Loc::new("a")]);
-    let (full, written) = (tally.count("lost: queue full"), tally.sends());
+    let counters = Arc::clone(&nodes.tallies[&Loc::new("a")]);
+    let full = counters.count("lost: queue full");
+    let written = counters.sends();
     let waiting = flood as u64 + 2 - full - written;
     assert!(waiting * LONG as u64 <= QUEUE_BYTES_MAX as u64, "{waiting}");
     assert!(waiting < QUEUE_MAX as u64 && full > flood as u64 / 3, "{waiting} {full}");
@@ -160,8 +164,9 @@ async fn every_refusal_has_one_line_with_its_reason() {
     let mut nodes = start(&config, &["a", "b"]).await;
     let print = Messages::new().fingerprint();
     let hello = |fingerprint, to| {
-        let (from, to) = (Loc::new("b"), Loc::new(to));
-        Hello { version: version(false), fingerprint, from, to, first: Serial::begin() }
+        let from = Loc::new("b");
+        let to = Loc::new(to);
+        Hello { version: version(false), fingerprint, from, to, first: MessageId::begin() }
     };
     let dial = async |hello| {
         let mut stream = TcpStream::connect(address(&config, "a")).await.unwrap();

@@ -2,7 +2,7 @@
 
 use super::append;
 use super::world::World;
-use crate::{Kept, Pen, Placed, Store, StoreError};
+use crate::{BatchWriter, Kept, Placed, Store, StoreError};
 
 /// What a store should contain: the batches 0, 1, 2 and so on.
 #[derive(Default)]
@@ -33,14 +33,16 @@ fn count(kept: &Kept) -> u64 {
 
 /// Writes some batches at the same time, in any order.
 fn write(
-    (world, store, pen): (&World, &mut Store<World>, &mut Pen<World>),
+    world: &World,
+    store: &mut Store<World>,
+    batch_writer: &mut BatchWriter<World>,
     placed: &mut Vec<Placed>,
 ) -> Result<(), StoreError> {
     let mut some = Vec::new();
     for _ in 0..=world.below(placed.len() as u64) {
         some.push(placed.swap_remove(world.below(placed.len() as u64) as usize));
     }
-    world.at_once(|| some.iter().try_for_each(|placed| pen.write(placed)))?;
+    world.at_once(|| some.iter().try_for_each(|placed| batch_writer.write(placed)))?;
     some.iter().for_each(|placed| store.written(placed));
     Ok(())
 }
@@ -48,15 +50,18 @@ fn write(
 /// Appends some batches, to a new log now and then. Returns the last one that has begun, with what
 /// it follows.
 fn go_on(
-    (world, store): (&World, &mut Store<World>),
+    world: &World,
+    store: &mut Store<World>,
     expected: &mut Expected,
 ) -> Result<Option<(u64, u64)>, StoreError> {
-    let (mut begun, mut pen) = (None, store.pen());
+    let mut begun = None;
+    let mut batch_writer = store.batch_writer();
     // Those that have a place but are not written, and the numbers of all.
-    let (mut placed, mut numbers) = (Vec::new(), Vec::new());
+    let mut placed = Vec::new();
+    let mut numbers = Vec::new();
     let mut left = 1 + world.below(6);
     while left > 0 || !placed.is_empty() {
-        if store.is_calm() && world.below(4) == 0 {
+        if store.is_idle() && world.below(4) == 0 {
             begun = Some((store.begin(b"head")?, expected.kept));
         }
         let next = match left {
@@ -71,7 +76,7 @@ fn go_on(
             placed.push(next);
         }
         if must_write || world.below(3) == 0 {
-            write((world, store, &mut pen), &mut placed)?;
+            write(world, store, &mut batch_writer, &mut placed)?;
         }
         numbers.retain(|number| *number >= store.synced());
         expected.kept = expected.given - numbers.len() as u64;
@@ -90,7 +95,7 @@ fn live(world: &World, expected: &mut Expected) -> Result<(), StoreError> {
     let mut begun = Some((store.begin(b"head")?, found));
     let mut states = store.states();
     for _ in 0..3 {
-        let mut go_on = |expected| go_on((world, &mut store), expected);
+        let mut go_on = |expected| go_on(world, &mut store, expected);
         begun = match begun {
             Some((number, before)) => {
                 // The log goes on while the state is written.
@@ -119,7 +124,8 @@ fn a_crash_at_any_step_loses_nothing() {
         let calm = World::new(seed);
         live(&calm, &mut Expected::default()).unwrap();
         for step in 1..=calm.steps() {
-            let (world, mut expected) = (World::new(seed), Expected::default());
+            let world = World::new(seed);
+            let mut expected = Expected::default();
             world.crash_after(step);
             for next in [1 + world.below(30), 1 + world.below(60), u64::MAX >> 1] {
                 if let Err(error) = live(&world, &mut expected) {
@@ -141,7 +147,8 @@ fn a_full_disk_is_told_before_the_store_ends() {
     let (mut store, _) = Store::open(world.clone(), 7).unwrap();
     store.begin(b"head").unwrap();
     world.limit(1000);
-    let (mut count, mut told) = (0, None);
+    let mut count = 0;
+    let mut told = None;
     while append(&mut store, &batch(count)).is_ok() {
         count += 1;
         if !store.notices().is_empty() {

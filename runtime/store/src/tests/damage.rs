@@ -10,7 +10,7 @@ use crate::{Kept, Notice, Store, StoreError, read};
 fn append_at_once(store: &mut Store<World>, batches: [&[u8]; 2]) {
     let placed = batches.map(|batch| store.place(batch).unwrap().unwrap());
     for placed in &placed {
-        store.pen().write(placed).unwrap();
+        store.batch_writer().write(placed).unwrap();
     }
     placed.iter().for_each(|placed| store.written(placed));
 }

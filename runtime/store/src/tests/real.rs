@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use evc_runtime::rng::Rng;
 
 use crate::format::without_space;
-use crate::{Disk, Pen, Placed, Store, read};
+use crate::{BatchWriter, Disk, Placed, Store, read};
 
 /// A folder that is removed at the end.
 struct Folder(PathBuf);
@@ -17,10 +17,14 @@ impl Drop for Folder {
 }
 
 /// Writes batches at the same time.
-fn write(store: &mut Store<Disk>, pens: &mut [Pen<Disk>], placed: &mut Vec<Placed>) {
+fn write(
+    store: &mut Store<Disk>,
+    batch_writers: &mut [BatchWriter<Disk>],
+    placed: &mut Vec<Placed>,
+) {
     std::thread::scope(|scope| {
-        for (pen, placed) in pens.iter_mut().zip(&*placed) {
-            scope.spawn(|| pen.write(placed).unwrap());
+        for (batch_writer, placed) in batch_writers.iter_mut().zip(&*placed) {
+            scope.spawn(|| batch_writer.write(placed).unwrap());
         }
     });
     placed.drain(..).for_each(|placed| store.written(&placed));
@@ -29,7 +33,8 @@ fn write(store: &mut Store<Disk>, pens: &mut [Pen<Disk>], placed: &mut Vec<Place
 #[test]
 fn batches_of_all_lengths_come_back() {
     let folder = Folder(std::env::temp_dir().join(format!("evc-store-{}", std::process::id())));
-    let (mut expected, mut rng) = (Vec::new(), Rng::new(1));
+    let mut expected = Vec::new();
+    let mut rng = Rng::new(1);
     // So many that the log gets more space in between.
     for (life, lengths) in [0..200, 3900..4000, 0..2].into_iter().enumerate() {
         let (mut store, kept) = Store::open(Disk::open(&folder.0).unwrap(), 7).unwrap();
@@ -39,23 +44,24 @@ fn batches_of_all_lengths_come_back() {
             expected
         );
         let number = store.begin(b"head").unwrap();
-        let (mut pens, mut placed) = ([store.pen(), store.pen(), store.pen()], Vec::new());
+        let mut batch_writers = [store.batch_writer(), store.batch_writer(), store.batch_writer()];
+        let mut placed = Vec::new();
         for length in lengths {
             // These bytes cannot be compressed.
             let batch: Vec<u8> = (0..length).map(|_| rng.below(256) as u8).collect();
             let mut next = store.place(&batch).unwrap();
             if next.is_none() {
                 // The file has to grow.
-                write(&mut store, &mut pens, &mut placed);
+                write(&mut store, &mut batch_writers, &mut placed);
                 next = store.place(&batch).unwrap();
             }
             placed.push(next.unwrap());
-            if placed.len() > length % pens.len() {
-                write(&mut store, &mut pens, &mut placed);
+            if placed.len() > length % batch_writers.len() {
+                write(&mut store, &mut batch_writers, &mut placed);
             }
             expected.push(batch);
         }
-        write(&mut store, &mut pens, &mut placed);
+        write(&mut store, &mut batch_writers, &mut placed);
         if life == 1 {
             // Everything before the last log is gone.
             store.states().keep(number, b"state").unwrap();

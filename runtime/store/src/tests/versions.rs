@@ -50,7 +50,8 @@ fn a_folder_of_the_first_version_goes_on() {
 
 #[test]
 fn damage_in_the_first_version_is_found() {
-    let (name, frame) = ("log-00000000000000000000", 24);
+    let name = "log-00000000000000000000";
+    let frame = 24;
     let intact = read(&world()).unwrap();
     for place in 0..16 + 3 * frame {
         let world = world();
@@ -103,7 +104,7 @@ fn the_third_version_is_written_with_the_frames_of_the_second() {
     store.begin(b"head").unwrap();
     let placed = [b"a", b"b"].map(|batch| store.place(batch).unwrap().unwrap());
     for placed in &placed {
-        store.pen().write(placed).unwrap();
+        store.batch_writer().write(placed).unwrap();
     }
     placed.iter().for_each(|placed| store.written(placed));
     let log = world.read("log-00000000000000000000").unwrap();

@@ -21,7 +21,8 @@ impl Checks {
         let key = SigningKey::from_bytes(&[7; 32]);
         // As long as what nodes sign for a value.
         let message = [7; 72];
-        let (public, signature) = (key.verifying_key(), key.sign(&message));
+        let public = key.verifying_key();
+        let signature = key.sign(&message);
         let check = || {
             for _ in 0..CHECKS {
                 public.verify_strict(&message, &signature).expect("it was signed");

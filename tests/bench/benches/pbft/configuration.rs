@@ -43,7 +43,8 @@ pub fn text(sockets: Sockets) -> String {
             names.iter().map(|name| format!("unix:{}/{name}", folder.display())).collect()
         }
     };
-    let (mut locations, mut signers) = (String::new(), String::new());
+    let mut locations = String::new();
+    let mut signers = String::new();
     for ((name, address), number) in names.iter().zip(addresses).zip(1..) {
         writeln!(locations, "{name} = '{address}'").expect("a string takes any text");
         let public = make_key(number, &folder.join(format!("{name}.key")));

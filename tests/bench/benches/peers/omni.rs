@@ -44,7 +44,8 @@ impl Omni {
             Server { node: node.expect("the configuration is sound"), learned: 0 }
         };
         let servers = nodes.iter().map(server).collect();
-        let (waiting, sent) = (VecDeque::new(), Vec::new());
+        let waiting = VecDeque::new();
+        let sent = Vec::new();
         let mut cluster = Self { servers, leader: 0, waiting, sent };
         cluster.elect();
         cluster

@@ -85,7 +85,9 @@ fn slope(tool: &str, word: &str, run: &str) -> Option<f64> {
 /// Prints the counts, and compares them with the recorded ones.
 pub fn report(protocols: &Protocols) -> ExitCode {
     let recorded = std::fs::read_to_string(RECORDED).unwrap_or_default();
-    let (mut rows, mut record, mut worse) = (Vec::new(), String::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut record = String::new();
+    let mut worse = Vec::new();
     for (protocol, run) in protocols {
         let engines = run.engines();
         let Some((_, first)) = engines.first() else { continue };

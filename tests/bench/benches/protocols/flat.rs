@@ -46,7 +46,9 @@ pub fn report(protocols: &Protocols) -> String {
 /// How much memory a decision takes for good, early and late, if the system tells.
 fn memory(protocol: &str) -> Vec<[String; 3]> {
     let run = format!("{protocol}/generated Rust");
-    let (few, half, all) = (AFTER[0] as f64, AFTER[1] as f64 / 2.0, AFTER[1]);
+    let few = AFTER[0] as f64;
+    let half = AFTER[1] as f64 / 2.0;
+    let all = AFTER[1];
     let early = counts::memory(&run, AFTER[0] * 2);
     let Some(((start, _), (middle, end))) = early.zip(counts::memory(&run, all)) else {
         return Vec::new();

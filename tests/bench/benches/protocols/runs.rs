@@ -50,12 +50,13 @@ fn compiled<'r, S: System, P: Process<Msg = S::Msg>>(
     let schema = system.schema();
     Box::new(move |commands, watch| {
         let queue = Queue::new(system.example().config.internal(), &at, &schema.boot());
-        decide(queue, (commands, watch), &|cmd, send| system.ask(cmd, send), &S::told)
+        decide(queue, commands, watch, &|cmd, send| system.ask(cmd, send), &S::told)
     })
 }
 
 fn interpreted<S: System>(system: &S) -> Work<'_> {
-    let (schema, program) = (system.schema(), system.example().program());
+    let schema = system.schema();
+    let program = system.example().program();
     let dynamic = program.schema();
     Box::new(move |commands, watch| {
         let at = |own| program.at(own).expect("no fault").expect("placed there");
@@ -71,7 +72,7 @@ fn interpreted<S: System>(system: &S) -> Work<'_> {
             let msg = schema.message(dynamic.header(msg), &dynamic.body(msg));
             S::told(&msg.expect("well typed"))
         };
-        decide(queue, (commands, watch), &ask, &told)
+        decide(queue, commands, watch, &ask, &told)
     })
 }
 
@@ -81,7 +82,8 @@ type Ask<'a, M> = &'a dyn Fn(i64, &mut dyn FnMut(Loc, M));
 /// Decides commands; `told` reads what the client gets.
 fn decide<P: Process>(
     mut queue: Queue<P>,
-    (commands, watch): (i64, Watch<'_>),
+    commands: i64,
+    watch: Watch<'_>,
     ask: Ask<'_, P::Msg>,
     told: &dyn Fn(&P::Msg) -> (i64, i64),
 ) -> Done {

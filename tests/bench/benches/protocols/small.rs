@@ -33,7 +33,8 @@ impl PingPong {
     }
 
     fn player(&self, loc: Loc) -> Player {
-        let ([alice, bob], client) = (self.places, self.client);
+        let [alice, bob] = self.places;
+        let client = self.client;
         if loc == alice { Player::Alice { bob, client, pongs: 0 } } else { Player::Bob { alice } }
     }
 }
@@ -92,8 +93,12 @@ impl Ring {
     }
 
     fn candidate(&self, own: Loc) -> Candidate {
-        let (uid, client, successor) = (uid(own), self.client, own);
-        let (epoch, voted, elected) = (0, false, false);
+        let uid = uid(own);
+        let client = self.client;
+        let successor = own;
+        let epoch = 0;
+        let voted = false;
+        let elected = false;
         Candidate { own, uid, client, epoch, successor, voted, elected }
     }
 }

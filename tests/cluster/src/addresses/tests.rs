@@ -8,7 +8,8 @@ const TEXT: &str = "[locations]\na = \"127.0.0.1:7001\"\n\"b c\" = \"127.0.0.1:7
 #[test]
 fn every_location_has_an_address_of_its_own() {
     let fresh = Addresses::fresh(TEXT).unwrap();
-    let (a, b) = (fresh.of("a").unwrap(), fresh.of("b c").unwrap());
+    let a = fresh.of("a").unwrap();
+    let b = fresh.of("b c").unwrap();
     assert_ne!(a, b);
     assert_eq!(fresh.of("d"), None);
     // Nothing else is different.

@@ -91,7 +91,8 @@ proptest! {
     #[test]
     fn the_verdict_is_that_of_another_checker(plan in plans()) {
         let mut other = LinearizabilityTester::new(Other(0u8));
-        let (mut history, mut begun) = (Vec::new(), vec![0; plan.len()]);
+        let mut history = Vec::new();
+        let mut begun = vec![0; plan.len()];
         for (time, client, call, ends) in moments(&plan) {
             let (asked, answer) = match call {
                 Call::Write(value) => (RegisterOp::Write(value), RegisterRet::WriteOk),

@@ -1,4 +1,4 @@
-//! Programs that everybody has.
+//! Tests with standard Unix programs as servers.
 
 use std::path::PathBuf;
 use std::process::Command;

@@ -26,7 +26,8 @@ fn headers_of_one_specification_have_colours_of_their_own() {
 #[test]
 fn what_is_declared_later_takes_no_colour_away() {
     let headers = headers(20);
-    let (few, all) = (Colours::new(&headers[..7]), Colours::new(&headers));
+    let few = Colours::new(&headers[..7]);
+    let all = Colours::new(&headers);
     assert!(headers[..7].iter().all(|header| few.of(header) == all.of(header)));
     // Without conflicts, a header has the same colour in every specification.
     let alone = Colours::new(&headers[..1]);

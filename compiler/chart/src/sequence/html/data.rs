@@ -37,7 +37,8 @@ pub(super) fn json(chart: &Chart) -> String {
     let downs = list(&chart.downs(), |(lane, start, up)| format!("[{lane},{start},{}]", end(*up)));
     let partitions = list(&chart.partitions(), |(start, heal)| format!("[{start},{}]", end(*heal)));
     let violated = chart.violated.as_ref().map_or("null".to_owned(), |own| violated(chart, own));
-    let (spec, about) = (quoted(&chart.spec), quoted(&chart.circumstances));
+    let spec = quoted(&chart.spec);
+    let about = quoted(&chart.circumstances);
     let json = format!(
         "{{\"spec\":{spec},\"circumstances\":{about},\n\"lanes\":{lanes},\n\
          \"texts\":{},\n\"starts\":{starts},\n\"moments\":{moments},\n\
@@ -70,7 +71,8 @@ impl Texts {
 /// The lane, the time and the changes of an event, and the variables that a restart had reset, if
 /// any.
 fn moment(event: &Event, texts: &mut Texts) -> String {
-    let (lane, moment) = (event.lane, &event.moment);
+    let lane = event.lane;
+    let moment = &event.moment;
     let time = moment.time_ms.map_or("null".to_owned(), |time| time.to_string());
     let changes = moment.changes.iter().map(|own| (own.name.clone(), own.whole.clone()));
     let changes = state(&changes.collect(), texts);

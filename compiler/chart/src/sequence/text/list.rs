@@ -31,7 +31,7 @@ pub(super) fn write(chart: &Chart, palette: &Palette, out: &mut String) {
                 out.push_str(&format!("{:numbers$}  {lane}{style}{words}{style:#}\n", ""));
             }
             Row::Fold(fold) => out.push_str(&format!("{:numbers$}  … {}\n", "", fold.advice())),
-            Row::Arrow(arrow) => message(chart, palette, arrow, (numbers, widest), out),
+            Row::Arrow(arrow) => message(chart, palette, arrow, numbers, widest, out),
         }
     }
 }
@@ -41,7 +41,8 @@ fn message(
     chart: &Chart,
     palette: &Palette,
     arrow: &Arrow,
-    (numbers, widest): (usize, usize),
+    numbers: usize,
+    widest: usize,
     out: &mut String,
 ) {
     let number = match arrow.end {
@@ -56,8 +57,10 @@ fn message(
     let from = arrow.from.map_or(OUTSIDE, |point| name(chart, point.lane));
     let to = arrow.to.map_or(NOBODY, |lane| name(chart, lane));
     let (from, stroke, to) = if arrow.is_action() { (to, " ◆ ", "") } else { (from, stroke, to) };
-    let (from, to) = (padded(from, widest), padded(to, widest));
-    let (ink, line) = (ink(palette, arrow.colour), arrow.label.line());
+    let from = padded(from, widest);
+    let to = padded(to, widest);
+    let ink = ink(palette, arrow.colour);
+    let line = arrow.label.line();
     let rest = line.strip_prefix(&arrow.label.header).unwrap_or_default();
     let header = &arrow.label.header;
     let blanks = " ".repeat(numbers.saturating_sub(columns(&number)));

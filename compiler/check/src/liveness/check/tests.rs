@@ -94,7 +94,7 @@ fn promise(stops: u32) -> Monitor {
     rules
 }
 
-fn survey(system: &System<Player>, options: &Options) -> LivenessCheck<Player> {
+fn liveness(system: &System<Player>, options: &Options) -> LivenessCheck<Player> {
     let mut watcher = Watching(Monitor::default());
     LivenessCheck::new(system, &mut watcher, None, options, &mut |_| ControlFlow::Continue(()))
 }
@@ -103,10 +103,10 @@ fn survey(system: &System<Player>, options: &Options) -> LivenessCheck<Player> {
 /// `Keeping`.
 fn breaches(plays: bool, ends: bool, drop: u32) -> [Option<(usize, usize, bool)>; 2] {
     let system = game(plays, ends, Network { drop, ..Network::RELIABLE });
-    let mut survey = survey(&system, &Options::SAFE);
-    assert_eq!(survey.limit(), None);
+    let mut liveness = liveness(&system, &Options::SAFE);
+    assert_eq!(liveness.limit(), None);
     [Keeping::Always, Keeping::Possible].map(|keeping| {
-        let found = survey.runs.breach(&promise(0), keeping)?;
+        let found = liveness.runs.breach(&promise(0), keeping)?;
         Some((found.choices.len(), found.repeated, found.could_keep))
     })
 }
@@ -129,7 +129,7 @@ fn what_waits_on_a_link_arrives() {
     let fifo = |drop| Network { links: Links::Fifo, drop, ..Network::RELIABLE };
     for (plays, drop) in [(false, 0), (true, 0), (false, 1), (true, 1)] {
         let system = game(plays, true, fifo(drop));
-        let breach = survey(&system, &Options::SAFE).runs.breach(&promise(0), Keeping::Always);
+        let breach = liveness(&system, &Options::SAFE).runs.breach(&promise(0), Keeping::Always);
         assert_eq!(breach.is_some(), drop > 0, "plays: {plays}, {drop} are lost: {breach:?}");
     }
 }
@@ -144,21 +144,21 @@ fn nobody_answers() {
 fn what_lies_behind_a_limit_is_not_judged() {
     let system = game(true, false, Network::RELIABLE);
     let options = |states_max, depth_max| Options { states_max, depth_max, ..Options::SAFE };
-    let mut few = survey(&system, &options(Some(2), None));
+    let mut few = liveness(&system, &options(Some(2), None));
     assert_eq!(few.limit(), Some(Limit::States(2)));
     assert_eq!((few.coverage().states, few.coverage().unexplored), (2, 1));
     assert_eq!(few.runs.breach(&promise(0), Keeping::Always), None);
-    let mut near = survey(&system, &options(None, Some(1)));
+    let mut near = liveness(&system, &options(None, Some(1)));
     assert_eq!(near.limit(), Some(Limit::Depth(1)));
     assert_eq!(near.runs.breach(&promise(0), Keeping::Always), None);
-    let all = survey(&system, &options(Some(3), Some(3)));
+    let all = liveness(&system, &options(Some(3), Some(3)));
     assert_eq!(all.limit(), None);
 }
 
 #[test]
 fn it_counts_what_a_search_counts() {
     let system = game(true, true, Network { drop: 1, duplicate: 1, ..Network::RELIABLE });
-    let own = survey(&system, &Options::SAFE).coverage();
+    let own = liveness(&system, &Options::SAFE).coverage();
     let mut on = |_: &Progress| ControlFlow::Continue(());
     let found = crate::explore(&system, &[], &Options::SAFE, &mut on).unwrap().coverage;
     let counts = |own: Coverage| (own.states, own.transitions, own.depth, own.unexplored);
@@ -169,8 +169,8 @@ fn it_counts_what_a_search_counts() {
 fn nodes_that_stop_leave_promises_open() {
     // The server has to tell the other player, who may have stopped.
     let system = game(false, true, Network::RELIABLE);
-    let mut survey = survey(&system, &Options::SAFE);
-    let mut found = |stops| survey.runs.breach(&promise(stops), Keeping::Always);
+    let mut liveness = liveness(&system, &Options::SAFE);
+    let mut found = |stops| liveness.runs.breach(&promise(stops), Keeping::Always);
     assert_eq!(found(0), None);
     let one = found(1).expect("the ball may not arrive");
     assert_eq!((one.choices.len(), one.repeated), (1, 0));
@@ -194,11 +194,11 @@ fn among_many_states_a_short_circle_is_found_soon() {
     let system = System::new(model).unwrap();
     let mut on = |_: &Progress| ControlFlow::Continue(());
     let mut watching = Calls(Monitor::default());
-    let mut survey = LivenessCheck::new(&system, &mut watching, None, &Options::SAFE, &mut on);
-    assert_eq!(survey.coverage().states, 4_u64.pow(7));
+    let mut liveness = LivenessCheck::new(&system, &mut watching, None, &Options::SAFE, &mut on);
+    assert_eq!(liveness.coverage().states, 4_u64.pow(7));
     let [ball, never] = [0, 99].map(SightId::new);
-    let breach = survey.runs.breach(&response(ball, never), Keeping::Always).unwrap();
-    assert!(survey.runs.is_tired());
+    let breach = liveness.runs.breach(&response(ball, never), Keeping::Always).unwrap();
+    assert!(liveness.runs.is_tired());
     // Each ball has to complete a round.
     assert_eq!((breach.choices.len(), breach.repeated), (29, 28));
 }

@@ -102,7 +102,8 @@ impl Naive<'_> {
 
 #[test]
 fn the_definition_says_the_same_of_random_graphs() {
-    let (mut rng, mut counts) = (Rng::new(11), BTreeMap::new());
+    let mut rng = Rng::new(11);
+    let mut counts = BTreeMap::new();
     for _ in 0..2500 {
         let graph = any_graph(&mut rng);
         let wrong: Vec<bool> = (0..graph.len()).map(|_| rng.below(3) == 0).collect();

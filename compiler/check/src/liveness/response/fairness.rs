@@ -35,8 +35,11 @@ impl SccMap {
         let mut groups = Self { of: vec![NONE; len], ..Self::default() };
         // For each state, its number in the order of the visit, and the least such number that it
         // leads back to.
-        let (mut order, mut low) = (vec![NONE; len], vec![NONE; len]);
-        let (mut visits, mut waiting, mut count) = (Vec::new(), Vec::new(), 0);
+        let mut order = vec![NONE; len];
+        let mut low = vec![NONE; len];
+        let mut visits = Vec::new();
+        let mut waiting = Vec::new();
+        let mut count = 0;
         for root in roots {
             let mut found = Some(root).filter(|root| read(&order, *root) == NONE);
             loop {
@@ -48,7 +51,8 @@ impl SccMap {
                     waiting.push(state);
                 }
                 let Some(Visit { state, edges }) = visits.last_mut() else { break };
-                let (state, next) = (*state, edges.next());
+                let state = *state;
+                let next = edges.next();
                 match next.map(|next| open.graph.edge(next)) {
                     Some(edge) if open.keeps(edge) || !open.has(edge) => {}
                     Some(edge) if read(&order, edge.to) == NONE => found = Some(edge.to),

@@ -153,7 +153,8 @@ impl<'a> Naive<'a> {
 
     /// The states that a run can reach from `start` without fulfilling the property.
     fn from(&self, start: u32, within: &BTreeSet<u32>) -> BTreeSet<u32> {
-        let (mut found, mut next) = (BTreeSet::new(), vec![start]);
+        let mut found = BTreeSet::new();
+        let mut next = vec![start];
         while let Some(state) = next.pop() {
             for (_, edge) in self.graph.edges(state) {
                 if !self.keeps(edge) && within.contains(&edge.to) && found.insert(edge.to) {
@@ -233,7 +234,8 @@ pub(in crate::liveness) fn any_graph(rng: &mut Rng) -> Graph {
         .into_iter()
         .flat_map(|arrival| [vec![], vec![CALL], vec![KEEP], vec![OTHER]].map(|own| (arrival, own)))
     {
-        let (arrival, node) = (arrival.map(MessageId::new), NodeId::new(0));
+        let arrival = arrival.map(MessageId::new);
+        let node = NodeId::new(0);
         graph.events.push(Event { arrival, node, sights, is_lie: false });
     }
     let len = rng.within(2, 6);

@@ -10,10 +10,10 @@ use crate::tests::fixtures::{Elector, freely, pair, ring};
 
 fn coverage<P: Process<Msg: Sync> + Sync>(system: &System<P>, reduces: bool) -> Coverage {
     let mut blind = Blind(Monitor::default());
-    let soup =
+    let reachability =
         LocalReachability::new(system, &mut blind, 100_000, &mut freely).expect("it is small");
-    let soup = Rc::new(soup);
-    let ample = || Ample::new(&soup, None, Vec::new()).expect("there are few messages");
+    let reachability = Rc::new(reachability);
+    let ample = || Ample::new(&reachability, None, Vec::new()).expect("there are few messages");
     let mut ample = reduces.then(ample);
     let mut watcher = Blind(Monitor::default());
     let reduction = Reduction { orders: Orders::Reduced(ample.as_mut()), ..Reduction::NONE };
@@ -36,7 +36,8 @@ fn messages_that_commute_are_handled_in_one_order() {
 fn elections_take_one_way() {
     let system: System<Elector> =
         System::new(ring(&[4, 1, 3, 2, 5], false, Network::RELIABLE)).unwrap();
-    let (all, some) = (coverage(&system, false), coverage(&system, true));
+    let all = coverage(&system, false);
+    let some = coverage(&system, true);
     assert_eq!((all.quiescent, some.quiescent), (1, 1));
     assert_eq!(some.states, some.transitions + 1);
     assert!(all.states > 10 * some.states);

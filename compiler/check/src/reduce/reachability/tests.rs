@@ -4,9 +4,9 @@ use crate::observer::Blind;
 use crate::tests::fixtures::{freely, pair, ring};
 
 fn steps<P: Process>(system: &System<P>, steps_max: u64) -> Option<(u64, u64)> {
-    let soup =
+    let reachability =
         LocalReachability::new(system, &mut Blind(Monitor::default()), steps_max, &mut freely)?;
-    Some((soup.steps(), soup.faults()))
+    Some((reachability.steps(), reachability.faults()))
 }
 
 #[test]

@@ -32,7 +32,9 @@ pub(crate) struct Automorphism {
 impl Automorphism {
     /// The automorphism with those images of boot messages and initial messages.
     pub(crate) fn new(first: IdVec<MessageId, MessageId>) -> Self {
-        let (processes, messages, shown) = (IdVec::new(), Pairing::new(), Shown::new());
+        let processes = IdVec::new();
+        let messages = Pairing::new();
+        let shown = Shown::new();
         Self { first, processes, messages, shown }
     }
 
@@ -83,13 +85,13 @@ impl Automorphism {
     }
 
     /// Maps the actions that the initial processes offer. Returns whether they correspond.
-    pub(crate) fn offer<P: Process>(&mut self, known: &mut TransitionCache<'_, P>) -> bool {
+    pub(crate) fn offer<P: Process>(&mut self, cache: &mut TransitionCache<'_, P>) -> bool {
         self.processes.ids().all(|node| {
             let image = self.node(node);
-            let process = |node| known.fresh(node).filter(|own| !own.boots());
+            let process = |node| cache.fresh(node).filter(|own| !own.boots());
             let both = process(node).zip(process(image));
             both.is_none_or(|(own, other)| {
-                self.join_offers((node, own.process()), (image, other.process()), known)
+                self.join_offers(node, own.process(), image, other.process(), cache)
             })
         })
     }
@@ -98,11 +100,14 @@ impl Automorphism {
     /// that is consistent.
     fn join_offers<P: Process>(
         &mut self,
-        (node, process): (NodeId, ProcessId),
-        (image, other): (NodeId, ProcessId),
-        known: &mut TransitionCache<'_, P>,
+        node: NodeId,
+        process: ProcessId,
+        image: NodeId,
+        other: ProcessId,
+        cache: &mut TransitionCache<'_, P>,
     ) -> bool {
-        let (own, other) = (known.offers(node, process), known.offers(image, other));
+        let own = cache.offers(node, process);
+        let other = cache.offers(image, other);
         let mut both = own.actions.iter().zip(&other.actions);
         own.fault.is_some() == other.fault.is_some()
             && own.actions.len() == other.actions.len()
@@ -113,17 +118,17 @@ impl Automorphism {
     pub(crate) fn follow<P: Process>(
         &mut self,
         number: OutcomeId,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) -> bool {
-        let (process, message) = known.made(number);
-        let node = known.destination(message);
+        let (process, message) = cache.made(number);
+        let node = cache.destination(message);
         let images = self.processes[node].get(process).zip(self.message(message));
-        let image = images.and_then(|(process, message)| known.alone(process, message, watcher));
+        let image = images.and_then(|(process, message)| cache.alone(process, message, watcher));
         image.is_some_and(|image| {
-            let [own, other] = [number, image].map(|number| known.outcome(number).process);
-            self.join(node, known.outcome(number), known.outcome(image), known)
-                && self.join_offers((node, own), (self.node(node), other), known)
+            let [own, other] = [number, image].map(|number| cache.outcome(number).process);
+            self.join(node, cache.outcome(number), cache.outcome(image), cache)
+                && self.join_offers(node, own, self.node(node), other, cache)
         })
     }
 
@@ -134,9 +139,9 @@ impl Automorphism {
         node: NodeId,
         one: &Outcome,
         other: &Outcome,
-        known: &TransitionCache<'_, P>,
+        cache: &TransitionCache<'_, P>,
     ) -> bool {
-        let listens = |outcome: &Outcome| known.listens(outcome.process);
+        let listens = |outcome: &Outcome| cache.listens(outcome.process);
         if one.effect.fault.is_some() != other.effect.fault.is_some()
             || listens(one) != listens(other)
         {
@@ -147,10 +152,11 @@ impl Automorphism {
         }
         let sent = |outcome: &Outcome, to: NodeId| -> Vec<MessageId> {
             let sent = outcome.effect.flights.iter().copied();
-            sent.filter(|flight| known.destination(*flight) == to).collect()
+            sent.filter(|flight| cache.destination(*flight) == to).collect()
         };
         let is_sent = self.processes.ids().all(|to| {
-            let (own, image) = (sent(one, to), sent(other, self.node(to)));
+            let own = sent(one, to);
+            let image = sent(other, self.node(to));
             let mut both = own.iter().zip(&image);
             own.len() == image.len() && both.all(|(own, image)| self.messages.join(*own, *image))
         });
@@ -162,13 +168,13 @@ impl Automorphism {
         &self,
         node: NodeId,
         place: &[u32],
-        known: &TransitionCache<'_, P>,
+        cache: &TransitionCache<'_, P>,
     ) -> Option<Vec<u32>> {
         let own = NodeState::of(place);
         let image = self.processes[node].get(own.process())?;
         let mut images = vec![NodeState::new(image, own.boots()).number()];
         for flight in messages(place) {
-            images = arrived(known, images, self.message(flight)?);
+            images = arrived(cache, images, self.message(flight)?);
         }
         Some(images)
     }

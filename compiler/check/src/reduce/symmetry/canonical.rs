@@ -29,7 +29,7 @@ pub(crate) struct Images {
     /// as in `sets`.
     movers: Vec<IdVec<NodeId, u128>>,
     /// For each node, the images of each of its components under all automorphisms.
-    places: IdVec<NodeId, Vec<ComponentId>>,
+    components: IdVec<NodeId, Vec<ComponentId>>,
     /// For each component and each node that it can be mapped to, its distinct images there in
     /// ascending order, each with the number of the set of automorphisms that produce it.
     different: IdVec<NodeId, Vec<(ComponentId, u32)>>,
@@ -43,30 +43,32 @@ pub(crate) struct Images {
 
 impl Images {
     /// Creates the tables, without components.
-    pub(crate) fn new(mirrors: &[Automorphism], nodes: usize) -> Self {
+    pub(crate) fn new(automorphisms: &[Automorphism], nodes: usize) -> Self {
         let nodes = || (0..nodes as u32).map(NodeId::new);
-        let source = |mirror: &Automorphism, image| {
-            let source = nodes().find(|node| mirror.node(*node) == image);
+        let source = |automorphism: &Automorphism, image| {
+            let source = nodes().find(|node| automorphism.node(*node) == image);
             source.expect("each node is the image of one")
         };
-        let sources = |mirror| nodes().map(|image| source(mirror, image)).collect();
-        let stays = |node: &NodeId| mirrors.iter().all(|mirror| mirror.node(*node) == *node);
+        let sources = |automorphism| nodes().map(|image| source(automorphism, image)).collect();
+        let stays = |node: &NodeId| {
+            automorphisms.iter().all(|automorphism| automorphism.node(*node) == *node)
+        };
         let (last, mut order): (Vec<_>, Vec<_>) = nodes().partition(stays);
         order.extend(last);
         let movers = |to: &NodeId| {
-            let moves = |(at, mirror): (u32, &Automorphism), node| {
-                if mirror.node(node) == *to { 2 << at } else { 0 }
+            let moves = |(at, automorphism): (u32, &Automorphism), node| {
+                if automorphism.node(node) == *to { 2 << at } else { 0 }
             };
-            let movers = |node| (0..).zip(mirrors).map(|own| moves(own, node)).sum::<u128>();
+            let movers = |node| (0..).zip(automorphisms).map(|own| moves(own, node)).sum::<u128>();
             nodes().map(|node| movers(node) | u128::from(node == *to)).collect()
         };
         Self {
             movers: order.iter().map(movers).collect(),
-            count: mirrors.len(),
-            parts: parts(mirrors),
-            sources: mirrors.iter().map(sources).collect(),
+            count: automorphisms.len(),
+            parts: parts(automorphisms),
+            sources: automorphisms.iter().map(sources).collect(),
             order,
-            places: nodes().map(|_| Vec::new()).collect(),
+            components: nodes().map(|_| Vec::new()).collect(),
             different: nodes().map(|_| Vec::new()).collect(),
             ends: nodes().map(|_| Vec::new()).collect(),
             sets: Vec::new(),
@@ -77,60 +79,65 @@ impl Images {
     /// Computes the images of new components. Returns whether all of them have one.
     pub(crate) fn learn<P: Process>(
         &mut self,
-        mirrors: &[Automorphism],
-        known: &TransitionCache<'_, P>,
-        places: &mut CollapsedStates,
+        automorphisms: &[Automorphism],
+        cache: &TransitionCache<'_, P>,
+        collapsed: &mut CollapsedStates,
     ) -> bool {
         let whole: Vec<usize> =
-            (0..self.count).filter(|mirror| self.parts[*mirror].is_none()).collect();
+            (0..self.count).filter(|automorphism| self.parts[*automorphism].is_none()).collect();
         let mut is_done = self.count == 0;
         while !is_done {
             is_done = true;
-            for node in self.places.ids() {
-                let images = &mut self.places[node];
+            for node in self.components.ids() {
+                let images = &mut self.components[node];
                 // The image of a component may itself be a new component.
-                while images.len() / self.count < places.count(node) {
-                    let (start, place) = (images.len(), images.len() / self.count);
-                    let place = places.place(node, ComponentId::new(place as u32)).to_vec();
+                while images.len() / self.count < collapsed.count(node) {
+                    let start = images.len();
+                    let place = images.len() / self.count;
+                    let place = collapsed.place(node, ComponentId::new(place as u32)).to_vec();
                     // Each of them is replaced, here or by `compose`.
                     images.resize(start + self.count, ComponentId::new(u32::MAX));
                     for at in &whole {
-                        let mirror = &mirrors[*at];
-                        let Some(image) = mirror.place(node, &place, known) else { return false };
-                        let image = places.number(known, mirror.node(node).column(), &image);
+                        let automorphism = &automorphisms[*at];
+                        let Some(image) = automorphism.place(node, &place, cache) else {
+                            return false;
+                        };
+                        let image =
+                            collapsed.number(cache, automorphism.node(node).column(), &image);
                         images[start + at] = image;
                     }
                     is_done = false;
                 }
             }
         }
-        self.compose(mirrors);
-        self.compare(mirrors);
+        self.compose(automorphisms);
+        self.compare(automorphisms);
         true
     }
 
     /// Adds the images under composed automorphisms.
-    fn compose(&mut self, mirrors: &[Automorphism]) {
+    fn compose(&mut self, automorphisms: &[Automorphism]) {
         for (at, parts) in self.parts.iter().enumerate() {
             let Some([first, second]) = *parts else { continue };
-            for node in self.places.ids() {
-                let between = mirrors[first].node(node);
+            for node in self.components.ids() {
+                let between = automorphisms[first].node(node);
                 let known = self.ends[node].len() / self.order.len();
-                let all = self.places[node].len() / self.count;
+                let all = self.components[node].len() / self.count;
                 for place in known..all {
                     let image = self.place(node, ComponentId::new(place as u32), first);
                     let image = self.place(between, image, second);
-                    self.places[node][place * self.count + at] = image;
+                    self.components[node][place * self.count + at] = image;
                 }
             }
         }
     }
 
     /// Groups the automorphisms that have the same image of a new component.
-    fn compare(&mut self, mirrors: &[Automorphism]) {
-        let Self { order, places, different, ends, sets, numbers, .. } = self;
-        for (node, images) in places.entries() {
-            let (different, ends) = (&mut different[node], &mut ends[node]);
+    fn compare(&mut self, automorphisms: &[Automorphism]) {
+        let Self { order, components, different, ends, sets, numbers, .. } = self;
+        for (node, images) in components.entries() {
+            let different = &mut different[node];
+            let ends = &mut ends[node];
             let known = ends.len() / order.len();
             let places = images.chunks(self.count.max(1)).enumerate().skip(known);
             for (place, images) in places {
@@ -138,8 +145,9 @@ impl Images {
                     let mut makers: BTreeMap<ComponentId, u128> = BTreeMap::new();
                     let own = ComponentId::new(place as u32);
                     makers.extend((node == *to).then_some((own, 1)));
-                    for (at, (image, mirror)) in images.iter().zip(mirrors).enumerate() {
-                        if mirror.node(node) == *to {
+                    for (at, (image, automorphism)) in images.iter().zip(automorphisms).enumerate()
+                    {
+                        if automorphism.node(node) == *to {
                             *makers.entry(*image).or_default() |= 2 << at;
                         }
                     }
@@ -164,14 +172,14 @@ impl Images {
     }
 
     /// The image of a component under an automorphism.
-    fn place(&self, node: NodeId, place: ComponentId, mirror: usize) -> ComponentId {
-        self.places[node][place.index() * self.count + mirror]
+    fn place(&self, node: NodeId, place: ComponentId, automorphism: usize) -> ComponentId {
+        self.components[node][place.index() * self.count + automorphism]
     }
 
     /// The component of a node in the image of a state.
-    pub(crate) fn image(&self, row: &[u32], mirror: usize, node: NodeId) -> ComponentId {
-        let source = self.sources[mirror][node];
-        self.place(source, component(row, source.column()), mirror)
+    pub(crate) fn image(&self, row: &[u32], automorphism: usize, node: NodeId) -> ComponentId {
+        let source = self.sources[automorphism][node];
+        self.place(source, component(row, source.column()), automorphism)
     }
 
     /// Replaces a state by the least of its images. Returns the automorphism that produces it,
@@ -197,16 +205,16 @@ impl Images {
             }
             left = least.1;
         }
-        let mirror = (left.trailing_zeros() as usize).checked_sub(1)?;
+        let automorphism = (left.trailing_zeros() as usize).checked_sub(1)?;
         room.clear();
-        room.extend(self.places.ids().map(|node| self.image(row, mirror, node).number()));
+        room.extend(self.components.ids().map(|node| self.image(row, automorphism, node).number()));
         row.iter_mut().zip(room).for_each(|(own, image)| *own = *image);
-        Some(mirror)
+        Some(automorphism)
     }
 
     /// The memory they take, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        let places: usize = self.places.iter().map(Vec::capacity).sum();
+        let places: usize = self.components.iter().map(Vec::capacity).sum();
         let ends: usize = self.ends.iter().map(Vec::capacity).sum();
         let different: usize = self.different.iter().map(Vec::capacity).sum();
         ((places + ends + 2 * different) * size_of::<u32>()) as u64
@@ -214,16 +222,16 @@ impl Images {
 }
 
 /// For each automorphism, two earlier ones whose composition it is.
-fn parts(mirrors: &[Automorphism]) -> Vec<Option<[usize; 2]>> {
+fn parts(automorphisms: &[Automorphism]) -> Vec<Option<[usize; 2]>> {
     let mut before = BTreeMap::new();
     let mut parts = Vec::new();
-    for (at, mirror) in mirrors.iter().enumerate() {
+    for (at, automorphism) in automorphisms.iter().enumerate() {
         let second = |first: &usize| {
-            let second = before.get(&mirror.without(&mirrors[*first]))?;
+            let second = before.get(&automorphism.without(&automorphisms[*first]))?;
             Some([*first, *second])
         };
         parts.push((0..at).find_map(|first| second(&first)));
-        before.insert(mirror.first().clone(), at);
+        before.insert(automorphism.first().clone(), at);
     }
     parts
 }

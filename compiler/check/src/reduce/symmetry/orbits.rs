@@ -35,7 +35,7 @@ pub(crate) enum Flaw {
 #[derive(Default)]
 pub(crate) struct Orbits {
     /// The automorphisms, without the identity.
-    pub(crate) mirrors: Vec<Automorphism>,
+    pub(crate) automorphisms: Vec<Automorphism>,
     /// The images of components.
     pub(crate) images: Images,
     /// For each automorphism, the mark that it maps to each mark; empty if there are no marks.
@@ -52,8 +52,8 @@ pub(crate) struct Orbits {
 impl Orbits {
     /// Prepares the automorphisms for another search.
     pub(crate) fn begin(&mut self, initial: &PackedState) {
-        self.mirrors.iter_mut().for_each(|mirror| mirror.begin(initial));
-        self.images = Images::new(&self.mirrors, initial.nodes.len());
+        self.automorphisms.iter_mut().for_each(|automorphism| automorphism.begin(initial));
+        self.images = Images::new(&self.automorphisms, initial.nodes.len());
         (self.followed, self.judged) = (0, None);
     }
 
@@ -61,15 +61,15 @@ impl Orbits {
     /// runs to runs or violations to violations. If any was removed, the search has to start again.
     pub(crate) fn learn<P: Process>(
         &mut self,
-        known: &mut TransitionCache<'_, P>,
-        places: &mut CollapsedStates,
+        cache: &mut TransitionCache<'_, P>,
+        collapsed: &mut CollapsedStates,
         watcher: &mut dyn Observer<P>,
     ) {
-        self.follow(usize::MAX, known, watcher);
+        self.follow(usize::MAX, cache, watcher);
         if self.lost.is_empty() {
             self.judge(watcher.rules());
         }
-        if self.lost.is_empty() && !self.images.learn(&self.mirrors, known, places) {
+        if self.lost.is_empty() && !self.images.learn(&self.automorphisms, cache, collapsed) {
             self.keep(Flaw::Message, |_| false);
         }
     }
@@ -78,16 +78,16 @@ impl Orbits {
     pub(crate) fn follow<P: Process>(
         &mut self,
         steps: usize,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) {
         if self.followed == 0 {
-            self.keep(Flaw::Beginning, |mirror| mirror.offer(known));
+            self.keep(Flaw::Beginning, |automorphism| automorphism.offer(cache));
         }
         // Following a step can compute others.
-        while self.followed < steps.min(known.step_count()) {
+        while self.followed < steps.min(cache.step_count()) {
             let step = OutcomeId::new(self.followed as u32);
-            self.keep(Flaw::Step(step), |mirror| mirror.follow(step, known, watcher));
+            self.keep(Flaw::Step(step), |automorphism| automorphism.follow(step, cache, watcher));
             self.followed += 1;
         }
     }
@@ -105,45 +105,45 @@ impl Orbits {
         things: impl DoubleEndedIterator<Item = MessageId>,
     ) {
         for last in things.rev() {
-            if self.mirrors.len() > max {
-                self.mirrors.retain(|mirror| mirror.first()[last] == last);
+            if self.automorphisms.len() > max {
+                self.automorphisms.retain(|automorphism| automorphism.first()[last] == last);
             }
         }
     }
 
     /// Keeps the automorphisms for which `is_sound` returns true.
     fn keep(&mut self, flaw: Flaw, mut is_sound: impl FnMut(&mut Automorphism) -> bool) {
-        let lost = self.mirrors.extract_if(.., |mirror| !is_sound(mirror));
-        self.lost.extend(lost.map(|mirror| (mirror, flaw)));
+        let lost = self.automorphisms.extract_if(.., |automorphism| !is_sound(automorphism));
+        self.lost.extend(lost.map(|automorphism| (automorphism, flaw)));
     }
 
     /// Computes the images of marks again, if the monitor or the mapped sights have changed.
     fn judge(&mut self, rules: &Monitor) {
-        let shown = self.mirrors.iter().map(|mirror| mirror.shown().len()).sum();
+        let shown = self.automorphisms.iter().map(|automorphism| automorphism.shown().len()).sum();
         let judged = Some((rules.changes(), shown));
         if std::mem::replace(&mut self.judged, judged) == judged {
             return;
         }
         let mut all = Vec::new();
-        self.keep(Flaw::Monitor, |mirror| {
-            let marks = rules.reflected(mirror.shown());
+        self.keep(Flaw::Monitor, |automorphism| {
+            let marks = rules.reflected(automorphism.shown());
             marks.map(|marks| all.push(marks)).is_some()
         });
         self.marks = all;
     }
 
     /// Appends the marks of a state's image, given the marks of the state.
-    pub(crate) fn mark(&self, mirror: usize, marks: &[u64], images: &mut Vec<u64>) {
+    pub(crate) fn mark(&self, automorphism: usize, marks: &[u64], images: &mut Vec<u64>) {
         let start = images.len();
         images.resize(start + marks.len(), 0);
-        for (mark, source) in self.marks[mirror].iter().enumerate() {
+        for (mark, source) in self.marks[automorphism].iter().enumerate() {
             put(&mut images[start..], mark, has(marks, *source));
         }
     }
 
     /// The memory they take, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        let mirrors: u64 = self.mirrors.iter().map(Automorphism::bytes).sum();
-        self.images.bytes() + mirrors
+        let automorphisms: u64 = self.automorphisms.iter().map(Automorphism::bytes).sum();
+        self.images.bytes() + automorphisms
     }
 }

@@ -34,7 +34,7 @@ fn nodes_of_a_ring_without_numbers_can_stand_for_each_other() {
     let system = system(ring(&[1, 1, 1], false, Network::RELIABLE));
     let mut symmetry = Symmetry::new(&system, None, &mut blind(), &mut freely);
     assert_eq!(symmetry.locations(), [[n0, n1, n2]]);
-    assert_eq!(symmetry.orbits.mirrors.len(), 2, "a ring can only be turned");
+    assert_eq!(symmetry.orbits.automorphisms.len(), 2, "a ring can only be turned");
     assert_eq!(symmetry.obstacle(), None);
     let all = search(&system, &mut blind(), None);
     let some = search(&system, &mut blind(), Some(&mut symmetry));
@@ -77,7 +77,7 @@ fn messages_stand_for_each_other_with_nodes_or_without() {
     assert_eq!(symmetry.locations(), [[a, b]]);
     let names = symmetry.messages().into_iter().flatten().map(|token| token.name);
     assert_eq!(names.collect::<Vec<_>>(), [0, 1, 2, 3]);
-    assert_eq!(symmetry.orbits.mirrors.len(), 2 * 2 * 2 - 1);
+    assert_eq!(symmetry.orbits.automorphisms.len(), 2 * 2 * 2 - 1);
 }
 
 #[test]
@@ -129,7 +129,7 @@ fn what_must_not_happen_at_one_node_is_found_there() {
 fn there_are_not_too_many_mirrors() {
     let system = system(ring(&[1; 9], false, Network::RELIABLE));
     let mut symmetry = Symmetry::new(&system, None, &mut blind(), &mut freely);
-    assert!(symmetry.orbits.mirrors.len() <= USED_MAX);
+    assert!(symmetry.orbits.automorphisms.len() <= USED_MAX);
     let options = Options { states_max: Some(500), ..Options::SAFE };
     let reduction = Reduction { symmetry: Some(&mut symmetry), ..Reduction::NONE };
     let go_on = &mut |_: &_| ControlFlow::Continue(());

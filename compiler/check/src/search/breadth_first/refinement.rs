@@ -31,11 +31,11 @@ pub fn refine<'a, P: Process<Msg: Sync> + Sync>(
     let search = Search::new(system, quotient, &[], options, observer, progress);
     let mut search = if transactions { search.in_transactions() } else { search };
     // Otherwise messages overtake idle ones, and the run that is found need not be one.
-    search.known.hinder();
+    search.cache.hinder();
     search.pursue(Goal::Refusal);
     let end = search.run();
     // Several states of the automaton may belong to one of the system.
-    let states = search.visited.distinct(search.places.width());
+    let states = search.visited.distinct(search.collapsed.width());
     let Report { verdict, coverage } = search.report(end)?;
     Ok(Report { verdict, coverage: Coverage { states, ..coverage } })
 }

@@ -330,14 +330,16 @@ fn states_left_out_are_images_of_those_visited() {
     };
     let crashing = Network { crash: 2, copies: 1, ..Network::RELIABLE };
     for model in [equal(2, network(1, 1)), equal(3, network(1, 1)), equal(3, crashing)] {
-        let (system, mut blind) = (System::new(model.clone()).unwrap(), Blind(Monitor::default()));
+        let system = System::new(model.clone()).unwrap();
+        let mut blind = Blind(Monitor::default());
         let mut symmetry = Symmetry::new(&system, None, &mut blind, &mut freely);
         let go_on = &mut |_: &Progress| ControlFlow::Continue(());
         let mut search = Search::new(&system, None, &[], &Options::SAFE, &mut blind, go_on);
         search.reduce(None, Some(&mut symmetry));
         assert!(search.run().is_continue());
         let orbits = &search.symmetry.as_ref().unwrap().orbits;
-        let (mut all, mut room) = (0, Vec::new());
+        let mut all = 0;
+        let mut room = Vec::new();
         for (shard, size) in search.visited.sizes().into_iter().enumerate() {
             for id in (0..size).map(|number| visited::id(shard, number)) {
                 let row = search.visited.row(id);
@@ -347,9 +349,9 @@ fn states_left_out_are_images_of_those_visited() {
                     None,
                     "it is the least image"
                 );
-                let images = (0..orbits.mirrors.len()).map(|mirror| {
+                let images = (0..orbits.automorphisms.len()).map(|automorphism| {
                     let nodes = (0..model.nodes.len() as u32).map(NodeId::new);
-                    let image = |node| orbits.images.image(row, mirror, node).number();
+                    let image = |node| orbits.images.image(row, automorphism, node).number();
                     nodes.map(image).collect::<Vec<u32>>()
                 });
                 let own = row.iter().copied().take(model.nodes.len()).collect();

@@ -32,11 +32,12 @@ fn after(first: u32, second: u32) -> Hops {
 fn search(
     model: &Model<Passer>,
     watcher: &mut Hops,
-    (route, seed): (Strategy, u64),
+    route: Strategy,
+    seed: u64,
     options: &Options,
 ) -> Report<Token> {
     let system = System::new(model.clone()).unwrap();
-    explore_with(&system, watcher, crate::Reduction::NONE, (route, seed), options, &mut |_| {
+    explore_with(&system, watcher, crate::Reduction::NONE, route, seed, options, &mut |_| {
         ControlFlow::Continue(())
     })
 }
@@ -49,7 +50,7 @@ fn every_route_comes_to_all_states() {
     let mut on = |_: &Progress| ControlFlow::Continue(());
     let all = crate::explore(&system, &[], &Options::SAFE, &mut on).unwrap();
     for route in ROUTES {
-        let found = search(&model, &mut Hops(Monitor::default()), (route, 1), &Options::SAFE);
+        let found = search(&model, &mut Hops(Monitor::default()), route, 1, &Options::SAFE);
         assert_eq!(found.verdict, Verdict::Verified, "{route:?}");
         let counts = |own: Coverage| (own.states, own.transitions, own.quiescent, own.unexplored);
         assert_eq!(counts(found.coverage), counts(all.coverage), "{route:?}");
@@ -61,7 +62,7 @@ fn every_route_finds_what_comes_in_a_certain_order() {
     let model = pair(None, &[(0, 3), (1, 3)], Network::RELIABLE);
     for route in ROUTES {
         for seed in 0..5 {
-            let found = search(&model, &mut after(100, 3), (route, seed), &Options::SAFE);
+            let found = search(&model, &mut after(100, 3), route, seed, &Options::SAFE);
             let Verdict::Violated(Counterexample { choices, .. }) = &found.verdict else {
                 panic!("{route:?}: {:?}", found.verdict)
             };
@@ -73,7 +74,7 @@ fn every_route_finds_what_comes_in_a_certain_order() {
             }
             assert!(choices.len() >= 5);
             // The hops of a token never increase.
-            let found = search(&model, &mut after(0, 3), (route, seed), &Options::SAFE);
+            let found = search(&model, &mut after(0, 3), route, seed, &Options::SAFE);
             assert_eq!(found.verdict, Verdict::Verified, "{route:?}");
         }
     }
@@ -92,14 +93,14 @@ fn what_is_due_when_a_run_is_over_is_found() {
         Hops(rules)
     };
     for route in ROUTES {
-        let found = search(&model, &mut due(0), (route, 0), &Options::SAFE);
+        let found = search(&model, &mut due(0), route, 0, &Options::SAFE);
         let Verdict::Violated(Counterexample { violation, choices, .. }) = found.verdict else {
             panic!("{route:?}: {:?}", found.verdict)
         };
         assert_eq!(violation, Violation::Due(0));
         assert!(choices.iter().any(|choice| matches!(choice, crate::Choice::Lose(_))));
         let lossless = pair(None, &[(0, 2), (1, 2)], Network::RELIABLE);
-        let found = search(&lossless, &mut due(0), (route, 0), &Options::SAFE);
+        let found = search(&lossless, &mut due(0), route, 0, &Options::SAFE);
         assert_eq!(found.verdict, Verdict::Incomplete(Limit::Endless), "{route:?}");
     }
 }
@@ -109,7 +110,7 @@ fn a_seed_is_a_search() {
     let model = pair(None, &[(0, 4), (1, 4), (2, 4)], Network::RELIABLE);
     let options = Options { states_max: Some(40), ..Options::SAFE };
     for route in ROUTES {
-        let search = |seed| search(&model, &mut after(204, 1), (route, seed), &options);
+        let search = |seed| search(&model, &mut after(204, 1), route, seed, &options);
         let found: Vec<_> = (0..6).map(search).collect();
         assert_eq!(found, (0..6).map(search).collect::<Vec<_>>());
         let is_any = route == Strategy::Depth || found.iter().any(|own| *own != found[0]);
@@ -122,7 +123,7 @@ fn limits_leave_a_search_incomplete() {
     let model = pair(None, &[(0, 9), (1, 9), (2, 9)], Network::RELIABLE);
     for route in ROUTES {
         let verdict =
-            |options| search(&model, &mut Hops(Monitor::default()), (route, 0), &options).verdict;
+            |options| search(&model, &mut Hops(Monitor::default()), route, 0, &options).verdict;
         let few = Options { states_max: Some(20), ..Options::SAFE };
         assert_eq!(verdict(few), Verdict::Incomplete(Limit::States(20)), "{route:?}");
         let near = Options { depth_max: Some(3), ..Options::SAFE };
@@ -133,8 +134,8 @@ fn limits_leave_a_search_incomplete() {
 
 #[test]
 fn booting_nodes_are_visited() {
-    struct Deaf(Monitor);
-    impl Observer<Elector> for Deaf {
+    struct Discarding(Monitor);
+    impl Observer<Elector> for Discarding {
         fn see(&mut self, _: Loc, _: &Say, _: &mut Vec<Send<Say>>) -> Vec<SightId> {
             Vec::new()
         }
@@ -145,12 +146,13 @@ fn booting_nodes_are_visited() {
     let system = System::new(ring(&[1, 3, 2], false, Network::RELIABLE)).unwrap();
     let mut on = |_: &Progress| ControlFlow::Continue(());
     let all = crate::explore(&system, &[], &Options::SAFE, &mut on).unwrap().coverage;
-    let mut deaf = Deaf(Monitor::default());
+    let mut discarding = Discarding(Monitor::default());
     let found = explore_with(
         &system,
-        &mut deaf,
+        &mut discarding,
         crate::Reduction::NONE,
-        (Strategy::Swarm, 3),
+        Strategy::Swarm,
+        3,
         &Options::SAFE,
         &mut on,
     );

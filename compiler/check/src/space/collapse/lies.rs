@@ -15,16 +15,17 @@ impl CollapsedStates {
     /// Appends the local transitions in which a liar sends something to a process.
     pub(super) fn lie<P: Process>(
         &mut self,
-        (node, row): (NodeId, &[u32]),
+        node: NodeId,
+        row: &[u32],
         found: &mut Vec<LocalTransition>,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) {
-        if !known.has_lies() {
+        if !cache.has_lies() {
             return;
         }
-        for (lie, needs) in known.telling(node, NodeState::of(row).process(), watcher) {
-            let transition = self.step((node, Kind::Lie), row.to_vec(), lie, known, watcher);
+        for (lie, needs) in cache.distinct_lies(node, NodeState::of(row).process(), watcher) {
+            let transition = self.step((node, Kind::Lie), row.to_vec(), lie, cache, watcher);
             let first = self.facts.len() as u32;
             let event = &mut self.events[transition.event];
             if event.facts == (0, 0) && !needs.is_empty() {

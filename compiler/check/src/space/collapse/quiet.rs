@@ -1,4 +1,4 @@
-//! What transactions need to know of local transitions.
+//! The properties of local transitions that transactions need.
 
 use super::{CollapsedStates, Event, Successors};
 use crate::ids::{ComponentId, EventId, Id as _, NodeId, component};
@@ -18,7 +18,7 @@ impl CollapsedStates {
         node: NodeId,
         place: ComponentId,
     ) -> Option<&[LocalTransition]> {
-        self.columns[node.column()].happenings(place)
+        self.columns[node.column()].local_transitions(place)
     }
 
     /// Appends the state after the last step of a transaction, for which the budgets must suffice.
@@ -75,7 +75,8 @@ impl CollapsedStates {
 
     /// Whether two events of a node are for the same message, and have the same effect on others.
     pub(crate) fn are_alike(&self, one: EventId, other: EventId) -> bool {
-        let (one, other) = (&self.events[one], &self.events[other]);
+        let one = &self.events[one];
+        let other = &self.events[other];
         let additions = |(first, end): (u32, u32)| &self.additions[first as usize..end as usize];
         (one.kind, one.pending, one.faults) == (other.kind, other.pending, other.faults)
             && additions(one.additions) == additions(other.additions)

@@ -11,18 +11,18 @@ use crate::tests::fixtures::{Elector, pair, ring};
 
 /// The successors of a state, by its components.
 fn successors<P: Process>(
-    places: &mut CollapsedStates,
-    known: &mut TransitionCache<'_, P>,
+    collapsed: &mut CollapsedStates,
+    cache: &mut TransitionCache<'_, P>,
     row: &[u32],
 ) -> Vec<Vec<u32>> {
     loop {
         let mut found = Successors::default();
-        places.successors(row, &mut found);
+        collapsed.successors(row, &mut found);
         if found.missing.is_empty() {
             return found.rows.chunks_exact(row.len()).map(<[u32]>::to_vec).collect();
         }
         for missing in found.missing {
-            places.work_out(missing, known, &mut Blind(Monitor::default()));
+            collapsed.work_out(missing, cache, &mut Blind(Monitor::default()));
         }
     }
 }
@@ -30,28 +30,28 @@ fn successors<P: Process>(
 /// Explores a model by components and by whole states, and compares the results.
 fn agree<P: Process>(model: &Model<P>) -> usize {
     let system = System::new(model.clone()).unwrap();
-    let (mut known, initial) = TransitionCache::new(&system);
-    let (mut places, first) = CollapsedStates::new(&known, &initial);
+    let (mut cache, initial) = TransitionCache::new(&system);
+    let (mut collapsed, first) = CollapsedStates::new(&cache, &initial);
     let mut seen = BTreeSet::from([first.clone()]);
     let mut open = vec![first];
     while let Some(row) = open.pop() {
         let mut packed = PackedState::default();
-        places.unfold(&row, &mut packed);
-        let folded = places.fold(&known, &packed);
+        collapsed.unfold(&row, &mut packed);
+        let folded = collapsed.fold(&cache, &packed);
         assert_eq!(folded, row, "a state has one row");
-        let state = known.state(&packed);
-        let next = successors(&mut places, &mut known, &row);
+        let state = cache.state(&packed);
+        let next = successors(&mut collapsed, &mut cache, &row);
         let whole = |row: &Vec<u32>| {
             let mut packed = PackedState::default();
-            places.unfold(row, &mut packed);
-            known.state(&packed)
+            collapsed.unfold(row, &mut packed);
+            cache.state(&packed)
         };
         let ours: BTreeSet<State<P>> = next.iter().map(whole).collect();
         let choices = system.choices(&state);
         let theirs = choices.iter().map(|choice| system.take(&state, choice).unwrap().state);
         assert!(ours == theirs.collect(), "a choice leads elsewhere");
         assert_eq!(
-            (next.len(), places.has_choice(&known, &row)),
+            (next.len(), collapsed.has_choice(&cache, &row)),
             (choices.len(), !next.is_empty())
         );
         open.extend(next.into_iter().filter(|row| seen.insert(row.clone())));

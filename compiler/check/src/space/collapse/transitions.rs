@@ -26,7 +26,7 @@ impl CollapsedStates {
     pub(crate) fn work_out<P: Process>(
         &mut self,
         missing: Missing,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) {
         let Missing { column, place, what } = missing;
@@ -36,13 +36,13 @@ impl CollapsedStates {
             Lack::After(what) if own.added(place, what).is_none() => {
                 let after = match column == self.environment() {
                     true => environment::after(row, what),
-                    false => without_idle(self.changed(&row, what, known), known, watcher),
+                    false => without_idle(self.changed(&row, what, cache), cache, watcher),
                 };
-                let after = self.number(known, column, &after);
+                let after = self.number(cache, column, &after);
                 self.columns[column].add(place, what, after);
             }
-            Lack::Steps if own.happenings(place).is_none() => {
-                self.look((NodeId::new(column.number()), place), None, known, watcher);
+            Lack::Steps if own.local_transitions(place).is_none() => {
+                self.look(NodeId::new(column.number()), place, None, cache, watcher);
             }
             Lack::Transactions | Lack::Stage(..) => panic!("this is not part of a component"),
             Lack::After(_) | Lack::Steps => {}
@@ -54,13 +54,13 @@ impl CollapsedStates {
     pub(crate) fn leaping<'r, P: Process>(
         &self,
         rows: impl Iterator<Item = &'r [u32]>,
-        known: &TransitionCache<'_, P>,
+        cache: &TransitionCache<'_, P>,
     ) -> BTreeSet<(NodeId, ComponentId)> {
         let places = rows.flat_map(|row| {
             self.node_columns().map(|(node, places)| (node, places, component(row, node.column())))
         });
         let leaps = places.filter(|(_, places, place)| {
-            places.happenings(*place).is_none() && known.leaps(places.row(*place))
+            places.local_transitions(*place).is_none() && cache.leaps(places.row(*place))
         });
         leaps.map(|(node, _, place)| (node, place)).collect()
     }
@@ -69,14 +69,15 @@ impl CollapsedStates {
     /// computed before.
     pub(crate) fn look<P: Process>(
         &mut self,
-        (node, place): (NodeId, ComponentId),
+        node: NodeId,
+        place: ComponentId,
         steps: Option<Steps<P>>,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) {
         let row = self.place(node, place).to_vec();
-        let happenings = self.happenings((node, &row), steps, known, watcher);
-        self.columns[node.column()].know(place, &happenings);
+        let local_transitions = self.local_transitions(node, &row, steps, cache, watcher);
+        self.columns[node.column()].know(place, &local_transitions);
     }
 
     /// The component of a node after an external change: an arrived message, cut links, elapsed
@@ -85,28 +86,29 @@ impl CollapsedStates {
         &self,
         row: &[u32],
         what: Addition,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
     ) -> Vec<u32> {
         match what.change() {
             Change::Time(span) => {
                 let clock = self.clock.as_ref().expect("time passes only if delays are timed");
-                later(known, row, clock.ms(span))
+                later(cache, row, clock.ms(span))
             }
             Change::Crash(node) => {
-                let crashed = known.loc(node);
-                cut(known, row, |from| from == crashed)
+                let crashed = cache.loc(node);
+                cut(cache, row, |from| from == crashed)
             }
-            Change::Request(client) => spent(known, row, client),
-            Change::Message(message) => arrived(known, row.to_vec(), message),
+            Change::Request(client) => spent(cache, row, client),
+            Change::Message(message) => arrived(cache, row.to_vec(), message),
         }
     }
 
     /// Computes the local transitions of a component.
-    fn happenings<P: Process>(
+    fn local_transitions<P: Process>(
         &mut self,
-        (node, row): (NodeId, &[u32]),
+        node: NodeId,
+        row: &[u32],
         steps: Option<Steps<P>>,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) -> Vec<LocalTransition> {
         let own = NodeState::of(row);
@@ -121,42 +123,42 @@ impl CollapsedStates {
             let mut booted = row.to_vec();
             booted[0] = NodeState::new(own.process(), false).number();
             let boot = MessageId::boot(node);
-            found.push(self.step((node, Kind::Boot), booted, boot, known, watcher));
+            found.push(self.step((node, Kind::Boot), booted, boot, cache, watcher));
         }
-        let next = next(known, row);
-        let is_ready = known.is_ready(own);
+        let next = next(cache, row);
+        let is_ready = cache.is_ready(own);
         for (at, flight) in next.iter().filter(|_| is_ready) {
-            let left = match known.delivered(*flight) {
+            let left = match cache.delivered(*flight) {
                 Some(same) if same == *flight => row.to_vec(),
-                Some(again) => arrived(known, without(*at), again),
-                None => match known.turn(*flight) {
-                    DeliveryConstraint::Request(Some(client)) => spent(known, row, client),
+                Some(again) => arrived(cache, without(*at), again),
+                None => match cache.turn(*flight) {
+                    DeliveryConstraint::Request(Some(client)) => spent(cache, row, client),
                     _ => without(*at),
                 },
             };
-            found.push(self.step((node, Kind::Deliver), left, *flight, known, watcher));
+            found.push(self.step((node, Kind::Deliver), left, *flight, cache, watcher));
         }
         if is_ready {
-            self.act((node, row), steps, &mut found, known, watcher);
-            self.lie((node, row), &mut found, known, watcher);
+            self.act(node, row, steps, &mut found, cache, watcher);
+            self.lie(node, row, &mut found, cache, watcher);
         }
         for (at, flight) in next {
-            if !known.can_be_lost(flight) {
+            if !cache.can_be_lost(flight) {
                 continue;
             }
-            let repeats = network.duplicate > 0 && !known.keeps(flight);
-            if is_ready && repeats && known.turn(flight) == DeliveryConstraint::Free {
+            let repeats = network.duplicate > 0 && !cache.keeps(flight);
+            if is_ready && repeats && cache.turn(flight) == DeliveryConstraint::Free {
                 let kind = (node, Kind::Duplicate);
-                found.push(self.step(kind, row.to_vec(), flight, known, watcher));
+                found.push(self.step(kind, row.to_vec(), flight, cache, watcher));
             }
-            let loss = known.loss(flight);
+            let loss = cache.loss(flight);
             if loss == Kind::Cut || network.drop > 0 {
-                let after = self.number(known, node.column(), &without(at));
+                let after = self.number(cache, node.column(), &without(at));
                 found.push(LocalTransition { after, event: self.happen(loss, flight) });
             }
         }
-        if network.crash > 0 && known.may_crash(node) {
-            found.push(self.crash((node, row), known));
+        if network.crash > 0 && cache.may_crash(node) {
+            found.push(self.crash(node, row, cache));
         }
         found
     }
@@ -164,54 +166,56 @@ impl CollapsedStates {
     /// The local transition in which a node crashes and restarts.
     fn crash<P: Process>(
         &mut self,
-        (node, row): (NodeId, &[u32]),
-        known: &mut TransitionCache<'_, P>,
+        node: NodeId,
+        row: &[u32],
+        cache: &mut TransitionCache<'_, P>,
     ) -> LocalTransition {
-        let crashed = known.loc(node);
-        let after = match known.system().recovery(crashed) {
+        let crashed = cache.loc(node);
+        let after = match cache.system().recovery(crashed) {
             Recovery::Fresh => {
-                let fresh = known.fresh(node).expect("a node that may crash has a process");
+                let fresh = cache.fresh(node).expect("a node that may crash has a process");
                 // The messages that the node sent to itself are lost, too.
-                let passing = messages(row).filter(|flight| !known.is_local(*flight));
+                let passing = messages(row).filter(|flight| !cache.is_local(*flight));
                 [fresh.number()].into_iter().chain(passing.map(Id::number)).collect()
             }
             Recovery::Kept => row.to_vec(),
         };
-        let after = cut(known, &after, |from| from != crashed);
-        let after = self.number(known, node.column(), &after);
+        let after = cut(cache, &after, |from| from != crashed);
+        let after = self.number(cache, node.column(), &after);
         LocalTransition { after, event: self.happen(Kind::Crash, MessageId::boot(node)) }
     }
 
     /// Appends the local transitions of the actions that a process offers.
     fn act<P: Process>(
         &mut self,
-        (node, row): (NodeId, &[u32]),
+        node: NodeId,
+        row: &[u32],
         steps: Option<Steps<P>>,
         found: &mut Vec<LocalTransition>,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) {
         let process = NodeState::of(row).process();
-        let fault = if known.leaps(row) {
-            let actions = Actions { known: known.interned(), places: self };
+        let fault = if cache.leaps(row) {
+            let actions = Actions { cache: cache.interned(), collapsed: self };
             let steps = steps.unwrap_or_else(|| actions.steps(node, process));
             let steps = steps.map(|steps| {
                 found.extend(steps.into_iter().map(|step| match step {
                     Step::Known(transition) => transition,
-                    Step::New(new) => self.leap_on(node, row, *new, known, watcher),
+                    Step::New(new) => self.leap_on(node, row, *new, cache, watcher),
                 }));
             });
             steps.err()
         } else {
-            let offers = known.offers(node, process);
+            let offers = cache.offers(node, process);
             for action in &offers.actions {
-                found.push(self.step((node, Kind::Act), row.to_vec(), *action, known, watcher));
+                found.push(self.step((node, Kind::Act), row.to_vec(), *action, cache, watcher));
             }
             offers.fault.clone()
         };
         if let Some(fault) = fault {
             let event = self.fail(Kind::Offer, MessageId::boot(node), fault);
-            found.push(LocalTransition { after: self.number(known, node.column(), row), event });
+            found.push(LocalTransition { after: self.number(cache, node.column(), row), event });
         }
     }
 
@@ -221,24 +225,24 @@ impl CollapsedStates {
         node: NodeId,
         row: &[u32],
         NewStep { action, taken }: NewStep<P>,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) -> LocalTransition {
-        let pending = known.pend(action);
+        let pending = cache.pend(action);
         match taken {
             Ok(taken) => {
-                let (process, number) = known.enter(pending, taken, watcher);
-                let effect = known.done(number);
+                let (process, number) = cache.enter(pending, taken, watcher);
+                let effect = cache.done(number);
                 let own = (Kind::Act, pending, Cause::Action(number));
-                let (row, event) = self.follow(own, row.to_vec(), (process, effect), known);
-                if !effect.flights.iter().any(|flight| known.destination(*flight) == node) {
+                let (row, event) = self.follow(own, row.to_vec(), process, effect, cache);
+                if !effect.flights.iter().any(|flight| cache.destination(*flight) == node) {
                     self.leaps.insert(number, event);
                 }
-                LocalTransition { after: self.number(known, node.column(), &row), event }
+                LocalTransition { after: self.number(cache, node.column(), &row), event }
             }
             Err(fault) => {
                 let event = self.fail(Kind::Act, pending, fault);
-                LocalTransition { after: self.number(known, node.column(), row), event }
+                LocalTransition { after: self.number(cache, node.column(), row), event }
             }
         }
     }
@@ -250,17 +254,17 @@ impl CollapsedStates {
         (node, kind): (NodeId, Kind),
         row: Vec<u32>,
         pending: MessageId,
-        known: &mut TransitionCache<'_, P>,
+        cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) -> LocalTransition {
         let process = NodeState::of(&row).process();
-        let number = known.alone(process, pending, watcher);
+        let number = cache.alone(process, pending, watcher);
         let number = number.expect("a message is only handled by who listens");
-        let Outcome { process, effect } = known.outcome(number);
+        let Outcome { process, effect } = cache.outcome(number);
         let own = (kind, pending, Cause::Step(number));
-        let (row, event) = self.follow(own, row, (*process, effect), known);
-        let row = without_idle(row, known, watcher);
-        LocalTransition { after: self.number(known, node.column(), &row), event }
+        let (row, event) = self.follow(own, row, *process, effect, cache);
+        let row = without_idle(row, cache, watcher);
+        LocalTransition { after: self.number(cache, node.column(), &row), event }
     }
 
     /// The component after a process step, with its event.
@@ -268,24 +272,25 @@ impl CollapsedStates {
         &mut self,
         own: (Kind, MessageId, Cause),
         mut row: Vec<u32>,
-        (process, effect): (ProcessId, &Effect),
-        known: &TransitionCache<'_, P>,
+        process: ProcessId,
+        effect: &Effect,
+        cache: &TransitionCache<'_, P>,
     ) -> (Vec<u32>, EventId) {
-        let node = known.destination(own.1);
+        let node = cache.destination(own.1);
         let mut additions = Vec::new();
-        if let DeliveryConstraint::Request(Some(client)) = known.turn(own.1) {
+        if let DeliveryConstraint::Request(Some(client)) = cache.turn(own.1) {
             let others = self.node_columns().map(|(other, _)| other).filter(|other| *other != node);
             additions.extend(others.map(|other| (other.column(), Addition::request(client))));
         }
         if effect.fault.is_none() {
             row[0] = NodeState::new(process, false).number();
-            if !known.takes(process) {
+            if !cache.takes(process) {
                 row.truncate(1);
             }
             for flight in &effect.flights {
-                let to = known.destination(*flight);
+                let to = cache.destination(*flight);
                 if to == node {
-                    row = arrived(known, row, *flight);
+                    row = arrived(cache, row, *flight);
                 } else {
                     additions.push((to.column(), Addition::message(*flight)));
                 }

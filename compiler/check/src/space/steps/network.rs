@@ -1,4 +1,4 @@
-//! What the environment can do to the messages and nodes that a search has found.
+//! The choices of the environment for the messages and nodes that a search has found.
 
 use std::sync::Arc;
 

@@ -9,10 +9,10 @@ use evc_ir::{Direction, System};
 use evc_runtime::Header;
 use evc_runtime::upgrade::{Change, Conflict, Description, Layout, Plan, Refusal, Table};
 
+use crate::deployment;
 use crate::failure::Outcome;
 use crate::output::Output;
 use crate::predecessor::Old;
-use crate::session;
 
 /// A version of a specification.
 struct Version<'v> {
@@ -50,15 +50,15 @@ impl<'v> Version<'v> {
 
 /// The result of comparing two versions.
 pub struct Comparison {
-    /// What happens, on a line for each subject.
+    /// The changes, on a line for each subject.
     pub text: String,
-    /// What is refused, and warnings, in the new text.
+    /// The errors and warnings in the new text.
     pub findings: Vec<Diagnostic>,
 }
 
 /// Compares two versions without a configuration.
 pub fn of_texts(old: &Old, new: &Analysis, output: &Output) -> Outcome<Comparison> {
-    let system = session::lower(new, output)?;
+    let system = deployment::lower(new, output)?;
     let before = Version::new(&old.system, &old.analysis.sources, evc_interp::table(&old.system));
     let after = Version::new(&system, &new.sources, evc_interp::table(&system));
     Ok(compare(&before, &after, new, &[]))
@@ -71,7 +71,7 @@ pub fn of_deployments(
     new: &Deployment,
     output: &Output,
 ) -> Outcome<Comparison> {
-    let system = session::lower(&new.analysis, output)?;
+    let system = deployment::lower(&new.analysis, output)?;
     let table = Table::of(&before.program(&old.system)?.schema());
     let before = Version::new(&old.system, &old.analysis.sources, table);
     let table = Table::of(&new.program(&system)?.schema());

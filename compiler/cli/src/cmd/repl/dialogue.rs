@@ -50,8 +50,11 @@ impl<'l> Dialogue<'l> {
     pub fn new(loader: &'l dyn Loader, analysis: &Analysis, output: Output) -> Self {
         let mut toplevel = Toplevel::new(loader, analysis);
         toplevel.add_location(HERE);
-        let (values, home) = (Vec::new(), HERE.into());
-        let (is_configured, outside, watched) = (false, Vec::new(), None);
+        let values = Vec::new();
+        let home = HERE.into();
+        let is_configured = false;
+        let outside = Vec::new();
+        let watched = None;
         Self { toplevel, values, home, is_configured, outside, watched, output }
     }
 
@@ -136,7 +139,8 @@ impl<'l> Dialogue<'l> {
 
     /// Prints a value with its type, or only the type of a function or class.
     fn value(&self, question: &Question, sources: &SourceMap) -> Outcome {
-        let (hir, ty) = (&question.hir, question.hir[question.asked].scheme.ty);
+        let hir = &question.hir;
+        let ty = question.hir[question.asked].scheme.ty;
         let value = match hir.types.view(ty) {
             View::Con(Con::Arrow, _) => "<function>".to_owned(),
             View::Con(Con::Class, _) => "<class>".to_owned(),
@@ -195,7 +199,8 @@ impl<'l> Dialogue<'l> {
         let View::Con(Con::Class, [element]) = types.view(ty) else {
             return Err(input(format!("this is not a class: its type is `{}`", question.ty())));
         };
-        let (element, loc) = (*element, Loc::new(&location));
+        let element = *element;
+        let loc = Loc::new(&location);
         let is_outside = self.outside.contains(&location);
         let start = self.reference(&question, &sources)?.watch(question.asked, loc, is_outside);
         let start = start.map_err(fault)?.ok_or_else(|| input("this is not a class"))?;
@@ -259,7 +264,7 @@ impl<'l> Dialogue<'l> {
             self.toplevel.add_location(name);
             return Ok(());
         }
-        let help = evc_base::alternatives(name, ("location", "locations"), known);
+        let help = evc_base::alternatives(name, "location", "locations", known);
         Err(input(format!("the configuration has no location `{name}`: {help}")))
     }
 }

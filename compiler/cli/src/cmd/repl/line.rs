@@ -15,7 +15,7 @@ pub enum Command {
     Class,
     /// Sends an event to the class.
     Event,
-    /// The same with a signed message.
+    /// Sends a signed message.
     Signed,
     Events,
     Undo,

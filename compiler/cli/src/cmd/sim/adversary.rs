@@ -22,12 +22,12 @@ use crate::liars::named;
 /// How many lies are tried to find one that affects its receiver, while the other nodes go on.
 const TRIES: usize = 20;
 
-/// What liars and twins do in every run.
+/// The behaviour of liars and twins in every run.
 #[derive(Debug)]
 pub struct Scheme {
     /// The twins.
     pub twins: Vec<Loc>,
-    /// What the other liars can say.
+    /// The messages that the other liars can send.
     lies: Fixed<Lies>,
     /// The greatest number of lies in a run.
     lies_max: u64,
@@ -53,8 +53,8 @@ fn twins(arguments: &Arguments, deployment: &Deployment) -> Outcome<Vec<Loc>> {
 }
 
 impl Scheme {
-    /// What the liars of a deployment may do; `None` if there are none, or their messages come from
-    /// a trace.
+    /// The behaviour of the liars of a deployment; `None` if there are none, or their messages come
+    /// from a trace.
     pub fn new(arguments: &Arguments, deployment: &Deployment) -> Outcome<Option<Arc<Self>>> {
         if deployment.liars.is_empty() || !arguments.replay.is_empty() {
             return Ok(None);
@@ -100,7 +100,7 @@ pub struct Adversary<P: Process> {
     told: u64,
     knowledge: Knowledge,
     twins: Vec<Twin<P>>,
-    /// What twins have sent, each with its sender and its destination.
+    /// The messages that twins have sent, each with its sender and its destination.
     outbox: Vec<(Loc, Loc, P::Msg)>,
 }
 
@@ -144,7 +144,8 @@ impl<P: Process> Adversary<P> {
             let values = record.sends.iter().map(|send| &send.value).chain([&record.value]);
             values.for_each(|value| self.knowledge.learn(value));
             for send in record.sends.iter().filter(|send| send.external) {
-                let (header, body) = (send.header.clone(), send.value.clone());
+                let header = send.header.clone();
+                let body = send.value.clone();
                 self.receive(
                     send.to,
                     &Msg { header, body, authentic: send.signed },
@@ -169,7 +170,7 @@ impl<P: Process> Adversary<P> {
     /// Sends something, if there is anything that affects its receiver.
     fn lie<S: Schema<Msg = P::Msg>>(&mut self, world: &mut World<P, S>) -> Option<Step> {
         self.run_twins();
-        // What goes to clients or other liars is no event of a node.
+        // A message to a client or another liar is no event of a node.
         let nodes = world.nodes();
         self.outbox.retain(|(_, to, _)| nodes.iter().any(|(node, _)| node == to));
         if !self.outbox.is_empty() {
@@ -187,8 +188,7 @@ impl<P: Process> Adversary<P> {
         world.lie(by, to, msg).ok()
     }
 
-    /// The same, but tries all lies, and only tells one that changes its receiver. Others could be
-    /// repeated forever.
+    /// Tries all lies, and tells one that changes its receiver. Others could be repeated forever.
     fn last_lie<S: Schema<Msg = P::Msg>>(&mut self, world: &mut World<P, S>) -> Option<Step> {
         if self.told == self.scheme.lies_max {
             return None;
@@ -231,7 +231,7 @@ fn first<'l, P: Process, S: Schema<Msg = P::Msg>>(
     })
 }
 
-/// What a message does to its receiver.
+/// The effect of a message on its receiver.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Effect {
     Nothing,
@@ -249,7 +249,8 @@ fn effect<P: Process, S: Schema<Msg = P::Msg>>(
     let Some(before) = world.process(to).filter(|process| !process.halted()) else {
         return Effect::Nothing;
     };
-    let (mut after, mut fx) = (before.clone(), Effects::new());
+    let mut after = before.clone();
+    let mut fx = Effects::new();
     if after.step(msg.clone(), &mut fx).is_err() || after != *before {
         Effect::Change
     } else if fx.sends().is_empty() {

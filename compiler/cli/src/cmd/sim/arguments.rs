@@ -25,7 +25,7 @@ pub enum Order {
     Fifo,
 }
 
-/// What runs the processes.
+/// An engine that runs the processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Engine {
     /// The interpreter of message automata.
@@ -103,7 +103,7 @@ pub struct Arguments {
     /// Choose each step with commands on standard input; `help` lists them
     #[arg(long, conflicts_with_all = ["json", "steps"])]
     pub interactive: bool,
-    /// What runs the processes
+    /// The engine that runs the processes
     #[arg(long, value_enum, default_value = "interp")]
     pub engine: Engine,
     /// Also check this proposition of the specification on the run; repeatable. Properties and
@@ -137,7 +137,8 @@ fn delay(text: &str) -> Result<Delay, String> {
     let parse = |text: &str| text.parse::<u64>().map_err(|error| format!("`{text}`: {error}"));
     match text.split_once("..") {
         Some((least, most)) => {
-            let (least, most) = (parse(least)?, parse(most)?);
+            let least = parse(least)?;
+            let most = parse(most)?;
             let delay = Delay::Uniform(least, most);
             if least <= most { Ok(delay) } else { Err(format!("{least} is more than {most}")) }
         }

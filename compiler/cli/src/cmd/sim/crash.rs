@@ -8,7 +8,7 @@ use evc_runtime::{Process, Schema};
 use crate::failure::{Outcome, input};
 
 /// Parses a crash.
-pub fn parse(text: &str, session: &Deployment) -> Outcome<Crash> {
+pub fn parse(text: &str, deployment: &Deployment) -> Outcome<Crash> {
     let form = || {
         input(format!(
             "a crash is `NODE@STEP`, as in `n1@12`, or `NODE@STEP+MS` if the node recovers, as in \
@@ -28,13 +28,13 @@ pub fn parse(text: &str, session: &Deployment) -> Outcome<Crash> {
         }
     };
     let when = When::Step(step.parse().map_err(|_| form())?);
-    Ok(Crash { loc: node_named(node, session)?, when, recovery })
+    Ok(Crash { loc: node_named(node, deployment)?, when, recovery })
 }
 
 /// The node with the given name.
-pub fn node_named(name: &str, session: &Deployment) -> Outcome<Loc> {
-    let loc = session.named(name)?;
-    if session.config.external().any(|external| external == loc) {
+pub fn node_named(name: &str, deployment: &Deployment) -> Outcome<Loc> {
+    let loc = deployment.named(name)?;
+    if deployment.config.external().any(|external| external == loc) {
         return Err(input(format!("`{name}` is external: only nodes crash")));
     }
     Ok(loc)
@@ -47,7 +47,8 @@ pub fn in_vain<P: Process, S: Schema<Msg = P::Msg>>(world: &World<P, S>) -> Stri
         When::Time(ms) => format!("`{}` does not crash at {ms} ms", crash.loc),
     };
     let (late, twice) = world.crashes_left();
-    let (steps, now_ms) = (world.steps(), world.now_ms());
+    let steps = world.steps();
+    let now_ms = world.now_ms();
     let late = late.iter().map(|crash| match crash.when {
         When::Step(_) => format!("{}: the run has {steps} steps\n", at(crash)),
         When::Time(_) => format!("{}: the run ends at {now_ms} ms\n", at(crash)),

@@ -43,7 +43,8 @@ fn compile(simulation: &Simulation<'_>, system: &System, output: &Output) -> Out
 /// Runs the definition of the language.
 fn define(simulation: &Simulation<'_>) -> Outcome<Run> {
     let deployment = simulation.deployment;
-    let (hir, sources) = (&deployment.analysis.hir, &deployment.analysis.sources);
+    let hir = &deployment.analysis.hir;
+    let sources = &deployment.analysis.sources;
     let reference = Reference::new(hir, sources, &deployment.values).map_err(input)?;
     let at = |loc| ReferenceProcess::<Message>::at(&reference, loc);
     let nodes = installed(simulation.places(), at)?;
@@ -52,15 +53,18 @@ fn define(simulation: &Simulation<'_>) -> Outcome<Run> {
 
 /// Runs the interpreter and the definition. Fails at the first event on which they disagree.
 fn compare(simulation: &Simulation<'_>, system: &System) -> Outcome<Run> {
-    let (run, reference) = (interpret(simulation, system)?, define(simulation)?);
-    let (ours, theirs) = (comparable(&run.trace), comparable(&reference.trace));
+    let run = interpret(simulation, system)?;
+    let reference = define(simulation)?;
+    let ours = comparable(&run.trace);
+    let theirs = comparable(&reference.trace);
     let Some(line) = ours.lines().zip(theirs.lines()).position(|(a, b)| a != b) else {
         return Ok(run);
     };
     // The lines as each engine would print them on its own.
     let shown =
         |trace: &Trace| trace.to_json_lines().lines().nth(line).unwrap_or_default().to_owned();
-    let (ours, theirs) = (shown(&run.trace), shown(&reference.trace));
+    let ours = shown(&run.trace);
+    let theirs = shown(&reference.trace);
     let message = format!("the engines disagree\n  interp     {ours}\n  reference  {theirs}");
     Err(input(message).help("this is a bug in evc: report it with the specification and this seed"))
 }

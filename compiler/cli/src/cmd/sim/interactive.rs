@@ -60,7 +60,9 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
     ) -> Self {
         let line = script.map(|_| 0);
         let now = Moment { world, events: 0, incidents: 0, line };
-        let (past, records, incidents) = (Vec::new(), Vec::new(), Vec::new());
+        let past = Vec::new();
+        let records = Vec::new();
+        let incidents = Vec::new();
         Self { now, past, records, incidents, script, posted, write, remembered }
     }
 
@@ -133,12 +135,15 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
     /// A one-line summary of the current state.
     fn situation(&self) -> String {
         let world = &self.now.world;
-        let (steps, ms, pending) = (world.steps(), world.now_ms(), world.summary().pending);
+        let steps = world.steps();
+        let ms = world.now_ms();
+        let pending = world.summary().pending;
         format!("step {steps}, {ms} ms, {pending} in flight\n")
     }
 
     fn list(&self) -> String {
-        let (pending, offered) = (self.now.world.pending(), self.now.world.offered());
+        let pending = self.now.world.pending();
+        let offered = self.now.world.offered();
         if pending.is_empty() && offered.is_empty() {
             return "no messages are in flight\n".to_owned();
         }
@@ -151,7 +156,8 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
     }
 
     fn states(&self, node: Option<&str>) -> String {
-        let (world, mut text) = (&self.now.world, String::new());
+        let world = &self.now.world;
+        let mut text = String::new();
         let nodes = world.nodes();
         if let Some(name) = node.filter(|name| nodes.iter().all(|(loc, _)| loc.name() != *name)) {
             return self.no_node(name);
@@ -179,7 +185,7 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
     fn no_node(&self, name: &str) -> String {
         let nodes = self.now.world.nodes();
         let names: Vec<_> = nodes.iter().map(|(loc, _)| loc.name()).collect();
-        let help = evc_base::alternatives(name, ("node", "nodes"), &names);
+        let help = evc_base::alternatives(name, "node", "nodes", &names);
         format!("there is no node `{name}`: {help}\n")
     }
 

@@ -195,7 +195,9 @@ fn work(
 
 /// Shows the progress on a terminal until all runs are complete.
 fn tell_progress(runs: u64, survey: &Mutex<Survey>, is_done: impl Fn() -> bool) {
-    let (mut err, mut waits, mut shown) = (std::io::stderr(), 0, false);
+    let mut err = std::io::stderr();
+    let mut waits = 0;
+    let mut shown = false;
     while !is_done() {
         std::thread::sleep(WAIT);
         waits += 1;

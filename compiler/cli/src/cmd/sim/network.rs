@@ -85,7 +85,8 @@ impl From<Crash> for Outage {
             When::Step(step) => (false, step),
             When::Time(ms) => (true, ms),
         };
-        let (nodes, after) = (vec![crash.loc], Delay::Constant(after));
+        let nodes = vec![crash.loc];
+        let after = Delay::Constant(after);
         Self { nodes, timed, after, recovery: crash.recovery }
     }
 }
@@ -212,7 +213,8 @@ impl Reader<'_> {
     fn link(&mut self, table: &DeTable<'_>) -> Vec<Layer> {
         let keys = [&["from", "to", "begins", "ends"], EFFECTS].concat();
         self.keys(table, "`[[links]]`", &keys);
-        let (from, to) = (self.set(table, "from"), self.set(table, "to"));
+        let from = self.set(table, "from");
+        let to = self.set(table, "to");
         let links = Links { from, to };
         let (begins_ms, ends_ms) = self.times(table, "ends");
         let layer = |effect| Layer::from(effect).on(links.clone()).during(begins_ms, ends_ms);
@@ -290,7 +292,8 @@ impl Reader<'_> {
 
     /// The time or step of a crash. If both are missing, reports an error at `at`, if given.
     fn when(&mut self, table: &DeTable<'_>, at: Option<&Range<usize>>) -> Option<(bool, Delay)> {
-        let (step, time) = (self.delay(table, "step"), self.delay(table, "time"));
+        let step = self.delay(table, "step");
+        let time = self.delay(table, "time");
         match (table.get("step"), table.get("time"), at) {
             (Some(_), None, _) => step.map(|step| (false, step)),
             (None, Some(_), _) => time.map(|time| (true, time)),

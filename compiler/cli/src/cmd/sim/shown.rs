@@ -128,7 +128,8 @@ fn summary(run: &Run) -> String {
             text.push_str(&format!("fault at {} in event {}: {fault}\n", record.loc, record.event));
         }
         if let Some(fault) = &record.offer_fault {
-            let (loc, event) = (record.loc, record.event);
+            let loc = record.loc;
+            let event = record.event;
             text.push_str(&format!("fault at {loc} in its actions after event {event}: {fault}\n"));
         }
     }

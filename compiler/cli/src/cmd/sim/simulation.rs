@@ -28,7 +28,7 @@ pub struct Simulation<'a> {
     pub deployment: &'a Deployment,
     /// The network and the crashes.
     pub environment: Environment,
-    /// What liars may do, if there are any.
+    /// The behaviour of liars, if there are any.
     pub scheme: Option<Arc<Scheme>>,
     /// The trace to replay, if there is one.
     pub script: Option<Written<'a>>,
@@ -40,7 +40,7 @@ pub struct Simulation<'a> {
 
 /// A finished run.
 pub struct Run {
-    /// What happened.
+    /// The trace of the run.
     pub trace: Trace,
     /// The network, for the partitions in charts.
     pub network: Network,
@@ -144,7 +144,8 @@ impl Simulation<'_> {
         &self,
         Start { world, network, posted, .. }: Start<P, S>,
     ) -> Outcome<Run> {
-        let (lines, out) = (std::io::stdin(), std::io::stdout());
+        let lines = std::io::stdin();
+        let out = std::io::stdout();
         let prompt = if lines.is_terminal() { "> " } else { "" };
         let save = |path: &Path, text: &str| {
             self.arguments.spare_inputs(path)?;
@@ -177,7 +178,8 @@ impl Simulation<'_> {
         Start { mut world, network, posted, mut injector }: Start<P, S>,
         mut adversary: Option<Adversary<P>>,
     ) -> Run {
-        let (mut records, mut incidents) = (Vec::new(), Vec::new());
+        let mut records = Vec::new();
+        let mut incidents = Vec::new();
         let mut recorder = self.recorder(&world);
         let is_late = |world: &mut World<P, S>| {
             let next_ms = |world: &mut World<P, S>| world.next_ms().unwrap_or(world.now_ms());

@@ -33,20 +33,20 @@ pub struct Verdicts {
 impl Claims {
     /// The claims of a deployment and the named propositions, or `only` the latter; `None` if there
     /// are none.
-    pub fn of(session: &Deployment, named: &[String], only: bool) -> Outcome<Option<Self>> {
-        let hir = &session.analysis.hir;
+    pub fn of(deployment: &Deployment, named: &[String], only: bool) -> Outcome<Option<Self>> {
+        let hir = &deployment.analysis.hir;
         let has_none =
             hir.properties.is_empty() && hir.guarantees.is_empty() && hir.refinements.is_empty();
         if named.is_empty() && (only || has_none) {
             return Ok(None);
         }
-        let reference = session.reference();
+        let reference = deployment.reference();
         let reference = reference.map_err(input)?;
         let mut claims = claims(&reference, named)?;
         if only {
             claims.retain(|claim| named.contains(&reference.name(*claim)));
         }
-        let nodes = session.config.internal().collect();
+        let nodes = deployment.config.internal().collect();
         let liveness = vec![OnceCell::new(); claims.len()];
         Ok(Some(Self { reference, claims, liveness, nodes }))
     }

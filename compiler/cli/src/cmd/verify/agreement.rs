@@ -13,22 +13,22 @@ use super::covered::{environment, incomplete};
 use super::output::shown;
 use super::progress::{Meter, Watch};
 use crate::cmd::generated;
+use crate::deployment::lower;
 use crate::failure::{Failure, Outcome, input};
 use crate::output::{Output, print};
-use crate::session::lower;
 
 /// Compares the engines, and shows a shortest run in which they differ.
 pub fn agree(
-    session: &Deployment,
+    deployment: &Deployment,
     watch: &Watch,
     arguments: &Arguments,
     output: &Output,
 ) -> Outcome {
     let bounds = &watch.bounds;
-    let plain = lower(&session.analysis, output)?;
-    let program = session.program(&plain)?;
+    let plain = lower(&deployment.analysis, output)?;
+    let program = deployment.program(&plain)?;
     let setup = Setup {
-        session,
+        deployment,
         program: &program,
         network: bounds.network,
         unhandled: Unhandled::Dropped,
@@ -55,10 +55,13 @@ pub fn agree(
         meter.end(&report.coverage);
         Ok((report, pair.outcome().0))
     };
-    let (Report { verdict, coverage }, alike) = generated::with(session, &plain, output, compare)?;
+    let (Report { verdict, coverage }, alike) =
+        generated::with(deployment, &plain, output, compare)?;
     // The search is over, so the limits no longer apply.
     watch.limits.end();
-    let (name, transitions, states) = (session.name(), coverage.transitions, coverage.states);
+    let name = deployment.name();
+    let transitions = coverage.transitions;
+    let states = coverage.states;
     let environment = environment(bounds.network);
     let found = match verdict {
         Verdict::Violated(found) => found,
@@ -78,7 +81,7 @@ pub fn agree(
     };
     let Replayed { trace, journal, .. } = setup.replay(&found.choices)?;
     let run = (&trace, &journal, None);
-    let run = shown(session, arguments, run, (End::Any, Length::Shortest))?;
+    let run = shown(deployment, arguments, run, End::Any, Length::Shortest)?;
     let difference = difference(found.violation);
     print(&format!(
         "{name}: generated Rust and the interpreter differ after agreeing on {transitions} \

@@ -4,7 +4,7 @@ use evc_deployment::Deployment;
 use evc_interp::Program;
 use evc_net::remote::Remote;
 use evc_reference::{Claim, Reference};
-use evc_verify::{Engines, Findings, Trouble, Unhandled};
+use evc_verify::{Engines, Findings, Unhandled, VerifyError};
 
 use super::explore::explore;
 use super::output::Printer;
@@ -12,18 +12,18 @@ use super::progress::Watch;
 use super::{Arguments, Engine, interruption, reach};
 use crate::cmd::generated;
 use crate::cmd::sim::verdicts::claims;
+use crate::deployment::lower;
 use crate::failure::{Failure, Outcome, input};
 use crate::output::Output;
-use crate::session::lower;
 
 /// Searches for violations, and prints the results.
 pub fn verify(
-    session: &Deployment,
+    deployment: &Deployment,
     watch: &Watch,
     (arguments, goal): (&Arguments, Option<Claim>),
     output: &Output,
 ) -> Outcome {
-    let reference = reference(session)?;
+    let reference = reference(deployment)?;
     let claims = match goal {
         Some(goal) => {
             reach::check(&reference, goal, arguments.reach.as_deref().unwrap_or_default())?;
@@ -32,11 +32,11 @@ pub fn verify(
         None => claims(&reference, &arguments.check)?,
     };
     let (findings, program) =
-        find(session, (&reference, &claims), watch, arguments.engine, output)?;
+        find(deployment, &reference, &claims, watch, arguments.engine, output)?;
     // The search is over, so the limits no longer apply.
     watch.limits.end();
     let printer = Printer {
-        session,
+        deployment,
         reference: &reference,
         bounds: &watch.bounds,
         upgrade: watch.upgrade.as_deref(),
@@ -54,14 +54,15 @@ pub fn verify(
 }
 
 /// The evaluator for the claims of a deployment.
-pub fn reference(session: &Deployment) -> Outcome<Reference> {
-    session.reference().map_err(input)
+pub fn reference(deployment: &Deployment) -> Outcome<Reference> {
+    deployment.reference().map_err(input)
 }
 
 /// Searches for violations.
 pub fn find(
-    session: &Deployment,
-    (reference, claims): (&Reference, &[Claim]),
+    deployment: &Deployment,
+    reference: &Reference,
+    claims: &[Claim],
     watch: &Watch,
     engine: Engine,
     output: &Output,
@@ -75,22 +76,24 @@ pub fn find(
             unhandled,
             upgrade: watch.upgrade.as_ref(),
         };
-        let found = evc_verify::verify(&engines, session, reference, claims);
-        found.map_err(|trouble| match trouble {
-            Trouble::NotLowered(found) => match output.report(&session.analysis.sources, &found) {
-                Err(failure) => failure,
-                Ok(()) => input("the specification cannot be lowered"),
-            },
-            trouble => Failure::from(trouble),
+        let found = evc_verify::verify(&engines, deployment, reference, claims);
+        found.map_err(|error| match error {
+            VerifyError::NotLowered(found) => {
+                match output.report(&deployment.analysis.sources, &found) {
+                    Err(failure) => failure,
+                    Ok(()) => input("the specification cannot be lowered"),
+                }
+            }
+            error => Failure::from(error),
         })
     };
     match engine {
         Engine::Interp => find(None),
         Engine::Native => {
-            let plain = lower(&session.analysis, output)?;
+            let plain = lower(&deployment.analysis, output)?;
             // Building the program does not count towards the time limit.
             watch.limits.pause();
-            let found = generated::with(session, &plain, output, |remote| {
+            let found = generated::with(deployment, &plain, output, |remote| {
                 watch.limits.go_on();
                 find(Some(remote))
             });

@@ -12,7 +12,7 @@ use evc_verify::listed;
 /// The greatest number of nodes that are named. For more nodes, only their number is printed.
 const NAMED_MAX: usize = 8;
 
-/// What was covered before the search reached a limit.
+/// Describes the coverage of a search that has reached a limit.
 pub fn incomplete(limit: Limit, coverage: &Coverage, network: Network) -> String {
     let Coverage { states, unexplored, depth_covered, .. } = coverage;
     let limit = match limit {
@@ -34,7 +34,7 @@ pub fn incomplete(limit: Limit, coverage: &Coverage, network: Network) -> String
     format!("incomplete: {limit}. Covered {states}{near}, {environment}{rest}\n")
 }
 
-/// What the environment was allowed to do.
+/// Describes the failures that a search has covered.
 pub fn environment(network: Network) -> String {
     let Network { links, delays, drop, duplicate, crash, copies, lies, recovery: _, expects: _ } =
         network;
@@ -72,8 +72,8 @@ pub fn environment(network: Network) -> String {
 
 /// Which links and nodes may fail, and how, on one line each. If `is_any` holds, the verdict does
 /// not depend on the number of failures.
-pub fn failures(session: &Deployment, network: Network, is_any: bool) -> String {
-    let all: Vec<Loc> = session.config.internal().collect();
+pub fn failures(deployment: &Deployment, network: Network, is_any: bool) -> String {
+    let all: Vec<Loc> = deployment.config.internal().collect();
     let nodes = match &all[..] {
         [] => return String::new(),
         [node] => format!("`{node}` may"),
@@ -95,10 +95,10 @@ pub fn failures(session: &Deployment, network: Network, is_any: bool) -> String 
     };
     let lost = network.waits().then(|| format!("; {}", up_to(drop, "lost")));
     let lost = lost.unwrap_or_default();
-    let cuts = cuts(session).filter(|_| network.waits()).map(|cuts| format!("; {cuts}"));
+    let cuts = cuts(deployment).filter(|_| network.waits()).map(|cuts| format!("; {cuts}"));
     let cuts = cuts.unwrap_or_default();
     let duplicated = up_to(duplicate, "duplicated");
-    let failures = &session.environment;
+    let failures = &deployment.environment;
     let crashing: Vec<Loc> =
         all.iter().copied().filter(|own| failures.crashes.includes(*own)).collect();
     let kept: Vec<Loc> = all.iter().copied().filter(|own| failures.kept.contains(own)).collect();
@@ -141,15 +141,15 @@ fn crashes(count: u32, nodes: &[Loc], all: usize) -> String {
 }
 
 /// Describes the links that may be cut, if there are any.
-fn cuts(session: &Deployment) -> Option<String> {
-    let links = session.environment.cuts.iter().map(|[one, other]| format!("`{one}:{other}`"));
+fn cuts(deployment: &Deployment) -> Option<String> {
+    let links = deployment.environment.cuts.iter().map(|[one, other]| format!("`{one}:{other}`"));
     let links: Vec<String> = links.collect();
     (!links.is_empty()).then(|| format!("{} may be cut", listed(&links)))
 }
 
-/// What clients may send, on one line for each.
-pub fn clients(session: &Deployment) -> String {
-    let configuration = &session.configuration;
+/// Describes the requests of clients, on one line for each.
+pub fn clients(deployment: &Deployment) -> String {
+    let configuration = &deployment.configuration;
     let mut text = String::new();
     for client in &configuration.clients {
         let header = configuration
@@ -194,7 +194,7 @@ fn up_to(count: u32, what: &str) -> String {
 /// properties have to hold without them. If `is_any` holds, the verdict on safety does not depend
 /// on the number of failures.
 pub fn conditions(
-    session: &Deployment,
+    deployment: &Deployment,
     network: Network,
     stops: &Stops,
     is_any: bool,
@@ -207,7 +207,7 @@ pub fn conditions(
     let few = (is_any && copies < u32::MAX && duplicate != Network::ANY).then(|| {
         format!("a node has at most {} in flight to it", counted(copies, "equal message"))
     });
-    let lost = (is_any || !network.waits()).then(|| match cuts(session) {
+    let lost = (is_any || !network.waits()).then(|| match cuts(deployment) {
         Some(cuts) => format!("{cuts}, {} otherwise", up_to(drop, "lost")),
         None => up_to(drop, "lost"),
     });
@@ -224,7 +224,7 @@ pub fn conditions(
         }
         (count, Some(nodes)) => format!("only {count} of {nodes} may stop"),
     });
-    let crashed = is_any.then(|| match (crash, chosen(&session.environment.crashes.nodes)) {
+    let crashed = is_any.then(|| match (crash, chosen(&deployment.environment.crashes.nodes)) {
         (0, _) => "no node crashes".to_owned(),
         (1, None) => "at most 1 node crashes".to_owned(),
         (crash, None) => format!("nodes crash at most {crash} times"),

@@ -16,9 +16,9 @@ use evc_runtime::trace::{Happening, Posted, Record};
 use evc_verify::Found;
 
 use crate::cmd::build;
+use crate::deployment::lower;
 use crate::failure::Outcome;
 use crate::output::Output;
-use crate::session::lower;
 
 /// The part of the file that follows its first words.
 const HEAD: &str = include_str!("emitted/head.txt");
@@ -48,16 +48,16 @@ const EFFECT_LENGTH_MAX: usize = 1000;
 /// The test for a run that violates the claim of the given kind and name, or that faults if there
 /// is no claim. `why` explains the violation to readers.
 pub fn test(
-    session: &Deployment,
+    deployment: &Deployment,
     network: Network,
     found: &Found,
     claim: Option<(&str, String)>,
     why: &str,
     output: &Output,
 ) -> Outcome<String> {
-    let system = lower(&session.analysis, output)?;
-    let rust = build::rust(&system, &session.analysis.sources, output)?;
-    let name = session.name();
+    let system = lower(&deployment.analysis, output)?;
+    let rust = build::rust(&system, &deployment.analysis.sources, output)?;
+    let name = deployment.name();
     let (does, kept) = match &claim {
         Some(("refines", claim)) => {
             (format!("does not refine `{claim}`"), format!("it_refines_{claim}"))
@@ -71,13 +71,13 @@ pub fn test(
     why.lines().for_each(|line| text.push_str(&format!("//! {line}\n")));
     text.push_str(&head(network));
     text.push_str(&format!("\n{}\n\n", rust.declaration()));
-    let configuration = literal(&(configuration(session) + &further_messages(found)));
+    let configuration = literal(&(configuration(deployment) + &further_messages(found)));
     text.push_str(&format!(
         "/// Where the nodes are, what the parameters are, and what is sent to begin with.\n\
          const CONFIGURATION: &str = {configuration};\n\n{}\n",
-        nodes(network, session)
+        nodes(network, deployment)
     ));
-    let steps = steps(found, session, &session.program(&system)?.schema());
+    let steps = steps(found, deployment, &deployment.program(&system)?.schema());
     let calls = |name: &str| steps.iter().any(|step| step.starts_with(&format!("{name}(")));
     let finder = finder(network);
     let helpers =
@@ -109,7 +109,7 @@ fn head(network: Network) -> String {
 }
 
 /// Creates the nodes before the run. The world has a clock if delays are timed.
-fn nodes(network: Network, session: &Deployment) -> String {
+fn nodes(network: Network, deployment: &Deployment) -> String {
     let options = "Options::calm(config.boot)";
     match network.delays {
         Delays::Any => NODES.to_owned(),
@@ -118,7 +118,7 @@ fn nodes(network: Network, session: &Deployment) -> String {
             let world = "    let mut world";
             let nodes = NODES.replace(options, "options");
             let nodes = nodes.replace(world, &format!("    let options = {timed};\n{world}"));
-            let times: Vec<u64> = session.arrivals().iter().map(|at| *at.start()).collect();
+            let times: Vec<u64> = deployment.arrivals().iter().map(|at| *at.start()).collect();
             if times.iter().all(|ms| *ms == 0) {
                 return nodes;
             }
@@ -142,12 +142,12 @@ fn finder(network: Network) -> String {
 }
 
 /// The part of the configuration that the run needs.
-fn configuration(session: &Deployment) -> String {
-    let mut configuration = session.configuration.clone();
+fn configuration(deployment: &Deployment) -> String {
+    let mut configuration = deployment.configuration.clone();
     (configuration.tls, configuration.keys) = (None, None);
     configuration.places.signers.clear();
     configuration.verify = Default::default();
-    let is_liar = |name: &str| session.liars.iter().any(|liar| liar.name() == name);
+    let is_liar = |name: &str| deployment.liars.iter().any(|liar| liar.name() == name);
     let places = configuration.places.locations.iter_mut();
     places.filter(|place| is_liar(&place.name)).for_each(|place| place.external = true);
     configuration.messages.retain(|message| !message.to.as_deref().is_some_and(is_liar));
@@ -173,7 +173,7 @@ fn further_messages(found: &Found) -> String {
 }
 
 /// The steps of the run as function calls.
-fn steps(found: &Found, session: &Deployment, schema: &Messages) -> Vec<String> {
+fn steps(found: &Found, deployment: &Deployment, schema: &Messages) -> Vec<String> {
     let sightings = found.claim.iter().flat_map(|(_, violation)| &violation.sightings);
     let seen: BTreeSet<u64> = sightings.map(|sighting| sighting.event.event).collect();
     let duplications = found.trace.incidents().iter();
@@ -201,7 +201,7 @@ fn steps(found: &Found, session: &Deployment, schema: &Messages) -> Vec<String> 
             // A lost message is simply not received, and determining actions changes nothing.
             Choice::Lose(_) | Choice::Offer(_) => continue,
             Choice::Crash(node) => {
-                let recovery = session.environment.recovery(*node);
+                let recovery = deployment.environment.recovery(*node);
                 steps.push(format!(
                     "crash(world, {way}, evc_runtime::sim::Recovery::{recovery:?})?;"
                 ));

@@ -69,7 +69,7 @@ impl<'a> Explorer<'a> {
         findings: &'a Findings,
     ) -> Outcome<Self> {
         // A run that violates a liveness property may depend on lost messages.
-        let network = match (&findings.found, findings.survey) {
+        let network = match (&findings.found, findings.liveness_coverage) {
             (Some(found), _) => found.network,
             (None, Some(_)) => printer.bounds.lossy(),
             (None, None) => printer.bounds.network,
@@ -77,7 +77,7 @@ impl<'a> Explorer<'a> {
         let unhandled = Unhandled::with_claims(!findings.claims.is_empty());
         let lies = findings.lies.as_deref();
         let setup = Setup {
-            session: printer.session,
+            deployment: printer.deployment,
             program,
             network,
             unhandled,
@@ -101,8 +101,8 @@ impl<'a> Explorer<'a> {
             let steps = found.choices.len();
             explorer.verdict = match &found.claim {
                 Some((claim, _)) => {
-                    let (kind, name) =
-                        (printer.reference.kind(*claim), printer.reference.name(*claim));
+                    let kind = printer.reference.kind(*claim);
+                    let name = printer.reference.name(*claim);
                     format!("violated: the {kind} {name}, in a run of {steps} steps")
                 }
                 None => format!("violated: a step faults in a run of {steps} steps"),
@@ -169,7 +169,7 @@ impl<'a> Explorer<'a> {
             return Answer::refusal("500 Internal Server Error", why);
         };
         let drawn =
-            || output::chart(self.printer.session, (&trace, &journal, None), End::Any, "chosen");
+            || output::chart(self.printer.deployment, (&trace, &journal, None), End::Any, "chosen");
         match request.path.as_str() {
             "/trace" => {
                 let mut answer = page("application/jsonl", trace.to_json_lines());
@@ -180,7 +180,7 @@ impl<'a> Explorer<'a> {
             "/chart" => page("text/html; charset=utf-8", sequence::html(&drawn())),
             _ => {
                 let mut shown = self.shown(&walk);
-                let nodes = self.printer.session.config.internal();
+                let nodes = self.printer.deployment.config.internal();
                 let judged = Run::of(&trace).map(|run| self.judged(&run.among(nodes)));
                 let more = json!({
                     "claims": judged.unwrap_or_default(),
@@ -195,7 +195,7 @@ impl<'a> Explorer<'a> {
     /// The page, with the data that all states share.
     fn page(&self) -> String {
         let data = json!({
-            "spec": self.printer.session.name(),
+            "spec": self.printer.deployment.name(),
             "verdict": self.verdict,
             "counterexample": self.counterexample,
         });
@@ -280,7 +280,7 @@ impl<'a> Explorer<'a> {
             "run": walk.choices.iter().map(|choice| self.told(choice)).collect::<Vec<_>>(),
             "next": next.collect::<Vec<_>>(),
             "waiting": waiting.collect::<Vec<_>>(),
-            "nodes": self.printer.session.config.internal()
+            "nodes": self.printer.deployment.config.internal()
                 .map(|loc| self.node(walk, loc)).collect::<Vec<_>>(),
             "budget": {
                 "duplicates": [state.duplicated(), duplicates],
@@ -292,7 +292,7 @@ impl<'a> Explorer<'a> {
 
     fn node(&self, walk: &Walk, loc: Loc) -> Json {
         let process = walk.state.process(loc);
-        let remembered = self.printer.session.remembered();
+        let remembered = self.printer.deployment.remembered();
         let shown = |process: &DifferentialProcess| remembered.shown(loc, process.state());
         let variables = process.map(shown).unwrap_or_default();
         let before = walk.before.as_ref().and_then(|state| state.process(loc));
@@ -359,17 +359,19 @@ impl<'a> Explorer<'a> {
         if let Some(fault) = &taken.fault {
             return json!({"fault": fault.to_string()});
         }
-        let remembered = self.printer.session.remembered();
+        let remembered = self.printer.deployment.remembered();
         let variables = |state: &State<DifferentialProcess>| {
             state.process(loc).map(|process| remembered.shown(loc, process.state()))
         };
-        let (before, after) = (variables(state), variables(&taken.state));
+        let before = variables(state);
+        let after = variables(&taken.state);
         let before = before.unwrap_or_default();
         let changed = after.unwrap_or_default().into_iter();
         let changed = changed.filter(|own| !before.contains(own)).map(|(name, _)| name);
         let schema = self.setup.program.schema();
         let sends = taken.sends.iter().map(|send| {
-            let (header, value) = (schema.header(&send.msg).to_string(), schema.body(&send.msg));
+            let header = schema.header(&send.msg).to_string();
+            let value = schema.body(&send.msg);
             json!({"to": send.to.name(), "header": header, "value": format!("{value:#}")})
         });
         let halted =

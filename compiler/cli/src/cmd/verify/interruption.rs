@@ -11,10 +11,10 @@ use signal_hook::flag;
 /// and one to its group.
 const ECHO: Duration = Duration::from_millis(500);
 
-/// What shells add to the number of a signal that has ended a program.
+/// The offset that shells add to the number of a signal that has ended a program.
 const SIGNALLED: i32 = 128;
 
-/// What the handlers of signals write and read.
+/// The flags that the handlers of signals write and read.
 #[derive(Default)]
 struct Flags {
     /// Whether a signal has come.

@@ -32,8 +32,8 @@ const SYMMETRY_STATES: u64 = 1_000;
 
 /// The context of a report.
 pub struct Printer<'a> {
-    /// What was searched.
-    pub session: &'a Deployment,
+    /// The deployment that was searched.
+    pub deployment: &'a Deployment,
     /// The evaluator for the claims.
     pub reference: &'a Reference,
     /// The bounds of the search.
@@ -54,7 +54,8 @@ impl Printer<'_> {
         let mut text = self.head(findings);
         let claims = if self.arguments.reach.is_some() { &[] } else { &claims[..] };
         for Judgement { claim, status, .. } in claims {
-            let (kind, name) = (self.reference.kind(*claim), self.reference.name(*claim));
+            let kind = self.reference.kind(*claim);
+            let name = self.reference.name(*claim);
             let style = match status {
                 Status::Held(_) => palette.good,
                 Status::Violated => palette.bad,
@@ -95,13 +96,15 @@ impl Printer<'_> {
 
     /// The lines before the verdicts: how much was searched, and in which environment.
     fn head(&self, findings: &Findings) -> String {
-        let Findings { found, coverage, survey, .. } = findings;
+        let Findings { found, coverage, liveness_coverage, .. } = findings;
         // The search for liveness violations is separate, and usually visits more states.
-        let widest = survey.as_ref().filter(|survey| survey.states >= coverage.states);
+        let widest = liveness_coverage
+            .as_ref()
+            .filter(|liveness_coverage| liveness_coverage.states >= coverage.states);
         let Coverage { states, transitions, depth, .. } = widest.unwrap_or(coverage);
         let mut text = format!(
             "{}: {}, {}, depth {depth}",
-            self.session.name(),
+            self.deployment.name(),
             counted(*states, "state"),
             counted(*transitions, "transition")
         );
@@ -113,8 +116,12 @@ impl Printer<'_> {
         if self.bounds.route.is_some() && *states > SYMMETRY_STATES {
             text.push_str("symmetry: only `--search breadth` looks for interchangeable nodes\n");
         }
-        text.push_str(&failures(self.session, self.bounds.network, is_for_any_network(findings)));
-        text.push_str(&clients(self.session));
+        text.push_str(&failures(
+            self.deployment,
+            self.bounds.network,
+            is_for_any_network(findings),
+        ));
+        text.push_str(&clients(self.deployment));
         let versions = |own| super::upgrade::words(self.arguments, own, self.reference, findings);
         text.extend(self.upgrade.map(versions));
         findings
@@ -122,7 +129,7 @@ impl Printer<'_> {
             .iter()
             .for_each(|lying| text.push_str(&format!("liars: {}\n", lying.words())));
         let conditions = self.conditions(findings);
-        if found.is_some() && survey.is_some() && !conditions.is_empty() {
+        if found.is_some() && liveness_coverage.is_some() && !conditions.is_empty() {
             text.push_str(&format!(
                 "liveness properties have to hold if {}\n",
                 listed(&conditions)
@@ -160,16 +167,18 @@ impl Printer<'_> {
 
     /// The counterexample, with an explanation.
     fn run(&self, found: &Found, claims: &[Judgement]) -> Outcome<String> {
-        let (trace, journal) = (&found.trace, &found.journal);
+        let trace = &found.trace;
+        let journal = &found.journal;
         let violated = found.claim.as_ref().map(|(claim, violation)| {
-            let (kind, name) = (self.reference.kind(*claim), self.reference.name(*claim));
+            let kind = self.reference.kind(*claim);
+            let name = self.reference.name(*claim);
             match &self.arguments.reach {
                 Some(goal) => marked(format!("reaches {goal}"), violation),
                 None => marked(format!("violates {kind} {name}"), violation),
             }
         });
         let run = (trace, journal, violated.as_ref());
-        let shown = shown(self.session, self.arguments, run, (found.end, found.length))?;
+        let shown = shown(self.deployment, self.arguments, run, found.end, found.length)?;
         let why = match &found.claim {
             Some((_, violation)) if let Some(goal) = &self.arguments.reach => {
                 reach::explanation(goal, violation, found)
@@ -195,7 +204,7 @@ impl Printer<'_> {
                 claim.map(|(claim, _)| (self.reference.kind(*claim), self.reference.name(*claim)));
             write(
                 path,
-                &emitted::test(self.session, found.network, found, what, &why, self.output)?,
+                &emitted::test(self.deployment, found.network, found, what, &why, self.output)?,
             )?;
         }
         Ok(format!("\n{shown}\n{why}\n"))
@@ -297,7 +306,7 @@ impl Printer<'_> {
                     true => "at any time, other steps could make it true",
                     false => "no other step can make it true",
                 };
-                let rounds = match self.session.configuration.forget.is_empty() {
+                let rounds = match self.deployment.configuration.forget.is_empty() {
                     true => "",
                     false => " but for what is forgotten",
                 };
@@ -321,12 +330,12 @@ impl Printer<'_> {
     pub fn verdict(&self, findings: &Findings) -> String {
         let environment = environment(self.bounds.network);
         let mut promises = self.promises(findings);
-        if self.session.configuration.clients.iter().any(|client| client.times.is_some())
+        if self.deployment.configuration.clients.iter().any(|client| client.times.is_some())
             && !is_for_any_network(findings)
         {
             promises.insert_str(0, ", and as many requests as `[[clients]]` allows");
         }
-        if !self.session.configuration.only.is_empty() {
+        if !self.deployment.configuration.only.is_empty() {
             promises.push_str(", with only the messages that `[verify.only]` allows");
         }
         promises.push_str(&self.assumption(findings));
@@ -339,7 +348,9 @@ impl Printer<'_> {
                 return incomplete(limit, &coverage, self.bounds.network);
             }
             // The search has ended when it found that too much is forgotten.
-            Conclusion::Undecided if findings.survey.is_none() && findings.coverage.states == 0 => {
+            Conclusion::Undecided
+                if findings.liveness_coverage.is_none() && findings.coverage.states == 0 =>
+            {
                 return "incomplete: no property was evaluated\n".to_owned();
             }
             Conclusion::Undecided => {
@@ -379,7 +390,7 @@ impl Printer<'_> {
 
     /// The assumption on which a verdict rests if the search forgets something.
     fn assumption(&self, findings: &Findings) -> String {
-        if self.session.configuration.forget.is_empty() {
+        if self.deployment.configuration.forget.is_empty() {
             return String::new();
         }
         let mut text =
@@ -392,7 +403,7 @@ impl Printer<'_> {
     /// properties have to hold without them.
     fn conditions(&self, findings: &Findings) -> Vec<String> {
         conditions(
-            self.session,
+            self.deployment,
             self.bounds.lossy(),
             &self.bounds.stops,
             is_for_any_network(findings),
@@ -401,7 +412,7 @@ impl Printer<'_> {
 
     /// Under which conditions liveness properties hold, if there are any.
     fn promises(&self, findings: &Findings) -> String {
-        if findings.survey.is_none() {
+        if findings.liveness_coverage.is_none() {
             return String::new();
         }
         let kept = match self.bounds.keeping {
@@ -422,17 +433,18 @@ type Shown<'a> = (&'a Trace, &'a Journal, Option<&'a Violated>);
 /// The chart of a run for a terminal, with the effect of each step. Also writes the requested
 /// files.
 pub fn shown(
-    session: &Deployment,
+    deployment: &Deployment,
     arguments: &Arguments,
     run: Shown<'_>,
-    (end, length): (End, Length),
+    end: End,
+    length: Length,
 ) -> Outcome<String> {
     let schedule = match length {
         Length::Shortest => "shortest",
         Length::Needed => "shortened",
         Length::Any => "some",
     };
-    let chart = chart(session, run, end, schedule);
+    let chart = chart(deployment, run, end, schedule);
     if let Some(path) = &arguments.chart {
         write(path, &ChartFile::of(path)?.draw(&chart))?;
     }
@@ -448,27 +460,27 @@ pub fn shown(
 /// The chart of a run; `schedule` says what determined its steps. Messages that are in flight at
 /// the end are shown only if they matter for the violation.
 pub fn chart(
-    session: &Deployment,
+    deployment: &Deployment,
     (trace, journal, violated): Shown<'_>,
     end: End,
     schedule: &str,
 ) -> Chart {
-    let nodes: Vec<Loc> = session.config.internal().collect();
-    let external: Vec<Loc> = session.config.external().collect();
-    let mut incidents = session.incidents(trace);
+    let nodes: Vec<Loc> = deployment.config.internal().collect();
+    let external: Vec<Loc> = deployment.config.external().collect();
+    let mut incidents = deployment.incidents(trace);
     if let End::Repeated { first, .. } = end {
         let place = incidents.partition_point(|incident| incident.step < first);
         incidents.insert(place, Incident { step: first, deed: Deed::Repeat });
     }
     let scene = Scene {
-        spec: &session.name(),
+        spec: &deployment.name(),
         schedule,
         seed: None,
         nodes: &nodes,
         external: &external,
         incidents: Some(&incidents),
         journal: Some(journal),
-        headers: &session.headers(),
+        headers: &deployment.headers(),
         violated,
     };
     match end {

@@ -163,10 +163,10 @@ impl evc_verify::Meter for Meter {
             self.told = Some(now());
         }
         self.limits.note(progress);
-        self.heed()
+        self.poll()
     }
 
-    fn heed(&mut self) -> ControlFlow<()> {
+    fn poll(&mut self) -> ControlFlow<()> {
         self.ended = self.ended.or_else(|| self.limits.reached());
         self.ended.map_or(ControlFlow::Continue(()), |_| ControlFlow::Break(()))
     }

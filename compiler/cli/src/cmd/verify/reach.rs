@@ -45,7 +45,7 @@ pub fn check(reference: &Reference, goal: Claim, name: &str) -> Outcome {
     }
 }
 
-/// What happens in the run that was found, and where.
+/// Describes the event that reaches the goal, and its place.
 pub fn explanation(goal: &str, violation: &Violation, found: &Found) -> String {
     let least = match found.length {
         _ if found.choices.is_empty() => " in its initial state".to_owned(),

@@ -18,7 +18,7 @@ use crate::predecessor::Old;
 /// The upgrade that the command line asks for, if any. Prints why nodes would refuse it.
 pub fn prepare(
     arguments: &Arguments,
-    session: &mut Deployment,
+    deployment: &mut Deployment,
     config: &Path,
     bounds: &Bounds,
     output: &Output,
@@ -30,17 +30,17 @@ pub fn prepare(
              timed delays do not cover every time",
         ));
     }
-    if session.configuration.verify.byzantine.is_some() {
+    if deployment.configuration.verify.byzantine.is_some() {
         return Err(environment(
             "`byzantine` in the configuration cannot be combined with `--from`",
         ));
     }
     let old = Old::open(old, output)?;
     let before = old.deploy(config, output)?;
-    let comparison = check::upgrade::of_deployments(&old, &before, session, output)?;
-    output.report(&session.analysis.sources, &comparison.findings)?;
+    let comparison = check::upgrade::of_deployments(&old, &before, deployment, output)?;
+    output.report(&deployment.analysis.sources, &comparison.findings)?;
     let held = arguments.when_upgraded.as_ref().map(|text| Header::new(text.split_whitespace()));
-    Ok(Some(Upgrade::new(&before, session, held.as_ref())?))
+    Ok(Some(Upgrade::new(&before, deployment, held.as_ref())?))
 }
 
 /// The line that says how versions change, and what claims see of that.

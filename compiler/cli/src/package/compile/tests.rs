@@ -18,7 +18,8 @@ fn cargo_says_where_the_program_is() {
 #[test]
 fn a_program_is_copied_to_its_package() {
     let folder = std::env::temp_dir().join(format!("evc-deliver-{}", std::process::id()));
-    let (place, own) = (folder.join("shared"), folder.join("ring/target"));
+    let place = folder.join("shared");
+    let own = folder.join("ring/target");
     let built = place.join("some-target/release/ring");
     fs::create_dir_all(built.parent().unwrap()).unwrap();
     let path = own.join("some-target/release/ring");

@@ -11,7 +11,7 @@ use quote::quote;
 use crate::rust::machine_context::MachineContext;
 use crate::rust::order::Next;
 
-/// What may fault after a machine has handled an event; see `evc_runtime::Risk`.
+/// The faults that are possible after a machine has handled an event; see `evc_runtime::Risk`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Risk {
     None,
@@ -105,7 +105,7 @@ impl<'a> MachineContext<'a> {
         faults
     }
 
-    /// What may fault after this machine has handled an event.
+    /// The faults that are possible after this machine has handled an event.
     pub fn risk(self, trigger: Trigger) -> Risk {
         let mut risk = Risk::None;
         for parent in self.context.machines() {
@@ -121,7 +121,7 @@ impl<'a> MachineContext<'a> {
             }
             if let Some(action) = parent.answer(trigger) {
                 let at = At { action: action.trigger, message: trigger };
-                self.behind(parent, &action.body, (at, false), &mut risk);
+                self.behind(parent, &action.body, at, false, &mut risk);
             }
         }
         risk
@@ -133,7 +133,8 @@ impl<'a> MachineContext<'a> {
         self,
         parent: MachineContext<'a>,
         block: &[Stmt],
-        (at, mut later): (At, bool),
+        at: At,
+        mut later: bool,
         risk: &mut Risk,
     ) -> bool {
         for next in parent.in_order(block, at.action).into_iter().rev() {
@@ -161,7 +162,7 @@ impl<'a> MachineContext<'a> {
             let repeats = matches!(stmt.kind, StmtKind::For(..));
             let mut inner = false;
             for block in visit::blocks(stmt) {
-                inner |= self.behind(parent, block, (at, later || repeats), risk);
+                inner |= self.behind(parent, block, at, later || repeats, risk);
             }
             let faults = |expr| parent.context.facts.may_fault(expr);
             later |= inner && !repeats

@@ -63,7 +63,8 @@ pub(super) fn words(text: &str) -> Words<'_> {
     loop {
         let rest = text.get(at..).unwrap_or("");
         let blank = rest.len() - rest.trim_start_matches([' ', '\t', '\r', '\n', '\u{feff}']).len();
-        let (rest, start) = (rest.get(blank..).unwrap_or(""), at + blank);
+        let rest = rest.get(blank..).unwrap_or("");
+        let start = at + blank;
         if rest.starts_with("%%") {
             at = start + rest.find('\n').unwrap_or(rest.len());
             words.comments.push(start..at);

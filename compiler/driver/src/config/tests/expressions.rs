@@ -413,7 +413,7 @@ fn nobody_sends_an_action() {
         "[locations]\nn1 = \"a:1\"\n[[messages]]\nto = \"n1\"\nheader = \"vote\"\nvalue = \"1\"";
     let found = check(&mut sources, &analysis.hir, "c.toml", text);
     expect![[r#"
-        c.toml:5:10: error[EV0118]: `vote` is an action: nobody can send it
+        c.toml:5:10: error[EV0118]: `vote` is an action, which cannot be sent
     "#]]
     .assert_eq(&render(&sources, &found, Format::Short, false));
 }

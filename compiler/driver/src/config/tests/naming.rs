@@ -164,7 +164,7 @@ fn a_name_may_have_any_letters() {
 fn the_runtime_knows_the_reserved_words() {
     let mut sources = SourceMap::new();
     let file = sources.add("words", String::new());
-    let manual = include_str!("../../../../../stdlib/doc/reference/lexical.md");
+    let manual = include_str!("../../../../../stdlib/doc/reference/types.md");
     let (_, words) = manual.split_once("## Reserved words").unwrap();
     let words = words.split("```").nth(1).unwrap().split_whitespace().skip(2);
     let words: Vec<&str> = words.filter(|word| !word.contains('*')).collect();

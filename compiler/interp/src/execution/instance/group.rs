@@ -83,13 +83,14 @@ impl Group {
     /// The first fault. The machines after the one that faulted have not handled the event.
     pub fn step(
         &mut self,
-        (kind, loc): (&GroupKind, Loc),
+        kind: &GroupKind,
+        loc: Loc,
         event: Event<'_>,
         out: &mut Out<'_>,
         pool: &mut Pool,
     ) -> Result<(), Fault> {
         let from = std::mem::replace(&mut self.first_left, self.children.next());
-        let concerned = self.concerned((kind, loc), event, from, pool)?;
+        let concerned = self.concerned(kind, loc, event, from, pool)?;
         let Self { children, touched, first_new, stopped, .. } = self;
         let mut handle = |place: usize, child: &mut Instance| {
             let event = Event { first: place >= *first_new, ..event };
@@ -111,7 +112,8 @@ impl Group {
     /// The machines that an event concerns; `None` if their keys do not determine that.
     fn concerned(
         &self,
-        (kind, loc): (&GroupKind, Loc),
+        kind: &GroupKind,
+        loc: Loc,
         event: Event<'_>,
         from: usize,
         pool: &mut Pool,

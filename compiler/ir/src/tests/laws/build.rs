@@ -209,7 +209,8 @@ impl Build<'_> {
     }
 
     fn fold(&mut self, ty: &Ty, depth: usize) -> ExprKind {
-        let (element, kind) = (self.ty(1), self.choose(3));
+        let element = self.ty(1);
+        let kind = self.choose(3);
         let list_ty = Ty::List(element.clone().into());
         let list = self.expr(&list_ty, depth);
         let (kind, state_ty) = match (kind, ty) {
@@ -221,7 +222,8 @@ impl Build<'_> {
         };
         let start = self.expr(state_ty, depth);
         self.inside(|own| {
-            let (state, element) = (own.bind(state_ty), own.bind(&element));
+            let state = own.bind(state_ty);
+            let element = own.bind(&element);
             let tail = if kind == FoldKind::Backward { own.bind(&list_ty) } else { Pat::Wild };
             let mut step = own.expr(ty, depth);
             if let (FoldKind::Backward, Pat::Local(id)) = (kind, &state) {
@@ -238,7 +240,8 @@ impl Build<'_> {
     /// A form that only some types have.
     fn own(&mut self, ty: &Ty, depth: usize) -> ExprKind {
         let other = self.ty(1);
-        let (list, bag) = (Ty::List(other.clone().into()), Ty::Bag(other.clone().into()));
+        let list = Ty::List(other.clone().into());
+        let bag = Ty::Bag(other.clone().into());
         let map = Ty::Map(Ty::Int.into(), other.clone().into());
         let choice = self.choose(6);
         let mut part = |ty: &Ty| self.boxed(ty, depth);

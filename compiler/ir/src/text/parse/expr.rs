@@ -18,7 +18,8 @@ impl Parser<'_> {
     /// Any expression.
     pub(super) fn expr(&mut self) -> Parsed<Node> {
         self.deeper(|own| {
-            let (start, word) = (own.here(), own.peek());
+            let start = own.here();
+            let word = own.peek();
             let kind = match word {
                 Token::Word("let") => own.let_in()?,
                 Token::Word("if") => own.if_then()?,
@@ -59,7 +60,8 @@ impl Parser<'_> {
 
     fn case_of(&mut self) -> Parsed<Kind> {
         self.advance();
-        let (value, mut arms) = (self.or()?, Vec::new());
+        let value = self.or()?;
+        let mut arms = Vec::new();
         while self.eat("of") {
             let shape = self.shape()?;
             self.expect("=>")?;

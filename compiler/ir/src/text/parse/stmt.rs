@@ -24,7 +24,9 @@ impl Parser<'_> {
             let yields = if own.eat("yields") { Some(own.ty()?) } else { None };
             own.expect("where")?;
             let placement = own.expr()?;
-            let (groups, actions, frames) = (Vec::new(), Vec::new(), Vec::new());
+            let groups = Vec::new();
+            let actions = Vec::new();
+            let frames = Vec::new();
             Ok(Machine { name, yields, placement, vars, groups, actions, frames })
         });
         let Ok(mut machine) = head else {
@@ -151,7 +153,8 @@ impl Parser<'_> {
     /// The lines that are indented deeper than the line above them.
     fn block(&mut self, above: u32) -> Block {
         let read = self.deeper(|own| {
-            let (mut stmts, mut result) = (Vec::new(), Ok(()));
+            let mut stmts = Vec::new();
+            let mut result = Ok(());
             let Some(indent) = own.line(Some(above)) else { return Ok(stmts) };
             loop {
                 match own.stmt() {
@@ -178,7 +181,8 @@ impl Parser<'_> {
     }
 
     fn stmt(&mut self) -> Parsed<Stmt> {
-        let (start, indent) = (self.here(), self.indent);
+        let start = self.here();
+        let indent = self.indent;
         let sets = self.tokens.get(self.at + 1).and_then(|next| next.token);
         let word = match self.peek() {
             _ if sets == Some(Token::Symbol(":=")) => "",

@@ -212,7 +212,8 @@ impl Scope<'_, '_> {
                 return self.mismatch(wanted, &signature.result, span);
             }
         }
-        let (mut found, mut is_whole) = (vec![None; parts.len()], true);
+        let mut found = vec![None; parts.len()];
+        let mut is_whole = true;
         let mut done = Done::default();
         while let Some((place, ty)) = {
             let says = |place: usize| parts.get(place).is_some_and(|part| self.says(part));
@@ -253,7 +254,8 @@ impl Scope<'_, '_> {
                     let pat = own.bind(pat, value.as_ref().map(|value| &value.ty));
                     (pat, own.expr(body, wanted))
                 });
-                let (value, body) = (value?, body?);
+                let value = value?;
+                let body = body?;
                 let ty = body.ty.clone();
                 Some((ExprKind::Let(pat?, value.into(), body.into()), ty))
             }
@@ -263,7 +265,8 @@ impl Scope<'_, '_> {
                     let element = source.as_ref().and_then(|source| source.ty.element());
                     (own.bind(pat, element), own.expr(body, wanted))
                 });
-                let (source, body) = (source?, body?);
+                let source = source?;
+                let body = body?;
                 let ty = body.ty.clone();
                 Some((ExprKind::Each(pat?, source.into(), body.into()), ty))
             }
@@ -351,7 +354,10 @@ impl Scope<'_, '_> {
             };
             (state.and_then(|state| Some((state, element?, tail?))), step)
         });
-        let ((state, element, tail), list, start, step) = (pats?, list?, start?, step?);
+        let (state, element, tail) = pats?;
+        let list = list?;
+        let start = start?;
+        let step = step?;
         let ty = step.ty.clone();
         let fold = Fold { kind: own.kind, list, start, state, element, tail, step };
         Some((ExprKind::Fold(fold.into()), ty))

@@ -44,7 +44,9 @@ impl<'a, 'p> Scope<'a, 'p> {
         around: Surroundings<'a>,
         problems: &'p mut Vec<Problem>,
     ) -> Self {
-        let (locals, written, order) = (Vec::new(), Vec::new(), Vec::new());
+        let locals = Vec::new();
+        let written = Vec::new();
+        let order = Vec::new();
         let visible = BTreeMap::new();
         Self { tables, around, is_action: false, locals, written, visible, order, problems }
     }

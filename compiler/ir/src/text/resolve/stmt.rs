@@ -24,7 +24,8 @@ impl Scope<'_, '_> {
             }
             tree::StmtKind::If(condition, yes, no) => {
                 let condition = self.expr(condition, Some(&Ty::Bool));
-                let (yes, no) = (self.block(yes), self.block(no));
+                let yes = self.block(yes);
+                let no = self.block(no);
                 StmtKind::If(condition?, yes?, no?)
             }
             tree::StmtKind::Case(value, arms) => self.case_stmt(value, arms)?,

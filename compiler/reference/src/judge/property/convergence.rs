@@ -106,7 +106,8 @@ impl Judge<'_> {
         // No class observes the message with which a node boots.
         let nothing = Msg { header: Header::boot(), body: Value::Unit, authentic: false };
         let mut past = Past::of(loc, [received, &[nothing]].concat());
-        let (order, count) = (past.order(), past.len());
+        let order = past.order();
+        let count = past.len();
         let mut here = Here { reference: self.reference, past: &mut past };
         let mut last: Bag = [].into();
         for e in 0..count {

@@ -77,7 +77,8 @@ fn scatter(text: &str, choices: &[u8]) -> String {
         *TRIVIA.get(choice % 64).unwrap_or(&"")
     };
     let mut out = String::new();
-    let (mut at, mut semicolon) = (0, false);
+    let mut at = 0;
+    let mut semicolon = false;
     for (start, token, end) in tokens {
         out.push_str(&text[at..start as usize]);
         out.push_str(trivia());

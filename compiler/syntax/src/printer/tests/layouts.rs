@@ -309,7 +309,8 @@ fn lines_end_as_the_first_one_does() {
     let formatted = format(FileId(0), text).unwrap();
     assert!(formatted.starts_with("let a = 1 ;;\n(* one\n   two *)\n"), "{formatted}");
     for end in ["\r\n", "\r"] {
-        let (text, wanted) = (text.replace('\n', end), formatted.replace('\n', end));
+        let text = text.replace('\n', end);
+        let wanted = formatted.replace('\n', end);
         assert_eq!(format(FileId(0), &text).as_ref(), Ok(&wanted), "{end:?}");
         assert_eq!(format(FileId(0), &wanted).as_ref(), Ok(&wanted), "{end:?}");
     }

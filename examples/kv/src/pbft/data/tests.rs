@@ -21,9 +21,11 @@ fn change(data: &mut Data, key: u8, value: Option<u8>) {
 proptest! {
     #[test]
     fn equal_data_have_equal_digests_however_they_came(changes in changes()) {
-        let (mut data, mut model) = (Data::default(), BTreeMap::new());
+        let mut data = Data::default();
+        let mut model = BTreeMap::new();
         for (key, value) in changes {
-            let (before, digest) = (data.clone(), *data.0.digest());
+            let before = data.clone();
+            let digest = *data.0.digest();
             change(&mut data, key, value);
             prop_assert!(!data.forget(&[200]));
             let same = model.get(&key).copied() == value;

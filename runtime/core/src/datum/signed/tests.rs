@@ -20,9 +20,11 @@ fn encoded(datum: &impl Datum) -> Vec<u8> {
 
 #[test]
 fn a_proof_is_shared_and_no_part_of_equality() {
-    let (p, q) = (Loc::new("p"), Loc::new("q"));
+    let p = Loc::new("p");
+    let q = Loc::new("q");
     let signed = Signed::new(p, (5_i64, true));
-    let (clone, value) = (signed.clone(), signed.to_value());
+    let clone = signed.clone();
+    let value = signed.to_value();
     value_of(&value).prove([7; SIGNATURE_BYTES]);
     assert_eq!(clone.proof(), Some([7; SIGNATURE_BYTES].into()));
     let back = Signed::<(i64, bool)>::from_value(&value).expect("it has this type");
@@ -59,7 +61,8 @@ fn bytes_contain_the_proof() {
 
 #[test]
 fn each_signed_value_is_visited_once() {
-    let (p, q) = (Loc::new("p"), Loc::new("q"));
+    let p = Loc::new("p");
+    let q = Loc::new("q");
     let inner = Signed::new(p, 5_i64);
     let outer = Signed::new(q, (inner.clone(), 6_i64));
     let datum = (vec![outer.clone()], inner.clone());
@@ -69,7 +72,8 @@ fn each_signed_value_is_visited_once() {
     };
     each_signed(&datum.to_value(), &mut see);
     datum.each_signed(&mut see);
-    let (of_inner, of_outer) = (Digest::of(inner.content()), Digest::of(outer.content()));
+    let of_inner = Digest::of(inner.content());
+    let of_outer = Digest::of(outer.content());
     let expected = [(p, of_inner.clone()), (q, of_outer), (p, of_inner)];
     assert_eq!(seen, [expected.clone(), expected].concat());
     // What it signs does not depend on other signatures.

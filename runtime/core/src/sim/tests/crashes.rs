@@ -23,7 +23,8 @@ fn hits(world: &World<Player, Tennis>, name: &str) -> i64 {
 /// What happened that was no event, as words.
 fn told(trace: &Trace) -> Vec<String> {
     let tell = |incident: &Incident| {
-        let (step, ms) = (incident.step, incident.time_ms);
+        let step = incident.step;
+        let ms = incident.time_ms;
         match incident.happening {
             Happening::Crashed(loc) => format!("{loc} crashes in step {step} at {ms} ms"),
             Happening::Recovered(loc, how) => {
@@ -92,7 +93,8 @@ fn a_recovery_comes_even_if_nothing_is_in_flight() {
 
 #[test]
 fn crashes_that_do_not_happen_are_told() {
-    let (twice, late) = (crash(When::Step(2), None), crash(When::Step(90), None));
+    let twice = crash(When::Step(2), None);
+    let late = crash(When::Step(90), None);
     let never = crash(When::Time(5_000), None);
     let mut world =
         served(slow(vec![late, crash(When::Step(1), None), twice, never]), Msg::Ball(9));

@@ -152,7 +152,8 @@ fn fifo_is_the_order_of_offering() {
 #[test]
 fn actions_are_chosen_by_place() {
     let mut world = calling(caller(&[2, 4, 2, 6]), Schedule::Fifo);
-    let (a, audience) = (Loc::new("a"), Loc::new("audience"));
+    let a = Loc::new("a");
+    let audience = Loc::new("audience");
     for (choice, refusal) in [
         (Choice::Act(a, 3), Refusal::NotOffered(a, 3)),
         (Choice::Act(Loc::new("b"), 0), Refusal::NotOffered(Loc::new("b"), 0)),

@@ -126,7 +126,7 @@ enum Source {
     Boot,
     /// It was in flight from the start and has this number.
     Posted(u64),
-    /// Nobody sent it: it is an action.
+    /// It has no sender: it is an action.
     Action(usize),
     /// An event of that life sent it.
     Sent(usize, Sent),
@@ -149,7 +149,8 @@ pub struct Joined {
 /// # Errors
 /// If a file is invalid or missing.
 pub fn join(files: &[(&str, &str)], deployment: &Deployment) -> Result<Joined, JoinError> {
-    let (mut lives, mut runs) = (Vec::new(), BTreeSet::new());
+    let mut lives = Vec::new();
+    let mut runs = BTreeSet::new();
     for (file, text) in files {
         File { name: file, deployment }.read(text, &mut runs, &mut lives)?;
     }
@@ -160,7 +161,7 @@ pub fn join(files: &[(&str, &str)], deployment: &Deployment) -> Result<Joined, J
     let deployment = &deployment.without(&liars);
     let (sources, posted) = sources(&lives, &runs, deployment)?;
     note_losses(&mut lives, &sources);
-    let mut joiner = Joiner::new(deployment, &lives, &sources, (&liars, &posted));
+    let mut joiner = Joiner::new(deployment, &lives, &sources, &liars, &posted);
     while joiner.step()? {}
     let honest = lives.iter().filter(|life| !life.lies);
     let events: usize = honest.map(|life| life.events.len()).sum();
@@ -207,7 +208,8 @@ impl File<'_> {
         let numbered = text.lines().enumerate().map(|(index, line)| (index + 1, line));
         let mut lines = numbered.filter(|(_, line)| !line.trim().is_empty()).peekable();
         // The current program: its run, its start time, and where its lives are.
-        let (mut program, mut own) = (None, BTreeMap::new());
+        let mut program = None;
+        let mut own = BTreeMap::new();
         while let Some((number, text)) = lines.next() {
             let Ok(json) = Json::parse(text) else {
                 // A killed program may have left an incomplete line.
@@ -234,13 +236,15 @@ impl File<'_> {
             let at = at.filter(|at| self.deployment.nodes.contains(at));
             let at = at.ok_or(self.line(number, "the name of a node"))?;
             let index = *own.entry(at).or_insert_with(|| {
-                let (events, links) = (Vec::new(), BTreeMap::new());
-                let (is_faulty, lies) = (false, false);
+                let events = Vec::new();
+                let links = BTreeMap::new();
+                let is_faulty = false;
+                let lies = false;
                 lives.push(Life { at, run, begin_ms, is_faulty, lies, events, links });
                 lives.len() - 1
             });
             let life = lives.get_mut(index).expect("it was there a moment ago");
-            self.add(life, (number, text), &json)?;
+            self.add(life, number, text, &json)?;
         }
         program.map(|_| ()).ok_or(JoinError::NotLive(self.name.to_owned()))
     }
@@ -249,7 +253,8 @@ impl File<'_> {
     fn add<'t>(
         &self,
         life: &mut Life<'t>,
-        (number, text): (usize, &'t str),
+        number: usize,
+        text: &'t str,
         json: &Json,
     ) -> Result<(), JoinError> {
         let member = |name| json.get(name).and_then(Json::as_u64);
@@ -302,7 +307,8 @@ impl File<'_> {
             sent.push(Send { to, external: json.get("external").is_some(), lost: false, text });
         }
         let text = json.get("text").and_then(Json::as_str).map(str::to_owned);
-        let (to, signed) = (life.at, is_signed(json));
+        let to = life.at;
+        let signed = is_signed(json);
         let posted = |(header, text)| Posted { to, header, text, signed };
         life.events.push(Event {
             time_ms: life.begin_ms + time_ms,
@@ -395,7 +401,8 @@ fn sources(
         lives.iter().enumerate().map(|(index, life)| ((life.at, life.run), index)).collect();
     let boots = if deployment.boot { deployment.nodes.len() as u64 } else { 0 };
     let mut initial: Vec<_> = (boots..).zip(deployment.initial.iter().copied()).collect();
-    let (mut all, mut posted) = (Vec::new(), Vec::new());
+    let mut all = Vec::new();
+    let mut posted = Vec::new();
     for (number_of_life, life) in lives.iter().enumerate() {
         let is_first = number_of_life == 0
             || lives.get(number_of_life - 1).is_none_or(|before| before.at != life.at);
@@ -429,7 +436,8 @@ fn sources(
                 Some(known) => initial.remove(known).0,
                 None => {
                     let boot = || {
-                        let (header, text) = (Header::boot(), "()".into());
+                        let header = Header::boot();
+                        let text = "()".into();
                         Posted { to: life.at, header, text, signed: false }
                     };
                     posted.push(event.message.clone().unwrap_or_else(boot));
@@ -520,7 +528,8 @@ impl<'j, 't> Joiner<'j, 't> {
         deployment: &'j Deployment,
         lives: &'j [Life<'t>],
         sources: &'j [Vec<Source>],
-        (liars, posted): (&[Loc], &[Posted]),
+        liars: &[Loc],
+        posted: &[Posted],
     ) -> Self {
         let mut told: Vec<Told> = Vec::new();
         for (index, life) in lives.iter().enumerate() {
@@ -529,7 +538,9 @@ impl<'j, 't> Joiner<'j, 't> {
                 None => {
                     let boot = deployment.nodes.iter().position(|node| *node == life.at);
                     let boot = boot.unwrap_or_default() as u64;
-                    let (life, end, at) = (index, index + 1, life.at);
+                    let end = index + 1;
+                    let at = life.at;
+                    let life = index;
                     told.push(Told { at, life, end, events: 0, crashed: false, boot });
                 }
             }
@@ -616,7 +627,7 @@ impl<'j, 't> Joiner<'j, 't> {
         let told = self.told.get_mut(index).expect("it was found there");
         let lies = self.lives.get(told.life).is_some_and(|life| life.lies);
         match next {
-            // What happens at a liar is no step, but may come before one.
+            // An event of a liar is no step, but may come before one.
             Next::Event(_) if lies => {
                 told.events += 1;
                 let numbers = self.numbers.get_mut(told.life).expect("it is one of the lives");
@@ -627,7 +638,8 @@ impl<'j, 't> Joiner<'j, 't> {
                 (told.crashed, told.life, told.events) = (false, told.life + 1, 0);
             }
             Next::Event(receipt) => {
-                let (life, event) = (told.life, told.events);
+                let life = told.life;
+                let event = told.events;
                 told.events += 1;
                 self.event(life, event, receipt);
             }
@@ -690,7 +702,8 @@ impl<'j, 't> Joiner<'j, 't> {
         self.step += 1;
         self.summary.events += 1;
         self.summary.faults += event.faults;
-        let (mut messages, mut lost) = (Vec::new(), Vec::new());
+        let mut messages = Vec::new();
+        let mut lost = Vec::new();
         for (index, send) in event.sends.iter().enumerate() {
             messages.push(self.message);
             self.summary.outputs += u64::from(send.external);

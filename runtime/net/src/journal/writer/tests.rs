@@ -6,7 +6,7 @@ use std::sync::atomic::Ordering;
 use evc_runtime::Loc;
 use evc_store::{Disk, Store};
 
-use super::{Desk, Job, Shared};
+use super::{Job, Shared, SharedLog};
 use crate::tests::data::Folder;
 
 #[test]
@@ -16,16 +16,16 @@ fn no_thread_writes_behind_a_batch_that_has_failed() {
     let (mut store, _) = Store::open(Disk::open(&here).unwrap(), 1).unwrap();
     store.begin(b"head").unwrap();
     let shared = Shared::new(Loc::new("a"));
-    let desk = Desk::new(store);
+    let shared_log = SharedLog::new(store);
     shared.close();
 
     fs::rename(&here, &away).unwrap();
     shared.push(Job::Entries(vec![1], 1));
-    shared.write(b"head", &desk).unwrap_err();
+    shared.write(b"head", &shared_log).unwrap_err();
     fs::rename(&away, &here).unwrap();
 
     // The other thread comes before the first one has reported its error.
     shared.push(Job::Entries(vec![2], 2));
-    shared.write(b"head", &desk).unwrap();
+    shared.write(b"head", &shared_log).unwrap();
     assert_eq!(shared.synced.load(Ordering::Acquire), 0);
 }

@@ -23,7 +23,8 @@ fn accepts(key: &VerifyingKey, message: &[u8], signature: &[u8; SIGNATURE_BYTES]
     let checker = Checker::new(key.as_bytes()).expect("it is a key");
     let alone = checker.accepts(message, signature);
     assert_eq!(alone, is_right(key, message, signature), "{signature:?}");
-    let (secret, other) = (SigningKey::from_bytes(&[8; 32]), b"another text");
+    let secret = SigningKey::from_bytes(&[8; 32]);
+    let other = b"another text";
     let right = Checker::new(secret.verifying_key().as_bytes()).expect("it is a key");
     let valid = secret.sign(other).to_bytes();
     for place in 0..3 {
@@ -74,7 +75,8 @@ fn errors_do_not_cancel_out() {
 /// of small order to either. All nodes have to agree on such signatures, too.
 #[test]
 fn points_of_small_order_change_nothing() {
-    let (secret, random) = (Scalar::from(12_345_u32), Scalar::from(67_890_u32));
+    let secret = Scalar::from(12_345_u32);
+    let random = Scalar::from(67_890_u32);
     for (number, small) in (0_u8..8).flat_map(|number| EIGHT_TORSION.map(|small| (number, small))) {
         for (to_key, to_signature) in [(small, EIGHT_TORSION[0]), (EIGHT_TORSION[0], small)] {
             let key = VerifyingKey::from(EdwardsPoint::mul_base(&secret) + to_key);

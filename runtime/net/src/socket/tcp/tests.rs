@@ -8,7 +8,7 @@ use socket2::SockRef;
 use tokio::net::{TcpListener, TcpStream};
 use tokio::time::{Instant, sleep};
 
-use super::{CONNECT_TIME_MAX, HEAD_START, SILENCE_MAX, bind, connect, first, prepare};
+use super::{CONNECT_TIME_MAX, HEAD_START, PEER_TIMEOUT, bind, connect, first, prepare};
 
 /// An address whose port determines how it answers: after this number of milliseconds, and with a
 /// refusal if the number is even.
@@ -55,7 +55,7 @@ async fn the_system_misses_a_machine_that_is_gone() {
         let socket = SockRef::from(stream);
         assert!(socket.keepalive().unwrap());
         #[cfg(target_os = "linux")]
-        assert_eq!(socket.tcp_user_timeout().unwrap(), Some(SILENCE_MAX));
+        assert_eq!(socket.tcp_user_timeout().unwrap(), Some(PEER_TIMEOUT));
     };
     check(&dialled);
     check(&accepted);

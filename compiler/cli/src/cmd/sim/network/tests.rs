@@ -219,7 +219,8 @@ fn wrong_partitions_and_crashes_are_found() {
 
 #[test]
 fn a_damaged_file_is_refused_in_words_or_says_something_else() {
-    let (text, mut rng) = (documented(), Rng::new(1));
+    let text = documented();
+    let mut rng = Rng::new(1);
     let refused = (0..2_000).filter(|_| !said(&damaged(&text, &mut rng)).1.is_empty()).count();
     assert!((500..2_000).contains(&refused), "{refused} are refused");
 }

@@ -111,7 +111,7 @@ impl Reader<'_> {
         }
         let nodes = self.config.internal().map(|loc| SmolStr::new(loc.name()));
         let names: Vec<SmolStr> = nodes.chain(self.groups.keys().map(SmolStr::new)).collect();
-        let help = evc_base::alternatives(name, ("node", "nodes and groups"), &names);
+        let help = evc_base::alternatives(name, "node", "nodes and groups", &names);
         let message = format!("unknown location or group `{name}`");
         let unknown = Diagnostic::error(codes::UNKNOWN_LOCATION, self.span(&range), message);
         self.found.push(unknown.here("nothing has this name").help(help));
@@ -185,7 +185,8 @@ fn written_delay(text: &str) -> Option<Delay> {
     }
     match text.split_once("..") {
         Some((least, most)) => {
-            let (least, most) = (least.trim().parse().ok()?, most.trim().parse().ok()?);
+            let least = least.trim().parse().ok()?;
+            let most = most.trim().parse().ok()?;
             (least <= most).then_some(Delay::Uniform(least, most))
         }
         None => text.trim().parse().ok().map(Delay::Constant),

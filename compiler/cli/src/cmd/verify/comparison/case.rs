@@ -18,9 +18,9 @@ use super::super::Arguments;
 use super::super::claims::{find, reference};
 use super::oracle::{Runs, Witness, random_traces};
 use super::translation;
+use crate::deployment::{deploy, lower};
 use crate::failure::{Failure, Outcome};
 use crate::output::{self, Output};
-use crate::session::{deploy, lower};
 
 /// The limits of a search, so that each protocol takes little time.
 const LIMITS: [&str; 4] = ["--max-states", "1000", "--memory", "16"];
@@ -46,13 +46,13 @@ pub struct Case {
 /// A protocol that is deployed.
 struct Deployed<'a> {
     case: &'a Case,
-    session: Deployment,
+    deployment: Deployment,
     reference: Reference,
     bounds: Bounds,
     output: Output,
 }
 
-/// What differs, as text.
+/// A result, or the text of a difference.
 type Compared<T = ()> = Result<T, String>;
 
 impl Case {
@@ -80,13 +80,13 @@ impl Case {
     /// Compares the verdicts on all claims, and returns them.
     pub fn compare(&self) -> Compared<Vec<String>> {
         let deployed = self.deploy().map_err(told)?;
-        let Deployed { session, reference, bounds, output, .. } = &deployed;
-        let program = lower(&session.analysis, output).map_err(told)?;
-        let program = session.program(&program).map_err(|error| told(error.into()))?;
+        let Deployed { deployment, reference, bounds, output, .. } = &deployed;
+        let program = lower(&deployment.analysis, output).map_err(told)?;
+        let program = deployment.program(&program).map_err(|error| told(error.into()))?;
         let claims = reference.claims();
         let rng = &mut Rng::new(self.seed);
         let mut runs =
-            |network| Runs::new(session, &program, network, &bounds.stops, rng).map_err(told);
+            |network| Runs::new(deployment, &program, network, &bounds.stops, rng).map_err(told);
         let own = runs(bounds.lossy())?;
         let harsh = runs(Network { duplicate: 2, crash: 1, ..Network::RELIABLE })?;
         let witnesses =
@@ -123,17 +123,18 @@ impl Case {
 
     /// Compares what residuals and the definition say of single runs, and returns it.
     pub fn compare_translations(&self) -> Compared<Vec<String>> {
-        let Deployed { session, reference, output, .. } = self.deploy().map_err(told)?;
+        let Deployed { deployment, reference, output, .. } = self.deploy().map_err(told)?;
         // A later event can make an assumption false again, which a search does not wait for.
-        if self.is_assumed() || !session.liars.is_empty() {
+        if self.is_assumed() || !deployment.liars.is_empty() {
             return Ok(Vec::new());
         }
-        let program = lower(&session.analysis, &output).map_err(told)?;
-        let program = session.program(&program).map_err(|error| told(error.into()))?;
-        let traces = random_traces(&session, &program, &mut Rng::new(self.seed)).map_err(told)?;
+        let program = lower(&deployment.analysis, &output).map_err(told)?;
+        let program = deployment.program(&program).map_err(|error| told(error.into()))?;
+        let traces =
+            random_traces(&deployment, &program, &mut Rng::new(self.seed)).map_err(told)?;
         let mut words = Vec::new();
         for claim in reference.claims() {
-            let compare = |own: &Reference| translation::compare(&session, own, claim, &traces);
+            let compare = |own: &Reference| translation::compare(&deployment, own, claim, &traces);
             let verdicts = reference.at_ease(compare)?;
             words.extend(verdicts.iter().map(|own| if *own { "violated" } else { "held" }.into()));
         }
@@ -151,23 +152,23 @@ impl Case {
         let analysis = evc_driver::analyse(&Disk, &self.folder.join("f.evml").to_string_lossy());
         let analysis = analysis.expect("the file is there");
         assert!(analysis.is_sound(), "{:?}", analysis.diagnostics);
-        let mut session = deploy(analysis, &self.folder.join("f.toml"), &output)?;
-        line.arguments.allow_failures(&mut session)?;
+        let mut deployment = deploy(analysis, &self.folder.join("f.toml"), &output)?;
+        line.arguments.allow_failures(&mut deployment)?;
         if let Some(liar) = &line.arguments.byzantine {
-            session = session.with_liars(&[Loc::lookup(liar).expect("it is a node")]);
+            deployment = deployment.with_liars(&[Loc::lookup(liar).expect("it is a node")]);
         }
-        let bounds = line.arguments.watch(&session)?.bounds;
-        Ok(Deployed { case: self, reference: reference(&session)?, session, bounds, output })
+        let bounds = line.arguments.watch(&deployment)?.bounds;
+        Ok(Deployed { case: self, reference: reference(&deployment)?, deployment, bounds, output })
     }
 }
 
 impl Deployed<'_> {
-    /// What `evc verify` finds with further options.
+    /// The findings of `evc verify` with further options.
     fn search(&self, claims: &[Claim], more: &[&str]) -> Compared<Findings> {
         let Line { arguments, .. } = Line::parse_from(self.case.command(more));
-        let watch = arguments.watch(&self.session).map_err(told)?;
+        let watch = arguments.watch(&self.deployment).map_err(told)?;
         let found =
-            find(&self.session, (&self.reference, claims), &watch, arguments.engine, &self.output);
+            find(&self.deployment, &self.reference, claims, &watch, arguments.engine, &self.output);
         let (findings, _) = found.map_err(told)?;
         match &findings.found {
             Some(found) if findings.is_contradicted => {

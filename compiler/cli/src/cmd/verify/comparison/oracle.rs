@@ -35,7 +35,7 @@ pub struct Runs<'a> {
     pub is_whole: bool,
 }
 
-/// What some runs say of a claim.
+/// The verdicts of some runs on a claim.
 #[derive(Clone)]
 pub struct Witness {
     /// A run that violates it, complete or not.
@@ -51,16 +51,16 @@ pub struct Witness {
 impl<'a> Runs<'a> {
     /// All runs if there are few, otherwise random ones. These nodes may stop.
     pub fn new(
-        session: &'a Deployment,
+        deployment: &'a Deployment,
         program: &Program,
         network: Network,
         stops: &Stops,
         rng: &mut Rng,
     ) -> Outcome<Self> {
-        let first = Player::new(session, program, network, stops)?;
+        let first = Player::new(deployment, program, network, stops)?;
         let mut all = vec![first.clone()];
-        let mut is_whole = session.liars.is_empty() && network.duplicate != Network::ANY;
-        is_whole &= session.configuration.clients.iter().all(|client| client.times.is_some());
+        let mut is_whole = deployment.liars.is_empty() && network.duplicate != Network::ANY;
+        is_whole &= deployment.configuration.clients.iter().all(|client| client.times.is_some());
         let mut next = 0;
         while let Some(run) = all.get(next).filter(|_| all.len() <= RUNS_MAX).cloned() {
             for own in run.moves() {
@@ -80,7 +80,7 @@ impl<'a> Runs<'a> {
         Ok(Self { all, is_whole: false })
     }
 
-    /// What the runs say of each claim.
+    /// The verdicts of the runs on each claim.
     pub fn judge(&self, reference: &Reference, claims: &[Claim]) -> Vec<Witness> {
         let none = Witness { prefix: None, complete: None, applies: false, is_decided: true };
         let mut witnesses = vec![none; claims.len()];
@@ -89,8 +89,9 @@ impl<'a> Runs<'a> {
             let trace = player.trace();
             let waiting = player.waiting();
             let is_complete = player.stops.allow(&waiting);
-            let run =
-                Run::of(&trace).expect("it was simulated").among(player.session.config.internal());
+            let run = Run::of(&trace)
+                .expect("it was simulated")
+                .among(player.deployment.config.internal());
             let run = if is_complete { run.ended(waiting) } else { run };
             // An assumption that holds for the values of a run may fail for others.
             let assumed = reference.judge(&run, assumption.as_slice());
@@ -118,12 +119,12 @@ impl<'a> Runs<'a> {
 
 /// The traces of short random runs in which messages may be duplicated.
 pub fn random_traces(
-    session: &Deployment,
+    deployment: &Deployment,
     program: &Program,
     rng: &mut Rng,
 ) -> Outcome<Vec<Trace>> {
     let network = Network { duplicate: REPETITIONS, ..Network::RELIABLE };
-    let first = Player::new(session, program, network, &Stops::default())?;
+    let first = Player::new(deployment, program, network, &Stops::default())?;
     let mut traces = Vec::new();
     for run in 0..RANDOM_RUNS {
         traces.extend(first.random_run(3 + run, rng)?.last().map(Player::trace));
@@ -131,7 +132,7 @@ pub fn random_traces(
     Ok(traces)
 }
 
-/// What the environment can do in one step.
+/// A step of the environment.
 enum Move {
     Deliver(u64),
     /// It delivers a copy of a message, which stays in flight.
@@ -153,8 +154,8 @@ enum Move {
 /// A run so far.
 #[derive(Clone)]
 struct Player<'a> {
-    session: &'a Deployment,
-    /// What the environment may still do.
+    deployment: &'a Deployment,
+    /// The remaining budgets of the environment.
     network: Network,
     stops: Stops,
     /// The requests that may still arrive.
@@ -167,12 +168,12 @@ struct Player<'a> {
 impl<'a> Player<'a> {
     /// A run without steps.
     fn new(
-        session: &'a Deployment,
+        deployment: &'a Deployment,
         program: &Program,
         mut network: Network,
         stops: &Stops,
     ) -> Outcome<Self> {
-        let config = &session.config;
+        let config = &deployment.config;
         let schedule = match network.delays {
             Delays::Any => Schedule::Fifo,
             Delays::Timed => Schedule::Timed,
@@ -181,17 +182,17 @@ impl<'a> Player<'a> {
         let nodes = machines(program, config.internal())?;
         let mut world = World::new(program.schema(), nodes, config.external().collect(), options);
         for ((to, msg), at) in
-            session.messages(&program.schema())?.into_iter().zip(session.arrivals())
+            deployment.messages(&program.schema())?.into_iter().zip(deployment.arrivals())
         {
             world.post_after(*at.start(), to, msg);
         }
-        let mut clients = session.clients(&program.schema())?;
+        let mut clients = deployment.clients(&program.schema())?;
         clients.iter_mut().for_each(|client| client.times = client.times.or(Some(REPETITIONS)));
         network.duplicate = network.duplicate.min(REPETITIONS);
-        network.lies = if session.liars.is_empty() { 0 } else { network.lies.min(REPETITIONS) };
+        network.lies = if deployment.liars.is_empty() { 0 } else { network.lies.min(REPETITIONS) };
         let stops = stops.clone();
         Ok(Self {
-            session,
+            deployment,
             network,
             stops,
             clients,
@@ -217,17 +218,17 @@ impl<'a> Player<'a> {
 
     fn trace(&self) -> Trace {
         let trace = Trace::new(self.records.clone(), self.world.summary());
-        trace.with_incidents(self.incidents.clone()).with_liars(self.session.liars.clone())
+        trace.with_incidents(self.incidents.clone()).with_liars(self.deployment.liars.clone())
     }
 
     /// The nodes at which something has to happen in the end.
     fn waiting(&self) -> BTreeSet<Loc> {
-        let is_fair = self.session.analysis.hir.messages.iter().any(|message| message.fair);
+        let is_fair = self.deployment.analysis.hir.messages.iter().any(|message| message.fair);
         let acting = self.world.offered().into_iter().filter(|_| is_fair).map(|own| own.at);
         self.deliverable().iter().map(|own| own.to).chain(acting).collect()
     }
 
-    /// What can happen next.
+    /// The possible next steps.
     fn moves(&self) -> Vec<Move> {
         let Network { drop, duplicate, crash, lies, links, .. } = self.network;
         let mut moves = Vec::new();
@@ -238,7 +239,7 @@ impl<'a> Player<'a> {
             let is_on = |link: &[Loc; 2]| {
                 own.from.is_some_and(|from| link.contains(&from) && link.contains(&own.to))
             };
-            match is_remote && self.session.environment.cuts.iter().any(is_on) {
+            match is_remote && self.deployment.environment.cuts.iter().any(is_on) {
                 true => moves.push(Move::Cut(own.message)),
                 false => moves.extend((drop > 0 && is_remote).then_some(Move::Lose(own.message))),
             }
@@ -248,8 +249,8 @@ impl<'a> Player<'a> {
         }
         let pending = self.world.pending();
         let is_up = |loc: &Loc| !pending.iter().any(|own| own.to == *loc && is_boot(own));
-        let nodes = self.session.config.internal().filter(|loc| crash > 0 && is_up(loc));
-        let crashing = nodes.filter(|node| self.session.environment.crashes.includes(*node));
+        let nodes = self.deployment.config.internal().filter(|loc| crash > 0 && is_up(loc));
+        let crashing = nodes.filter(|node| self.deployment.environment.crashes.includes(*node));
         moves.extend(crashing.map(Move::Restart));
         for (client, own) in self.clients.iter().enumerate().filter(|(_, own)| own.times != Some(0))
         {
@@ -261,7 +262,7 @@ impl<'a> Player<'a> {
         // The header of an output has one token.
         let sent = self.records.last().into_iter().flat_map(|record| &record.sends);
         for send in sent.filter(|send| lies > 0 && send.header.tokens().len() > 1) {
-            let nodes = self.session.config.internal().filter(is_up);
+            let nodes = self.deployment.config.internal().filter(is_up);
             moves.extend(nodes.map(|to| Move::Lie(to, send.header.clone(), send.value.clone())));
         }
         moves
@@ -295,12 +296,15 @@ impl<'a> Player<'a> {
             ),
             Move::Restart(loc) => choose(
                 &mut network.crash,
-                &[Choice::Crash(loc), Choice::Recover(loc, self.session.environment.recovery(loc))],
+                &[
+                    Choice::Crash(loc),
+                    Choice::Recover(loc, self.deployment.environment.recovery(loc)),
+                ],
             ),
             Move::Lie(to, header, body) => {
                 network.lies -= 1;
                 let msg = world.schema().message(&header, &body).expect("it was sent");
-                world.lie(self.session.liars[0], to, msg).map(|step| vec![step])
+                world.lie(self.deployment.liars[0], to, msg).map(|step| vec![step])
             }
         };
         for step in steps.map_err(input)? {

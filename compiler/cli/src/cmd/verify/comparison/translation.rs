@@ -14,7 +14,7 @@ use evc_runtime::trace::{Record, Trace};
 use evc_runtime::value::Msg;
 use evc_runtime::{Effects, Header, Loc, Process, Schema};
 
-/// What has colours.
+/// A carrier of colours.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Place {
     Location(Loc),
@@ -28,7 +28,7 @@ type State = (Formula, BTreeMap<Place, u64>);
 /// Compares both verdicts on runs without liars and restarts. Returns, for each run of which both
 /// are known, whether it violates the claim; or the run on which they differ.
 pub fn compare(
-    session: &Deployment,
+    deployment: &Deployment,
     reference: &Reference,
     claim: Claim,
     traces: &[Trace],
@@ -36,8 +36,8 @@ pub fn compare(
     // A search replaces such a claim by its instances, or has another method for it.
     let Ok(automaton) = Automaton::of_violation(reference, claim) else { return Ok(Vec::new()) };
     let mut verdicts = Vec::new();
-    for (trace, steps) in traces.iter().zip(observe(session, &automaton.observed, traces)) {
-        let run = Run::of(trace).expect("it was simulated").among(session.config.internal());
+    for (trace, steps) in traces.iter().zip(observe(deployment, &automaton.observed, traces)) {
+        let run = Run::of(trace).expect("it was simulated").among(deployment.config.internal());
         let is_violated = match reference.judge(&run.ended([]), &[claim]).remove(0) {
             Verdict::Violated(_) => true,
             Verdict::Held(samples) if samples.is_empty() => false,
@@ -61,17 +61,18 @@ pub fn compare(
     Ok(verdicts)
 }
 
-/// What some classes observe in the steps of each run.
-fn observe(session: &Deployment, observed: &[Observed], traces: &[Trace]) -> Vec<Vec<Seen>> {
+/// The values of some classes in the steps of each run.
+fn observe(deployment: &Deployment, observed: &[Observed], traces: &[Trace]) -> Vec<Vec<Seen>> {
     let observations: Vec<_> = observed
         .iter()
         .map(|own| Observation { class: &own.class, before: own.before, selection: &own.selection })
         .collect();
-    let system = evc_driver::lower_observed(&session.analysis, &observations);
-    let program = session.program(&system.expect("its classes can be lowered")).expect("it fits");
+    let system = evc_driver::lower_observed(&deployment.analysis, &observations);
+    let program =
+        deployment.program(&system.expect("its classes can be lowered")).expect("it fits");
     let schema = program.schema();
-    let declared = session.analysis.hir.messages.len();
-    let nodes = machines(&program, session.config.internal()).expect("they were simulated");
+    let declared = deployment.analysis.hir.messages.len();
+    let nodes = machines(&program, deployment.config.internal()).expect("they were simulated");
     let steps = |trace: &Trace| {
         let mut nodes: BTreeMap<_, _> = nodes.iter().cloned().collect();
         let step = |record: &Record| {

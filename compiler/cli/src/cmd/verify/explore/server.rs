@@ -102,7 +102,8 @@ fn accept(listener: &TcpListener, address: SocketAddr, requests: &Sender<Request
         if readers.load(Ordering::Relaxed) >= READERS_MAX {
             continue;
         }
-        let (count, requests) = (readers.clone(), requests.clone());
+        let count = readers.clone();
+        let requests = requests.clone();
         readers.fetch_add(1, Ordering::Relaxed);
         std::thread::spawn(move || {
             // A failed connection concerns only its client.
@@ -146,7 +147,8 @@ fn converse(
 
 /// Reads up to the empty line after the head of a request, or to the end of the stream.
 fn head(stream: &mut TcpStream) -> std::io::Result<Vec<u8>> {
-    let (mut head, mut bytes) = (Vec::new(), [0; 4096]);
+    let mut head = Vec::new();
+    let mut bytes = [0; 4096];
     while !head.windows(4).any(|end| end == b"\r\n\r\n") && head.len() < HEAD_BYTES_MAX {
         let count = stream.read(&mut bytes)?;
         if count == 0 {

@@ -1,4 +1,4 @@
-//! The timer of a node.
+//! The one system timer that wakes a node.
 //!
 //! Whenever a timer is set that is due before all others, the runtime interrupts its wait for the
 //! system. A node waits anew after each event, so it keeps one timer, and sets it again only when
@@ -10,9 +10,9 @@ use tokio::time::{Instant, Sleep, sleep_until};
 
 /// Rings at a time, or earlier.
 #[derive(Default)]
-pub(crate) struct Alarm(Option<Pin<Box<Sleep>>>);
+pub(crate) struct Wakeup(Option<Pin<Box<Sleep>>>);
 
-impl Alarm {
+impl Wakeup {
     /// Completes at that time or earlier; never without one. May be cancelled and called again.
     pub async fn ring(&mut self, due: Option<Instant>) {
         let Some(due) = due else { return std::future::pending().await };

@@ -5,7 +5,7 @@ use evc_runtime::dynamic::Message;
 use evc_runtime::{Loc, Map, Signed, Value};
 
 use super::kit::{FILE, int, loc};
-use crate::{Heed, Memoized, Program, unknown};
+use crate::{Memoized, Program, Reaction, unknown};
 
 /// A process adds up what its boss says in the presence of two others.
 const ORDERS: &str = r#"
@@ -37,7 +37,7 @@ enable rest from (\slf. \sum. if sum > 9 then {()} else {}) o Sum ;;
 main (\slf. \_. \sum. {}) o (order'base, Sum)
 "#;
 
-fn heeds(body: Value) -> Heed {
+fn reaction_to(body: Value) -> Reaction {
     let mut memory = Memory::default();
     memory.insert(FILE, ORDERS);
     let Analysis { sources, hir, .. } = evc_driver::analyse(&memory, FILE).unwrap();
@@ -45,7 +45,7 @@ fn heeds(body: Value) -> Heed {
     let program = Program::new(&system, vec![loc("boss")], &sources).unwrap();
     let machine = program.at(Loc::new("n")).unwrap().unwrap();
     let process = Memoized::new(&machine).expect("it offers an action");
-    process.heeds(&Message { index: Some(0), body, authentic: false })
+    process.reaction_to(&Message { index: Some(0), body, authentic: false })
 }
 
 fn order(signer: &str, parts: [Value; 4]) -> Value {
@@ -64,21 +64,21 @@ fn set(elements: &[Value]) -> Value {
 
 #[test]
 fn code_says_at_which_part_of_a_message_it_looks() {
-    assert_eq!(heeds(part(0)), Heed::Unknown(0));
+    assert_eq!(reaction_to(part(0)), Reaction::Unknown(0));
     let four = || [part(0), part(1), part(2), part(3)];
     // Whatever else a message of others contains, it is ignored in every state.
-    assert_eq!(heeds(order("n", four())), Heed::Never);
-    assert_eq!(heeds(order("boss", four())), Heed::Unknown(2));
+    assert_eq!(reaction_to(order("n", four())), Reaction::Never);
+    assert_eq!(reaction_to(order("boss", four())), Reaction::Unknown(2));
     let seen_by = |set| [part(0), part(1), set, part(3)];
-    assert_eq!(heeds(order("boss", seen_by(set(&[loc("a")])))), Heed::Never);
+    assert_eq!(reaction_to(order("boss", seen_by(set(&[loc("a")])))), Reaction::Never);
     // The elements of a set come before those that are not known.
     let two = |first| set(&[part(2), first]);
-    assert_eq!(heeds(order("boss", seen_by(two(loc("boss"))))), Heed::Never);
-    assert_eq!(heeds(order("boss", seen_by(two(loc("a"))))), Heed::Unknown(2));
+    assert_eq!(reaction_to(order("boss", seen_by(two(loc("boss"))))), Reaction::Never);
+    assert_eq!(reaction_to(order("boss", seen_by(two(loc("a"))))), Reaction::Unknown(2));
     // Then the state matters, or the number.
     let both = set(&[loc("a"), loc("b")]);
-    assert_eq!(heeds(order("boss", seen_by(both.clone()))), Heed::Unknown(0));
-    assert_eq!(heeds(order("boss", [int(1), part(1), both, part(3)])), Heed::Perhaps);
+    assert_eq!(reaction_to(order("boss", seen_by(both.clone()))), Reaction::Unknown(0));
+    assert_eq!(reaction_to(order("boss", [int(1), part(1), both, part(3)])), Reaction::Perhaps);
 }
 
 #[test]

@@ -56,7 +56,7 @@ impl<P: Process> TransitionCache<'_, P> {
 
     /// The lies that make a difference to a process at its node, each with the facts that it needs.
     /// Of several with the same effect, it returns those that need the fewest.
-    pub(crate) fn telling(
+    pub(crate) fn distinct_lies(
         &mut self,
         node: NodeId,
         process: ProcessId,
@@ -117,6 +117,7 @@ impl<P: Process> TransitionCache<'_, P> {
 
 fn effects(Outcome { process, effect }: &Outcome) -> Effects {
     let fault = effect.fault.as_ref().map(ToString::to_string);
-    let (flights, outputs) = (effect.flights.clone(), effect.outputs.clone());
+    let flights = effect.flights.clone();
+    let outputs = effect.outputs.clone();
     (*process, flights, outputs, effect.facts.clone(), effect.sights.clone(), fault)
 }

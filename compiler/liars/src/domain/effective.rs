@@ -1,4 +1,4 @@
-//! The lies that a process heeds.
+//! The lies to which a process reacts.
 //!
 //! A message with a certificate can be made in millions of ways, and processes believe few of them.
 //! So a liar chooses the parts of a message one after the other, in the order in which a process
@@ -8,14 +8,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
-use evc_interp::{Heed, unknown};
+use evc_interp::{Reaction, unknown};
 use evc_runtime::record::Fields;
 use evc_runtime::{Loc, Map, Signed, Tok, Value};
 
 use super::{Common, Domain, extended};
 use crate::listeners::Listener;
 
-/// How many messages are given to a process to see whether it heeds them.
+/// How many messages are given to a process to see whether it reacts to them.
 const TRIES_MAX: usize = 1 << 16;
 
 /// How many sets of keys a map can have.
@@ -29,7 +29,7 @@ enum Sketch<'d> {
     Parts(Rc<Form>, Vec<Self>),
 }
 
-/// What a value with parts is.
+/// The form of a value with parts.
 enum Form {
     /// A tuple, or a record with these fields.
     Tuple(Option<Fields>),
@@ -55,30 +55,34 @@ struct Chooser<'d> {
 }
 
 impl Domain {
-    /// The values that a process heeds in some state, with one that it ignores, and whether these
-    /// are all. At most `most` of them have different effects.
-    pub(crate) fn heeded(
+    /// The values to which a process reacts in some state, with one that it ignores, and whether
+    /// these are all. At most `most` of them have different effects.
+    pub(crate) fn effective(
         &self,
         common: &Common<'_>,
         most: usize,
         listener: &dyn Listener,
     ) -> (Vec<Value>, bool) {
         let mut chooser = Chooser { common, known: BTreeMap::new() };
-        let (mut found, mut ignored, mut is_all) = (Vec::new(), None, true);
-        let (mut responses, mut effects) = (BTreeSet::new(), 0);
+        let mut found = Vec::new();
+        let mut ignored = None;
+        let mut is_all = true;
+        let mut responses = BTreeSet::new();
+        let mut effects = 0;
         let mut left = vec![Sketch::of(self)];
         for _ in 0..TRIES_MAX {
             let Some(sketch) = left.pop() else { break };
             let mut count = 0;
-            let heed = sketch.value(&mut count).map_or(Heed::Perhaps, |own| listener.heeds(own));
-            let next = match heed {
-                Heed::Never => {
+            let reaction =
+                sketch.value(&mut count).map_or(Reaction::Perhaps, |own| listener.reaction_to(own));
+            let next = match reaction {
+                Reaction::Never => {
                     ignored = ignored.or_else(|| chooser.filled(sketch));
                     continue;
                 }
-                Heed::Unknown(number) => sketch.due(number, 0),
-                Heed::Perhaps if count > 0 => 0,
-                Heed::Perhaps => {
+                Reaction::Unknown(number) => sketch.due(number, 0),
+                Reaction::Perhaps if count > 0 => 0,
+                Reaction::Perhaps => {
                     let value = sketch.value(&mut 0).expect("all its parts are known");
                     let response = listener.response(&value);
                     let is_new = response.is_none_or(|response| responses.insert(response));
@@ -102,7 +106,7 @@ impl Domain {
 }
 
 impl<'d> Chooser<'d> {
-    /// All choices for an open part. What occurred first comes first.
+    /// All choices for an open part. Values are in the order of their first occurrence.
     fn choices(&mut self, domain: &'d Domain) -> Choices<'d> {
         let key = std::ptr::from_ref(domain);
         let known = self.known.get(&key).cloned();
@@ -223,7 +227,7 @@ impl<'d> Sketch<'d> {
         panic!("a part with that number is open")
     }
 
-    /// Who has signed it, if that is known.
+    /// Its signer, if that is known.
     fn signer(&self) -> Option<Loc> {
         match self {
             Self::Whole(Value::Signed(signed)) => Some(*signed.signer()),
@@ -260,7 +264,7 @@ impl<'d> Sketch<'d> {
         }
     }
 
-    /// The same with a choice for the open part with a number.
+    /// The value with a choice for the open part with a number.
     fn with(&self, number: &mut usize, choice: &Self) -> Self {
         match self {
             Self::Open(_) => {

@@ -21,7 +21,7 @@ use tokio::time::sleep;
 const SILENCE: Duration = Duration::from_millis(10);
 
 /// The connections of each location that have not been told to end, the oldest first.
-pub(crate) struct Turns {
+pub(crate) struct ConnectionOrder {
     open: Mutex<BTreeMap<Loc, VecDeque<Open>>>,
     /// How many each location may have.
     open_max: usize,
@@ -36,21 +36,21 @@ struct Open {
 }
 
 /// The period in which messages of one connection are accepted.
-pub(crate) struct Turn {
+pub(crate) struct Lease {
     /// Whether the connection has brought a message.
     is_used: Arc<AtomicBool>,
     newer: watch::Receiver<bool>,
     _over: oneshot::Sender<Infallible>,
 }
 
-impl Turns {
+impl ConnectionOrder {
     /// Creates them for locations that may have so many connections each.
     pub fn new(open_max: usize) -> Self {
         Self { open: Mutex::default(), open_max }
     }
 
     /// Waits for the turn of a connection from a location in that run of its program.
-    pub async fn wait(&self, from: Loc, run: u64) -> Turn {
+    pub async fn wait(&self, from: Loc, run: u64) -> Lease {
         let (tell, newer) = watch::channel(false);
         let (end, over) = oneshot::channel();
         let is_used = Arc::<AtomicBool>::default();
@@ -60,7 +60,7 @@ impl Turns {
             // An error is the expected signal: the other end is dropped.
             drop(before.over.await);
         }
-        Turn { is_used, newer, _over: end }
+        Lease { is_used, newer, _over: end }
     }
 
     /// Adds a connection, and returns the one of the same run that it replaces.
@@ -82,7 +82,7 @@ impl Turns {
     }
 }
 
-impl Turn {
+impl Lease {
     /// Notes that the connection has brought a message.
     pub fn used(&self) {
         self.is_used.store(true, Ordering::Relaxed);

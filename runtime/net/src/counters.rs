@@ -21,7 +21,7 @@ pub const LINE_INTERVAL: Duration = Duration::from_secs(1);
 /// The greatest time between two lines about a persistent cause.
 pub const LINE_INTERVAL_MAX: Duration = Duration::from_secs(600);
 
-/// What a cause is counted for.
+/// The subject for which a cause is counted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum About {
     /// The node alone.
@@ -32,7 +32,7 @@ pub(crate) enum About {
     Nowhere,
 }
 
-/// Every error that a [`Tally`] counts.
+/// Every error that a [`Counters`] counts.
 pub(crate) const CAUSES: [(&str, About); 30] = [
     ("fault", About::Node),
     ("lost: no such location", About::Nowhere),
@@ -68,7 +68,7 @@ pub(crate) const CAUSES: [(&str, About); 30] = [
 
 /// The counters of one node.
 #[derive(Debug, Default)]
-pub struct Tally {
+pub struct Counters {
     events: AtomicU64,
     sends: AtomicU64,
     connections: AtomicUsize,
@@ -88,10 +88,10 @@ struct Entry {
     /// The time until the next line.
     interval: Duration,
     /// How often it has happened since, without a line.
-    hushed: u64,
+    suppressed: u64,
 }
 
-impl Tally {
+impl Counters {
     /// Counters that start at 0 for everything known, because monitoring does not see an increase
     /// in a counter that appears later. They are separated by header, which takes some time per
     /// message.
@@ -160,17 +160,18 @@ impl Tally {
     /// Counts a message that the node receives.
     pub(crate) fn event<'h>(&self, header: impl FnOnce() -> &'h Header) {
         self.events.fetch_add(1, Ordering::Relaxed);
-        self.count_header(header, (1, 0));
+        self.count_header(header, 1, 0);
     }
 
     /// Counts a message that the node wants sent.
     pub(crate) fn sending<'h>(&self, header: impl FnOnce() -> &'h Header) {
-        self.count_header(header, (0, 1));
+        self.count_header(header, 0, 1);
     }
 
-    fn count_header<'h>(&self, header: impl FnOnce() -> &'h Header, (events, sends): (u64, u64)) {
+    fn count_header<'h>(&self, header: impl FnOnce() -> &'h Header, events: u64, sends: u64) {
         let Some(headers) = &self.headers else { return };
-        let (mut headers, header) = (locked(headers), header());
+        let mut headers = locked(headers);
+        let header = header();
         match headers.get_mut(header) {
             Some(counts) => *counts = (counts.0 + events, counts.1 + sends),
             None => drop(headers.insert(header.clone(), (events, sends))),
@@ -194,14 +195,14 @@ impl Tally {
         entry.count += 1;
         let quiet = entry.logged.map(|last| now.duration_since(last));
         if quiet.is_some_and(|quiet| quiet < entry.interval) {
-            entry.hushed += 1;
+            entry.suppressed += 1;
             return None;
         }
         let goes_on = quiet.is_some_and(|quiet| quiet < 2 * entry.interval);
         entry.interval =
             if goes_on { LINE_INTERVAL_MAX.min(2 * entry.interval) } else { LINE_INTERVAL };
         entry.logged = Some(now);
-        Some(std::mem::take(&mut entry.hushed))
+        Some(std::mem::take(&mut entry.suppressed))
     }
 }
 

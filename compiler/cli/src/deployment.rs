@@ -67,9 +67,9 @@ impl Session {
         let analysis = analyse(path, output)?;
         let system = lower(&analysis, output)?;
         let deployment = deploy(analysis, config, output)?;
-        let session = Self { deployment, system };
-        output.report(&session.analysis.sources, session.forgotten_clients().as_slice())?;
-        Ok(session)
+        let deployment = Self { deployment, system };
+        output.report(&deployment.analysis.sources, deployment.forgotten_clients().as_slice())?;
+        Ok(deployment)
     }
 
     /// The warning for locations without a process, if there are outputs and no external location

@@ -1,4 +1,4 @@
-//! What a process does in an event, and what that depends on.
+//! Evaluates the step of a process, and records the parts of the state that it depends on.
 
 use std::sync::Arc;
 
@@ -7,9 +7,9 @@ use evc_runtime::dynamic::Message;
 use evc_runtime::{Effects, Fault, Send, Value};
 use smallvec::SmallVec;
 
+use super::change::{Change, Source};
 use super::contents::{each_part, outline};
 use super::decisions::{Known, Next, Short};
-use super::deed::{Deed, Source};
 use super::place::{Needed, Opened, Place, Places, Seen};
 use super::{Row, Shared};
 use crate::execution::open;
@@ -21,7 +21,7 @@ pub(super) const FAULT: u32 = u32::MAX;
 
 /// A state of a process at an event, or before one.
 #[derive(Clone, Copy)]
-pub(super) struct Occasion<'a> {
+pub(super) struct Evaluation<'a> {
     pub shared: &'a Shared,
     /// The numbers of the values of the parts of the state, and of factors.
     pub parts: &'a [u32],
@@ -33,32 +33,32 @@ pub(super) struct Occasion<'a> {
     pub is_vague: bool,
 }
 
-impl Occasion<'_> {
-    /// What all parts of an action do; `None` if one faults. There are none if the guard of the
-    /// action does not hold.
-    pub fn deeds(self, action: &Sliced) -> Option<SmallVec<[u32; 4]>> {
-        let mut deeds = SmallVec::new();
+impl Evaluation<'_> {
+    /// The changes of all parts of an action; `None` if one faults. There are none if the guard of
+    /// the action does not hold.
+    pub fn changes(self, action: &Sliced) -> Option<SmallVec<[u32; 4]>> {
+        let mut changes = SmallVec::new();
         if let Some(guard) = &action.guard {
             match self.result(action, guard) {
                 FAULT => return None,
-                0 => return Some(deeds),
+                0 => return Some(changes),
                 _ => {}
             }
         }
         let mut parts = Row::from(self.parts);
         for factor in &action.factors {
-            match (Occasion { parts: &parts, ..self }).result(action, factor) {
+            match (Evaluation { parts: &parts, ..self }).result(action, factor) {
                 FAULT => return None,
                 result => parts.push(result),
             }
         }
         for part in &action.parts {
-            match (Occasion { parts: &parts, ..self }).result(action, part) {
+            match (Evaluation { parts: &parts, ..self }).result(action, part) {
                 FAULT => return None,
-                result => deeds.push(result),
+                result => changes.push(result),
             }
         }
-        Some(deeds)
+        Some(changes)
     }
 
     /// The result of a part of an action, computed if necessary: for a test whether it holds, for a
@@ -84,21 +84,21 @@ impl Occasion<'_> {
         }
     }
 
-    /// What the result of a part of an action depends on, if that is little.
+    /// The values on which the result of a part of an action depends, if they are few.
     fn row(self, part: &Part) -> Option<Short> {
         if !part.is_short {
             return None;
         }
         let layout = &self.shared.plan().layout;
         let mut row = Short::default();
-        let occasion = [part.number << 1 | u32::from(self.is_first), self.number];
+        let evaluation = [part.number << 1 | u32::from(self.is_first), self.number];
         let parts = part.reads.iter().map(|var| layout.parts(*var).start);
         let numbers = parts.map(|part| *self.parts.get(part).expect("a state has all its parts"));
-        row.iter_mut().zip(occasion.into_iter().chain(numbers)).for_each(|(own, it)| *own = it);
+        row.iter_mut().zip(evaluation.into_iter().chain(numbers)).for_each(|(own, it)| *own = it);
         Some(row)
     }
 
-    /// What to do next after one has looked at these places.
+    /// The next node of the decision tree after these places were read.
     fn next(self, own: (&Sliced, &Part), seen: &Places) -> Next {
         let Shared { decisions, contents, .. } = self.shared;
         let usual = decisions.usual.get((own.1.number, self.number), |_| {
@@ -115,7 +115,7 @@ impl Occasion<'_> {
                 && (part == *place || seen.contains(&part))
                 && place.of(self.parts, contents).is_some()
         };
-        // What has few values comes first, so that there are few cases to be distinguished.
+        // A place with few values comes first, so that there are few cases to be distinguished.
         let rank = |place: &Place| {
             let number = place.of(self.parts, contents).expect("it is there");
             (contents.is_large(number), *place)
@@ -140,17 +140,19 @@ impl Occasion<'_> {
         }
         // A factor sets one more variable.
         let vars = layout.vars() + action.factors.len() + 1;
-        let (mut when, mut opened) = (vec![Value::Unit; vars], Opened::default());
+        let mut when = vec![Value::Unit; vars];
+        let mut opened = Opened::default();
         for var in &part.reads {
             let value = layout.join(*var, |part| self.value(part, seen, &mut opened))?;
             *when.get_mut(*var).expect("parts read what is there") = value;
         }
-        Pool::with(|pool| self.run(own, (&when, &opened), pool))
+        Pool::with(|pool| self.run(own, &when, &opened, pool))
     }
 
     /// The value of a part of the state, where everything is open that was not seen.
     fn value(self, part: usize, seen: Seen<'_>, opened: &mut Opened) -> Result<Value, Needed> {
-        let (place, contents) = (Place::part(part), &self.shared.contents);
+        let place = Place::part(part);
+        let contents = &self.shared.contents;
         if !seen.has(place) {
             return opened.open(place);
         }
@@ -174,7 +176,8 @@ impl Occasion<'_> {
     fn run(
         self,
         (action, part): (&Sliced, &Part),
-        (when, opened): (&[Value], &Opened),
+        when: &[Value],
+        opened: &Opened,
         pool: &mut Pool,
     ) -> Result<u32, Needed> {
         let first = &self.shared.first;
@@ -182,7 +185,8 @@ impl Occasion<'_> {
         let event = Event::new(&first.compiled, self.message, self.is_first);
         let calls = Some(&self.shared.calls);
         let event = Event { is_open, is_vague: self.is_vague, calls, ..event };
-        let (mut fx, scratch) = (Effects::new(), pool.take(action.locals, when.len()));
+        let mut fx = Effects::new();
+        let scratch = pool.take(action.locals, when.len());
         let mut frame = Frame {
             kind: first.instance.kind,
             out: Out::Sends(&mut fx),
@@ -204,7 +208,7 @@ impl Occasion<'_> {
 
     /// The number of what code has done.
     fn noted(self, part: &Part, done: &Done<'_>, opened: &Opened) -> Result<u32, Needed> {
-        let Shared { contents, sends, deeds, .. } = self.shared;
+        let Shared { contents, sends, changes, .. } = self.shared;
         let layout = &self.shared.plan().layout;
         let holds = match done.returns {
             Ok(holds) => holds,
@@ -215,7 +219,7 @@ impl Occasion<'_> {
             }
         };
         let Code::Effects(effects, _) = &part.code else { return Ok(u32::from(holds)) };
-        let mut deed = Deed::default();
+        let mut change = Change::default();
         for effect in effects {
             match effect {
                 Effect::Set(var) => {
@@ -229,20 +233,20 @@ impl Occasion<'_> {
                     for (part, value) in parts {
                         let source = self.source(value, opened)?;
                         if source != Source::Before(Place::part(part)) {
-                            deed.sets.push((part, source));
+                            change.sets.push((part, source));
                         }
                     }
                 }
                 // There may be several such effects. The first one has the messages of all.
                 Effect::Send if !done.sends.is_empty() => {
                     done.sends.iter().try_for_each(|send| opened.closed(&send.msg.body))?;
-                    deed.sends = Some(sends.number(&done.sends));
+                    change.sends = Some(sends.number(&done.sends));
                 }
-                Effect::Stop => deed.stops = done.stops,
+                Effect::Stop => change.stops = done.stops,
                 Effect::Send | Effect::Nothing => {}
             }
         }
-        Ok(deeds.number(&Arc::new(deed)))
+        Ok(changes.number(&Arc::new(change)))
     }
 
     /// Where a new part of the state comes from.
@@ -268,7 +272,7 @@ impl Occasion<'_> {
     }
 }
 
-/// What code has done.
+/// The result of running code.
 struct Done<'a> {
     /// Whether a test holds.
     returns: Result<bool, Fault>,

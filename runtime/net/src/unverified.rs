@@ -28,12 +28,12 @@ const PAUSE: u32 = 1000;
 
 /// Copies a process, unless that takes too long.
 #[derive(Default)]
-pub(crate) struct Copier {
+pub(crate) struct ProcessCopier {
     /// For how many messages it does not.
     pub pause: u32,
 }
 
-impl Copier {
+impl ProcessCopier {
     fn copy<P: Process>(&mut self, process: &P) -> Option<P> {
         if self.pause > 0 {
             self.pause -= 1;
@@ -50,7 +50,7 @@ impl Copier {
 
 /// A connection, as far as the node has to tell it about the messages that it brought.
 #[derive(Default)]
-pub(crate) struct Origin {
+pub(crate) struct ConnectionState {
     /// How many messages with signatures to verify the node has not handled.
     waiting: AtomicUsize,
     /// Why the node has refused one.
@@ -61,14 +61,14 @@ pub(crate) struct Origin {
     done: Notify,
 }
 
-impl Origin {
-    /// What the node has to verify for a message, perhaps nothing. The node ignores the message if
-    /// it has refused one before it.
-    pub fn doubt(self: &Arc<Self>, claims: Vec<Claim>) -> Doubt {
+impl ConnectionState {
+    /// The signatures that the node still has to verify for a message, perhaps none. The node
+    /// ignores the message if it has refused one before it.
+    pub fn unverified(self: &Arc<Self>, claims: Vec<Claim>) -> Unverified {
         if !claims.is_empty() {
             self.waiting.fetch_add(1, Ordering::Relaxed);
         }
-        Doubt { claims, origin: Arc::clone(self) }
+        Unverified { claims, origin: Arc::clone(self) }
     }
 
     /// Waits until the node has refused a message.
@@ -97,13 +97,13 @@ impl Origin {
     }
 }
 
-/// What remains to be verified for a message.
-pub(crate) struct Doubt {
+/// The signatures of a message that remain to be verified.
+pub(crate) struct Unverified {
     claims: Vec<Claim>,
-    origin: Arc<Origin>,
+    origin: Arc<ConnectionState>,
 }
 
-impl Doubt {
+impl Unverified {
     /// Whether the node has refused an earlier message of the same connection.
     pub fn is_refused(&self) -> bool {
         self.origin.refused.get().is_some()
@@ -120,7 +120,7 @@ impl Doubt {
         &'c self,
         signers: &Signers,
         ahead: impl Iterator<Item = &'c Claim>,
-        copier: &mut Copier,
+        copier: &mut ProcessCopier,
         process: &mut P,
         msg: P::Msg,
         fx: &mut Effects<P::Msg>,
@@ -156,7 +156,7 @@ impl Doubt {
     }
 }
 
-impl Drop for Doubt {
+impl Drop for Unverified {
     fn drop(&mut self) {
         let is_waited_for = !self.claims.is_empty();
         if is_waited_for && self.origin.waiting.fetch_sub(1, Ordering::Release) == 1 {

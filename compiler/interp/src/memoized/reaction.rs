@@ -1,23 +1,23 @@
-//! Whether a process heeds a message, whatever its state is.
+//! Finds out whether a process reacts to a message in any state.
 //!
-//! Participants that lie can send countless messages, most of which nobody believes: one without a
-//! valid signature, for example. To find these out, code runs with an open state and a message of
-//! which only parts are known. If it looks at nothing else and does nothing, all messages with
-//! these parts are ignored.
+//! Participants that lie can send countless messages, most of which every process ignores: one
+//! without a valid signature, for example. To find these out, code runs with an open state and a
+//! message of which only parts are known. If it looks at nothing else and does nothing, all
+//! messages with these parts are ignored.
 
 use evc_runtime::Value;
 use evc_runtime::dynamic::Message;
 
-use super::deed::Deed;
-use super::occasion::{FAULT, Occasion};
+use super::change::Change;
+use super::evaluation::{Evaluation, FAULT};
 use super::place::{Needed, Places, Seen};
 use super::{Memoized, Shared};
 use crate::execution::open::{self, OPEN_MAX, UNKNOWN_MAX};
 use crate::execution::plan::Code;
 
-/// What a process does with a message that may contain [unknown] parts.
+/// The reaction of a process to a message that may contain [unknown] parts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Heed {
+pub enum Reaction {
     /// Nothing, whatever its state and these parts are.
     Never,
     /// That depends first on the unknown part with this number.
@@ -33,35 +33,35 @@ pub fn unknown(number: usize) -> Option<Value> {
 }
 
 impl Memoized {
-    /// Whether the process heeds a message in any state.
-    pub fn heeds(&self, message: &Message) -> Heed {
-        let Some(action) = self.shared.plan().on(message) else { return Heed::Never };
+    /// Whether the process reacts to a message in any state.
+    pub fn reaction_to(&self, message: &Message) -> Reaction {
+        let Some(action) = self.shared.plan().on(message) else { return Reaction::Never };
         if !action.factors.is_empty() {
-            return Heed::Perhaps;
+            return Reaction::Perhaps;
         }
         for is_first in [false, true] {
-            let occasion = Occasion { is_first, is_vague: true, ..self.occasion(message, 0) };
+            let evaluation = Evaluation { is_first, is_vague: true, ..self.evaluation(message, 0) };
             for part in action.guard.iter().chain(&action.parts) {
-                let result = match occasion.attempt((action, part), Seen::Only(&Places::new())) {
+                let result = match evaluation.attempt((action, part), Seen::Only(&Places::new())) {
                     Ok(result) => result,
                     Err(Needed(place)) => {
-                        return place.as_unknown().map_or(Heed::Perhaps, Heed::Unknown);
+                        return place.as_unknown().map_or(Reaction::Perhaps, Reaction::Unknown);
                     }
                 };
                 match part.code {
                     Code::Test(_) if result == 0 => break,
                     Code::Test(_) if result == 1 => {}
                     Code::Effects(..) if self.shared.does_nothing(result) => {}
-                    Code::Test(_) | Code::Effects(..) => return Heed::Perhaps,
+                    Code::Test(_) | Code::Effects(..) => return Reaction::Perhaps,
                 }
             }
         }
-        Heed::Never
+        Reaction::Never
     }
 }
 
 impl Shared {
     fn does_nothing(&self, result: u32) -> bool {
-        result != FAULT && self.deeds.with(result, |deed| **deed == Deed::default())
+        result != FAULT && self.changes.with(result, |change| **change == Change::default())
     }
 }

@@ -3,14 +3,14 @@
 use std::fmt::Display;
 
 use evc_base::Diagnostic;
-use evc_deployment::Unfit;
+use evc_deployment::DeploymentError;
 
 /// Why a verification has no result. The user can correct all of these.
 #[derive(Debug, thiserror::Error)]
-pub enum Trouble {
+pub enum VerifyError {
     /// The specification does not fit its configuration.
     #[error(transparent)]
-    Unfit(#[from] Unfit),
+    DeploymentError(#[from] DeploymentError),
     /// The specification cannot be lowered, for these reasons.
     #[error("the specification cannot be lowered")]
     NotLowered(Vec<Diagnostic>),
@@ -23,9 +23,9 @@ pub enum Trouble {
 }
 
 /// The result of a verification step.
-pub type Outcome<T = ()> = Result<T, Trouble>;
+pub type Outcome<T = ()> = Result<T, VerifyError>;
 
-/// Turns another error into [`Trouble::Other`].
-pub(crate) fn input(error: impl Display) -> Trouble {
-    Trouble::Other(error.to_string())
+/// Turns another error into [`VerifyError::Other`].
+pub(crate) fn input(error: impl Display) -> VerifyError {
+    VerifyError::Other(error.to_string())
 }

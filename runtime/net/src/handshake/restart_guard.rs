@@ -13,14 +13,14 @@ const LASTING: u64 = 1 << 53;
 
 /// Identifies one of the messages from one location to another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Serial {
+pub struct MessageId {
     /// The run of the sender's program: a random number.
     pub run: u64,
     /// The number of earlier messages on the same link in that run.
     pub number: u64,
 }
 
-impl Serial {
+impl MessageId {
     /// The first message of a new run.
     pub fn begin() -> Self {
         // The standard library's source of randomness without a dependency. Readers of traces may
@@ -31,7 +31,7 @@ impl Serial {
 
     /// The first message of a node that keeps its state on disk. Others recognise this by the
     /// number.
-    pub fn lasting() -> Self {
+    pub fn restart_guard() -> Self {
         let Self { run, number } = Self::begin();
         Self { run: run | LASTING, number }
     }
@@ -40,13 +40,13 @@ impl Serial {
 /// Detects nodes that have forgotten their state: the run of each location that was seen, and the
 /// number of its next message.
 #[derive(Clone, Debug, Default)]
-pub struct Lasting {
-    runs: Arc<BTreeMap<Loc, Mutex<Option<Serial>>>>,
+pub struct RestartGuard {
+    runs: Arc<BTreeMap<Loc, Mutex<Option<MessageId>>>>,
     /// Whether nodes without a data folder may restart.
     may_restart: bool,
 }
 
-impl Lasting {
+impl RestartGuard {
     /// Creates it for those locations.
     pub fn new(locs: impl IntoIterator<Item = Loc>, may_restart: bool) -> Self {
         let runs = Arc::new(locs.into_iter().map(|loc| (loc, Mutex::default())).collect());
@@ -54,7 +54,7 @@ impl Lasting {
     }
 
     /// Notes the next message of a location, unless another run of it has connected since.
-    pub(crate) fn note(&self, loc: Loc, next: Serial) {
+    pub(crate) fn note(&self, loc: Loc, next: MessageId) {
         let Some(known) = self.runs.get(&loc) else { return };
         let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = known.as_mut().filter(|known| known.run == next.run) {
@@ -63,7 +63,7 @@ impl Lasting {
     }
 
     /// How many messages of a location, from `first` on, have already been received.
-    pub(crate) fn duplicates(&self, loc: Loc, first: Serial) -> u64 {
+    pub(crate) fn duplicates(&self, loc: Loc, first: MessageId) -> u64 {
         let Some(known) = self.runs.get(&loc) else { return 0 };
         match *known.lock().unwrap_or_else(PoisonError::into_inner) {
             Some(next) if next.run == first.run => next.number.saturating_sub(first.number),
@@ -72,23 +72,23 @@ impl Lasting {
     }
 
     /// Notes the next message of a location that was seen before this program started.
-    pub(crate) fn remember(&self, loc: Loc, next: Serial) {
+    pub(crate) fn remember(&self, loc: Loc, next: MessageId) {
         if let Some(known) = self.runs.get(&loc) {
             *known.lock().unwrap_or_else(PoisonError::into_inner) = Some(next);
         }
     }
 
     /// Checks whether a location may connect with that message as the next one.
-    pub(super) fn admit(&self, loc: Loc, next: Serial) -> Result<(), HandshakeError> {
+    pub(super) fn admit(&self, loc: Loc, next: MessageId) -> Result<(), HandshakeError> {
         let Some(known) = self.runs.get(&loc) else { return Ok(()) };
         let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
         match *known {
             Some(before) if before.run & LASTING != 0 => {
                 if before.run != next.run {
-                    return Err(HandshakeError::Lost(loc));
+                    return Err(HandshakeError::FolderLost(loc));
                 }
                 if before.number > next.number {
-                    return Err(HandshakeError::Old(loc));
+                    return Err(HandshakeError::StaleFolder(loc));
                 }
             }
             Some(before) if before.run == next.run => {}

@@ -1,4 +1,4 @@
-//! Messages that wait inside a node: those to itself, and delayed ones.
+//! Timers and local queues: the delayed messages of a node, and those to itself.
 
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
@@ -8,7 +8,7 @@ use evc_runtime::trace::live::Sent;
 use tokio::time::Instant;
 
 use crate::actions::after;
-use crate::alarm::Alarm;
+use crate::wakeup::Wakeup;
 
 /// Messages that wait inside a node.
 pub(crate) struct Queues<M> {
@@ -17,7 +17,7 @@ pub(crate) struct Queues<M> {
     /// How many messages have been delayed so far; orders those that are due at the same time.
     pub delays: u64,
     /// Wakes the node when one is due, or something else.
-    pub alarm: Alarm,
+    pub wakeup: Wakeup,
     /// How many messages to itself the node handles before the next one from the inbox.
     pub own_first: usize,
     pub events_in_a_row: u32,
@@ -29,7 +29,7 @@ impl<M> Queues<M> {
             own: VecDeque::new(),
             delayed: BinaryHeap::new(),
             delays: 0,
-            alarm: Alarm::default(),
+            wakeup: Wakeup::default(),
             own_first: 1,
             events_in_a_row: 0,
         }
@@ -63,7 +63,7 @@ pub(crate) struct Delayed<M> {
     pub number: u64,
     pub to: Loc,
     pub msg: M,
-    /// What sent it.
+    /// The event that sent it.
     pub sent: Sent,
 }
 

@@ -1,12 +1,12 @@
-//! What the parts of actions do.
+//! The changes that the parts of actions make.
 
 use super::contents::Contents;
 use super::place::Place;
 use super::{Row, Shared};
 
-/// What a part of an action does.
+/// The change that a part of an action makes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
-pub(super) struct Deed {
+pub(super) struct Change {
     /// The parts of the state that it sets, and to what.
     pub sets: Vec<(usize, Source)>,
     /// The number of the messages that it sends, if there are any.
@@ -40,16 +40,17 @@ impl Source {
 }
 
 /// The state after some deeds, and whether the machine has halted.
-pub(super) fn after(before: &[u32], deeds: &[u32], shared: &Shared) -> (Row, bool) {
-    let Shared { contents, deeds: known, .. } = shared;
-    let (mut parts, mut stops) = (Row::from(before), false);
-    for deed in deeds {
-        known.with(*deed, |deed| {
-            for (part, source) in &deed.sets {
+pub(super) fn after(before: &[u32], changes: &[u32], shared: &Shared) -> (Row, bool) {
+    let Shared { contents, changes: known, .. } = shared;
+    let mut parts = Row::from(before);
+    let mut stops = false;
+    for change in changes {
+        known.with(*change, |change| {
+            for (part, source) in &change.sets {
                 let own = parts.get_mut(*part).expect("a state has all its parts");
                 *own = source.of(before, contents);
             }
-            stops |= deed.stops;
+            stops |= change.stops;
         });
     }
     (parts, stops)

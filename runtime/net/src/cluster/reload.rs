@@ -1,0 +1,47 @@
+//! Reloads the addresses of a configuration while nodes run.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use evc_runtime::Loc;
+use tokio::sync::Notify;
+use tokio::task::spawn_blocking;
+use tracing::{info, warn};
+
+use super::RunError;
+use crate::addresses::{Addresses, Moves};
+use crate::config::Config;
+
+/// A condition on a configuration that is read again.
+pub(super) type Check = fn(&Config) -> Result<(), RunError>;
+
+/// Reads the configuration after each notification, on a thread that may block.
+pub(super) async fn follow(file: String, addresses: Addresses, check: Check, hangup: Arc<Notify>) {
+    loop {
+        hangup.notified().await;
+        let file = file.clone();
+        let addresses = addresses.clone();
+        if let Err(error) = spawn_blocking(move || read_again(&file, &addresses, check)).await {
+            warn!("the addresses stay as they are because of a bug in this program: {error}");
+        }
+    }
+}
+
+/// Takes over the addresses of a configuration that has changed.
+fn read_again(file: &str, addresses: &Addresses, check: Check) {
+    let config = Config::read(Path::new(file)).map_err(RunError::from);
+    let config = config.and_then(|config| check(&config).map(|()| config));
+    let Moves { moved, unknown } = match config {
+        Ok(config) => addresses.change(&config),
+        Err(error) => return warn!("the addresses stay as they are: {error}"),
+    };
+    let moved: Vec<_> = moved.into_iter().map(Loc::name).collect();
+    let moved = match moved[..] {
+        [] => "no location has moved".to_owned(),
+        _ => format!("new addresses of {}", moved.join(", ")),
+    };
+    info!("`{file}` is read again: {moved}; other changes need a restart");
+    for loc in unknown {
+        warn!("`{loc}` is not known before the nodes start again");
+    }
+}
