@@ -1,8 +1,7 @@
 //! The manual is true: its programs compile, its commands exist, its outputs are what is printed.
 //!
 //! Every fenced block of a page says behind its fence what it is (`docs/kind.rs`), and is judged by
-//! it. `UPDATE_EXPECT=1 cargo test -p evc --test docs` writes the outputs anew, and removes
-//! marks that are no longer needed.
+//! it. `UPDATE_EXPECT=1 cargo test -p evc --test docs` writes the outputs anew.
 
 #[path = "docs/command.rs"]
 mod command;
@@ -33,7 +32,8 @@ fn the_manual_is_true() {
     let paths = page::paths();
     assert!(paths.len() > 5, "the manual has lost its pages");
     let blesses = std::env::var("UPDATE_EXPECT").is_ok_and(|value| value == "1");
-    let (mut wrong, mut count) = (Vec::new(), 0);
+    let mut wrong = Vec::new();
+    let mut count = 0;
     for path in paths {
         let page = match Page::read(&path) {
             Ok(page) => page,

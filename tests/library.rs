@@ -99,7 +99,8 @@ fn library(analysis: &Analysis) -> BTreeMap<&str, (String, bool)> {
 /// A type with its variables named in the order in which they appear.
 fn renamed(ty: &str) -> String {
     let is_name = |c: char| c == '\'' || c.is_ascii_alphanumeric();
-    let (mut out, mut names) = (String::new(), Vec::new());
+    let mut out = String::new();
+    let mut names = Vec::new();
     let mut rest = ty;
     while let Some(start) = rest.find('\'') {
         let (before, from) = rest.split_at(start);
@@ -140,4 +141,24 @@ fn all_names_of_the_library_with_their_types() {
         let _ = writeln!(out, "{word} {name} : {ty}");
     }
     expect_file!["library/names.txt"].assert_eq(&out);
+}
+
+/// The beginning of the manual's page on the library.
+const PAGE: &str = "# Library
+
+`import` makes a function of the library available, and `import type` a type. `evc doc NAME` prints its entry.
+[Manual](../README.md)
+";
+
+#[test]
+fn the_page_of_the_manual_is_made_from_the_library() {
+    let mut page = PAGE.to_owned();
+    for file in evc_driver::doc::library().iter().filter(|file| !file.entries.is_empty()) {
+        let _ = write!(page, "\n## {}\n\n", file.name.trim_end_matches(".evml"));
+        for entry in &file.entries {
+            let line = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
+            let _ = writeln!(page, "- `{}`\\\n  {}", line(&entry.text), line(&entry.doc));
+        }
+    }
+    expect_file!["../stdlib/doc/reference/library.md"].assert_eq(&page);
 }

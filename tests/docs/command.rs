@@ -57,7 +57,9 @@ impl Evc {
     /// A transcript of `evc repl` with what the command answers: lines that begin with `> ` are
     /// typed, and so are those behind them that evml needs to be complete.
     pub fn converse(&self, folder: &Path, arguments: &[&str], transcript: &str) -> String {
-        let (mut typed, mut said, mut answered) = (String::new(), [0, 0], String::new());
+        let mut typed = String::new();
+        let mut said = [0, 0];
+        let mut answered = String::new();
         let mut lines = transcript.lines();
         while let Some(line) = lines.next() {
             let Some(entry) = line.strip_prefix("> ") else { continue };
@@ -107,7 +109,9 @@ impl Evc {
 
 /// The words of a command line; quotes keep blanks together.
 pub fn words(line: &str) -> Vec<String> {
-    let (mut words, mut word, mut quote) = (Vec::new(), None::<String>, None);
+    let mut words = Vec::new();
+    let mut word = None::<String>;
+    let mut quote = None;
     for c in line.chars() {
         match quote {
             Some(mark) if c == mark => quote = None,

@@ -3,36 +3,26 @@
 //! A text is compiled with as many empty lines before it as stand above it on the page, so that a
 //! finding names the very line of the page.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use evc_base::Diagnostic;
-use evc_driver::render::{self, Format};
-use evc_driver::{Analysis, Memory, config, dump};
+use evc_driver::{Analysis, Memory, dump};
 use evc_ir::System;
 use evc_runtime::Value;
 use evc_tests::{Spec, root};
 
 use crate::command::{Evc, words};
 use crate::kind::Kind;
-use crate::page::{Block, Entry, Page, Wrong};
+use crate::page::{Block, Page, Wrong};
 use crate::world::{self, PLACES};
-
-/// The code of what this version does not compile.
-const NOT_YET: &str = "EV0090";
-
-/// Under what name findings cite a text that the page gives none.
-const UNNAMED: &str = "example.evml";
-
-/// The types of the library, which the types of its functions may name.
-const LIBRARY_TYPES: &str = "comparison Digest Map Set Signed map-sig set-sig";
 
 /// What came of judging a page.
 #[derive(Default)]
 pub struct Judgement {
     /// What is wrong.
     pub wrong: Vec<Wrong>,
-    /// How the lines of the page would read if its outputs were right and no mark superfluous.
+    /// How the lines of the page would read if its outputs were right.
     pub lines: Vec<String>,
 }
 
@@ -42,12 +32,12 @@ pub fn judge(page: &Page, evc: &Evc, folder: &Path) -> Judgement {
         std::fs::remove_dir_all(folder).expect("what an earlier test has made can be removed");
     }
     std::fs::create_dir_all(folder).expect("the folder for tests can be written");
-    let (folder, files) = (folder.to_owned(), BTreeMap::new());
+    let folder = folder.to_owned();
+    let files = BTreeMap::new();
     let mut judge = Judge { page, evc, folder, files, wrong: Vec::new(), edits: Vec::new() };
     for (index, block) in page.blocks.iter().enumerate() {
         judge.block(block, page.blocks.get(index + 1));
     }
-    page.entries().iter().for_each(|entry| judge.entry(entry));
     judge.follow();
     judge.finish()
 }
@@ -74,21 +64,11 @@ impl Judge<'_> {
         let Some(kind) = Kind::of(&block.info) else {
             return self.wrong(block.line, format!("no kind of block is called `{}`", block.info));
         };
-        let takes_directives = !matches!(
+        let takes_directives = matches!(
             kind,
-            Kind::Whole(Some(_))
-                | Kind::Toml(_)
-                | Kind::Shell
-                | Kind::Output
-                | Kind::Seen
-                | Kind::Rendering
-                | Kind::Manifest
-                | Kind::Rust
-                | Kind::File(_)
-                | Kind::Notation
-                | Kind::Settings
+            Kind::Whole(None) | Kind::Fragment | Kind::Expr(_) | Kind::Laws | Kind::Sees
         );
-        let has_context = !block.before.is_empty() || !block.after.is_empty();
+        let has_context = !block.before.is_empty();
         if has_context && !takes_directives {
             self.wrong(block.line, "a context belongs to evml without a name");
         } else if has_context != (kind == Kind::Fragment)
@@ -103,16 +83,13 @@ impl Judge<'_> {
                     self.save(name, &block.text);
                 }
             }
-            Kind::Fragment => drop(self.sound(block)),
-            Kind::Fails(codes) => self.finds(block, &codes, next, Diagnostic::is_error),
-            Kind::Warns(codes) => self.finds(block, &codes, next, |_| true),
+            Kind::Fragment => self.sound(block),
             Kind::Expr(ty) => self.expr(block, &ty),
             Kind::Laws => self.laws(block),
             Kind::Sees => self.sees(block, next),
-            Kind::Run(config) => self.run(block, &config, next),
             Kind::Toml(name) => self.save(name, &block.text),
             Kind::Shell => self.shell(block, next),
-            Kind::Output | Kind::Rendering | Kind::Seen => {}
+            Kind::Output | Kind::Seen => {}
             Kind::Manifest => self.manifest(block),
             Kind::File(path) => self.copy(block, &path),
             Kind::Rust if self.page.stem() != "rust" => {
@@ -161,32 +138,16 @@ impl Judge<'_> {
         Compiled::new(&texts, path)
     }
 
-    /// A text that must have no errors, and its system if it has a main class.
-    fn sound(&mut self, block: &Block) -> Option<Compiled> {
-        let Block { line, before, text, after, .. } = block;
-        let compiled = self.compile(*line, before, &format!("{text}{after}"));
-        if compiled.system.is_none() && compiled.analysis.program.main.is_none() {
-            if let Some(mark) = block.checked_only {
-                self.wrong(mark, "nothing without `main` runs, marked or not");
-            }
-            return self.report(block, &compiled).then_some(compiled);
-        }
-        self.runnable(block, compiled)
+    /// A text must have no errors.
+    fn sound(&mut self, block: &Block) {
+        let compiled = self.compile(block.line, &block.before, &block.text);
+        self.report(block, &compiled);
     }
 
-    /// The compiled text, if an engine runs it; it may do otherwise if the block says so.
-    fn runnable(&mut self, block: &Block, compiled: Compiled) -> Option<Compiled> {
-        let only_not_yet = compiled.codes().iter().all(|code| code == NOT_YET);
-        let is_lowered = compiled.system.is_some();
-        match block.checked_only {
-            Some(mark) if is_lowered => {
-                self.wrong(mark, "this runs by now: remove the mark `checked only`");
-                self.edits.push((mark, mark, String::new()));
-            }
-            Some(_) if compiled.analysis.is_sound() && only_not_yet => return None,
-            _ => {}
-        }
-        self.report(block, &compiled).then_some(compiled)
+    /// The specification of a text that must have a main class and no errors.
+    fn runnable(&mut self, block: &Block, compiled: Compiled) -> Option<Spec> {
+        self.report(block, &compiled);
+        Some(Spec { system: compiled.system?, analysis: compiled.analysis })
     }
 
     /// Reports the errors of a text; true if there are none.
@@ -204,33 +165,6 @@ impl Judge<'_> {
             self.wrong(line, what);
         }
         errors.is_empty()
-    }
-
-    /// The findings that count have these codes, and are shown as the next block shows them.
-    fn finds(
-        &mut self,
-        block: &Block,
-        codes: &[String],
-        next: Option<&Block>,
-        counts: impl Fn(&Diagnostic) -> bool,
-    ) {
-        let wanted: BTreeSet<String> = codes.iter().cloned().collect();
-        let Block { line, before, text, after, .. } = block;
-        let compiled = self.compile(*line, before, &format!("{text}{after}"));
-        let found = compiled.found.iter().filter(|found| counts(found));
-        let found: BTreeSet<String> = found.map(|found| found.code.to_string()).collect();
-        if found != wanted {
-            self.wrong(*line, format!("expected {wanted:?}, found {found:?}"));
-        }
-        let Some(next) = next.filter(|next| next.info == "text diagnostic") else { return };
-        if !before.is_empty() || !after.is_empty() {
-            return self.wrong(*line, "what is shown with its findings has no hidden context");
-        }
-        let mut texts = Memory::default();
-        texts.insert(UNNAMED, text.as_str());
-        let Compiled { analysis, found, .. } = Compiled::new(&texts, UNNAMED);
-        let shown = render::render(&analysis.sources, &found, Format::Human, false);
-        self.compare(next, &shown);
     }
 
     /// Compares a block of text with what it should be.
@@ -272,7 +206,7 @@ impl Judge<'_> {
         }
         let compiled =
             self.compile(block.line, &before, &format!("{inside}}}) o (law'base)) @ {{here}}\n"));
-        let Some(spec) = self.runnable(block, compiled).and_then(Compiled::spec) else { return };
+        let Some(spec) = self.runnable(block, compiled) else { return };
         let held = match world::sent(&spec, &[("law", "()")]) {
             Ok(sent) => sent.concat(),
             Err(fault) => return self.wrong(block.line, fault),
@@ -290,9 +224,9 @@ impl Judge<'_> {
         let Some(next) = next.filter(|next| next.info == "text seen") else {
             return self.wrong(block.line, "no block `text seen` says what `X` sees");
         };
-        let Block { line, before, text, after, .. } = block;
+        let Block { line, before, text, .. } = block;
         let before = format!("specification classes {PLACES} {} {before}", world::MESSAGES);
-        let compiled = self.compile(*line, &before, &format!("{text}{after}"));
+        let compiled = self.compile(*line, &before, text);
         if !self.report(block, &compiled) {
             return;
         }
@@ -302,8 +236,8 @@ impl Judge<'_> {
         let Some(ty) = ty else { return self.wrong(*line, "there is no class `X`") };
         let before = format!("{before} output seen : {ty}\n");
         let main = "main ((\\slf. \\x. {seen'send there x}) o (X)) @ {here}\n";
-        let compiled = self.compile(*line, &before, &format!("{text}{after}{main}"));
-        let Some(spec) = self.runnable(block, compiled).and_then(Compiled::spec) else { return };
+        let compiled = self.compile(*line, &before, &format!("{text}{main}"));
+        let Some(spec) = self.runnable(block, compiled) else { return };
         let Some(messages) = next.text.lines().map(world::message).collect::<Option<Vec<_>>>()
         else {
             return self.wrong(next.line, "each line is a header, a body, and a bag of values");
@@ -318,26 +252,6 @@ impl Judge<'_> {
             }
             Err(error) => self.wrong(next.line, error),
         }
-    }
-
-    fn run(&mut self, block: &Block, config: &str, next: Option<&Block>) {
-        let Some(compiled) = self.sound(block) else { return };
-        let Some(text) = self.files.get(config) else {
-            return self.wrong(block.line, format!("no block above is `toml {config}`"));
-        };
-        let Some(next) = next.filter(|next| next.info == "text") else {
-            return self.wrong(block.line, "no block `text` shows what is printed");
-        };
-        let mut sources = compiled.analysis.sources.clone();
-        let found = config::check(&mut sources, &compiled.analysis.hir, config, text);
-        if !found.is_empty() {
-            let found = render::render(&sources, &found, Format::Short, false);
-            return self.wrong(block.line, format!("the configuration: {}", found.trim_end()));
-        }
-        self.save(UNNAMED.to_owned(), &format!("{}{}{}", block.before, block.text, block.after));
-        let arguments = ["sim", UNNAMED, "--config", config, "--schedule", "fifo"];
-        let printed = self.evc.run(&self.folder, &arguments);
-        self.compare(next, &printed);
     }
 
     fn shell(&mut self, block: &Block, next: Option<&Block>) {
@@ -365,27 +279,14 @@ impl Judge<'_> {
         }
     }
 
-    /// A function of the library must have the type that the page gives, or a more general one.
-    fn entry(&mut self, entry: &Entry) {
-        let Entry { line, name, ty } = entry;
-        if ty.is_empty() {
-            return self.wrong(*line, format!("no line `{name} : …` follows the heading"));
-        }
-        let before = format!("import type {LIBRARY_TYPES} import {name}\n");
-        let compiled = self.compile(line - 1, &before, &format!("let it : {ty} = {name} ;;\n"));
-        self.report(&Block { line: *line, ..Block::default() }, &compiled);
-    }
-
     /// A block that belongs to the one before it must have the right one before it, and a
     /// configuration must be used.
     fn follow(&mut self) {
         let mut before = "";
         for block in &self.page.blocks {
-            let first = before.split(' ').take(2).collect::<Vec<_>>().join(" ");
             let is_stray = match Kind::of(&block.info) {
-                Some(Kind::Output) => before != "sh" && first != "evml run",
+                Some(Kind::Output) => before != "sh",
                 Some(Kind::Seen) => before != "evml sees",
-                Some(Kind::Rendering) => first != "evml fails" && first != "evml warns",
                 _ => false,
             };
             if is_stray {
@@ -394,10 +295,10 @@ impl Judge<'_> {
             before = &block.info;
             let Some(Kind::Toml(name)) = Kind::of(&block.info) else { continue };
             // Commands find the configuration that has the name of their specification.
-            let found = format!(" {}\n", name.replace(".toml", ".evml"));
+            let found = name.replace(".toml", ".evml");
             let uses = |other: &&Block| {
                 let names = other.text.contains(&name) || other.text.contains(&found);
-                other.info == format!("evml run {name}") || (other.info == "sh" && names)
+                other.info == "sh" && names
             };
             if !self.page.blocks.iter().any(|other| uses(&other)) {
                 self.wrong(block.line, format!("nothing on this page runs with `{name}`"));
@@ -438,16 +339,5 @@ impl Compiled {
             }
         }
         Self { analysis, found, system }
-    }
-
-    /// What an engine needs, if it can be run.
-    fn spec(self) -> Option<Spec> {
-        Some(Spec { system: self.system?, analysis: self.analysis })
-    }
-
-    /// The codes of its errors.
-    fn codes(&self) -> BTreeSet<String> {
-        let errors = self.found.iter().filter(|found| found.is_error());
-        errors.map(|found| found.code.to_string()).collect()
     }
 }

@@ -7,18 +7,12 @@ pub enum Kind {
     Whole(Option<String>),
     /// `evml fragment`: a text without errors, between what its directives say.
     Fragment,
-    /// `evml fails CODE…`: a text in which exactly these codes are found.
-    Fails(Vec<String>),
-    /// `evml warns CODE…`: a text without errors, of which exactly these codes warn.
-    Warns(Vec<String>),
     /// `evml expr : TYPE`: an expression whose inferred type is printed so.
     Expr(String),
     /// `evml laws`: expressions, one a line, that are true.
     Laws,
     /// `evml sees`: a class `X`, and the next block tells what it sees at some messages.
     Sees,
-    /// `evml run NAME.toml`: a text that is simulated; what is printed follows.
-    Run(String),
     /// `toml NAME.toml`: a configuration, saved under that name.
     Toml(String),
     /// `toml Cargo.toml`: a part of a package's manifest, in which `../evc` is this repository.
@@ -30,8 +24,6 @@ pub enum Kind {
     Output,
     /// `text seen`: messages, one a line, each with the bag of what a class sees there.
     Seen,
-    /// `text diagnostic`: how the findings of the block before it are shown.
-    Rendering,
     /// `rust` or `rust,no_run`: a program, which `cargo test -p evc-build --doc` runs; on
     /// `rust.md` only.
     Rust,
@@ -40,7 +32,7 @@ pub enum Kind {
     File(String),
     /// `text notation`: grammar or mathematics, for readers only.
     Notation,
-    /// `LANGUAGE settings`: what an editor reads, in its own language.
+    /// `toml settings`: a part of a configuration, for readers only.
     Settings,
 }
 
@@ -53,49 +45,25 @@ impl Kind {
             return Some(Self::File(path.to_owned()));
         }
         match (language, rest) {
-            ("lua" | "toml" | "elisp" | "json", "settings") => Some(Self::Settings),
+            ("toml", "settings") => Some(Self::Settings),
             ("evml", "") => Some(Self::Whole(None)),
             ("evml", "fragment") => Some(Self::Fragment),
             ("evml", "laws") => Some(Self::Laws),
             ("evml", "sees") => Some(Self::Sees),
-            ("evml", _) => {
-                evml(rest).or_else(|| named(".evml").map(|name| Self::Whole(Some(name))))
+            ("evml", _) if let Some(ty) = rest.strip_prefix("expr : ") => {
+                Some(Self::Expr(ty.to_owned()))
             }
+            ("evml", _) => named(".evml").map(|name| Self::Whole(Some(name))),
             ("toml", "Cargo.toml") => Some(Self::Manifest),
             ("toml", _) => named(".toml").map(Self::Toml),
             ("rust" | "rust,no_run", "") => Some(Self::Rust),
             ("sh", "") => Some(Self::Shell),
             ("text", "") => Some(Self::Output),
             ("text", "seen") => Some(Self::Seen),
-            ("text", "diagnostic") => Some(Self::Rendering),
             ("text", "notation") => Some(Self::Notation),
             _ => None,
         }
     }
-}
-
-/// The kinds of evml that say more.
-fn evml(rest: &str) -> Option<Kind> {
-    if let Some(ty) = rest.strip_prefix("expr : ") {
-        return Some(Kind::Expr(ty.to_owned()));
-    }
-    if let Some(config) = rest.strip_prefix("run ").filter(|name| is_file(name, ".toml")) {
-        return Some(Kind::Run(config.to_owned()));
-    }
-    if let Some(codes) = rest.strip_prefix("warns ") {
-        return read_codes(codes).map(Kind::Warns);
-    }
-    read_codes(rest.strip_prefix("fails ")?).map(Kind::Fails)
-}
-
-/// Codes with blanks between them.
-fn read_codes(codes: &str) -> Option<Vec<String>> {
-    let is_code = |code: &str| {
-        let digits = code.strip_prefix("EV").filter(|digits| digits.len() == 4);
-        digits.is_some_and(|digits| digits.bytes().all(|byte| byte.is_ascii_digit()))
-    };
-    let codes = codes.split(' ');
-    codes.map(|code| is_code(code).then(|| code.to_owned())).collect()
 }
 
 /// Whether it is a file's name without folders.

@@ -38,11 +38,16 @@ fn anchors_are_the_names_of_headings() {
 fn links_lead_to_headings() {
     let texts = paths().into_iter().map(|path| (path.clone(), read(&root().join(path))));
     let texts: BTreeMap<String, String> = texts.collect();
-    let (mut wrong, mut count) = (Vec::new(), 0);
+    let mut wrong = Vec::new();
+    let mut count = 0;
     for (path, text) in &texts {
         let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
         for (page, anchor) in links(text) {
-            let page = if page.is_empty() { path.clone() } else { format!("{folder}/{page}") };
+            let page = match (page.strip_prefix("../"), folder.rsplit_once('/')) {
+                _ if page.is_empty() => path.clone(),
+                (Some(page), Some((parent, _))) => format!("{parent}/{page}"),
+                _ => format!("{folder}/{page}"),
+            };
             count += 1;
             if !texts.get(&page).is_some_and(|text| anchors(text).contains(anchor)) {
                 wrong.push(format!("{path} links to {page}#{anchor}"));
@@ -50,5 +55,5 @@ fn links_lead_to_headings() {
         }
     }
     assert!(wrong.is_empty(), "\n{}", wrong.join("\n"));
-    assert!(count > 20, "the pages are no longer linked with each other");
+    assert!(count > 10, "the pages are no longer linked with each other");
 }

@@ -1,8 +1,7 @@
 //! Pages of the manual, and the fenced blocks in them.
 //!
 //! A block may have directives: comments on the lines just above its fence, which readers do not
-//! see. `<!-- context: … -->` is put before the text of the block when it is compiled,
-//! `<!-- then: … -->` behind it, and `<!-- checked only -->` says that no engine runs it yet.
+//! see. `<!-- context: … -->` is put before the text of the block when it is compiled.
 
 use std::fmt;
 use std::path::Path;
@@ -30,20 +29,6 @@ pub struct Block {
     pub text: String,
     /// What is put before the text.
     pub before: String,
-    /// What is put behind the text.
-    pub after: String,
-    /// The line that says that no engine runs the block yet.
-    pub checked_only: Option<usize>,
-}
-
-/// A function of the library as a page describes it: a heading `name`, and below it `name : type`.
-pub struct Entry {
-    /// The line of the type, from 1.
-    pub line: usize,
-    /// The function.
-    pub name: String,
-    /// Its type.
-    pub ty: String,
 }
 
 /// What is wrong on a page.
@@ -64,9 +49,9 @@ impl fmt::Display for Wrong {
     }
 }
 
-/// The paths of all pages, from the root, in order.
+/// The paths of all pages and of the laws of the library, from the root, in order.
 pub fn paths() -> Vec<String> {
-    let mut found = Vec::new();
+    let mut found = vec!["tests/library/laws.md".to_owned()];
     for folder in ["stdlib/doc", "stdlib/doc/reference"] {
         let entries = std::fs::read_dir(root().join(folder)).expect("the manual can be listed");
         for entry in entries {
@@ -101,20 +86,6 @@ impl Page {
             Ok(()) => Ok(Self { path: path.to_owned(), blocks: reader.blocks, lines }),
             Err((line, what)) => Err(Wrong { path: path.to_owned(), line, what: what.to_owned() }),
         }
-    }
-
-    /// The functions that the page describes.
-    pub fn entries(&self) -> Vec<Entry> {
-        let mut entries = Vec::new();
-        for (index, heading) in self.lines.iter().enumerate() {
-            let name = heading.strip_prefix("### `").and_then(|rest| rest.strip_suffix('`'));
-            let Some(name) = name else { continue };
-            let Some(below) = self.lines.get(index + 2) else { continue };
-            let ty = below.strip_prefix(&format!("`{name} : ")).and_then(|ty| ty.strip_suffix('`'));
-            let (line, ty) = (index + 3, ty.unwrap_or_default().to_owned());
-            entries.push(Entry { line, name: name.to_owned(), ty });
-        }
-        entries
     }
 
     /// The folder of the page.
@@ -189,15 +160,9 @@ impl<'a> Reader<'a> {
             text.extend(["\n", line]);
         }
         let text = text.trim_start_matches("<!--").trim_end_matches("-->").trim();
-        if text == "checked only" {
-            block.checked_only = Some(start);
-        } else if let Some(context) = text.strip_prefix("context:") {
-            block.before.extend([context.trim(), "\n"]);
-        } else if let Some(then) = text.strip_prefix("then:") {
-            block.after.extend([then.trim(), "\n"]);
-        } else {
-            return Err((start, "the directives are `context:`, `then:` and `checked only`"));
-        }
+        let context =
+            text.strip_prefix("context:").ok_or((start, "the directive is `context:`"))?;
+        block.before.extend([context.trim(), "\n"]);
         Ok(())
     }
 }

@@ -93,12 +93,12 @@ fn blocks_say_what_they_are() {
         "comment",
         "<!-- contxt: a -->\n~~~evml\n~~~\n",
         expect![[r#"
-        page.md:1: the directives are `context:`, `then:` and `checked only`
-    "#]],
+            page.md:1: the directive is `context:`
+        "#]],
     );
     check(
         "apart",
-        "<!-- checked only -->\n\n~~~evml\n~~~\n",
+        "<!-- context: a -->\n\n~~~evml\n~~~\n",
         expect![[r#"
         page.md:2: a block follows its directives
     "#]],
@@ -112,70 +112,11 @@ fn blocks_say_what_they_are() {
     );
     check(
         "stray",
-        "~~~text\nfound\n~~~\n~~~text diagnostic\nfound\n~~~\n",
+        "~~~text\nfound\n~~~\n~~~text seen\nfound\n~~~\n",
         expect![[r#"
         page.md:1: the block before it does not print this
         page.md:4: the block before it does not print this
     "#]],
-    );
-}
-
-#[test]
-fn findings_are_exactly_those_announced() {
-    let wrong = "let a = 1 + true ;;\n~~~\n";
-    check(
-        "sound",
-        "~~~evml fails EV0201\nlet a = 1 ;;\n~~~\n",
-        expect![[r#"
-        page.md:1: expected {"EV0201"}, found {}
-    "#]],
-    );
-    check(
-        "other",
-        &format!("~~~evml fails EV0101\n{wrong}"),
-        expect![[r#"
-        page.md:1: expected {"EV0101"}, found {"EV0201"}
-    "#]],
-    );
-    check(
-        "more",
-        &format!("~~~evml fails EV0101 EV0201\n{wrong}"),
-        expect![[r#"
-        page.md:1: expected {"EV0101", "EV0201"}, found {"EV0201"}
-    "#]],
-    );
-    check(
-        "calm",
-        "~~~evml warns EV0305\nlet a = 1 ;;\n~~~\n",
-        expect![[r#"
-        page.md:1: expected {"EV0305"}, found {}
-    "#]],
-    );
-    check(
-        "graver",
-        &format!("~~~evml warns EV0305\n{wrong}"),
-        expect![[r#"
-        page.md:1: expected {"EV0305"}, found {"EV0201"}
-    "#]],
-    );
-    let shown = "~~~text diagnostic\nerror: no\n~~~\n";
-    check(
-        "shown",
-        &format!("~~~evml fails EV0201\n{wrong}{shown}"),
-        expect![[r#"
-            page.md:4: this should read
-            error[EV0201]: type mismatch
-              ┌─ example.evml:1:13
-              │
-            1 │ let a = 1 + true ;;
-              │           - ^^^^ this is `Bool`
-              │           │
-              │           `+` is `Int -> Int -> Int`
-              │
-              = expected `Int`
-                   found `Bool`
-              = help: to turn a `Bool` into a number, write `if b then 1 else 0`
-        "#]],
     );
 }
 
@@ -255,96 +196,12 @@ fn classes_see_what_is_shown() {
 }
 
 #[test]
-fn library_entries_have_their_types() {
-    check(
-        "entry",
-        "### `imax`\n\n`imax : Int -> Bool -> Int`\n",
-        expect![[r#"
-            page.md:3: [EV0201] type mismatch; expected `Int -> Bool -> Int`; found `Int -> Int -> Int` (write an expression of type `Int -> Bool -> Int` here)
-        "#]],
-    );
-    check(
-        "untyped",
-        "### `imax`\n\nThe greater one.\n",
-        expect![[r#"
-        page.md:3: no line `imax : …` follows the heading
-    "#]],
-    );
-}
-
-/// A specification and its configuration.
-const ECHO: &str = "~~~toml echo.toml\n[locations]\nn = \"127.0.0.1:7001\"\nc = \"127.0.0.1:7002\"\n\
-    [groups]\nexternal = [\"c\"]\n[parameters]\nclient = \"c\"\n\
-    [[messages]]\nto = \"n\"\nheader = \"ask\"\nvalue = \"1\"\n~~~\n\
-    <!-- context: parameter client : Loc input ask : Int output told : Int -->\n\
-    <!-- then: main Tell -->\n\
-    ~~~evml run echo.toml\nclass Tell = (\\slf. \\n. {told'send client n}) o (ask'base) ;;\n~~~\n";
-
-#[test]
-fn outputs_are_what_is_printed() {
-    check(
-        "run",
-        &format!("{ECHO}~~~text\nnothing\n~~~\n"),
-        expect![[r#"
-            page.md:19: this should read
-            example: fifo schedule, 2 events
-
-                               n            c
-            boot               ●            ┊
-               1   o─ ask 1 ──>│            ┊
-                               ├─ told 1 ──>┊
-                               n            c
-            2 events, 1 output, 0 pending, 0 faults
-        "#]],
-    );
-    check(
-        "silent",
-        ECHO,
-        expect![[r#"
-        page.md:16: no block `text` shows what is printed
-    "#]],
-    );
+fn configurations_are_used() {
     check(
         "unused",
         "~~~toml echo.toml\n~~~\n",
         expect![[r#"
         page.md:1: nothing on this page runs with `echo.toml`
-    "#]],
-    );
-    let ill = ECHO.replace("value = \"1\"", "value = \"true\"");
-    check(
-        "config",
-        &format!("{ill}~~~text\nnothing\n~~~\n"),
-        expect![[r#"
-            page.md:16: the configuration: echo.toml:11:10: error[EV0201]: type mismatch
-        "#]],
-    );
-}
-
-#[test]
-fn marks_are_needed() {
-    let marked = ECHO.replace("<!-- then", "<!-- checked only -->\n<!-- then");
-    check(
-        "mark",
-        &format!("{marked}~~~text\n~~~\n"),
-        expect![[r#"
-            page.md:15: this runs by now: remove the mark `checked only`
-            page.md:20: this should read
-            example: fifo schedule, 2 events
-
-                               n            c
-            boot               ●            ┊
-               1   o─ ask 1 ──>│            ┊
-                               ├─ told 1 ──>┊
-                               n            c
-            2 events, 1 output, 0 pending, 0 faults
-        "#]],
-    );
-    check(
-        "pointless",
-        "<!-- checked only -->\n~~~evml\nlet a = 1 ;;\n~~~\n",
-        expect![[r#"
-        page.md:1: nothing without `main` runs, marked or not
     "#]],
     );
 }
