@@ -4,7 +4,7 @@ use std::path::Path;
 
 use evc_analysis::{self as analysis, Configuration};
 use evc_base::{Diagnostic, SourceMap, Span, codes};
-use evc_hir::ParamId;
+use evc_hir::{Builtin, Expr, ExprKind, ParamId};
 use evc_net::Config;
 use evc_net::config::{Initial, Parameter, Place, PublicKey, Tls};
 use evc_runtime::{Header, Loc, Value};
@@ -70,15 +70,29 @@ pub fn not_for_nodes(configuration: &Configuration, config: &Config) -> Vec<Diag
     let only = configuration.only.iter().map(|(_, value)| value);
     let forget = configuration.forget.iter().map(|(_, value)| value);
     let values = parameters.chain(messages.map(|(_, value)| value)).chain(only).chain(forget);
-    let refused =
-        values.filter_map(|value| {
-            let error = evc_runtime::text::check(value.text.as_str(), &names).err()?;
-            let span = value.text.position(error.line, error.column);
-            let found =
-                Diagnostic::error(codes::NEEDS_COMPILER, span, "nodes cannot compute this value");
-            Some(found.here(error.message).help(
-                "write it with literals, locations, operators, functions and conditionals alone",
-            ))
-        });
+    let refused = values.filter_map(|value| {
+        let (span, reason) = match first_cons(&value.expr) {
+            // Nodes would read it as the access to a field.
+            Some(span) => (span, "write the list as `[a; b]`".to_owned()),
+            None => {
+                let error = evc_runtime::text::check(value.text.as_str(), &names).err()?;
+                (value.text.position(error.line, error.column), error.message)
+            }
+        };
+        let help = "write it with literals, locations, operators, functions and conditionals alone";
+        let title = "nodes cannot compute this value";
+        Some(Diagnostic::error(codes::NEEDS_COMPILER, span, title).here(reason).help(help))
+    });
     refused.collect()
+}
+
+/// The place of the first `.` that puts an element before a list.
+fn first_cons(expr: &Expr) -> Option<Span> {
+    let mut found = None;
+    expr.each(&mut |part| {
+        if matches!(part.kind, ExprKind::Builtin(Builtin::Cons)) {
+            found.get_or_insert(part.span);
+        }
+    });
+    found
 }

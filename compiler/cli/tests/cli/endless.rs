@@ -66,7 +66,6 @@ fn the_bound_that_evc_names_ends_the_search() {
     sketch.ends(0, "verify --plain --copies 1");
 }
 
-/// `a.b.[]` is still a list of locations, although the specification has records.
 #[test]
 fn a_configuration_can_read_the_fields_of_records() {
     let specification = r"parameter route : Loc List
@@ -78,10 +77,15 @@ main ((pass o go'base) || ((\slf. \m. pass slf (m.hops.count + 1)) o ball'base))
 ";
     let only = r"'s ball' = '\m. m.hops.count <= 3'";
     let configuration =
-        format!("route = 'a.b.[]'\n{}[verify.only]\n{only}\n", first("a", "go", "0"));
+        format!("route = '[a; b]'\n{}[verify.only]\n{only}\n", first("a", "go", "0"));
     let sketch = Sketch::new("endless-fields", specification, &configuration);
-    let searched = sketch.ends(3, "verify --plain");
+    let searched = sketch.ends(0, "verify --plain");
     assert!(searched.starts_with("s: 6 states"), "{searched}");
+    sketch.configure("route = 'a.nil'");
+    expect![[r#"
+        s.toml:14:11: error[EV0411]: nodes cannot compute this value
+    "#]]
+    .assert_eq(&sketch.errors("verify"));
 }
 
 #[cfg(unix)]

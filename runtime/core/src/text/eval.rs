@@ -89,6 +89,7 @@ fn eval(expr: &Expr, variables: &mut Vec<Value>) -> Evaluated<Value> {
         Expr::Record(fields, values, position) => {
             eval_all(values, variables, *position).map(|values| fields.with(values))
         }
+        Expr::Access(record, path) => access(record, path, variables),
         Expr::List(elements, position) => eval_all(elements, variables, *position).map(Value::list),
         Expr::Bag(elements, position) => eval_all(elements, variables, *position).map(Value::bag),
         Expr::Map(entries, position) => map(entries, variables, *position),
@@ -122,6 +123,23 @@ fn descend(expr: &Expr, variables: &mut Vec<Value>, position: Position) -> Evalu
     let result = eval(expr, variables);
     DEPTH.set(depth);
     result
+}
+
+fn access(
+    record: &Expr,
+    path: &[(String, Position)],
+    variables: &mut Vec<Value>,
+) -> Evaluated<Value> {
+    let (_, start) = path.first().expect("an access has a field");
+    let record = descend(record, variables, *start)?;
+    path.iter().try_fold(&record, |value, (name, position)| field(value, name, *position)).cloned()
+}
+
+/// A field of a record, or of the record in a signed value.
+fn field<'v>(value: &'v Value, name: &str, position: Position) -> Evaluated<&'v Value> {
+    let content = if let Value::Signed(signed) = value { signed.content() } else { value };
+    let found = if let Value::Record(record) = content { record.get(name) } else { None };
+    found.ok_or_else(|| Problem::found(position, &format!("a record with a field `{name}`"), value))
 }
 
 /// Of equal keys, the last one counts.
@@ -259,6 +277,9 @@ fn bind(
                 .zip(values)
                 .try_for_each(|(pattern, value)| bind(pattern, value, variables, position))
         }
+        (Pattern::Record(fields), value) => fields.iter().try_for_each(|(name, pattern)| {
+            bind(pattern, field(&value, name, position)?.clone(), variables, position)
+        }),
         (Pattern::Unit, value) => Err(Problem::found(position, "`()`", &value)),
         (Pattern::Tuple(patterns), value) => {
             let expected = format!("a tuple of {}", patterns.len());

@@ -29,6 +29,8 @@ pub(super) enum Expr {
     Tuple(Vec<Expr>, Position),
     /// `{f := a; g := b}`, in the order of the text
     Record(Fields, Vec<Expr>, Position),
+    /// `a.f.g`, with the place of each field
+    Access(Box<Expr>, Vec<(String, Position)>),
     /// `[a; b]`
     List(Vec<Expr>, Position),
     /// `{a; b}`
@@ -70,6 +72,7 @@ pub(super) enum Pattern {
     Variable,
     Unit,
     Tuple(Vec<Pattern>),
+    Record(Vec<(String, Pattern)>),
 }
 
 /// An operator between two integers, or two values to compare.
@@ -240,6 +243,10 @@ impl<'a> Parser<'a, '_> {
                 self.next += 1;
                 self.deeper(|parser| parser.tuple_pattern(first))
             }
+            Word::Symbol("{") => {
+                self.next += 1;
+                self.deeper(|parser| parser.record_pattern(first))
+            }
             Word::Name(name) if !RESERVED.contains(&name) => {
                 if self.scope.iter().skip(first).any(|other| *other == name) {
                     let message = format!("`{name}` is bound twice in one pattern");
@@ -270,6 +277,33 @@ impl<'a> Parser<'a, '_> {
             patterns.push(self.pattern(first)?);
         }
         Ok(Pattern::Tuple(patterns))
+    }
+
+    /// After its opening brace.
+    fn record_pattern(&mut self, first: usize) -> Result<Pattern, TextError> {
+        let mut fields = Vec::new();
+        loop {
+            let field = self.field()?;
+            // Without `:=`, the name of the field is also the pattern.
+            if matches!(self.words.get(self.next + 1), Some((Word::Symbol(":="), _))) {
+                self.next += 2;
+            }
+            fields.push((field.to_owned(), self.pattern(first)?));
+            if self.accept("}") {
+                return Ok(Pattern::Record(fields));
+            }
+            if !self.accept(";") {
+                return Err(self.expected("`;` or `}`"));
+            }
+        }
+    }
+
+    /// The next word, which has to name a field. It is not consumed.
+    fn field(&self) -> Result<&'a str, TextError> {
+        match self.peek().0 {
+            Word::Name(field) => Ok(field),
+            _ => Err(self.expected("the name of a field")),
+        }
     }
 
     fn disjunction(&mut self) -> Result<Expr, TextError> {
@@ -325,6 +359,17 @@ impl<'a> Parser<'a, '_> {
 
     /// An expression that can be an argument, if one starts here.
     fn item(&mut self) -> Result<Option<Expr>, TextError> {
+        let Some(atom) = self.atom()? else { return Ok(None) };
+        let mut path = Vec::new();
+        while self.accept(".") {
+            path.push((self.field()?.to_owned(), self.position()));
+            self.next += 1;
+        }
+        Ok(Some(if path.is_empty() { atom } else { Expr::Access(Box::new(atom), path) }))
+    }
+
+    /// A literal, a name or an expression in brackets, if one starts here.
+    fn atom(&mut self) -> Result<Option<Expr>, TextError> {
         let (word, position) = self.peek().clone();
         let expr = match word {
             Word::Name(name) if RESERVED.contains(&name) => return Ok(None),
@@ -479,9 +524,8 @@ impl<'a> Parser<'a, '_> {
         let mut values = Vec::new();
         self.next += 1;
         loop {
-            let (Word::Name(field), place) = *self.peek() else {
-                return Err(self.expected("the name of a field"));
-            };
+            let field = self.field()?;
+            let place = self.position();
             if fields.contains(&field) {
                 return Err(place.error(format!("the field `{field}` is written twice")));
             }

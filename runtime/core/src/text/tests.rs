@@ -83,6 +83,18 @@ fn functions() {
 }
 
 #[test]
+fn fields_of_records() {
+    check("{a := 1; b := {c := 2}}.b.c", "2");
+    check(r"(\m.m.a + limit) {a := 1}", "11");
+    check(r"(\x. \y. x - y) {a := 5}.a {a := 3}.a", "2");
+    check(r"(\{b; a := (x, _)}. x - b) {a := (5, 0); b := 3; c := ()}", "2");
+    check("(signed p {a := 1}).a", "1");
+    check("{a := 1}.b", "1:10: expected a record with a field `b`, found `{a := 1}`");
+    check("{a := 1}.", "1:10: expected the name of a field, found the end");
+    check(r"\{a; b := a}. a", "1:11: `a` is bound twice in one pattern");
+}
+
+#[test]
 fn precedences() {
     check("1 + 2 * 3", "7");
     check("10 - 3 - 2", "5");
@@ -310,7 +322,7 @@ fn maps_messages_and_reals() {
     check("MSG([`a b`; `c`], ())", "MSG([`a b`; `c`], ())");
     check("MSG([1], ())", "1:1: the types do not fit here");
     check("(1.50, 2.0e10, 3.5E~2)", "(1.50, 2.0e10, 3.5E~2)");
-    check("1.x", "1:2: expected the end, found `.`");
+    check("1.x", "1:3: expected a record with a field `x`, found `1`");
     check("signed MSG(``a``, 1)", "1:1: the types do not fit here");
 }
 
