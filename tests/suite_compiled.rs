@@ -6,6 +6,7 @@
 #[path = "codegen/leader-ring.rs"]
 mod leader_ring;
 
+use evc_runtime::record::Fields;
 use evc_runtime::{Effects, Fixed, Header, Loc, Process, Schema, SchemaError, Send, Value};
 use evc_tests::{Spec, ring};
 
@@ -75,7 +76,7 @@ fn the_state_is_shown_under_the_names_of_the_specification() {
     let state = |epoch, succ, voted, elected| {
         let succ = Value::Loc(Loc::new(succ));
         let parts = [Value::Int(epoch), succ, Value::Bool(voted), Value::Bool(elected)];
-        vec![("Ring".to_owned(), Value::tuple(parts))]
+        vec![("Ring".to_owned(), Fields::new(["epoch", "succ", "voted", "elected"]).with(parts))]
     };
     assert_eq!(node.state(), state(0, "n1", false, false));
     step(&mut node, Msg::Config(7, Loc::new("n2")));

@@ -210,7 +210,9 @@ fn the_oldest_runtime_takes_the_modules_of_today_or_they_are_not_written() {
         assert_eq!(checked.status, Some(0), "{}", checked.err);
     };
     check(&["--crate-name=evc_runtime", "runtime/core/src/lib.rs"]);
-    for spec in [SPEC, "tests/specs/kv_control.evml", "tests/specs/abd.evml"] {
+    for spec in
+        ["tests/specs/token_ring.evml", "tests/specs/kv_control.evml", "tests/specs/abd.evml"]
+    {
         assert_eq!(generate(spec).status, Some(0));
         check(&["--extern=evc_runtime=libevc_runtime.rmeta", "src/spec.rs"]);
     }

@@ -139,11 +139,11 @@ fn a_broken_election_is_found() {
     expect![[r#"
         invariant leaders_vote: held
         guarantee one_leader: violated
-          where e1 = event 7 at n2, e2 = event 8 at n3, epoch = 1, i1 = (0, client, MSG(``leader``, (1, n2))), i2 = (0, client, MSG(``leader``, (1, n3))), s1 = (n3, false, false), s2 = (n1, false, false)
+          where e1 = event 7 at n2, e2 = event 8 at n3, i1 = (0, client, MSG(``leader``, (1, n2))), i2 = (0, client, MSG(``leader``, (1, n3))), s1 = {epoch := 1; succ := n3; voted := false; elected := false}, s2 = {epoch := 1; succ := n1; voted := false; elected := false}
         guarantee sends_nothing_else: held
         guarantee declares_itself: held
         guarantee declares_for_a_reason: violated
-          where e = event 7 at n2, i = (0, client, MSG(``leader``, (1, n2))), epoch = 1, s = (n3, false, false)
+          where e = event 7 at n2, i = (0, client, MSG(``leader``, (1, n2))), s = {epoch := 1; succ := n3; voted := false; elected := false}
     "#]].assert_eq(verdicts(&ended));
 }
 
