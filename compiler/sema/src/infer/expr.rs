@@ -433,9 +433,9 @@ impl Infer {
             let kind = ExprKind::Apply(function.into(), argument.into());
             return self.boolean(before, Expr { kind, ty: to, span });
         }
-        let is_misfit = self.is_misfit(before, &argument, to);
         self.explain_argument(before, &function, written, &argument);
-        if is_misfit {
+        if self.is_misfit(before, &argument, to) {
+            self.explain_destination(before, &function, &argument);
             // The resulting types of the other arguments are meaningless.
             return self.error(span);
         }

@@ -75,11 +75,6 @@ impl Infer {
                 self.broadcast(function)
                     .map(|name| format!("write `{name}`, {}", problems::SENT_TO_SEVERAL))
             }
-            (_, View::Con(Con::Int | Con::Nat, _))
-                if let ExprKind::Component(id, Component::Send) = function.kind =>
-            {
-                Some(problems::number_as_destination(&self.hir[id].name))
-            }
             (ast::ExprKind::Tuple(parts), _) if self.takes_at_least(function.ty, parts.len()) => {
                 Some(problems::ARGUMENTS_IN_TUPLE.to_owned())
             }
@@ -87,6 +82,18 @@ impl Infer {
         };
         if let (Some(help), Some(found)) = (help, self.only_mismatch(before, written.span)) {
             found.help = Some(help);
+        }
+    }
+
+    /// Adds a suggestion to a number in the place of a destination, which may be meant as a delay.
+    pub(super) fn explain_destination(&mut self, before: usize, function: &Expr, argument: &Expr) {
+        if let ExprKind::Component(id, Component::Send) = function.kind
+            && matches!(self.hir.types.view(argument.ty), View::Con(Con::Int | Con::Nat, _))
+        {
+            let help = problems::number_as_destination(&self.hir[id].name);
+            if let Some(found) = self.only_mismatch(before, argument.span) {
+                found.help = Some(help);
+            }
         }
     }
 
