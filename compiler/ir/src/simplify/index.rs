@@ -9,7 +9,8 @@
 //! that it has just spawned.
 //!
 //! The effects of a group's machines count, too. They depend on the keys of these machines, where
-//! such a key is an argument that the spawning machine always sets to one of its own arguments.
+//! such a key is an argument that the spawning machine always sets to one of its own arguments, or
+//! to a local that it has compared with one.
 //!
 //! *After this* the key of a spawned machine's action contains the equalities between an argument
 //! and an expression over the message on which all its other effects depend, if nothing before them
@@ -187,15 +188,50 @@ impl Scope<'_> {
                 if (*group, *machine) != (id, kind) {
                     return;
                 }
-                let own = args.get(arg.index()).and_then(|value| match value.kind {
-                    ExprKind::When(own) if own.index() < self.args => Some(own),
-                    _ => None,
+                let own = args.get(arg.index()).and_then(|value| {
+                    self.argument(value).or_else(|| self.argument_equal_to(value, action, stmt))
                 });
                 same &= own.is_some() && (given.is_none() || given == own);
                 given = own;
             });
         }
         given.filter(|_| same)
+    }
+
+    /// The argument of this machine that an expression names.
+    fn argument(&self, expr: &Expr) -> Option<VarId> {
+        match expr.kind {
+            ExprKind::When(own) if own.index() < self.args => Some(own),
+            _ => None,
+        }
+    }
+
+    /// The argument of this machine that equals a local, by a condition around a statement.
+    fn argument_equal_to(&self, local: &Expr, action: &Action, stmt: &Stmt) -> Option<VarId> {
+        if !matches!(local.kind, ExprKind::Local(_)) || has_bag(&local.ty) {
+            return None;
+        }
+        let mut found = None;
+        visit::each_stmt(&action.body, &mut |outer| {
+            let StmtKind::If(condition, yes, _) = &outer.kind else { return };
+            let Some(argument) = self.equated(condition, local) else { return };
+            visit::each_stmt(yes, &mut |inner| {
+                if std::ptr::eq(inner, stmt) {
+                    found = Some(argument);
+                }
+            });
+        });
+        found
+    }
+
+    /// The argument of this machine that a conjunction equates with a local.
+    fn equated(&self, condition: &Expr, local: &Expr) -> Option<VarId> {
+        match &condition.kind {
+            ExprKind::And(a, b) => self.equated(a, local).or_else(|| self.equated(b, local)),
+            ExprKind::Binary(Binary::Equal, a, b) if a.is_same(local) => self.argument(b),
+            ExprKind::Binary(Binary::Equal, a, b) if b.is_same(local) => self.argument(a),
+            _ => None,
+        }
     }
 
     /// Translates an expression over the message parts that another action's pattern binds to one

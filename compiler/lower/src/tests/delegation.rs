@@ -209,6 +209,63 @@ fn the_same_sub_process_is_one_machine_however_often_it_is_written() {
     );
 }
 
+/// `Equal` passes the key of `Wait` on, because it spawns with its own argument. `Greater` does not.
+#[test]
+fn a_key_passes_through_a_value_that_equals_an_argument() {
+    check_ir(
+        r"class Wait n = (\l.\x. if x = n then {ou'send l x} else {}) o a'base ;;
+          class Equal n = ((\l.\(x, _). if x = n then {x} else {}) o b'base) >>= Wait ;;
+          class Greater n = ((\l.\(x, _). if x > n then {x} else {}) o b'base) >>= Wait ;;
+          main (a'base >>= Equal) || (a'base >>= Greater)",
+        &expect![[r#"
+            machine main where true
+              group Equal of Equal
+              group Greater of Greater
+
+              on a body
+                spawn Equal (body) in Equal
+                spawn Greater (body) in Greater
+                step Equal
+                step Greater
+
+              on b _
+                step Equal
+                step Greater
+
+
+            machine Equal (n : Int) where true
+              group Equal of Wait
+
+              on a body only if n = body
+                step Equal
+
+              on b (x, _) only if n = x
+                if x = n
+                  spawn Wait (x) in Equal
+
+
+            machine Wait (n : Int) where true
+
+              on a body only if n = body
+                if body = n
+                  send ou body to self
+
+              only a sends ou
+
+            machine Greater (n : Int) where true
+              group Greater of Wait
+
+              on a _
+                step Greater
+
+              on b (x, _)
+                if x > n
+                  spawn Wait (x) in Greater
+
+        "#]],
+    );
+}
+
 #[test]
 fn a_recursive_class_starts_more_of_itself() {
     check_ir(
