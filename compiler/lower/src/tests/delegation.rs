@@ -209,7 +209,7 @@ fn the_same_sub_process_is_one_machine_however_often_it_is_written() {
     );
 }
 
-/// `Equal` passes the key of `Wait` on, because it spawns with its own argument. `Greater` does not.
+/// `Equal` spawns with its own argument, and so passes the key of `Wait` on. `Greater` does not.
 #[test]
 fn a_key_passes_through_a_value_that_equals_an_argument() {
     check_ir(
