@@ -27,6 +27,10 @@
 //!
 //! After [`sink`]: a new list or map is constructed in the update that stores it.
 //!
+//! After [`early_updates`]: statements read a changed list or map from the new state.
+//!
+//! After [`late_definitions`]: a collection is built in the only branch that reads it.
+//!
 //! After [`common_subexpressions`]: no block evaluates one of these again if it has certainly been
 //! evaluated: an application of a parameter's function to an atomic argument, a constant, or a
 //! lookup of a key in a map.
@@ -58,6 +62,7 @@ pub mod common_subexpressions;
 pub mod conditions;
 pub mod constants;
 pub mod dead;
+pub mod early_updates;
 pub mod fields;
 pub mod first_event;
 pub mod generators;
@@ -66,6 +71,7 @@ pub mod hoist_faults;
 pub mod index;
 pub mod inline_conditions;
 pub mod join;
+pub mod late_definitions;
 pub mod loops;
 pub mod merge;
 pub mod open;
@@ -91,7 +97,7 @@ pub struct Passes {
     pub single: bool,
     /// [`conditions`], [`fields`], [`loops`], [`updates`], [`dead`], [`common_definitions`],
     /// [`generators`], [`handlers`], [`join`], [`inline_conditions`], [`sink`],
-    /// [`common_subexpressions`] and [`open`].
+    /// [`early_updates`], [`late_definitions`], [`common_subexpressions`] and [`open`].
     pub tidy: bool,
     /// [`unused`]
     pub unused: bool,
@@ -186,6 +192,9 @@ fn tidy(system: &mut System) {
         join::run(&mut action.body);
         inline_conditions::run(action);
         sink::run(action);
+        early_updates::run(&mut action.body);
+        updates::run(&mut action.body);
+        late_definitions::run(&mut action.body);
         common_subexpressions::run(action, &names);
         dead::run(action);
     }

@@ -19,7 +19,8 @@ use crate::visit;
 pub fn run(action: &mut Action) {
     let uses = uses(&action.body);
     let reads = reads(&action.body);
-    let mut known = Known { uses, reads, values: BTreeMap::new() };
+    let walks = walks(&action.body);
+    let mut known = Known { uses, reads, walks, values: BTreeMap::new() };
     known.block(&mut action.body);
 }
 
@@ -29,6 +30,8 @@ struct Known {
     uses: BTreeMap<LocalId, usize>,
     /// The number of expressions that read each local.
     reads: BTreeMap<LocalId, usize>,
+    /// The number of reads of each local that need only its elements.
+    walks: BTreeMap<LocalId, usize>,
     values: BTreeMap<LocalId, Expr>,
 }
 
@@ -72,6 +75,7 @@ impl Known {
         let once = self.uses.get(&id).is_none_or(|uses| *uses <= 1);
         let stays = |kind: &ExprKind| matches!(kind, ExprKind::Childless(_) | ExprKind::Lazy(_));
         is_cheap(value)
+            || is_concatenation(value) && self.walks.get(&id) == self.reads.get(&id)
             || once
                 && value.ty.element().is_some()
                 && !value.may_fault()
@@ -134,6 +138,28 @@ fn is_cheap(value: &Expr) -> bool {
     }
 }
 
+/// Whether a value appends two collections that are cheap.
+fn is_concatenation(value: &Expr) -> bool {
+    match &value.kind {
+        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => is_concatenation(inner),
+        ExprKind::Binary(Binary::Append, first, rest) => is_cheap(first) && is_cheap(rest),
+        _ => false,
+    }
+}
+
+/// The test whether a concatenation is empty, as tests of its operands.
+fn is_empty(collection: Expr) -> Expr {
+    let span = collection.span;
+    let kind = match collection.kind {
+        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => return is_empty(*inner),
+        ExprKind::Binary(Binary::Append, first, rest) => {
+            ExprKind::And(is_empty(*first).into(), is_empty(*rest).into())
+        }
+        _ => ExprKind::Unary(Unary::IsEmpty, collection.into()),
+    };
+    Expr::new(kind, Ty::Bool, span)
+}
+
 /// Simplifies an expression whose parts are simple.
 fn simple(expr: Expr) -> Expr {
     let Expr { kind, ty, span, origin } = expr;
@@ -147,6 +173,7 @@ fn simple(expr: Expr) -> Expr {
         {
             Expr::new(ExprKind::Bool(false), ty, span)
         }
+        ExprKind::Unary(Unary::IsEmpty, inner) if is_concatenation(&inner) => is_empty(*inner),
         ExprKind::Case(value, arms) => case(*value, arms, ty, span),
         ExprKind::Each(pat, source, body) => each(pat, *source, *body, ty, span),
         kind => Expr { kind, ty, span, origin },
@@ -239,17 +266,18 @@ fn over(
         ExprKind::Each(outer, first, inner) if !inner.may_fault() => {
             Ok(vec![stmt(StmtKind::For(outer, *first, loops(*inner)))])
         }
-        // The body is short enough to be duplicated.
-        ExprKind::Binary(Binary::Append, first, rest)
-            if matches!(&body[..], [Stmt { kind: StmtKind::Perform(_), .. }])
-                && !rest.may_fault() =>
-        {
+        ExprKind::Binary(Binary::Append, first, rest) if is_short(&body) && !rest.may_fault() => {
             let mut stmts = loops(*first);
             stmts.extend(loops(*rest));
             Ok(stmts)
         }
         kind => Err(StmtKind::For(pat, Expr { kind, ..source }, body).into()),
     }
+}
+
+/// Whether the body of a loop is short enough to be duplicated: it sends one message.
+fn is_short(body: &[Stmt]) -> bool {
+    matches!(body, [Stmt { kind: StmtKind::Perform(_) | StmtKind::Send { .. }, .. }])
 }
 
 /// Converts a collection to another type with the same elements.
@@ -307,6 +335,27 @@ fn reads(block: &[Stmt]) -> BTreeMap<LocalId, usize> {
         }
     });
     reads
+}
+
+/// The number of times that a block tests whether each local is empty, or goes over it in a short
+/// loop.
+fn walks(block: &[Stmt]) -> BTreeMap<LocalId, usize> {
+    let mut walks = BTreeMap::new();
+    let mut count = |collection: &Expr| {
+        if let ExprKind::Local(id) = collection.kind {
+            *walks.entry(id).or_default() += 1;
+        }
+    };
+    visit::each_stmt(block, &mut |stmt| match &stmt.kind {
+        StmtKind::For(_, source, body) if is_short(body) => count(source),
+        _ => {}
+    });
+    visit::each_expr(block, &mut |part| {
+        if let ExprKind::Unary(Unary::IsEmpty, collection) = &part.kind {
+            count(collection);
+        }
+    });
+    walks
 }
 
 /// The number of times that a block reads each local; a read in a loop counts twice.

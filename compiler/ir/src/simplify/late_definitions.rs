@@ -1,0 +1,64 @@
+//! Moves the construction of a collection into the only branch that reads it.
+//!
+//! *After this* no definition builds a collection that only one branch of a later statement reads,
+//! unless building it may fault or something changes in between.
+
+use crate::expr::{Expr, ExprKind, Pat};
+use crate::system::{Stmt, StmtKind};
+use crate::ty::Ty;
+use crate::visit;
+
+/// Runs the pass on a block and all nested blocks.
+pub fn run(block: &mut Vec<Stmt>) {
+    // Go backward, so that a definition can follow the one that reads it.
+    for at in (0..block.len()).rev() {
+        if let Some((reader, branch)) = only_branch(block, at) {
+            let definition = block.remove(at);
+            let reader = block.get_mut(reader - 1).expect("the reader follows the definition");
+            let branch = visit::blocks_mut(reader).into_iter().nth(branch).expect("it was found");
+            branch.insert(0, definition);
+        }
+    }
+    block.iter_mut().flat_map(visit::blocks_mut).for_each(run);
+}
+
+/// The indices of the statement and of its branch that read the definition at an index.
+fn only_branch(block: &[Stmt], at: usize) -> Option<(usize, usize)> {
+    let StmtKind::Let(Pat::Local(local), value) = &block.get(at)?.kind else { return None };
+    let is_lazy = |kind: &ExprKind| matches!(kind, ExprKind::Lazy(_));
+    if !builds_collection(value) || value.may_fault() || visit::any(value, &is_lazy) {
+        return None;
+    }
+    let reads = |stmts: &[Stmt]| visit::reads(stmts, *local);
+    let later = block.iter().enumerate().skip(at + 1);
+    let (index, reader) = only(later.filter(|(_, stmt)| reads(std::slice::from_ref(stmt))))?;
+    let (StmtKind::If(subject, ..) | StmtKind::Case(subject, _)) = &reader.kind else {
+        return None;
+    };
+    let is_read =
+        |kind: &ExprKind| matches!(kind, ExprKind::Local(id) | ExprKind::Lazy(id) if id == local);
+    if visit::any(subject, &is_read) || changes(block.get(at..index)?) {
+        return None;
+    }
+    let (branch, _) =
+        only(visit::blocks(reader).into_iter().enumerate().filter(|(_, it)| reads(it)))?;
+    Some((index, branch))
+}
+
+fn only<T>(mut items: impl Iterator<Item = T>) -> Option<T> {
+    items.next().filter(|_| items.next().is_none())
+}
+
+fn builds_collection(value: &Expr) -> bool {
+    matches!(value.ty, Ty::List(_) | Ty::Bag(_) | Ty::Map(..)) && !value.is_path()
+}
+
+/// Whether statements update a variable or a group.
+fn changes(stmts: &[Stmt]) -> bool {
+    let mut found = false;
+    visit::each_stmt(stmts, &mut |stmt| {
+        found |=
+            matches!(stmt.kind, StmtKind::Set(..) | StmtKind::Spawn { .. } | StmtKind::Step { .. });
+    });
+    found
+}
