@@ -26,7 +26,7 @@ pub fn print(modules: &[Module]) -> String {
             "        {key:?} => {{
             let values = given(<{name}::Params>::NAMES);
             let params = evc_runtime::Fixed::new(<{name}::Params>::from_values(&values)?);
-            let schema = {name}::Messages::of(&params)?;
+            let schema = <{name}::Messages>::of(&params)?;
             Ok(runner.run(schema, &|loc| {name}::at(&params, loc)))
         }}"
         )

@@ -132,7 +132,9 @@ impl Generic<'_> {
 
 impl VisitMut for Generic<'_> {
     fn visit_type_mut(&mut self, ty: &mut Type) {
+        // A type of the runtime, such as `saved::Storage`, may be named like one of the module.
         if let Type::Path(path) = ty
+            && path.path.segments.len() == 1
             && let Some(only) = path.path.segments.last_mut()
             && let Some(needed) = self.types.get(&only.ident.to_string())
             && only.arguments.is_none()
