@@ -192,9 +192,9 @@ impl Session {
     fn rename(&mut self, params: Value) -> Answer {
         let params: lsp::RenameParams = read(params)?;
         let at = self.at(params.text_document_position)?;
-        let here = (&*at.checked, at.offset);
         let name = params.new_name;
-        let changes = rename::rename(&mut self.documents, &self.folders, here, &name)?;
+        let changes =
+            rename::rename(&mut self.documents, &self.folders, &at.checked, at.offset, &name)?;
         let mut edits = serde_json::Map::new();
         for (address, changes) in changes {
             let text = self.documents.text(&address).unwrap_or_default();

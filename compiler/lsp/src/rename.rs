@@ -170,7 +170,8 @@ fn part(text: &str, declared: &str) -> Option<Range<usize>> {
 pub fn rename(
     documents: &mut Documents,
     folders: &[String],
-    (checked, offset): (&Checked, u32),
+    checked: &Checked,
+    offset: u32,
     name: &str,
 ) -> Result<BTreeMap<Address, Vec<Change>>, Refused> {
     let (_, old) = renamed(checked, offset)?;

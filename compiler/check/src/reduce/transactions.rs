@@ -160,7 +160,9 @@ impl Transactions {
     /// view.
     pub(crate) fn find<P: Process>(
         &mut self,
-        (node, place, view): (NodeId, ComponentId, &[u64]),
+        node: NodeId,
+        place: ComponentId,
+        view: &[u64],
         ignores: &Ignores<'_>,
         collapsed: &mut CollapsedStates,
         cache: &mut TransitionCache<'_, P>,

@@ -556,8 +556,15 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                             let node = NodeId::new(missing.column.number());
                             let places = &mut self.collapsed;
                             let cache = &mut self.cache;
-                            let own = (node, missing.place, &view[..]);
-                            transactions.find(own, &ignores, places, cache, self.watcher);
+                            transactions.find(
+                                node,
+                                missing.place,
+                                &view,
+                                &ignores,
+                                places,
+                                cache,
+                                self.watcher,
+                            );
                             // This can take as long as many states.
                             let progress =
                                 Progress { states: self.visited.len(), ..self.last_progress };

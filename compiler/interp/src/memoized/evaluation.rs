@@ -146,7 +146,7 @@ impl Evaluation<'_> {
             let value = layout.join(*var, |part| self.value(part, seen, &mut opened))?;
             *when.get_mut(*var).expect("parts read what is there") = value;
         }
-        Pool::with(|pool| self.run(own, &when, &opened, pool))
+        Pool::with(|pool| self.run(action, part, &when, &opened, pool))
     }
 
     /// The value of a part of the state, where everything is open that was not seen.
@@ -175,7 +175,8 @@ impl Evaluation<'_> {
     /// Runs the code of a part of an action.
     fn run(
         self,
-        (action, part): (&Sliced, &Part),
+        action: &Sliced,
+        part: &Part,
         when: &[Value],
         opened: &Opened,
         pool: &mut Pool,

@@ -153,7 +153,9 @@ impl Index {
         for (loc, track) in self.of.get(key).into_iter().flatten() {
             let range = track.range(run, *loc, moments);
             match compared {
-                Some(compared) => track.find(0, 0..track.events.len(), &range, compared, found),
+                Some((comparison, known)) => {
+                    track.find(0, 0..track.events.len(), &range, comparison, known, found)
+                }
                 None => found.extend(&track.events[range]),
             }
         }
@@ -211,7 +213,8 @@ impl Track {
         node: usize,
         own: Range<usize>,
         range: &Range<usize>,
-        (comparison, known): (Comparison, &Value),
+        comparison: Comparison,
+        known: &Value,
         found: &mut BTreeSet<usize>,
     ) {
         if own.end <= range.start || range.end <= own.start {
@@ -226,7 +229,7 @@ impl Track {
             return;
         }
         let middle = own.start + own.len() / 2;
-        self.find(2 * node + 1, own.start..middle, range, (comparison, known), found);
-        self.find(2 * node + 2, middle..own.end, range, (comparison, known), found);
+        self.find(2 * node + 1, own.start..middle, range, comparison, known, found);
+        self.find(2 * node + 2, middle..own.end, range, comparison, known, found);
     }
 }

@@ -77,7 +77,7 @@ impl Infer {
                 self.as_proposition(found)
             }
             (ast::ExprKind::Lambda(pat, body), Con::Arrow, [from, to]) => {
-                self.lambda(span, pat, (*from, reason), |infer| infer.check(body, *to, reason))
+                self.lambda(span, pat, *from, reason, |infer| infer.check(body, *to, reason))
             }
             (ast::ExprKind::Tuple(parts), Con::Product, _) => {
                 self.tuple(span, parts, expected, reason)
@@ -107,9 +107,7 @@ impl Infer {
             {
                 self.row(span, first, rest, Some((expected, reason)))
             }
-            (kind, Con::Class, _) if is_class_form(kind) => {
-                self.class_form(expr, (expected, reason))
-            }
+            (kind, Con::Class, _) if is_class_form(kind) => self.class_form(expr, expected, reason),
             _ => self.check_inferred(expr, expected, reason),
         }
     }
@@ -194,8 +192,13 @@ impl Infer {
             return self.unify(span, expected, found, reason);
         }
         let (expected, found) = self.texts(expected, found);
-        let texts = (&*expected, &*found);
-        self.report(problems::tuple_length(span, texts, self.in_words(reason), components));
+        self.report(problems::tuple_length(
+            span,
+            &expected,
+            &found,
+            self.in_words(reason),
+            components,
+        ));
     }
 
     /// Two types as text, with shared names of variables.

@@ -209,36 +209,43 @@ impl Infer {
     }
 
     /// The class forms (`classes.md` of the manual), where a class of a type is expected.
-    pub(super) fn class_form(&mut self, expr: &ast::Expr, expected: (TyId, &Reason)) -> Expr {
+    pub(super) fn class_form(&mut self, expr: &ast::Expr, class: TyId, reason: &Reason) -> Expr {
         let span = expr.span;
-        let (class, reason) = expected;
         let kind = match &expr.kind {
             ast::ExprKind::Compose { function, composition, inputs, prior } => {
                 if let Some(meant) = self.swallowed(span, function, expr) {
                     return self.check(&meant, class, reason);
                 }
-                let inputs = (&inputs[..], prior.as_ref());
-                return self.composition(span, *composition, function, inputs, expected);
+                return self.composition(
+                    span,
+                    *composition,
+                    function,
+                    &inputs[..],
+                    prior.as_ref(),
+                    class,
+                    reason,
+                );
             }
             ast::ExprKind::State { kind, init, transitions } => {
-                return self.state(span, *kind, init, transitions, expected);
+                return self.state(span, *kind, init, transitions, class, reason);
             }
             ast::ExprKind::Form(form, argument) => {
-                return self.form(span, *form, argument, expected);
+                return self.form(span, *form, argument, class, reason);
             }
             ast::ExprKind::Local(simulated, location, header) => {
-                self.simulated(span, expected, simulated, location, header)
+                self.simulated(span, class, reason, simulated, location, header)
             }
             ast::ExprKind::Delegate(left, pat, right) => {
                 let (left, element) =
                     self.any_class(left, (span, "`>>` takes the values of a class"));
                 let from = "`>>` takes the values of this class apart";
-                let argument = (element, &Some((left.span, from.into())));
                 let own = Some((span, "`>>` starts a class for each value".into()));
                 let reason = if reason.is_some() { reason } else { &own };
                 let place = pat.span.to(right.span);
                 let lambda =
-                    self.lambda(place, pat, argument, |infer| infer.check(right, class, reason));
+                    self.lambda(place, pat, element, &Some((left.span, from.into())), |infer| {
+                        infer.check(right, class, reason)
+                    });
                 ExprKind::Delegate(left.into(), lambda.into())
             }
             _ => ExprKind::Null,
@@ -252,7 +259,8 @@ impl Infer {
         span: Span,
         form: ClassForm,
         argument: &ast::Expr,
-        (class, reason): (TyId, &Reason),
+        class: TyId,
+        reason: &Reason,
     ) -> Expr {
         let argument = match form {
             ClassForm::Prior | ClassForm::Once | ClassForm::Skip => {
@@ -277,7 +285,8 @@ impl Infer {
     fn simulated(
         &mut self,
         span: Span,
-        (class, reason): (TyId, &Reason),
+        class: TyId,
+        reason: &Reason,
         simulated: &ast::Expr,
         location: &ast::Expr,
         header: &ast::Expr,
@@ -320,8 +329,10 @@ impl Infer {
         span: Span,
         composition: ast::Composition,
         function: &ast::Expr,
-        (inputs, prior): (&[ast::Expr], Option<&ast::PriorSelf>),
-        (class, reason): (TyId, &Reason),
+        inputs: &[ast::Expr],
+        prior: Option<&ast::PriorSelf>,
+        class: TyId,
+        reason: &Reason,
     ) -> Expr {
         let bags = composition == ast::Composition::General;
         let element = self.element_of(class);
@@ -395,7 +406,8 @@ impl Infer {
         kind: ast::StateKind,
         init: &ast::Expr,
         transitions: &[(ast::Expr, ast::Expr)],
-        (class, reason): (TyId, &Reason),
+        class: TyId,
+        reason: &Reason,
     ) -> Expr {
         let state = self.element_of(class);
         let needs = "the initial state is a function of the location";

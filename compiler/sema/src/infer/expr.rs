@@ -48,7 +48,7 @@ impl Infer {
             ast::ExprKind::Ascribe(inner, ty) => self.ascribed(inner, ty),
             ast::ExprKind::Lambda(pat, body) => {
                 let from = self.fresh();
-                self.lambda(span, pat, (from, &None), |infer| infer.infer(body))
+                self.lambda(span, pat, from, &None, |infer| infer.infer(body))
             }
             ast::ExprKind::If(..)
             | ast::ExprKind::Let(..)
@@ -83,7 +83,7 @@ impl Infer {
             | ast::ExprKind::Delegate(..) => {
                 let element = self.fresh();
                 let class = self.hir.types.con(Con::Class, vec![element]);
-                self.class_form(expr, (class, &None))
+                self.class_form(expr, class, &None)
             }
             ast::ExprKind::Any(inner) => self.hole(span, inner),
             ast::ExprKind::Msg(header, body) => self.message_value(span, header, body),
@@ -540,7 +540,8 @@ impl Infer {
         &mut self,
         span: Span,
         pat: &ast::Pattern,
-        (from, reason): (TyId, &Reason),
+        from: TyId,
+        reason: &Reason,
         body: impl FnOnce(&mut Self) -> Expr,
     ) -> Expr {
         let mark = self.scope.mark();
@@ -562,7 +563,7 @@ impl Infer {
             let from = self.fresh();
             let span = first.span.to(binding.body.span);
             return self
-                .lambda(span, first, (from, &None), |infer| infer.function(rest, binding, kind));
+                .lambda(span, first, from, &None, |infer| infer.function(rest, binding, kind));
         }
         let value = match &binding.ty {
             Some(ty) => {

@@ -95,10 +95,11 @@ impl Infer {
         let span = function.span;
         let (pats, body) = parameters(function);
         let arity = Arity { takes: pats.len(), given: role.args.len() };
-        let place = (role.form, role.gives);
         if arity.takes > 0 && arity.takes < arity.given && writes_result(body) {
             if !role.unsound {
-                self.report(problems::too_few_parameters(span, arity, place, role.order));
+                self.report(problems::too_few_parameters(
+                    span, arity, role.form, role.gives, role.order,
+                ));
             }
             // Checking continues as if the missing parameters existed.
             let first = arity.given - arity.takes;
@@ -106,7 +107,7 @@ impl Infer {
         }
         if arity.takes > arity.given && self.is_written_out(role.result) {
             if !role.unsound {
-                self.report(problems::too_many_parameters(span, arity, place));
+                self.report(problems::too_many_parameters(span, arity, role.form, role.gives));
             }
             let mut args = role.args.clone();
             let more = arity.given..arity.takes;
@@ -118,8 +119,7 @@ impl Infer {
                 (Some(one), Some(other)) => one.span.to(other.span),
                 _ => span,
             };
-            let gives = (role.form, role.gives);
-            self.report(problems::exchanged_parameters(place, gives, role.order));
+            self.report(problems::exchanged_parameters(place, role.form, role.gives, role.order));
             return self.give(function, span, &args, role);
         }
         self.give(function, span, &role.args, role)
@@ -134,8 +134,7 @@ impl Infer {
         match (&function.kind, args) {
             (_, []) => self.check(function, role.result, &role.reason(writes_result(function))),
             (ast::ExprKind::Lambda(pat, body), [first, rest @ ..]) => {
-                let argument = (first.ty, &first.reason());
-                self.lambda(function.span, pat, argument, |infer| {
+                self.lambda(function.span, pat, first.ty, &first.reason(), |infer| {
                     infer.give(body, whole, rest, role)
                 })
             }
@@ -235,19 +234,19 @@ impl Infer {
         if matches!(found.kind, ExprKind::Error) {
             return;
         }
-        let place = (role.form, role.gives);
         let bound = role.args.len() - args.len();
         let arity = Arity { takes: bound + takes, given: role.args.len() };
         let (wanted, own) = self.texts(wanted, found.ty);
         let report = if arity.takes == 0 {
-            let texts = (&*wanted, &*own);
-            problems::not_the_function_of_a_form(span, texts, place, role.wrap)
+            problems::not_the_function_of_a_form(
+                span, &wanted, &own, role.form, role.gives, role.wrap,
+            )
         } else if role.unsound {
             return;
         } else if takes < args.len() {
-            problems::too_few_parameters(span, arity, place, role.order)
+            problems::too_few_parameters(span, arity, role.form, role.gives, role.order)
         } else {
-            problems::too_many_parameters(span, arity, place)
+            problems::too_many_parameters(span, arity, role.form, role.gives)
         };
         self.report(report);
     }
@@ -272,10 +271,10 @@ impl Infer {
         let (wanted, whole) = self.texts(wanted, found.ty);
         let given = types.show(arg.ty);
         let help = if swapped { Some(role.order) } else { None };
-        let place = arg.from.unwrap_or((role.form, role.gives));
-        let whole = (&*wanted, &*whole);
-        let parts = (&*given, &*taken);
-        let error = problems::wrong_parameter(found.span, at, whole, parts, place, help);
+        let (place, why) = arg.from.unwrap_or((role.form, role.gives));
+        let error = problems::wrong_parameter(
+            found.span, at, &wanted, &whole, &given, &taken, place, why, help,
+        );
         let has_location = taken.contains("Loc") || given.contains("Loc");
         self.report(match self.send_of_variables(found).filter(|_| has_location) {
             Some(send) => error.label(send, "`'send` takes the location first, then the body"),

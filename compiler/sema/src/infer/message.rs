@@ -110,8 +110,13 @@ impl Infer {
             let header = self.hir[id].header.literal().unwrap_or_default().join(" ");
             let found = self.hir.types.show(ty);
             let expected = self.hir.types.show(own);
-            let types = (found.as_str(), expected.as_str());
-            self.report(problems::header_of_another_type(name.span, &header, types, first));
+            self.report(problems::header_of_another_type(
+                name.span,
+                &header,
+                found.as_str(),
+                expected.as_str(),
+                first,
+            ));
         }
         let is_own = self.unit.include.is_none();
         let Some(message) = self.hir.messages.get_mut(id.0 as usize) else { return };

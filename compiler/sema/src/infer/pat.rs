@@ -46,11 +46,9 @@ impl Infer {
         let kind = match &pat.kind {
             ast::PatternKind::Wild => PatKind::Wild,
             ast::PatternKind::Var(name) if place == Place::Arm => match name.text.as_str() {
-                "true" => {
-                    self.literal_pat(pat, ty, reason, place, (Con::Bool, PatKind::Bool(true)))
-                }
+                "true" => self.literal_pat(pat, ty, reason, place, Con::Bool, PatKind::Bool(true)),
                 "false" => {
-                    self.literal_pat(pat, ty, reason, place, (Con::Bool, PatKind::Bool(false)))
+                    self.literal_pat(pat, ty, reason, place, Con::Bool, PatKind::Bool(false))
                 }
                 "nil" => self.list_pat(pat, &[], ty, reason, place),
                 text if self.option_constructor(text) == Some(OptionConstructor::None) => {
@@ -63,7 +61,7 @@ impl Infer {
             },
             ast::PatternKind::Var(name) => PatKind::Var(self.bind_variable(name, ty)),
             ast::PatternKind::Unit => {
-                self.literal_pat(pat, ty, reason, place, (Con::Unit, PatKind::Unit))
+                self.literal_pat(pat, ty, reason, place, Con::Unit, PatKind::Unit)
             }
             ast::PatternKind::Tuple(parts) => self.tuple_pat(pat, parts, ty, reason, place),
             ast::PatternKind::Record(fields) => {
@@ -119,8 +117,13 @@ impl Infer {
         }
         let (expected, found) = self.texts(ty, matched);
         let help = self.pattern_for(ty, place);
-        let texts = (&*expected, &*found);
-        self.report(problems::wrong_pattern(pat.span, texts, self.in_words(reason), help));
+        self.report(problems::wrong_pattern(
+            pat.span,
+            &expected,
+            &found,
+            self.in_words(reason),
+            help,
+        ));
         false
     }
 
@@ -168,7 +171,8 @@ impl Infer {
         ty: TyId,
         reason: &Reason,
         place: Place,
-        (con, kind): (Con, PatKind),
+        con: Con,
+        kind: PatKind,
     ) -> PatKind {
         let own = self.atom(con);
         if self.unify_pat(pat, ty, own, reason, place) { kind } else { PatKind::Wild }
@@ -181,7 +185,7 @@ impl Infer {
         ty: TyId,
         reason: &Reason,
     ) -> PatKind {
-        let one = match literal {
+        let (con, kind) = match literal {
             Literal::Int(value) => {
                 let natural = matches!(self.hir.types.view(ty), View::Con(Con::Nat, _));
                 let con = if natural && *value >= 0 { Con::Nat } else { Con::Int };
@@ -202,7 +206,7 @@ impl Infer {
                 return PatKind::Wild;
             }
         };
-        self.literal_pat(pat, ty, reason, Place::Arm, one)
+        self.literal_pat(pat, ty, reason, Place::Arm, con, kind)
     }
 
     fn tuple_pat(

@@ -71,8 +71,13 @@ impl Infer {
                     _ => "l value",
                 };
                 let written = format!("{name} {written}");
-                let types = (takes.as_str(), lacks.as_str());
-                Some(problems::send_without_argument(place, &name, types, &written))
+                Some(problems::send_without_argument(
+                    place,
+                    &name,
+                    takes.as_str(),
+                    lacks.as_str(),
+                    &written,
+                ))
             }
             View::Con(Con::Bag, _) if is_broadcast(component) => {
                 Some(problems::broadcast_in_bag(place, &name))

@@ -26,7 +26,8 @@ impl Arity {
 pub fn too_few_parameters(
     span: Span,
     arity: Arity,
-    (form, gives): (Span, &str),
+    form: Span,
+    gives: &str,
     order: &str,
 ) -> Diagnostic {
     Diagnostic::error(codes::TYPE_MISMATCH, span, arity.title())
@@ -36,7 +37,7 @@ pub fn too_few_parameters(
 }
 
 /// A function of a class form that takes more arguments than the form gives.
-pub fn too_many_parameters(span: Span, arity: Arity, (form, gives): (Span, &str)) -> Diagnostic {
+pub fn too_many_parameters(span: Span, arity: Arity, form: Span, gives: &str) -> Diagnostic {
     Diagnostic::error(codes::TYPE_MISMATCH, span, arity.title())
         .here("takes too many arguments")
         .label(form, gives)
@@ -46,8 +47,10 @@ pub fn too_many_parameters(span: Span, arity: Arity, (form, gives): (Span, &str)
 /// A value that is not a function where a class form needs one.
 pub fn not_the_function_of_a_form(
     span: Span,
-    (wanted, found): (&str, &str),
-    (form, gives): (Span, &str),
+    wanted: &str,
+    found: &str,
+    form: Span,
+    gives: &str,
     wrap: &str,
 ) -> Diagnostic {
     Diagnostic::error(codes::TYPE_MISMATCH, span, "type mismatch")
@@ -61,9 +64,12 @@ pub fn not_the_function_of_a_form(
 pub fn wrong_parameter(
     span: Span,
     at: usize,
-    (wanted, found): (&str, &str),
-    (given, taken): (&str, &str),
-    (place, why): (Span, &str),
+    wanted: &str,
+    found: &str,
+    given: &str,
+    taken: &str,
+    place: Span,
+    why: &str,
     help: Option<&str>,
 ) -> Diagnostic {
     let which = match at {
@@ -125,7 +131,7 @@ pub fn wrong_result(span: Span, mismatch: &Mismatch, reason: Option<(Span, Strin
 }
 
 /// A function of a class form that takes two of its arguments in the wrong order.
-pub fn exchanged_parameters(span: Span, (form, gives): (Span, &str), order: &str) -> Diagnostic {
+pub fn exchanged_parameters(span: Span, form: Span, gives: &str, order: &str) -> Diagnostic {
     let title = "these parameters take their arguments in the wrong order";
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
         .here("each takes apart what the other is given")
@@ -199,7 +205,8 @@ pub fn arm_without_of(pattern: Span) -> Diagnostic {
 pub fn send_without_argument(
     span: Span,
     name: &str,
-    (takes, lacks): (&str, &str),
+    takes: &str,
+    lacks: &str,
     written: &str,
 ) -> Diagnostic {
     let title = format!("`{name}` needs more arguments to be an instruction");
@@ -277,7 +284,8 @@ pub fn unknown_constructor(span: Span, name: &str, similar: Option<&str>) -> Dia
 /// A pattern for values of another type.
 pub fn wrong_pattern(
     span: Span,
-    (expected, found): (&str, &str),
+    expected: &str,
+    found: &str,
     reason: Option<(Span, String)>,
     help: String,
 ) -> Diagnostic {
@@ -417,7 +425,8 @@ pub fn already_a_bag(span: Span, found: &str) -> Diagnostic {
 /// A tuple of the wrong number of components.
 pub fn tuple_length(
     span: Span,
-    (expected, found): (&str, &str),
+    expected: &str,
+    found: &str,
     reason: Option<(Span, String)>,
     components: usize,
 ) -> Diagnostic {

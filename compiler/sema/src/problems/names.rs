@@ -277,7 +277,8 @@ pub fn message_twice(span: Span, name: &str, first: Span) -> Diagnostic {
 pub fn header_of_another_type(
     span: Span,
     header: &str,
-    (found, expected): (&str, &str),
+    found: &str,
+    expected: &str,
     first: Span,
 ) -> Diagnostic {
     let title = format!("the messages with the header ``{header}`` have different body types");

@@ -25,7 +25,7 @@ impl CollapsedStates {
             return;
         }
         for (lie, needs) in cache.distinct_lies(node, NodeState::of(row).process(), watcher) {
-            let transition = self.step((node, Kind::Lie), row.to_vec(), lie, cache, watcher);
+            let transition = self.step(node, Kind::Lie, row.to_vec(), lie, cache, watcher);
             let first = self.facts.len() as u32;
             let event = &mut self.events[transition.event];
             if event.facts == (0, 0) && !needs.is_empty() {

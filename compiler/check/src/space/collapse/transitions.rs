@@ -123,7 +123,7 @@ impl CollapsedStates {
             let mut booted = row.to_vec();
             booted[0] = NodeState::new(own.process(), false).number();
             let boot = MessageId::boot(node);
-            found.push(self.step((node, Kind::Boot), booted, boot, cache, watcher));
+            found.push(self.step(node, Kind::Boot, booted, boot, cache, watcher));
         }
         let next = next(cache, row);
         let is_ready = cache.is_ready(own);
@@ -136,7 +136,7 @@ impl CollapsedStates {
                     _ => without(*at),
                 },
             };
-            found.push(self.step((node, Kind::Deliver), left, *flight, cache, watcher));
+            found.push(self.step(node, Kind::Deliver, left, *flight, cache, watcher));
         }
         if is_ready {
             self.act(node, row, steps, &mut found, cache, watcher);
@@ -148,8 +148,7 @@ impl CollapsedStates {
             }
             let repeats = network.duplicate > 0 && !cache.keeps(flight);
             if is_ready && repeats && cache.turn(flight) == DeliveryConstraint::Free {
-                let kind = (node, Kind::Duplicate);
-                found.push(self.step(kind, row.to_vec(), flight, cache, watcher));
+                found.push(self.step(node, Kind::Duplicate, row.to_vec(), flight, cache, watcher));
             }
             let loss = cache.loss(flight);
             if loss == Kind::Cut || network.drop > 0 {
@@ -209,7 +208,7 @@ impl CollapsedStates {
         } else {
             let offers = cache.offers(node, process);
             for action in &offers.actions {
-                found.push(self.step((node, Kind::Act), row.to_vec(), *action, cache, watcher));
+                found.push(self.step(node, Kind::Act, row.to_vec(), *action, cache, watcher));
             }
             offers.fault.clone()
         };
@@ -251,7 +250,8 @@ impl CollapsedStates {
     /// message.
     pub(super) fn step<P: Process>(
         &mut self,
-        (node, kind): (NodeId, Kind),
+        node: NodeId,
+        kind: Kind,
         row: Vec<u32>,
         pending: MessageId,
         cache: &mut TransitionCache<'_, P>,

@@ -125,7 +125,7 @@ impl Group {
             let Some((args, values)) = &action.key else { return Ok(None) };
             let wanted = |keyed: &&Keyed| keyed.kind == *own && keyed.args == *args;
             let Some(keyed) = self.keyed.iter().find(wanted) else { return Ok(None) };
-            let key = self::values((action, values), loc, event, pool)?;
+            let key = self::values(action, values, loc, event, pool)?;
             let places = keyed.index.of(&key).iter().copied();
             found.extend(places.filter(|place| *place >= from));
         }
@@ -183,7 +183,8 @@ fn key(child: &Instance, args: &[usize]) -> Vec<Value> {
 
 /// The values that a machine's arguments must have for an event to concern it.
 fn values(
-    (action, values): (&Action, &[Code<Value>]),
+    action: &Action,
+    values: &[Code<Value>],
     loc: Loc,
     event: Event<'_>,
     pool: &mut Pool,
