@@ -6,6 +6,8 @@ mod configured;
 mod drawn;
 #[path = "build/module.rs"]
 mod module;
+#[path = "build/twins.rs"]
+mod twins;
 
 use std::path::PathBuf;
 
@@ -16,4 +18,5 @@ fn main() {
     };
     write("configured.rs", configured::text(&out));
     write("drawn.rs", drawn::text());
+    write("twins.rs", twins::text());
 }

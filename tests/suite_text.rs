@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 
 use evc_driver::dump;
-use evc_ir::text::{kept, parse};
+use evc_ir_reader::{kept, parse};
 use evc_tests::{Spec, ring, root};
 use expect_test::expect_file;
 

@@ -83,7 +83,7 @@ fn random(seeds: Range<u64>) -> Vec<Program> {
 /// The specifications of the repository that are in no folder with configurations.
 fn written() -> Vec<Program> {
     let mut programs = Vec::new();
-    for folder in ["bench/specs", "../compiler/codegen/tests/golden"] {
+    for folder in ["bench/specs", "codegen"] {
         let paths = entries(Path::new(folder)).into_iter();
         for path in paths.filter(|path| path.extension().is_some_and(|ending| ending == "evml")) {
             let name = path.file_name().and_then(|name| name.to_str()).expect("names are text");

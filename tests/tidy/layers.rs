@@ -91,6 +91,10 @@ const MAY_USE: &[(&str, &[&str])] = &[
         "evc-node",
         &["evc-ir", "evc-interp", "evc-deployment", "evc-liars", "evc-runtime", "evc-net"],
     ),
+    (
+        "evc-conform",
+        &["evc-base", "evc-ir", "evc-interp", "evc-chart", "evc-config", "evc-runtime"],
+    ),
     ("evc-allocator", &[]),
     (
         "evc-machine",
@@ -119,11 +123,15 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("raft-node", &["evc-runtime", "evc-net", "evc-build"]),
     ("aneris-node", &["evc-runtime", "evc-net", "evc-build"]),
     ("commit-node", &["evc-runtime", "evc-net", "evc-build"]),
+    ("counter-backup", &[]),
+    ("raft-log", &["evc-runtime"]),
+    ("omnipaxos-log", &["evc-runtime"]),
     ("kv", &["evc-runtime", "evc-net", "evc-build"]),
     ("lock-service", &["evc-runtime", "evc-net", "evc-macros"]),
     ("word-count", &["evc-runtime", "evc-net", "evc-build"]),
     ("evc-tests", ALL),
     ("evc-cluster", &[]),
+    ("evc-ir-reader", &["evc-base", "evc-ir"]),
     ("evc-random", &["evc-ir", "evc-runtime"]),
     ("evc-bench", ALL),
 ];

@@ -7,11 +7,13 @@
 
 mod chart_file;
 mod cmd;
+mod conformance;
 mod credentials;
 mod deployment;
 mod discovery;
 mod failure;
 mod failure_options;
+mod interruption;
 mod liars;
 mod output;
 mod package;
@@ -42,6 +44,8 @@ enum Command {
     Check(cmd::check::Arguments),
     Sim(cmd::sim::Arguments),
     Verify(cmd::verify::Arguments),
+    Conform(cmd::conform::Arguments),
+    Drive(cmd::drive::Arguments),
     Repl(cmd::repl::Arguments),
     Run(cmd::run::Arguments),
     Send(cmd::send::Arguments),
@@ -92,6 +96,8 @@ fn run() -> ExitCode {
         Command::Check(arguments) => cmd::check::run(&arguments, &output),
         Command::Sim(arguments) => cmd::sim::run(&arguments, &output),
         Command::Verify(arguments) => cmd::verify::run(&arguments, &output),
+        Command::Conform(arguments) => cmd::conform::run(&arguments, &output),
+        Command::Drive(arguments) => cmd::drive::run(&arguments, &output),
         Command::Repl(arguments) => cmd::repl::run(&arguments, &output),
         Command::Run(arguments) => cmd::run::run(&arguments, &output),
         Command::Send(arguments) => cmd::send::run(&arguments, &output),

@@ -16,10 +16,14 @@ mod chain;
 mod claims;
 #[path = "kit/command.rs"]
 mod command;
+#[path = "cli/conformance.rs"]
+mod conformance;
 #[path = "cli/convergences.rs"]
 mod convergences;
 #[path = "cli/discovery.rs"]
 mod discovery;
+#[path = "cli/driving.rs"]
+mod driving;
 #[path = "cli/endless.rs"]
 mod endless;
 #[path = "cli/environments.rs"]
@@ -42,6 +46,8 @@ mod liars;
 mod limits;
 #[path = "cli/machines.rs"]
 mod machines;
+#[path = "cli/mappings.rs"]
+mod mappings;
 #[path = "cli/outputs.rs"]
 mod outputs;
 #[path = "cli/pages.rs"]

@@ -1,13 +1,23 @@
-//! Compares the generated module of each specification in `golden/` with its expected text.
+//! The text of generated modules, and the specifications that are refused.
 //!
-//! `UPDATE_EXPECT=1` updates the expected texts; the target `compiled` compiles them.
+//! `UPDATE_EXPECT=1` updates the expected texts. The suite `twins` compiles and runs the modules of
+//! all specifications in `tests/codegen`.
 
-mod source;
-
+use evc_base::SourceMap;
+use evc_ir::System;
 use expect_test::{expect, expect_file};
 
+/// A specification that must compile.
+fn system(name: &str, text: &str) -> (SourceMap, System) {
+    let mut memory = evc_driver::Memory::default();
+    memory.insert(name, text.to_owned());
+    let analysis = evc_driver::analyse(&memory, name).expect("the text is there");
+    let system = evc_driver::lower(&analysis).unwrap_or_else(|found| panic!("{found:#?}"));
+    (analysis.sources, system)
+}
+
 /// The module of a system that `generate` accepts.
-fn generated(system: &evc_ir::System, sources: &evc_base::SourceMap) -> String {
+fn generated(system: &System, sources: &SourceMap) -> String {
     match evc_codegen::generate(system, sources) {
         Ok(rust) => rust.module(),
         Err(found) => panic!("{found:#?}"),
@@ -18,25 +28,15 @@ macro_rules! goldens {
     ($($name:ident)*) => {$(
         #[test]
         fn $name() {
-            let text = include_str!(concat!("golden/", stringify!($name), ".evml"));
-            let (sources, system) = source::system(concat!(stringify!($name), ".evml"), text);
-            expect_file![concat!("golden/", stringify!($name), ".rs")]
+            let text = include_str!(concat!("../../../tests/codegen/", stringify!($name), ".evml"));
+            let (sources, system) = system(concat!(stringify!($name), ".evml"), text);
+            expect_file![concat!("../../../tests/codegen/", stringify!($name), ".rs")]
                 .assert_eq(&generated(&system, &sources));
         }
     )*};
 }
 
-goldens! {
-    absent boot carried choices conditions counter entered functions given idle lints literals loops
-    machines named names quiet types undone updates values
-}
-
-/// Its actions come from an automaton, with all that an offer can do.
-#[test]
-fn offered() {
-    let (sources, system) = source::automata("offered.ir", include_str!("golden/offered.ir"));
-    expect_file!["golden/offered.rs"].assert_eq(&generated(&system, &sources));
-}
+goldens! { machines updates }
 
 /// All refusals are reported at once, with their source locations.
 #[test]
@@ -53,7 +53,7 @@ class Seen = State (\\slf. map-empty, \\slf. \\(ls, x). \\seen. map-put ls 1 see
 main ((\\slf. \\x. \\seen. {sum'send slf 1}) o (add'base, Seen))
   || ((\\slf. \\x. {sum'send slf 2}) o wide'base)
 ";
-    let (sources, system) = source::system("wide.evml", text);
+    let (sources, system) = system("wide.evml", text);
     let Err(found) = evc_codegen::generate(&system, &sources) else { panic!("all is generated") };
     let lines = found.iter().map(|found| {
         let at = sources.position(found.primary.span);
@@ -73,8 +73,8 @@ fn lines_with(words: &str, machine: &str) -> String {
         "system small from \"small.evml\"\ninput ask ``ask`` : Int\noutput out ``out`` : Int\n\n\
          machine small where true\n{machine}"
     );
-    let system = evc_ir::text::parse(&text).expect("it is well formed");
-    let mut sources = evc_base::SourceMap::new();
+    let system = evc_ir_reader::parse(&text).expect("it is well formed");
+    let mut sources = SourceMap::new();
     sources.add("small.evml", text);
     let rust = generated(&system, &sources);
     let found = rust.lines().map(str::trim).filter(|line| line.contains(words));

@@ -12,7 +12,7 @@
 //! yield values to it.
 //!
 //! Reading order: [`system`], [`expr`] and [`ty`] are the data. [`verify`] checks the rules that
-//! every well-formed system satisfies. [`text`] prints and parses systems. [`frames`] computes
+//! every well-formed system satisfies. [`text`] prints systems. [`frames`] computes
 //! which actions may change or send what, and [`slices`] on what each of these effects depends.
 //! [`simplify`] contains the passes that make a system smaller and faster. [`storage`] describes
 //! stored states. [`moves`] finds values that an engine need not copy, and [`recursion`] finds
@@ -34,9 +34,6 @@ pub mod text;
 pub mod ty;
 pub mod verify;
 pub mod visit;
-
-#[cfg(test)]
-mod tests;
 
 pub use expr::{
     Binary, Expr, ExprKind, Fold, FoldKind, Origin, Pat, Primitive, Reason, Shape, Unary,

@@ -1,8 +1,5 @@
-//! The text form of the IR. `evc dump --phase ir` prints it, test fixtures compare it, and message
-//! automata can be written in it by hand.
-//!
-//! [`print()`] and [`parse()`] are inverse: parsing a printed system gives the same system, except
-//! for what [`kept()`] removes.
+//! The text form of the IR. `evc dump --phase ir` prints it. Tests compare it, and write message
+//! automata in it by hand, which the package `evc-ir-reader` parses.
 //!
 //! # Grammar
 //!
@@ -69,22 +66,14 @@
 //! # Frame conditions
 //!
 //! `only a, b affects x` says that no other action of the machine changes `x`, and `only a sends m`
-//! that no other action sends `m`. These conditions are computed when a system is printed, and
-//! checked if a text contains them.
+//! that no other action sends `m`. These conditions are computed when a system is printed.
 
-mod context;
+pub mod context;
 mod expr;
-mod kept;
-mod names;
-mod parse;
-mod resolve;
-mod token;
-mod tree;
+pub mod names;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fmt::{self, Write};
-
-use evc_base::{FileId, Position, SourceMap, Span};
+use std::fmt::Write;
 
 use crate::expr::{Expr, ExprKind, Pat, Shape};
 use crate::frames::{self, Frames};
@@ -96,69 +85,12 @@ use crate::ty::Ty;
 use crate::visit;
 use names::{name, ty};
 
-pub use kept::kept;
-
-/// The maximum height of expressions in a parsed text: passes and engines recurse over them on the
-/// stacks that threads have.
-const HEIGHT_MAX: usize = 400;
-
 /// The stack for the deepest system, in bytes. Only the part that is used takes memory.
 const STACK: usize = 1 << 28;
 
-/// An error in a text, with its position.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Error {
-    /// The source range of the error.
-    pub span: Span,
-    /// The line and column where it begins.
-    pub position: Position,
-    /// The message.
-    pub message: String,
-}
-
-impl fmt::Display for Error {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}:{}: {}", self.position.line, self.position.column, self.message)
-    }
-}
-
-impl std::error::Error for Error {}
-
-/// Parses a system. Its source locations refer to the text as the first file of a [`SourceMap`].
-///
-/// This resolves names and checks types. [`verify`](crate::verify::verify) checks the other rules
-/// that engines rely on.
-///
-/// # Errors
-/// All errors in the text, in source order.
-pub fn parse(text: &str) -> Result<System, Vec<Error>> {
-    let read = ample(|| read(text));
-    read.map_err(|problems| {
-        let mut sources = SourceMap::new();
-        sources.add("", text);
-        let error = |(span, message)| Error { span, position: sources.position(span), message };
-        let mut errors: Vec<_> = problems.into_iter().map(error).collect();
-        errors.sort_by_key(|error| error.span);
-        errors
-    })
-}
-
 /// Runs something on a stack that suffices for the deepest system.
-fn ample<T: Send>(act: impl FnOnce() -> T + Send) -> T {
+pub fn ample<T: Send>(act: impl FnOnce() -> T + Send) -> T {
     evc_base::stack::within(STACK, STACK, |_| act())
-}
-
-fn read(text: &str) -> Result<System, Vec<parse::Problem>> {
-    let file = FileId(0);
-    let (tree, is_complete, mut problems) = parse::parse(file, text);
-    if is_complete {
-        match resolve::resolve(&tree, Span::new(file, 0, 0)) {
-            Ok(system) if problems.is_empty() => return Ok(system),
-            Ok(_) => {}
-            Err(more) => problems.extend(more),
-        }
-    }
-    Err(problems)
 }
 
 /// Prints a system.
@@ -322,7 +254,8 @@ fn frames_text(system: &System, machine: &Machine, out: &mut String) {
     }
 }
 
-fn trigger(system: &System, trigger: Trigger) -> String {
+/// The name of a trigger in a frame condition.
+pub fn trigger(system: &System, trigger: Trigger) -> String {
     match trigger {
         Trigger::Receive(message) => names::unless("other", &system[message].name),
         Trigger::Other => "other".to_owned(),

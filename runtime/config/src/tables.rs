@@ -10,9 +10,9 @@ use crate::document::{
     Content, Declared, Document, Format, Given, Group, Header, KEYS, Message, Parameter, Tls, Word,
 };
 use crate::failures::Failures;
+use crate::syntax;
 use crate::text::Text;
 use crate::verify::{Byzantine, Verify};
-use crate::{literal, syntax};
 
 mod environment;
 
@@ -250,10 +250,7 @@ impl Tables<'_> {
                 Some(format!("write it as a string, as in `{key} = \"…\"`"));
             return None;
         };
-        let range = value.span();
-        let raw = self.text.get(range.clone()).unwrap_or("");
-        let offsets = literal::offsets(raw, range.start);
-        Some(Text::new(self.file, text.to_string(), offsets, range.start))
+        Some(Text::of_string(self.file, self.text, value.span(), text))
     }
 
     fn tls(&mut self, table: &DeTable<'_>) {

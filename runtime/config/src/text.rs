@@ -4,7 +4,11 @@
 //! and may contain syntax that only configurations have. Errors in it must be shown where the user
 //! wrote it.
 
+use std::ops::Range;
+
 use evc_base::{Diagnostic, FileId, Label, Span};
+
+use crate::literal;
 
 /// A text with the offset in the file of each of its bytes.
 #[derive(Clone, Debug)]
@@ -23,6 +27,12 @@ impl Text {
             offsets = vec![start; text.len() + 1];
         }
         Self { file, text, offsets }
+    }
+
+    /// The value of the TOML string at a range of the source of a file.
+    pub fn of_string(file: FileId, source: &str, range: Range<usize>, value: &str) -> Self {
+        let raw = source.get(range.clone()).unwrap_or("");
+        Self::new(file, value.to_owned(), literal::offsets(raw, range.start), range.start)
     }
 
     /// The text.

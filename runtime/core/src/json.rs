@@ -1,6 +1,8 @@
 //! JSON: writes values for traces, and parses texts.
 //!
-//! This takes a few pages, and a crate for it would be the only dependency of generated programs.
+//! `serde_json` is not used: it reads, compares and drops by recursion, and values in traces may be
+//! nested more deeply than a stack allows.
+//!
 //! An integer is a number, `()` is `null`, and tokens, locations and strings are strings. Tuples,
 //! lists and bags are arrays. A record is an object with its fields in order. An injection or a
 //! data constructor is an object with its name as the only key. A real number is a string, as it

@@ -26,6 +26,7 @@ mod simulation;
 pub mod verdicts;
 
 pub use arguments::Arguments;
+pub use simulation::Run;
 
 use arguments::Engine;
 use shown::Finished;

@@ -27,7 +27,6 @@ mod comparison;
 mod covered;
 mod emitted;
 mod explore;
-mod interruption;
 mod limits;
 mod memory;
 mod output;
@@ -329,10 +328,8 @@ impl Arguments {
         let mut worst = Ok(());
         for liars in liars {
             let outcome = match liars.is_empty() {
-                true => claims::verify(deployment, watch, (self, goal), output),
-                false => {
-                    claims::verify(&deployment.with_liars(&liars), watch, (self, goal), output)
-                }
+                true => claims::verify(deployment, watch, self, goal, output),
+                false => claims::verify(&deployment.with_liars(&liars), watch, self, goal, output),
             };
             match outcome {
                 Ok(()) => {}

@@ -6,7 +6,7 @@ use expect_test::{Expect, expect};
 
 use crate::command::{Ended, folder, root, run};
 
-const SPEC: &str = "examples/raft/raft.evml";
+const SPEC: &str = "examples/raft-server/raft-server.evml";
 
 /// Searches without exploring each server alone first, which takes longer than it saves here.
 fn verify(spec: &str, config: &str, more: &[&str]) -> Ended {
@@ -23,19 +23,19 @@ fn holds(config: &str, size: &Expect) {
 
 #[test]
 fn the_claims_hold_in_two_terms() {
-    holds("examples/raft/elections.toml", &expect!["raft: 2522 states"]);
+    holds("examples/raft-server/elections.toml", &expect!["raft: 2522 states"]);
 }
 
 #[test]
 fn the_claims_hold_with_snapshots() {
-    let config = "examples/raft/snapshots.toml";
+    let config = "examples/raft-server/snapshots.toml";
     holds(config, &expect!["raft: 61966 states"]);
     assert_eq!(verify(SPEC, config, &["--reach", "install"]).status, Some(0));
 }
 
 #[test]
 fn the_claims_hold_while_the_members_change() {
-    holds("examples/raft/members.toml", &expect!["raft: 2503 states"]);
+    holds("examples/raft-server/members.toml", &expect!["raft: 2503 states"]);
 }
 
 /// A mistake, and the part of all runs in which it is looked for: small enough for some seconds.
@@ -75,7 +75,7 @@ fn listed(terms: &[&str]) -> String {
 
 impl Mistake {
     fn configuration(&self) -> String {
-        let path = root().join("examples/raft/elections.toml");
+        let path = root().join("examples/raft-server/elections.toml");
         let text = fs::read_to_string(path).expect("the example is there");
         let candidates = listed(self.candidates);
         let bounds = [("term <= 2", candidates.as_str()), ("index <= 0", "index <= 2")];
@@ -104,7 +104,7 @@ impl Mistake {
             folder.join(name).display().to_string()
         };
         let text = fs::read_to_string(root().join(SPEC)).expect("the example is there");
-        let spec = write("raft.evml", replaced(&text, (self.right, self.wrong)));
+        let spec = write("raft-server.evml", replaced(&text, (self.right, self.wrong)));
         let ended = verify(&spec, &write("raft.toml", self.configuration()), &[]);
         assert_eq!(ended.status, Some(1), "{}{}", ended.out, ended.err);
         assert!(ended.out.contains(&format!("guarantee {claim}: violated")), "{}", ended.out);

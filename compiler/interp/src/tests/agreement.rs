@@ -149,8 +149,8 @@ fn compare(seed: u64) -> Option<Run> {
         }
     };
     let text = evc_ir::text::print(&system);
-    let read = evc_ir::text::parse(&text).unwrap_or_else(|errors| panic!("{errors:#?}\n{text}"));
-    let kept = evc_ir::text::kept;
+    let read = evc_ir_reader::parse(&text).unwrap_or_else(|errors| panic!("{errors:#?}\n{text}"));
+    let kept = evc_ir_reader::kept;
     assert!(kept(read) == kept(system.clone()), "the text form does not hold all of:\n{text}");
     let params = evc_random::parameters(&system, &mut rng);
     let reference = Reference::new(&hir, &sources, &params).unwrap();
@@ -170,8 +170,17 @@ fn compare(seed: u64) -> Option<Run> {
                 let memoized = Memoized::new(&got);
                 for _ in 0..SEQUENCES {
                     run.pairs += 1;
-                    let engines = (expected.clone(), got.clone(), memoized.clone());
-                    steps(&system, &responses, loc, &mut rng, engines, &mut run, &context);
+                    steps(
+                        &system,
+                        &responses,
+                        loc,
+                        &mut rng,
+                        expected.clone(),
+                        got.clone(),
+                        memoized.clone(),
+                        &mut run,
+                        &context,
+                    );
                 }
             }
             (Ok(None), Ok(None)) => {}
@@ -190,7 +199,9 @@ fn steps(
     responses: &Responses<'_>,
     loc: Loc,
     rng: &mut Rng,
-    (mut expected, mut got, mut memoized): (ReferenceProcess<Message>, Machine, Option<Memoized>),
+    mut expected: ReferenceProcess<Message>,
+    mut got: Machine,
+    mut memoized: Option<Memoized>,
     run: &mut Run,
     context: &dyn Fn() -> String,
 ) {

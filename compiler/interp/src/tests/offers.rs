@@ -12,7 +12,7 @@ use crate::{Machine, Memoized, Program};
 
 /// A program from IR text.
 fn program(text: &str, params: Vec<Value>) -> Program {
-    let system = evc_ir::text::parse(text).unwrap_or_else(|errors| panic!("{errors:#?}"));
+    let system = evc_ir_reader::parse(text).unwrap_or_else(|errors| panic!("{errors:#?}"));
     assert_eq!(evc_ir::verify::verify(&system), Ok(()));
     let mut sources = SourceMap::new();
     sources.add("test.ir", text);

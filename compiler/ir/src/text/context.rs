@@ -17,20 +17,34 @@ use crate::visit;
 
 /// A form of expression whose type depends only on the types of its parts.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum Form {
+pub enum Form {
+    /// A tuple.
     Tuple,
+    /// A record with these fields.
     Record(Arc<[SmolStr]>),
+    /// A list of its parts.
     List,
+    /// A bag of its parts.
     Bag,
+    /// The left injection.
     Inl,
+    /// The right injection.
     Inr,
+    /// A conditional.
     If,
+    /// A conjunction.
     And,
+    /// A disjunction.
     Or,
+    /// An operator with one operand.
     Unary(Unary),
+    /// An operator with two operands.
     Binary(Binary),
+    /// A function of the library.
     Primitive(Primitive),
+    /// The application of a function value.
     Call,
+    /// A fault with a message.
     Raised,
     /// A fault without operands.
     Fault(Reason),
@@ -38,13 +52,15 @@ pub(super) enum Form {
 
 /// The types of an expression's parts and of its result. They may contain type variables.
 #[derive(Clone, Debug)]
-pub(super) struct Signature {
+pub struct Signature {
+    /// The types of the parts, in order.
     pub parts: Vec<Ty>,
+    /// The type of the result.
     pub result: Ty,
 }
 
 /// The type variables of a signature that have been determined.
-pub(super) type Known = BTreeMap<SmolStr, Ty>;
+pub type Known = BTreeMap<SmolStr, Ty>;
 
 /// The type of the entries of a map from `'k` to `'v`: their flattened product.
 const ENTRY: &str = "'entry";
@@ -157,7 +173,7 @@ fn primitive(own: Primitive) -> (Vec<Ty>, Ty) {
 
 /// The parts of an expression that have been typed.
 #[derive(Debug, Default)]
-pub(super) struct Done {
+pub struct Done {
     all: BTreeSet<usize>,
     /// The first part that has not.
     first: usize,
@@ -168,6 +184,7 @@ impl Done {
         place < self.first || self.all.contains(&place)
     }
 
+    /// Records that the part at a place is done.
     pub fn add(&mut self, place: usize) {
         self.all.insert(place);
         while self.all.remove(&self.first) {
@@ -228,7 +245,7 @@ fn vars(ty: &Ty, found: &mut BTreeSet<SmolStr>) {
 }
 
 /// Substitutes the variables of a type; `None` if some are not determined.
-pub(super) fn fill(ty: &Ty, known: &Known) -> Option<Ty> {
+pub fn fill(ty: &Ty, known: &Known) -> Option<Ty> {
     let part = |part: &Ty| fill(part, known);
     let shared = |ty: &Ty| part(ty).map(Arc::new);
     Some(match ty {
@@ -251,7 +268,7 @@ pub(super) fn fill(ty: &Ty, known: &Known) -> Option<Ty> {
 }
 
 /// Determines variables by matching a type. Returns whether the types have the same form.
-pub(super) fn learn(wanted: &Ty, found: &Ty, known: &mut Known) -> bool {
+pub fn learn(wanted: &Ty, found: &Ty, known: &mut Known) -> bool {
     match wanted {
         // The product follows from its parts; the caller compares the complete type.
         Ty::Named(name) if name == ENTRY => true,
@@ -271,7 +288,7 @@ pub(super) fn learn(wanted: &Ty, found: &Ty, known: &mut Known) -> bool {
 }
 
 /// The data type that a constructor's name determines, if only one type has such a constructor.
-pub(super) fn type_of_constructor<'a>(
+pub fn type_of_constructor<'a>(
     types: &'a [crate::system::TypeDef],
     name: &str,
 ) -> Option<(&'a SmolStr, &'a Ty)> {

@@ -54,7 +54,7 @@ const RESERVED: [&str; 39] = [
 ];
 
 /// The names of the built-in types.
-pub(super) const TYPES: [(&str, Ty); 9] = [
+pub const TYPES: [(&str, Ty); 9] = [
     ("Unit", Ty::Unit),
     ("Bool", Ty::Bool),
     ("Int", Ty::Int),
@@ -67,7 +67,7 @@ pub(super) const TYPES: [(&str, Ty); 9] = [
 ];
 
 /// Whether a word is reserved.
-pub(super) fn is_reserved(word: &str) -> bool {
+pub fn is_reserved(word: &str) -> bool {
     RESERVED.contains(&word)
 }
 
@@ -79,7 +79,7 @@ fn is_plain(name: &str) -> bool {
 }
 
 /// A name, quoted if necessary.
-pub(super) fn name(name: &str) -> String {
+pub fn name(name: &str) -> String {
     if is_plain(name) { name.to_owned() } else { format!("'{}'", escaped(name, "'")) }
 }
 
@@ -101,7 +101,7 @@ pub(super) fn type_name(own: &str) -> String {
 }
 
 /// A type, with names quoted if necessary.
-pub(super) fn ty(own: &Ty) -> String {
+pub fn ty(own: &Ty) -> String {
     let mut own = own.clone();
     quote(&mut own);
     own.to_string()
@@ -139,28 +139,4 @@ pub(super) fn escaped(text: &str, delimiters: &str) -> String {
         }
     }
     if out.is_empty() && delimiters != "\"" { "\\&".to_owned() } else { out }
-}
-
-/// The original text; `None` if it contains an invalid escape.
-pub(super) fn unescaped(text: &str) -> Option<SmolStr> {
-    let mut out = String::with_capacity(text.len());
-    let mut rest = text.chars();
-    while let Some(c) = rest.next() {
-        if c != '\\' {
-            out.push(c);
-            continue;
-        }
-        match rest.next()? {
-            'n' => out.push('\n'),
-            '&' => {}
-            'u' => {
-                let (code, behind) = rest.as_str().strip_prefix('{')?.split_once('}')?;
-                out.push(char::from_u32(u32::from_str_radix(code, 16).ok()?)?);
-                rest = behind.chars();
-            }
-            c if c.is_ascii_punctuation() => out.push(c),
-            _ => return None,
-        }
-    }
-    Some(out.into())
 }

@@ -20,7 +20,7 @@ fn read(text: &str) -> Value {
 
 /// The values that liars make of some that occur, as text.
 fn made(ty: &Ty, occurring: &[&str], most: usize) -> (String, bool) {
-    let system = evc_ir::text::parse("system t from \"t.evml\"\nmachine main where false\n");
+    let system = evc_ir_reader::parse("system t from \"t.evml\"\nmachine main where false\n");
     let system = system.unwrap_or_else(|errors| panic!("{errors:#?}"));
     let liars = [Loc::new("r4")];
     let mut common = Common::new(&system, &liars);
@@ -66,7 +66,7 @@ fn lists_are_no_longer_than_those_that_occur() {
 /// How many values of a type liars make that occurs nowhere.
 fn count_of(ty: &Ty, types: &str) -> usize {
     let text = format!("system t from \"t.evml\"\n{types}machine main where false\n");
-    let system = evc_ir::text::parse(&text).expect("it is a system");
+    let system = evc_ir_reader::parse(&text).expect("it is a system");
     let common = Common::new(&system, &[]);
     Domain::of_type(ty, &common, &[]).values(&common, 1000).0.len()
 }
@@ -91,7 +91,7 @@ fn nobody_signs_for_others() {
 /// A digest that occurs stands for a value, and liars can make other values of its type.
 #[test]
 fn liars_use_digests_of_what_they_can_make() {
-    let system = evc_ir::text::parse("system t from \"t.evml\"\nmachine main where false\n");
+    let system = evc_ir_reader::parse("system t from \"t.evml\"\nmachine main where false\n");
     let system = system.expect("it is a system");
     let liars = [];
     let digest = |text: &str| Value::Digest(read(text).digest().expect("it has no functions"));
@@ -177,7 +177,7 @@ impl Listener for Reactor {
 
 #[test]
 fn liars_find_all_that_a_process_heeds() {
-    let system = evc_ir::text::parse("system t from \"t.evml\"\nmachine main where false\n");
+    let system = evc_ir_reader::parse("system t from \"t.evml\"\nmachine main where false\n");
     let system = system.expect("it is a system");
     let liars = [Loc::new("r2"), Loc::new("r4")];
     let signed = Ty::Signed(pair().into());

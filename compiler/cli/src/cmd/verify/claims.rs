@@ -9,18 +9,20 @@ use evc_verify::{Engines, Findings, Unhandled, VerifyError};
 use super::explore::explore;
 use super::output::Printer;
 use super::progress::Watch;
-use super::{Arguments, Engine, interruption, reach};
+use super::{Arguments, Engine, reach};
 use crate::cmd::generated;
 use crate::cmd::sim::verdicts::claims;
 use crate::deployment::lower;
 use crate::failure::{Failure, Outcome, input};
+use crate::interruption;
 use crate::output::Output;
 
 /// Searches for violations, and prints the results.
 pub fn verify(
     deployment: &Deployment,
     watch: &Watch,
-    (arguments, goal): (&Arguments, Option<Claim>),
+    arguments: &Arguments,
+    goal: Option<Claim>,
     output: &Output,
 ) -> Outcome {
     let reference = reference(deployment)?;

@@ -9,7 +9,8 @@ use std::time::{Duration, Instant};
 
 use evc_check::{Limit, Progress};
 
-use super::{interruption, memory};
+use super::memory;
+use crate::interruption;
 
 /// How long a search may continue after it has reached a limit.
 const GRACE: Duration = Duration::from_secs(5);

@@ -8,8 +8,8 @@ use std::time::{Duration, Instant};
 use evc_check::{Coverage, Limit, Progress};
 use evc_verify::{Bounds, Round, Supervisor};
 
-use super::interruption;
 use super::limits::{Limits, now};
+use crate::interruption;
 use crate::terminal;
 
 /// The interval between updates.

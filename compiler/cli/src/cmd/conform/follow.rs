@@ -1,0 +1,143 @@
+//! `evc conform --follow`: explains the lines of files as they are written.
+
+use std::collections::VecDeque;
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, Seek};
+use std::path::{Path, PathBuf};
+use std::sync::mpsc::{Receiver, SyncSender, TryRecvError, sync_channel};
+use std::time::{Duration, Instant};
+
+use evc_conform::{Refusal, Search};
+
+use super::log::{Log, is_standard, unreadable};
+use crate::failure::{Failure, Outcome, environment, input};
+use crate::interruption;
+use crate::output::print;
+
+/// The number of lines that are read from a file at once.
+const BATCH: usize = 1_000;
+
+/// The number of unexplained lines at which a file is not read further.
+const BACKLOG_MAX: usize = 10_000;
+
+/// The number of lines whose explanation can be revised, and of messages to a node that can arrive.
+const REMEMBERED: usize = 5_000;
+
+/// The time between two looks at files that have not grown.
+const PAUSE: Duration = Duration::from_millis(20);
+
+/// A line with its number.
+type Numbered = io::Result<(usize, String)>;
+
+/// Explains lines until one does not fit, all inputs have ended, or a signal comes.
+#[expect(clippy::disallowed_methods, reason = "files grow in real time")]
+pub fn follow(
+    log: &mut Log<'_>,
+    search: &mut Search<'_>,
+    patience_ms: u64,
+) -> Outcome<Result<(), Box<Refusal>>> {
+    interruption::listen();
+    let files = log.paths.iter().map(|path| spawn(path)).collect::<Outcome<Vec<_>>>()?;
+    let patience = Duration::from_millis(patience_ms);
+    // Moments at which nothing more could be read, with the numbers of lines up to them.
+    let mut pauses: VecDeque<(Instant, u64)> = VecDeque::new();
+    let mut due = 0;
+    while !interruption::is_asked() {
+        let count = log.reader.count();
+        let mut open = 0;
+        for (file, (lines, path)) in files.iter().zip(log.paths).enumerate() {
+            let room = BACKLOG_MAX.saturating_sub(search.backlog(file)).min(BATCH);
+            let mut is_open = true;
+            for _ in 0..room {
+                let line = match lines.try_recv() {
+                    Ok(line) => line,
+                    Err(error) => {
+                        is_open = error == TryRecvError::Empty;
+                        break;
+                    }
+                };
+                let (number, text) = line.map_err(|error| environment(unreadable(path, &error)))?;
+                log.add(search, file, number, &text).map_err(input)?;
+            }
+            open += usize::from(is_open);
+        }
+        if open == 0 {
+            return Ok(search.explain(u64::MAX));
+        }
+        let is_idle = log.reader.count() == count;
+        if is_idle {
+            pauses.push_back((Instant::now(), count));
+        }
+        while let Some((_, count)) = pauses.pop_front_if(|(then, _)| then.elapsed() >= patience) {
+            due = count;
+        }
+        if let Err(refusal) = search.explain(due) {
+            return Ok(Err(refusal));
+        }
+        search.forget(REMEMBERED);
+        if is_idle {
+            std::thread::sleep(PAUSE);
+        }
+    }
+    // Lines that still wait are neither explained nor refused.
+    let waiting: usize = (0..files.len()).map(|file| search.backlog(file)).sum();
+    if waiting > 0 {
+        print(&format!("interrupted while {waiting} statements were not explained yet\n"))?;
+        return Err(Failure::Incomplete);
+    }
+    Ok(Ok(()))
+}
+
+/// Starts a thread that reads the lines of a file.
+fn spawn(path: &Path) -> Outcome<Receiver<Numbered>> {
+    let (sender, receiver) = sync_channel(BATCH);
+    let file = (!is_standard(path)).then(|| File::open(path)).transpose();
+    let file = file.map_err(|error| environment(unreadable(path, &error)))?;
+    let path = path.to_owned();
+    std::thread::spawn(move || {
+        let read = match file {
+            Some(file) if path.is_file() => tail(file, path, &sender),
+            Some(pipe) => until_end(BufReader::new(pipe), &sender),
+            None => until_end(io::stdin().lock(), &sender),
+        };
+        // Without a receiver, the command has ended.
+        let _ = read.map_err(|error| sender.send(Err(error)));
+    });
+    Ok(receiver)
+}
+
+fn send(sender: &SyncSender<Numbered>, number: usize, line: &[u8]) -> io::Result<()> {
+    let line = String::from_utf8_lossy(line).into_owned();
+    sender.send(Ok((number, line))).map_err(|_| io::ErrorKind::BrokenPipe.into())
+}
+
+fn until_end(pipe: impl BufRead, sender: &SyncSender<Numbered>) -> io::Result<()> {
+    pipe.split(b'\n').zip(1..).try_for_each(|(line, number)| send(sender, number, &line?))
+}
+
+/// Reads whole lines for ever. A file that is rotated or truncated is read again from its start.
+fn tail(file: File, path: PathBuf, sender: &SyncSender<Numbered>) -> io::Result<()> {
+    let mut file = BufReader::new(file);
+    let mut line = Vec::new();
+    let mut number = 0;
+    let mut is_replaced = false;
+    loop {
+        file.read_until(b'\n', &mut line)?;
+        if line.ends_with(b"\n") {
+            number += 1;
+            send(sender, number, &std::mem::take(&mut line))?;
+        } else if std::mem::take(&mut is_replaced) {
+            // The old file was read once more after it was replaced.
+            file = BufReader::new(File::open(&path)?);
+            line.clear();
+            number = 0;
+        } else {
+            std::thread::sleep(PAUSE);
+            // During a rotation, there may be no file for a moment.
+            if let Ok(named) = path.metadata() {
+                let is_other = named.created().ok() != file.get_ref().metadata()?.created().ok();
+                is_replaced = is_other || named.len() < file.stream_position()?;
+            }
+        }
+    }
+}

@@ -1,0 +1,189 @@
+//! `evc drive`: puts a program in the place of a node in simulated runs.
+
+mod program;
+
+use std::ffi::OsString;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use evc_base::counted;
+use evc_chart::sequence;
+use evc_config::{Failures, Recoveries, Selection};
+use evc_conform::drive::{self, Broken, Difference, Driver, Environment, Exchange};
+use evc_conform::{Certainty, Model, Origin};
+use evc_runtime::rng::Probability;
+
+use crate::conformance::{self, Files};
+use crate::deployment::Session;
+use crate::discovery::{self, Pair};
+use crate::failure::{Failure, Outcome, environment, input};
+use crate::output::{Output, print};
+use crate::terminal;
+use program::Program;
+
+/// The greatest number of requests in a run from a client without a limit.
+const REQUESTS_MAX: u32 = 10;
+
+/// Test a program in the place of one node, in simulated runs
+#[derive(Debug, clap::Args)]
+pub struct Arguments {
+    /// The specification, or the folder that contains it
+    file: String,
+    /// The configuration [default: the one beside the specification]
+    #[arg(long, short, value_name = "CONFIG")]
+    config: Option<PathBuf>,
+    /// The node that the program replaces
+    #[arg(long, value_name = "NODE")]
+    node: String,
+    /// The seed of the first run
+    #[arg(long, default_value_t = 0)]
+    seed: u64,
+    /// Make N runs with consecutive seeds
+    #[arg(long, value_name = "N", default_value_t = 100,
+        value_parser = clap::value_parser!(u64).range(1..))]
+    runs: u64,
+    /// End each run after N steps
+    #[arg(long, value_name = "N", default_value_t = 200)]
+    steps: usize,
+    /// The probability that a message between nodes is lost, from 0 to 1
+    #[arg(long, value_name = "P", default_value = "0.1")]
+    drop_rate: Probability,
+    /// The probability that it arrives twice. With `links = "fifo"`, none does
+    #[arg(long, value_name = "P", default_value = "0.1")]
+    dup_rate: Probability,
+    /// Crashes after which a node restarts: a number, names as in `w1,w2`, or `3 of w1,w2`
+    /// [default: those of `[environment]`]
+    #[arg(long, value_name = "NODES")]
+    crashes: Option<Selection>,
+    /// The state with which these nodes restart: `fresh` or `kept` [default: fresh]
+    #[arg(long, value_name = "STATE")]
+    recovery: Option<Recoveries>,
+    /// How many milliseconds pass for the program each time that it may take an action
+    #[arg(long, value_name = "MS", default_value_t = 50)]
+    tick: u64,
+    /// How many seconds the program may take for an answer
+    #[arg(long, value_name = "SECONDS", default_value_t = 30)]
+    timeout: u64,
+    #[command(flatten)]
+    files: Files,
+    /// The program with its arguments
+    #[arg(value_name = "PROGRAM", last = true, required = true)]
+    command: Vec<OsString>,
+}
+
+/// Makes the runs, and prints the result.
+pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
+    let Pair { specification, configuration } =
+        discovery::usual(Path::new(&arguments.file), arguments.config.as_deref())?;
+    arguments.files.check([Path::new(&specification), &configuration].into_iter())?;
+    let mut session = Session::open(&specification, &configuration, output)?;
+    let Arguments { crashes, recovery, .. } = arguments;
+    session.allow(Failures {
+        crashes: crashes.clone(),
+        recovery: recovery.clone(),
+        ..Failures::default()
+    })?;
+    let model = conformance::model(&session)?;
+    let node = model.node(&arguments.node).map_err(input)?;
+    let surroundings = surroundings(arguments, &session)?;
+    let names = session.analysis.hir.params.iter().map(|param| param.name.to_string());
+    let mut parameters: Vec<_> = names.zip(session.values.iter().cloned()).collect();
+    parameters.retain(|(_, value)| !matches!(value, evc_runtime::Value::Function(_)));
+    let mut program = Program::start(&arguments.command, Duration::from_secs(arguments.timeout))?;
+    let ask = &mut |question: &str| program.ask(question);
+    let mut driver =
+        Driver { model: &model, node, parameters: &parameters, tick_ms: arguments.tick, ask };
+    let mut answers = 0;
+    for seed in (0..arguments.runs).map(|run| arguments.seed.wrapping_add(run)) {
+        match driver.run(&surroundings, seed, arguments.steps).map_err(|it| broken(it, seed))? {
+            // The first answer is that to `start`.
+            drive::Outcome::Followed(count) => answers += count as u64 - 1,
+            drive::Outcome::Differed(difference) => {
+                let difference = driver.shorten(difference).map_err(|it| broken(it, seed))?;
+                return show(arguments, &session, &model, &difference, seed);
+            }
+        }
+    }
+    if answers == 0 {
+        let help =
+            "add `[[messages]]` or `[[clients]]` to the configuration, or choose another node";
+        return Err(input(format!("`{node}` has had no event in any run")).help(help));
+    }
+    let runs = counted(arguments.runs, "run");
+    print(&format!(
+        "{}: the program follows it as {node} in {runs}, with {}\n",
+        session.name(),
+        counted(answers, "answer")
+    ))
+}
+
+fn surroundings(arguments: &Arguments, session: &Session) -> Outcome<Environment> {
+    let failures = &session.environment;
+    let restarting = session.config.internal().filter(|node| failures.crashes.includes(*node));
+    let restarting: Vec<_> = restarting.map(|node| (node, failures.recovery(node))).collect();
+    let clients = session.clients(&session.program()?.schema())?.into_iter();
+    let clients = clients.filter(|client| !client.requests.is_empty());
+    Ok(Environment {
+        loss: arguments.drop_rate,
+        duplication: arguments.dup_rate,
+        is_ordered: failures.is_ordered,
+        restarts: if restarting.is_empty() { 0 } else { failures.crashes.count },
+        restarting,
+        clients: clients
+            .map(|client| (client.times.unwrap_or(REQUESTS_MAX), client.requests))
+            .collect(),
+    })
+}
+
+fn broken(broken: Broken, seed: u64) -> Failure {
+    match broken {
+        Broken::Silent { question, reason } => environment(format!(
+            "with the seed {seed}, the program does not answer {question}: {reason}"
+        )),
+        Broken::Malformed(Exchange { question, answer }, reason) => {
+            let message = format!(
+                "with the seed {seed}, an answer has no meaning: {reason}\n  question  {question}\n  answer    {answer}"
+            );
+            input(message).help(
+                r#"an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error"#,
+            )
+        }
+    }
+}
+
+/// Prints a run with a difference, and writes its files.
+fn show(
+    arguments: &Arguments,
+    session: &Session,
+    model: &Model,
+    difference: &Difference,
+    seed: u64,
+) -> Outcome {
+    let Difference { dialogue, refusal, .. } = difference;
+    let place = |origin: Origin| format!("answer {}", origin.number);
+    let run = arguments.files.run(session, model, &refusal.explanation());
+    let mark = conformance::mark(&run, refusal, &place(refusal.origin()));
+    arguments.files.write(session, &run, Some(&mark))?;
+    let palette = terminal::output_palette();
+    print(&sequence::painted(
+        &conformance::chart(session, &run, None),
+        terminal::width(),
+        &palette,
+    ))?;
+    print("\n")?;
+    for (Exchange { question, answer }, number) in dialogue.iter().zip(1..) {
+        print(&format!("{number:3}  asked     {question}\n     answered  {answer}\n"))?;
+    }
+    let bad = palette.bad;
+    let name = session.name();
+    let is_limited = refusal.certainty == Certainty::Limited;
+    let verdict = if is_limited {
+        format!("found no run of `{name}` that")
+    } else {
+        format!("no run of `{name}`")
+    };
+    print(&format!("\n{}: {bad}{verdict} explains it{bad:#}\n", place(refusal.origin())))?;
+    print(&refusal.report(model, "the program", &place))?;
+    print(&format!("no step of this run can be left out; `--seed {seed} --runs 1` repeats it\n"))?;
+    Err(if is_limited { Failure::Incomplete } else { Failure::Reported })
+}

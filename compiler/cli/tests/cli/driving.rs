@@ -1,0 +1,84 @@
+//! `evc drive` with programs that are a line of the shell. `.ci/conform` runs real ones.
+
+use expect_test::expect;
+
+use crate::command::{Ended, end_of};
+use crate::conformance::RELAY;
+use crate::sketch::{Sketch, first};
+
+/// Drives a script in the place of a node.
+fn drive(name: &str, options: &str, script: &str) -> Ended {
+    let sketch = Sketch::new(&format!("drive-{name}"), RELAY, &first("a", "add", "3"));
+    end_of(sketch.command(&format!("drive {options} --")).args(["sh", "-c", script]), b"")
+}
+
+/// A program that passes on a number when it gets `add`.
+fn passing(number: i32) -> String {
+    let sends = format!(r#"{{"to":"b","header":"pass","value":{number}}}"#);
+    format!(
+        r#"while read -r q; do case $q in *add*) s='{sends}';; *) s=;; esac; echo "{{\"sends\":[$s]}}"; done"#
+    )
+}
+
+#[test]
+fn a_program_that_follows_the_specification_passes() {
+    let ended = drive("right", "--node a --runs 3 --steps 10", &passing(3));
+    assert_eq!(ended.status, Some(0), "{}", ended.err);
+    expect![[r#"
+        s: the program follows it as a in 3 runs, with 24 answers
+    "#]]
+    .assert_eq(&ended.out);
+}
+
+#[test]
+fn a_difference_is_shown_in_a_short_run() {
+    let ended = drive("wrong", "--node a --seed 7", &passing(4));
+    assert_eq!(ended.status, Some(1), "{}", ended.err);
+    expect![[r#"
+        s: recorded schedule, 1 event
+
+                           a                      b       c     user
+           0   o─ add 3 ──>│                      │       │       ┊
+                           ├┄ pass 3 (pending) ┄  │       │       ┊
+                           a                      b       c     user
+
+          1  asked     {"start":"a","parameters":{"a":"a","b":"b","c":"c","user":"user"}}
+             answered  {"sends":[]}
+          2  asked     {"receives":"add","value":3}
+             answered  {"sends":[{"to":"b","header":"pass","value":4}]}
+
+        answer 2: no run of `s` explains it
+          the program:        a sends pass 4 to b
+          the specification:  a sends pass 3 to b
+          the latest event of a (answer 2): it receives add 3
+          a is in its initial state
+        no step of this run can be left out; `--seed 7 --runs 1` repeats it
+    "#]]
+    .assert_eq(&ended.out);
+}
+
+#[test]
+fn a_program_that_breaks_the_protocol_is_reported() {
+    let scripts = [
+        "exit",
+        "read -r q; echo hello",
+        r#"read -r q; echo '{"sends":[{"to":"d","header":"pass"}]}'"#,
+    ];
+    let texts = scripts.map(|script| {
+        let ended = drive("broken", "--node a", script);
+        format!("{:?} {}", ended.status, ended.err)
+    });
+    expect![[r#"
+        Some(2) error: with the seed 0, the program does not answer {"start":"a","parameters":{"a":"a","b":"b","c":"c","user":"user"}}: it has ended, or closed its output
+        Some(1) error: with the seed 0, an answer has no meaning: expected a JSON object on one line
+          question  {"start":"a","parameters":{"a":"a","b":"b","c":"c","user":"user"}}
+          answer    hello
+          help: an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error
+        Some(1) error: with the seed 0, an answer has no meaning: expected a location, found "d": the locations are `a`, `b`, `c`, `user`
+          question  {"start":"a","parameters":{"a":"a","b":"b","c":"c","user":"user"}}
+          answer    {"sends":[{"to":"d","header":"pass"}]}
+          help: an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error
+    "#]].assert_eq(&texts.concat());
+    assert_eq!(drive("broken", "--node a --timeout 0", "exec sleep 100").status, Some(2));
+    assert_eq!(drive("broken", "--node user", "exit").status, Some(1));
+}

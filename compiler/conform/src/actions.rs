@@ -1,0 +1,128 @@
+//! A static summary of a handler: whether it may change the state, and what it may send.
+//!
+//! A process may offer hundreds of actions, of which one sends the message of a line. The parts of
+//! a message are often copies of parts of its action, so a comparison excludes most actions before
+//! they are tried.
+
+use std::collections::BTreeMap;
+
+use evc_ir::{Action, Expr, ExprKind, LocalId, Pat, StmtKind, visit};
+use evc_runtime::{Loc, Value};
+
+use crate::pattern::Pattern;
+
+/// The indices of the components that lead to a part of a value.
+type Path = Vec<usize>;
+
+/// What the handler of a message may do.
+pub struct Summary {
+    /// Whether it may change the state.
+    pub may_change: bool,
+    /// Its sends; `None` if it may send anything.
+    sends: Option<Vec<Send>>,
+}
+
+/// A statement that sends a message.
+struct Send {
+    /// The index of the message.
+    index: u32,
+    /// The part of the action that is the destination, if one is.
+    to: Option<Path>,
+    /// The parts of the action that the body repeats, each with its place in the body.
+    copies: Vec<(Path, Path)>,
+}
+
+impl Summary {
+    pub fn of(handler: Option<&Action>) -> Self {
+        let Some(handler) = handler else {
+            return Self { may_change: false, sends: Some(Vec::new()) };
+        };
+        let mut paths = BTreeMap::new();
+        bind(&handler.pattern, Vec::new(), &mut paths);
+        let mut may_change = false;
+        let mut is_opaque = false;
+        let mut sends = Vec::new();
+        visit::each_stmt(&handler.body, &mut |stmt| match &stmt.kind {
+            StmtKind::Send { to, message, body, .. } => {
+                let mut copies = Vec::new();
+                find_copies(body, Vec::new(), &paths, &mut copies);
+                sends.push(Send { index: message.0, to: path(to, &paths), copies });
+            }
+            StmtKind::Perform(_) => is_opaque = true,
+            StmtKind::Step { .. } => {
+                is_opaque = true;
+                may_change = true;
+            }
+            StmtKind::Set(..) | StmtKind::Spawn { .. } | StmtKind::Stop => may_change = true,
+            StmtKind::Let(..)
+            | StmtKind::If(..)
+            | StmtKind::Case(..)
+            | StmtKind::For(..)
+            | StmtKind::Yield(_) => {}
+        });
+        Self { may_change, sends: (!is_opaque).then_some(sends) }
+    }
+
+    /// Whether the handler may ever send the message with an index.
+    pub fn mentions(&self, index: u32) -> bool {
+        self.sends.as_ref().is_none_or(|sends| sends.iter().any(|send| send.index == index))
+    }
+
+    /// Whether the handler may send a message for an action with this body. Each of `index` and
+    /// `to` may be unknown.
+    pub fn may_send(
+        &self,
+        action: &Value,
+        index: Option<u32>,
+        to: Option<Loc>,
+        body: &Pattern,
+    ) -> bool {
+        let may_be = |send: &Send| {
+            let destination = send.to.as_ref().map(|path| part(action, path));
+            index.is_none_or(|index| index == send.index)
+                && destination.zip(to).is_none_or(|(own, to)| *own == Value::Loc(to))
+                && send.copies.iter().all(|(from, place)| body.admits(place, part(action, from)))
+        };
+        self.sends.as_ref().is_none_or(|sends| sends.iter().any(may_be))
+    }
+}
+
+fn part<'v>(value: &'v Value, path: &[usize]) -> &'v Value {
+    path.iter().fold(value, |value, at| {
+        value.components().and_then(|all| all.get(*at)).expect("a pattern fits its message")
+    })
+}
+
+fn extended(path: &[usize], at: usize) -> Path {
+    [path, &[at]].concat()
+}
+
+fn bind(pat: &Pat, path: Path, paths: &mut BTreeMap<LocalId, Path>) {
+    match pat {
+        Pat::Wild => {}
+        Pat::Local(id) => drop(paths.insert(*id, path)),
+        Pat::Tuple(parts) => {
+            parts.iter().enumerate().for_each(|(at, part)| bind(part, extended(&path, at), paths));
+        }
+    }
+}
+
+/// The part of the action that an expression reads, if it does nothing else.
+fn path(expr: &Expr, paths: &BTreeMap<LocalId, Path>) -> Option<Path> {
+    if let ExprKind::Local(id) = &expr.kind { paths.get(id).cloned() } else { None }
+}
+
+fn find_copies(
+    expr: &Expr,
+    place: Path,
+    paths: &BTreeMap<LocalId, Path>,
+    copies: &mut Vec<(Path, Path)>,
+) {
+    if let ExprKind::Tuple(parts) = &expr.kind {
+        for (at, part) in parts.iter().enumerate() {
+            find_copies(part, extended(&place, at), paths, copies);
+        }
+    } else if let Some(from) = path(expr, paths) {
+        copies.push((from, place));
+    }
+}

@@ -1,0 +1,283 @@
+//! A program in the place of one node of simulated runs.
+//!
+//! Each step of the environment becomes lines of a log, and so does each answer of the program. So
+//! the [`Search`] both simulates the other nodes and judges the program. A run that shows a
+//! difference is shortened by delta debugging (A. Zeller, R. Hildebrandt, 2002).
+
+mod schedule;
+
+use evc_runtime::json::write_value;
+use evc_runtime::trace::Recovery;
+use evc_runtime::{Loc, Value};
+use serde_json::Value as Json;
+
+use crate::json::mismatch;
+use crate::line::{Described, Line, Origin, Statement};
+use crate::model::Model;
+use crate::native;
+use crate::pattern::Pattern;
+use crate::refusal::Refusal;
+use crate::run::Run;
+use crate::search::{Options, Search};
+use crate::ways::inputs;
+pub use schedule::Environment;
+use schedule::{Move, Schedule};
+
+/// A question to the program, and its answer. Each is one line of JSON.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Exchange {
+    /// The question.
+    pub question: String,
+    /// The answer.
+    pub answer: String,
+}
+
+/// A run in which the program does not follow the specification.
+pub struct Difference {
+    /// The exchanges of the run. The [number](Origin::number) of a line is that of its exchange.
+    pub dialogue: Vec<Exchange>,
+    /// The answer that no run explains.
+    pub refusal: Box<Refusal>,
+    moves: Vec<Move>,
+}
+
+/// The result of a run.
+pub enum Outcome {
+    /// The program has followed the specification in so many answers.
+    Followed(usize),
+    /// It has not.
+    Differed(Difference),
+}
+
+/// Why a run cannot be judged.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Broken {
+    /// The program gave no answer to a question, for a reason.
+    Silent {
+        /// The question.
+        question: String,
+        /// The reason.
+        reason: String,
+    },
+    /// An answer has no meaning, for a reason.
+    Malformed(Exchange, String),
+}
+
+/// A program at a node.
+pub struct Driver<'a> {
+    /// The specification.
+    pub model: &'a Model,
+    /// The node.
+    pub node: Loc,
+    /// The parameters with their values.
+    pub parameters: &'a [(String, Value)],
+    /// The milliseconds that pass for the program when it may take an action.
+    pub tick_ms: u64,
+    /// Asks the program a question. Returns its answer, or why there is none.
+    pub ask: &'a mut dyn FnMut(&str) -> Result<String, String>,
+}
+
+/// A run so far.
+struct Session<'m> {
+    search: Search<'m>,
+    dialogue: Vec<Exchange>,
+    moves: Vec<Move>,
+}
+
+impl<'a> Driver<'a> {
+    /// Makes the random run of a seed, with at most so many steps.
+    ///
+    /// # Errors
+    /// If the program breaks the protocol.
+    pub fn run(
+        &mut self,
+        environment: &Environment,
+        seed: u64,
+        steps: usize,
+    ) -> Result<Outcome, Broken> {
+        let mut schedule = Schedule::new(environment, self.node, seed);
+        self.play(steps, &mut |run| schedule.next(run))
+    }
+
+    /// A run with a difference from which no step can be left out.
+    ///
+    /// # Errors
+    /// As [`Self::run`].
+    pub fn shorten(&mut self, mut difference: Difference) -> Result<Difference, Broken> {
+        let mut length = difference.moves.len().div_ceil(2);
+        while length > 0 {
+            let before = difference.moves.len();
+            let mut start = 0;
+            while start < difference.moves.len() {
+                let all = difference.moves.iter().enumerate();
+                let mut rest =
+                    all.filter(|(at, _)| !(start..start + length).contains(at)).map(|(_, own)| own);
+                match self.play(usize::MAX, &mut |run| rest.find_map(|own| adapted(run, own)))? {
+                    Outcome::Differed(shorter) => difference = shorter,
+                    Outcome::Followed(_) => start += length,
+                }
+            }
+            if length > 1 || difference.moves.len() == before {
+                length /= 2;
+            }
+        }
+        Ok(difference)
+    }
+
+    fn play(
+        &mut self,
+        steps: usize,
+        next: &mut dyn FnMut(&Run<'_>) -> Option<Move>,
+    ) -> Result<Outcome, Broken> {
+        let options = Options { has_duplicates: true, ..Options::default() };
+        let mut session = Session {
+            search: Search::new(self.model, options),
+            dialogue: Vec::new(),
+            moves: Vec::new(),
+        };
+        let parameters = self
+            .parameters
+            .iter()
+            .map(|(name, value)| format!("{}:{}", Json::from(&**name), text(value)));
+        let parameters = parameters.collect::<Vec<_>>().join(",");
+        let start = format!(
+            r#"{{"start":{},"parameters":{{{parameters}}}}}"#,
+            text(&Value::Loc(self.node))
+        );
+        self.exchange(&mut session, start, None)?;
+        loop {
+            if let Err(refusal) = session.search.explain(u64::MAX) {
+                let Session { dialogue, moves, .. } = session;
+                return Ok(Outcome::Differed(Difference { dialogue, refusal, moves }));
+            }
+            let Some(step) =
+                (session.moves.len() < steps).then(|| next(&session.search.run)).flatten()
+            else {
+                return Ok(Outcome::Followed(session.dialogue.len()));
+            };
+            session.moves.push(step.clone());
+            self.take(&mut session, step)?;
+        }
+    }
+
+    fn take(&mut self, session: &mut Session<'a>, step: Move) -> Result<(), Broken> {
+        let (node, statement, question) = match step {
+            Move::Time => {
+                return self.exchange(session, format!(r#"{{"time":{}}}"#, self.tick_ms), None);
+            }
+            Move::Deliver { from, to, message } => {
+                let name = Json::from(self.model.name_of(&message));
+                let sender = from
+                    .map(|from| format!(r#","from":{}"#, text(&Value::Loc(from))))
+                    .unwrap_or_default();
+                let question =
+                    format!(r#"{{"receives":{name},"value":{}{sender}}}"#, text(&message.body));
+                (to, Statement::Receives(Described::exactly(&message, from)), Some(question))
+            }
+            Move::Act(node, action) => {
+                (node, Statement::Does(Described::exactly(&action, None)), None)
+            }
+            Move::Restart(node, recovery) => {
+                let state = if recovery == Recovery::Kept { "kept" } else { "fresh" };
+                (node, Statement::Restarts(recovery), Some(format!(r#"{{"restarts":"{state}"}}"#)))
+            }
+        };
+        match question.filter(|_| node == self.node) {
+            Some(question) => self.exchange(session, question, Some(statement)),
+            None => {
+                session.search.add(Line::new(session.origin(), node, statement));
+                Ok(())
+            }
+        }
+    }
+
+    /// Asks the program about an event, and adds the event and the answer to the log.
+    fn exchange(
+        &mut self,
+        session: &mut Session<'a>,
+        question: String,
+        event: Option<Statement>,
+    ) -> Result<(), Broken> {
+        let answer = match (self.ask)(&question) {
+            Ok(answer) => answer.trim().to_owned(),
+            Err(reason) => return Err(Broken::Silent { question, reason }),
+        };
+        let exchange = Exchange { question, answer };
+        session.dialogue.push(exchange.clone());
+        let lines = self.lines(session.origin(), event, &exchange.answer);
+        lines
+            .map_err(|reason| Broken::Malformed(exchange, reason))?
+            .into_iter()
+            .for_each(|line| session.search.add(line));
+        Ok(())
+    }
+
+    fn lines(
+        &self,
+        origin: Origin,
+        event: Option<Statement>,
+        answer: &str,
+    ) -> Result<Vec<Line>, String> {
+        let json: Json =
+            serde_json::from_str(answer).map_err(|_| "expected a JSON object on one line")?;
+        if !json.get("sends").is_some_and(|sends| sends.is_array() || sends.is_null()) {
+            return Err(mismatch("an object with the array `sends`", &json));
+        }
+        let statements = native::statements(self.model, &json)?;
+        let is_allowed = |statement: &Statement| match statement {
+            Statement::Sends(sent) => sent.peer.is_some(),
+            Statement::Does(_) => event.is_none(),
+            _ => false,
+        };
+        if !statements.iter().all(is_allowed) {
+            return Err("expected only sends, each with `to`; `does` may answer `time`".to_owned());
+        }
+        let all = event.into_iter().chain(statements).chain([Statement::SendsNoMore]);
+        let strict =
+            |statement| Line { is_strict: true, ..Line::new(origin, self.node, statement) };
+        let mut lines: Vec<Line> = all.map(strict).collect();
+        lines.last_mut().expect("there is a statement").state = native::state(self.model, &json)?;
+        Ok(lines)
+    }
+}
+
+impl Session<'_> {
+    /// The place of the lines of the current step.
+    fn origin(&self) -> Origin {
+        Origin { file: 0, number: self.dialogue.len(), order: self.moves.len() as u64 }
+    }
+}
+
+/// A step of another run as it can happen in this one. If its message was not sent, the latest one
+/// of the same kind on the same link takes its place.
+fn adapted(run: &Run<'_>, step: &Move) -> Option<Move> {
+    let similar = |message| Described { body: Pattern::Any, ..Described::exactly(message, None) };
+    match step {
+        Move::Deliver { from, to, message } => {
+            let wanted = Described::exactly(message, *from);
+            let in_flight = |wanted| {
+                run.inbox(*to).fitting(wanted, |own| own.from == *from && run.is_alive(own))
+            };
+            if !in_flight(&wanted).is_empty() || !inputs(run.model, *to, &wanted).is_empty() {
+                return Some(step.clone());
+            }
+            let message = in_flight(&similar(message)).pop()?.message.clone();
+            Some(Move::Deliver { from: *from, to: *to, message })
+        }
+        Move::Act(node, action) => {
+            let offers = run.offers(*node, run.state(*node));
+            let same = offers.iter().find(|own| *own == action);
+            let action =
+                same.or_else(|| offers.iter().find(|own| similar(action).fits(own, None)))?;
+            Some(Move::Act(*node, action.clone()))
+        }
+        Move::Time | Move::Restart(..) => Some(step.clone()),
+    }
+}
+
+/// A value as JSON, with the fields of records in their order.
+fn text(value: &Value) -> String {
+    let mut text = String::new();
+    write_value(value, &mut text);
+    text
+}

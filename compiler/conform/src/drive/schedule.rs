@@ -1,0 +1,142 @@
+//! The random environment of a program: which message arrives next, and what fails.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use evc_interp::Message;
+use evc_ir::Direction;
+use evc_runtime::Loc;
+use evc_runtime::rng::{Probability, Rng};
+use evc_runtime::trace::Recovery;
+
+use crate::run::Run;
+use crate::run::entry::Envelope;
+
+/// The mean number of steps between two restarts.
+const RESTART_GAP: u64 = 15;
+
+/// How much likelier the arrival of a message is than an action, a request or a timer.
+const MESSAGE_WEIGHT: u64 = 4;
+
+/// The failures and the clients of the simulated runs.
+#[derive(Clone, Debug)]
+pub struct Environment {
+    /// The probability that a message is lost.
+    pub loss: Probability,
+    /// The probability that it arrives once more.
+    pub duplication: Probability,
+    /// Whether messages from one node to another arrive in order, and once.
+    pub is_ordered: bool,
+    /// The greatest number of restarts in a run.
+    pub restarts: u32,
+    /// The nodes that may restart, each with the state that it then has.
+    pub restarting: Vec<(Loc, Recovery)>,
+    /// The clients, each with the greatest number of its requests, and their values.
+    pub clients: Vec<(u32, Vec<(Loc, Message)>)>,
+}
+
+/// A step of the environment. It names messages by their content, so it keeps its meaning when
+/// earlier steps are left out.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Move {
+    /// A message arrives; without a sender, it comes from outside.
+    Deliver {
+        from: Option<Loc>,
+        to: Loc,
+        message: Message,
+    },
+    /// A simulated node takes an action.
+    Act(Loc, Message),
+    /// The program may take an action.
+    Time,
+    Restart(Loc, Recovery),
+}
+
+/// The random choices of one run.
+pub struct Schedule {
+    /// What may still happen.
+    left: Environment,
+    rng: Rng,
+    /// The node of the program.
+    driven: Loc,
+    /// For each message that was seen in flight, how often it arrives.
+    arrivals: BTreeMap<u64, u32>,
+}
+
+impl Schedule {
+    pub fn new(environment: &Environment, driven: Loc, seed: u64) -> Self {
+        Self { left: environment.clone(), rng: Rng::new(seed), driven, arrivals: BTreeMap::new() }
+    }
+
+    /// The next step; `None` if nothing can happen.
+    pub fn next(&mut self, run: &Run<'_>) -> Option<Move> {
+        let in_flight = self.in_flight(run);
+        let has_actions = run.model.messages.iter().any(|own| own.direction == Direction::Action);
+        let acting = run.model.nodes().filter(|node| match *node == self.driven {
+            true => has_actions,
+            false => !run.offers(*node, run.state(*node)).is_empty(),
+        });
+        let acting: Vec<Loc> = acting.collect();
+        let clients = self.left.clients.iter().filter(|(times, _)| *times > 0).count();
+        let weight = |envelope: &Envelope| if envelope.is_local() { 1 } else { MESSAGE_WEIGHT };
+        let total =
+            in_flight.iter().map(|own| weight(own)).sum::<u64>() + (acting.len() + clients) as u64;
+        if total == 0 {
+            return None;
+        }
+        if self.left.restarts > 0 && self.rng.below(RESTART_GAP) == 0 {
+            self.left.restarts -= 1;
+            let (node, recovery) = *any(&self.left.restarting, &mut self.rng);
+            return Some(Move::Restart(node, recovery));
+        }
+        let mut chosen = self.rng.below(total);
+        for envelope in in_flight {
+            let Some(rest) = chosen.checked_sub(weight(&envelope)) else {
+                *self.arrivals.get_mut(&envelope.id).expect("it was seen") -= 1;
+                let message = envelope.message.clone();
+                return Some(Move::Deliver { from: envelope.from, to: envelope.to, message });
+            };
+            chosen = rest;
+        }
+        Some(match acting.get(chosen as usize) {
+            Some(node) if *node == self.driven => Move::Time,
+            Some(node) => {
+                Move::Act(*node, any(&run.offers(*node, run.state(*node)), &mut self.rng).clone())
+            }
+            None => {
+                let mut clients = self.left.clients.iter_mut().filter(|(times, _)| *times > 0);
+                let (times, requests) =
+                    clients.nth(chosen as usize - acting.len()).expect("it was counted");
+                *times -= 1;
+                let (to, message) = any(requests, &mut self.rng).clone();
+                Move::Deliver { from: None, to, message }
+            }
+        })
+    }
+
+    /// The messages that may arrive next. Decides the fate of those that are new.
+    fn in_flight(&mut self, run: &Run<'_>) -> Vec<Rc<Envelope>> {
+        let Self { left, rng, arrivals, .. } = self;
+        let all = run.model.nodes().flat_map(|node| run.inbox(node).all());
+        let mut links = BTreeSet::new();
+        let mut found = Vec::new();
+        for envelope in all.filter(|own| run.is_alive(own)) {
+            let is_linked = envelope.from.is_some() && !envelope.is_local();
+            let count = *arrivals.entry(envelope.id).or_insert_with(|| match is_linked {
+                true if rng.chance(left.loss) => 0,
+                true if !left.is_ordered && rng.chance(left.duplication) => 2,
+                _ => 1,
+            });
+            if count > 0
+                && (!left.is_ordered || !is_linked || links.insert((envelope.from, envelope.to)))
+            {
+                found.push(Rc::clone(envelope));
+            }
+        }
+        found
+    }
+}
+
+fn any<'t, T>(all: &'t [T], rng: &mut Rng) -> &'t T {
+    all.get(rng.below(all.len() as u64) as usize).expect("there is something to choose")
+}

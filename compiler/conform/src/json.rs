@@ -1,0 +1,148 @@
+//! Patterns from JSON, in the form in which traces write values.
+//!
+//! Programs log less than a trace has, and in other types. So an object may omit fields, a number
+//! or a Boolean may be in a string, and a location or a token may be a number.
+
+use evc_base::listed;
+use evc_ir::Ty;
+use evc_runtime::{Tok, Value};
+use serde_json::Value as Json;
+
+use crate::model::{Model, Named};
+use crate::pattern::{Collection, Pattern, Tag};
+
+/// The number of characters of a value that an error repeats.
+const QUOTED_MAX: usize = 60;
+
+/// The text of a value that is no array and no object.
+pub fn scalar(json: &Json) -> Option<String> {
+    match json {
+        Json::String(text) => Some(text.clone()),
+        Json::Array(_) | Json::Object(_) => None,
+        Json::Null | Json::Bool(_) | Json::Number(_) => Some(json.to_string()),
+    }
+}
+
+/// The message for a value that is not the expected one.
+pub fn mismatch(expected: &str, found: &Json) -> String {
+    let text = found.to_string();
+    let start: String = text.chars().take(QUOTED_MAX).collect();
+    let rest = if start.len() < text.len() { "…" } else { "" };
+    format!("expected {expected}, found {start}{rest}")
+}
+
+/// The values of a type that a JSON value may denote.
+///
+/// # Errors
+/// What was expected and found.
+pub fn pattern(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
+    let ty = model.resolved(ty);
+    let text = scalar(json).filter(|_| !json.is_null());
+    let is = |value: Option<Value>, expected| {
+        value.map(Pattern::Is).ok_or_else(|| mismatch(expected, json))
+    };
+    match ty {
+        Ty::Unit => is(json.is_null().then_some(Value::Unit), "null"),
+        Ty::Bool => is(text.and_then(|it| it.parse().ok()).map(Value::Bool), "true or false"),
+        Ty::Int => is(text.and_then(|it| it.parse().ok()).map(Value::Int), "an integer"),
+        Ty::Real => is(text.map(|it| Value::Real(it.into())), "a real number"),
+        Ty::Str => is(text.map(|it| Value::Str(it.into())), "a string"),
+        Ty::Tok => is(text.map(|it| Value::Tok(Tok::new(&it))), "a token as a string"),
+        Ty::Loc => location(model, json).map(|loc| Pattern::Is(Value::Loc(loc))),
+        Ty::Tuple(types) => tuple(model, json, &types.iter().collect::<Vec<_>>()),
+        Ty::Record(fields, types) => {
+            let expected = || mismatch(&format!("an object with {}", listed(fields)), json);
+            let members = json.as_object().ok_or_else(expected)?;
+            if members.keys().any(|name| !fields.iter().any(|field| field == name)) {
+                return Err(expected());
+            }
+            let parts = fields.iter().zip(types.iter()).map(|(field, ty)| {
+                let Some(member) = members.get(field.as_str()) else { return Ok(Pattern::any(ty)) };
+                pattern(model, member, ty).map_err(|error| format!("in `{field}`, {error}"))
+            });
+            Ok(Pattern::product(ty, parts.collect::<Result<_, _>>()?))
+        }
+        Ty::List(ty) => elements(json, Collection::List, |own| pattern(model, own, ty)),
+        Ty::Bag(ty) => elements(json, Collection::Bag, |own| pattern(model, own, ty)),
+        Ty::Map(key, value) => map(model, json, key, value),
+        Ty::Sum(left, right) => match only_member(json) {
+            Some(("inl", inner)) => tagged(model, Tag::Inl, inner, left),
+            Some(("inr", inner)) => tagged(model, Tag::Inr, inner, right),
+            _ if json.is_null() && **right == Ty::Unit => tagged(model, Tag::Inr, json, right),
+            _ if **right == Ty::Unit => tagged(model, Tag::Inl, json, left),
+            _ => Err(mismatch("an object with one member, `inl` or `inr`", json)),
+        },
+        Ty::Signed(ty) => match (json.get("signer"), json.get("content")) {
+            (Some(signer), Some(content)) => {
+                tagged(model, Tag::Signed(location(model, signer)?), content, ty)
+            }
+            _ => Err(mismatch("an object with `signer` and `content`", json)),
+        },
+        Ty::Named(name) if let Named::Data(constructors) = model.named(name) => {
+            let member = only_member(json).or(json.as_str().map(|name| (name, &Json::Null)));
+            let found = member.and_then(|(name, inner)| {
+                constructors.iter().find(|(own, _)| own == name).map(|(_, ty)| (name, inner, ty))
+            });
+            let Some((name, inner, ty)) = found else {
+                let names: Vec<_> = constructors.iter().map(|(name, _)| name).collect();
+                return Err(mismatch(&format!("an object with one of {}", listed(&names)), json));
+            };
+            tagged(model, Tag::Data(Tok::new(name)), inner, ty)
+        }
+        Ty::Named(_) | Ty::Msg | Ty::Digest | Ty::Function(..) => {
+            Ok(Pattern::Written(json.clone()))
+        }
+    }
+}
+
+/// The location that a JSON value names.
+pub fn location(model: &Model, json: &Json) -> Result<evc_runtime::Loc, String> {
+    let name = scalar(json).ok_or_else(|| mismatch("a location", json))?;
+    model.location(&name).map_err(|hint| format!("{}: {hint}", mismatch("a location", json)))
+}
+
+fn tagged(model: &Model, tag: Tag, json: &Json, ty: &Ty) -> Result<Pattern, String> {
+    Ok(Pattern::Tagged(tag, pattern(model, json, ty)?.into()))
+}
+
+fn tuple(model: &Model, json: &Json, types: &[&Ty]) -> Result<Pattern, String> {
+    let parts = json.as_array().filter(|parts| parts.len() == types.len());
+    let parts = parts.ok_or_else(|| mismatch(&format!("an array of {}", types.len()), json))?;
+    let parts = parts.iter().zip(types).map(|(part, ty)| pattern(model, part, ty));
+    Ok(Pattern::Product(None, parts.collect::<Result<_, _>>()?))
+}
+
+/// A map from an array of pairs or from an object; a set also from an array of its elements.
+fn map(model: &Model, json: &Json, key: &Ty, value: &Ty) -> Result<Pattern, String> {
+    let pair = |own: &Json, other: &Json| {
+        Ok(Pattern::Product(None, vec![pattern(model, own, key)?, pattern(model, other, value)?]))
+    };
+    if let Some(members) = json.as_object() {
+        let entries = members.iter().map(|(name, member)| pair(&name.as_str().into(), member));
+        let entries: Result<_, String> = entries.collect();
+        return Ok(Pattern::collection(Collection::Map, entries?));
+    }
+    elements(json, Collection::Map, |entry| match tuple(model, entry, &[key, value]) {
+        Err(_) if *value == Ty::Unit => pair(entry, &Json::Null),
+        found => found,
+    })
+}
+
+/// A collection from an array. Go writes an empty one as `null`.
+fn elements(
+    json: &Json,
+    kind: Collection,
+    element: impl Fn(&Json) -> Result<Pattern, String>,
+) -> Result<Pattern, String> {
+    let all = match json {
+        Json::Array(all) => &all[..],
+        Json::Null => &[],
+        _ => return Err(mismatch("an array", json)),
+    };
+    Ok(Pattern::collection(kind, all.iter().map(element).collect::<Result<_, _>>()?))
+}
+
+fn only_member(json: &Json) -> Option<(&str, &Json)> {
+    let members = json.as_object().filter(|members| members.len() == 1)?;
+    members.iter().next().map(|(name, member)| (name.as_str(), member))
+}

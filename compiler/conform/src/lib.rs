@@ -1,0 +1,47 @@
+//! Conformance of programs that evc has not generated: trace validation, and model-based testing.
+//!
+//! A run *explains* a log if each node has the events that its lines state, in their order.
+//! Processes share nothing but messages, so the history of each node is kept on its own. A lost
+//! message is one that no line receives, and the order between nodes follows from the messages.
+//!
+//! Reading order: a [`Model`] is the specification with its configuration. A [`Reader`] turns the
+//! text of a log into [`Line`]s, which contain `pattern`s; a [`Mapping`] describes a program's own
+//! format. `run` holds the histories and the messages in flight, and `ways` lists how a line can
+//! extend them. [`Search`] chooses among these: by backtracking if the log has all events, and by
+//! editing the past of a node if it may omit some. The result is a [`Refusal`] or an
+//! [`Explanation`], which the simulator repeats to make its trace. So a mistake of the search
+//! cannot make it accept what is not a run. [`drive`] produces the lines by asking a program.
+//!
+//! # Terms
+//!
+//! - A *statement* is what a line says about an event or a send.
+//! - An *entry* is an element of the history of a node: a line, an event, or both.
+//! - A *way* is an entry that would explain the next line of a node.
+//! - An *inferred* event is one that no line states.
+//! - A *stuttering* event leaves the state of its node unchanged.
+//! - A message is *owed* while its receipt is in the run, and its send is taken back.
+
+mod actions;
+pub mod drive;
+mod explanation;
+mod json;
+mod line;
+mod mapping;
+mod model;
+mod native;
+mod pattern;
+mod reader;
+mod refusal;
+mod run;
+mod search;
+#[cfg(test)]
+mod tests;
+mod ways;
+
+pub use explanation::{Explanation, Inferred};
+pub use line::{Line, Origin};
+pub use mapping::Mapping;
+pub use model::{Kind, Model, Setting};
+pub use reader::{Reader, Totals};
+pub use refusal::{Certainty, Refusal};
+pub use search::{Options, Search};

@@ -1,0 +1,164 @@
+//! Mappings: what the lines of a program's own log mean in the words of the specification.
+//!
+//! `template` has the syntax of their patterns, `fill` applies one to a line, and `read` reads the
+//! file, which the page `conform.md` of the manual describes.
+
+mod fill;
+mod read;
+mod template;
+
+use std::collections::BTreeMap;
+
+use evc_base::{Diagnostic, Span, codes};
+use evc_ir::{Direction, Ty};
+use evc_runtime::trace::Recovery;
+use serde_json::Value as Json;
+
+use crate::json::scalar;
+use crate::line::{Described, Statement};
+use crate::model::{Kind, Model};
+use crate::pattern::Pattern;
+pub(crate) use fill::Usage;
+use fill::{Filler, Words, member, unknown};
+use template::Template;
+
+/// The description of a format of lines.
+#[derive(Default)]
+pub struct Mapping {
+    /// The path of the part of a line that counts; empty for all of it.
+    event: String,
+    /// The words of the name of a line.
+    name: Vec<Template>,
+    node: Option<Template>,
+    from: Option<Template>,
+    to: Option<Template>,
+    /// The conditions for lines that say nothing: objects with paths and their values.
+    skip: Vec<Json>,
+    omits: Vec<Kind>,
+    words: Words,
+    /// The state variables that all lines give: their indices, types and templates.
+    state: Vec<(usize, Ty, Template)>,
+    /// The statements of lines, by the first words of their names.
+    lines: BTreeMap<Vec<String>, Vec<Rule>>,
+    /// The place of that table.
+    lines_at: Option<Span>,
+}
+
+/// The template of a statement.
+struct Rule {
+    is_optional: bool,
+    verb: Verb,
+    body: Option<Template>,
+    peer: Option<Template>,
+}
+
+#[derive(Clone, Copy)]
+enum Verb {
+    Receives(Kind),
+    Does(Kind),
+    Sends(Kind),
+    Restarts(Recovery),
+}
+
+/// The content of a line.
+pub(crate) struct Meaning {
+    /// The name of its node, if it gives one.
+    pub node: Option<String>,
+    /// Its statements, each with whether it is optional.
+    pub statements: Vec<(Statement, bool)>,
+    pub state: Vec<(usize, Pattern)>,
+    /// Its name, if the mapping has no entry for it.
+    pub unlisted: Option<String>,
+}
+
+impl Mapping {
+    /// The messages whose events may be missing from the log.
+    pub fn omits(&self) -> &[Kind] {
+        &self.omits
+    }
+
+    /// The content of a line; `None` if it is skipped.
+    pub(crate) fn meaning(
+        &self,
+        model: &Model,
+        line: &Json,
+        usage: &mut Usage,
+    ) -> Result<Option<Meaning>, String> {
+        let Some(line) = member(line, &self.event) else { return Ok(None) };
+        if self.skip.iter().any(|condition| meets(line, condition)) {
+            return Ok(None);
+        }
+        let mut filler = Filler { model, words: &self.words, line: Some(line), usage };
+        self.filled(&mut filler).map(Some).map_err(|error| match error.help {
+            Some(hint) => format!("{}: {hint}", error.message),
+            None => error.message,
+        })
+    }
+
+    fn filled(&self, filler: &mut Filler<'_>) -> Result<Meaning, Box<Diagnostic>> {
+        let mut name = Vec::new();
+        for word in &self.name {
+            let text = filler.text(word)?;
+            name.extend(text.iter().flat_map(|text| text.split_whitespace()).map(str::to_owned));
+        }
+        let rules = (1..=name.len()).rev().find_map(|count| self.lines.get(name.get(..count)?));
+        let mut statements = Vec::new();
+        for rule in rules.into_iter().flatten() {
+            statements.push((self.statement(rule, filler)?, rule.is_optional));
+        }
+        let mut state = Vec::new();
+        for (index, ty, template) in &self.state {
+            state.push((*index, filler.pattern(template, ty)?));
+        }
+        state.retain(|(_, pattern)| pattern.says_something());
+        let node = self.node.as_ref().map(|node| filler.text(node)).transpose()?.flatten();
+        let unlisted = (rules.is_none() && !name.is_empty()).then(|| name.join(" "));
+        Ok(Meaning { node, statements, state, unlisted })
+    }
+
+    fn statement(
+        &self,
+        rule: &Rule,
+        filler: &mut Filler<'_>,
+    ) -> Result<Statement, Box<Diagnostic>> {
+        let model = filler.model;
+        let mut described = |kind: Kind, usual: Option<&Template>| {
+            let ty = model.resolved(&model.of(kind).ty);
+            let body =
+                rule.body.as_ref().map_or(Ok(Pattern::any(ty)), |it| filler.pattern(it, ty))?;
+            let mut peer = None;
+            if let Some(template) = rule.peer.as_ref().or(usual)
+                && let Some(name) = filler.text(template)?
+            {
+                let unknown =
+                    |hint| unknown(codes::UNKNOWN_LOCATION, template.span, "location", &name, hint);
+                peer = Some(model.location(&name).map_err(unknown)?);
+            }
+            Ok::<_, Box<Diagnostic>>(Described { kind, body, peer })
+        };
+        Ok(match rule.verb {
+            // The clients of a program need not be locations.
+            Verb::Receives(kind) if model.of(kind).direction == Direction::Input => {
+                Statement::Receives(described(kind, None)?)
+            }
+            Verb::Receives(kind) => Statement::Receives(described(kind, self.from.as_ref())?),
+            Verb::Does(kind) => Statement::Does(described(kind, None)?),
+            Verb::Sends(kind) => Statement::Sends(described(kind, self.to.as_ref())?),
+            Verb::Restarts(recovery) => Statement::Restarts(recovery),
+        })
+    }
+}
+
+/// Whether a value meets a condition of `skip`, in which all scalars are strings.
+fn meets(value: &Json, condition: &Json) -> bool {
+    match condition {
+        Json::Object(members) if !members.is_empty() => {
+            members.iter().all(|(path, own)| member(value, path).is_some_and(|it| meets(it, own)))
+        }
+        Json::Array(own) => value.as_array().is_some_and(|all| {
+            all.len() == own.len() && all.iter().zip(own).all(|(it, own)| meets(it, own))
+        }),
+        Json::String(text) => scalar(value).as_ref() == Some(text),
+        _ => value == condition,
+    }
+}

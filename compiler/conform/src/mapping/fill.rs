@@ -1,0 +1,298 @@
+//! Fills the holes of templates with the members of a line, and checks their types.
+//!
+//! Without a line, every hole is `_`. That is how a mapping is checked when it is read.
+
+use std::collections::BTreeMap;
+
+use evc_base::{Code, Diagnostic, Span, alternatives, codes};
+use evc_ir::Ty;
+use evc_runtime::{Tok, Value};
+use serde_json::Value as Json;
+
+use super::template::{Form, Template};
+use crate::json::{self, mismatch, scalar};
+use crate::model::{Model, Named};
+use crate::pattern::{Collection, Pattern, Tag};
+
+/// For paths of members, the templates that replace their values; `*` stands for all others.
+pub type Words = BTreeMap<String, BTreeMap<String, Template>>;
+
+type Filled<T = Pattern> = Result<T, Box<Diagnostic>>;
+
+/// The holes that were filled, each with its path and whether some line had the member.
+#[derive(Default)]
+pub struct Usage(BTreeMap<Span, (String, bool)>);
+
+impl Usage {
+    /// The warnings for members that no line had, each at its first hole.
+    pub fn warnings(&self) -> Vec<Diagnostic> {
+        let mut missing = BTreeMap::new();
+        for (span, (path, _)) in &self.0 {
+            missing.entry(path).or_insert(*span);
+        }
+        missing.retain(|path, _| !self.0.values().any(|(own, is_found)| *is_found && own == *path));
+        let warning = |(path, span)| {
+            let message = format!("no line that this text applies to has a member `{path}`");
+            let found = Diagnostic::warning(codes::UNUSED, span, message).here("not compared");
+            found.help("correct the name, or write `_`")
+        };
+        missing.into_iter().map(warning).collect()
+    }
+}
+
+/// The member at a path. The name of a member may contain dots itself.
+pub fn member<'j>(json: &'j Json, path: &str) -> Option<&'j Json> {
+    let child = |name: &str| match json {
+        Json::Array(elements) => elements.get(name.parse::<usize>().ok()?),
+        _ => json.get(name),
+    };
+    if path.is_empty() {
+        return Some(json);
+    }
+    let inside = |(at, _)| member(child(path.get(..at)?)?, path.get(at + 1..)?);
+    child(path).or_else(|| path.match_indices('.').find_map(inside))
+}
+
+/// The context of a template.
+pub struct Filler<'a> {
+    pub model: &'a Model,
+    pub words: &'a Words,
+    /// The line, if there is one.
+    pub line: Option<&'a Json>,
+    pub usage: &'a mut Usage,
+}
+
+impl<'a> Filler<'a> {
+    /// The pattern of a template for values of a type.
+    pub fn pattern(&mut self, template: &Template, ty: &Ty) -> Filled {
+        let model = self.model;
+        let ty = model.resolved(ty);
+        let span = template.span;
+        Ok(match (&template.form, ty) {
+            (Form::Wild, _) => Pattern::any(ty),
+            (Form::Hole { prefix, path }, _) => match self.member(path, span) {
+                Some(json) => self.hole(prefix, path, json, span, ty)?,
+                None => self.absent(path, ty)?,
+            },
+            (Form::Int(integer), Ty::Int) => Pattern::Is(Value::Int(*integer)),
+            (Form::Tok(text), Ty::Tok) => Pattern::Is(Value::Tok(Tok::new(text))),
+            (Form::Str(text), Ty::Str) => Pattern::Is(Value::Str(text.as_str().into())),
+            (Form::Name(name), Ty::Bool) if let Ok(truth) = name.parse() => {
+                Pattern::Is(Value::Bool(truth))
+            }
+            (Form::Name(name), Ty::Loc) => {
+                Pattern::Is(Value::Loc(model.location(name).map_err(|hint| {
+                    unknown(codes::UNKNOWN_LOCATION, span, "location", name, hint)
+                })?))
+            }
+            (Form::Name(name), Ty::Sum(_, none)) if name == "none" && **none == Ty::Unit => {
+                Pattern::Tagged(Tag::Inr, Pattern::Is(Value::Unit).into())
+            }
+            (Form::Not(inner), Ty::Bool) => match self.pattern(inner, ty)? {
+                Pattern::Is(Value::Bool(truth)) => Pattern::Is(Value::Bool(!truth)),
+                other => other,
+            },
+            (Form::Applied(name, size), Ty::List(_) | Ty::Bag(_) | Ty::Map(..))
+                if name == "size" =>
+            {
+                match self.pattern(size, &Ty::Int)? {
+                    // No collection has a negative size, and none is that large.
+                    Pattern::Is(Value::Int(size)) => {
+                        Pattern::Size(size.try_into().unwrap_or(usize::MAX))
+                    }
+                    other => other,
+                }
+            }
+            (Form::Applied(name, inner), Ty::Sum(ty, _)) if name == "inl" || name == "some" => {
+                Pattern::Tagged(Tag::Inl, self.pattern(inner, ty)?.into())
+            }
+            (Form::Applied(name, inner), Ty::Sum(_, ty)) if name == "inr" => {
+                Pattern::Tagged(Tag::Inr, self.pattern(inner, ty)?.into())
+            }
+            (Form::Applied(name, inner), Ty::Named(data))
+                if let Named::Data(constructors) = model.named(data) =>
+            {
+                let Some((_, ty)) = constructors.iter().find(|(own, _)| own == name) else {
+                    let names: Vec<_> = constructors.iter().map(|(name, _)| name).collect();
+                    let hint = alternatives(name, "constructor", "constructors", &names);
+                    return Err(unknown(codes::UNKNOWN_NAME, span, "constructor", name, hint));
+                };
+                Pattern::Tagged(Tag::Data(Tok::new(name)), self.pattern(inner, ty)?.into())
+            }
+            (Form::Tuple(parts), Ty::Unit) if parts.is_empty() => Pattern::Is(Value::Unit),
+            (Form::Tuple(parts), Ty::Tuple(types))
+                if let Some(parts) = spread(parts, types.len()) =>
+            {
+                let parts = parts.iter().zip(types.iter()).map(|(part, ty)| self.pattern(part, ty));
+                Pattern::product(ty, parts.collect::<Filled<_>>()?)
+            }
+            (Form::Record(given), Ty::Record(fields, types)) => {
+                for (at, (name, span, _)) in given.iter().enumerate() {
+                    if !fields.iter().any(|field| field == name) {
+                        let hint = alternatives(name, "field", "fields", fields);
+                        return Err(unknown(codes::UNKNOWN_FIELD, *span, "field", name, hint));
+                    }
+                    if given.iter().take(at).any(|(earlier, ..)| earlier == name) {
+                        let message = format!("the field `{name}` is given twice");
+                        let found = Diagnostic::error(codes::DUPLICATE_FIELD, *span, message);
+                        return Err(found.help("remove one of them").into());
+                    }
+                }
+                let parts = fields.iter().zip(types.iter()).map(|(field, ty)| {
+                    let part = given.iter().find(|(name, ..)| name == field);
+                    part.map_or(Ok(Pattern::any(ty)), |(.., part)| self.pattern(part, ty))
+                });
+                Pattern::product(ty, parts.collect::<Filled<_>>()?)
+            }
+            (Form::Elements(elements), Ty::List(_) | Ty::Bag(_) | Ty::Map(..)) => {
+                self.collection(elements, span, ty)?
+            }
+            _ => return Err(wrong_type(span, ty)),
+        })
+    }
+
+    /// The text of a template that is a name or a hole; `None` if the line lacks the member.
+    pub fn text(&mut self, template: &Template) -> Filled<Option<String>> {
+        match &template.form {
+            Form::Name(name) => Ok(Some(name.clone())),
+            Form::Hole { prefix, path } => {
+                let Some(json) = self.member(path, template.span) else { return Ok(None) };
+                if let Some(word) = self.word(path, json, template.span)? {
+                    return self.within(Some(json), |inner| inner.text(word));
+                }
+                let text =
+                    scalar(json).ok_or_else(|| bad(path, template.span, mismatch("a name", json)));
+                Ok(Some(format!("{prefix}{}", text?)))
+            }
+            _ => {
+                let found = Diagnostic::error(codes::SYNTAX, template.span, "this is not a name");
+                Err(found.help("write a member, such as `$id`, or `n$id` with a prefix").into())
+            }
+        }
+    }
+
+    fn member(&mut self, path: &str, span: Span) -> Option<&'a Json> {
+        let found = member(self.line?, path);
+        let (_, is_found) = self.usage.0.entry(span).or_insert_with(|| (path.to_owned(), false));
+        *is_found |= found.is_some();
+        found
+    }
+
+    /// Runs `fill` with a value in the place of the line, for the template of a word.
+    fn within<T>(&mut self, value: Option<&Json>, fill: impl FnOnce(&mut Filler<'_>) -> T) -> T {
+        fill(&mut Filler {
+            model: self.model,
+            words: &Words::new(),
+            line: value,
+            usage: self.usage,
+        })
+    }
+
+    /// The template that replaces the value of a member, if there are words for it.
+    fn word(&self, path: &str, json: &Json, span: Span) -> Filled<Option<&'a Template>> {
+        let Some(words) = self.words.get(path) else { return Ok(None) };
+        let word = scalar(json).and_then(|text| words.get(&text)).or(words.get("*"));
+        word.map(Some).ok_or_else(|| {
+            let known = evc_base::listed(&words.keys().collect::<Vec<_>>());
+            bad(path, span, mismatch(&format!("one of the words {known}"), json))
+        })
+    }
+
+    /// The pattern of a hole without a value. Without a line, checks its words.
+    fn absent(&mut self, path: &str, ty: &Ty) -> Filled {
+        let words = self.words.get(path).filter(|_| self.line.is_none());
+        for word in words.into_iter().flat_map(BTreeMap::values) {
+            self.within(None, |inner| inner.pattern(word, ty))?;
+        }
+        Ok(Pattern::any(ty))
+    }
+
+    fn hole(&mut self, prefix: &str, path: &str, json: &Json, span: Span, ty: &Ty) -> Filled {
+        if let Some(word) = self.word(path, json, span)? {
+            return self.within(Some(json), |inner| inner.pattern(word, ty));
+        }
+        let prefixed = match scalar(json) {
+            _ if prefix.is_empty() => None,
+            Some(text) => Some(Json::String(format!("{prefix}{text}"))),
+            None => return Err(bad(path, span, mismatch("a number or a string", json))),
+        };
+        let pattern = json::pattern(self.model, prefixed.as_ref().unwrap_or(json), ty);
+        pattern.map_err(|error| bad(path, span, error))
+    }
+
+    /// A collection. A hole that is its only element stands for all elements of an array.
+    fn collection(
+        &mut self,
+        elements: &[(Template, Option<Template>)],
+        span: Span,
+        ty: &Ty,
+    ) -> Filled {
+        let (kind, element, value) = match ty {
+            Ty::List(element) => (Collection::List, element, None),
+            Ty::Bag(element) => (Collection::Bag, element, None),
+            Ty::Map(key, value) => (Collection::Map, key, Some(&**value)),
+            _ => panic!("`{ty}` is a collection"),
+        };
+        let entry = |key: Pattern, own: Pattern| match kind {
+            Collection::Map => Pattern::Product(None, vec![key, own]),
+            Collection::List | Collection::Bag => key,
+        };
+        let any_value = || value.map_or(Pattern::Any, Pattern::any);
+        if let [(Template { form: Form::Hole { prefix, path }, span }, None)] = elements {
+            let all = match self.member(path, *span) {
+                None => return self.absent(path, element).map(|_| Pattern::Any),
+                Some(Json::Array(all)) => &all[..],
+                Some(Json::Null) => &[],
+                Some(only) => std::slice::from_ref(only),
+            };
+            let all = all.iter().map(|json| self.hole(prefix, path, json, *span, element));
+            let all = all.map(|key| Ok(entry(key?, any_value())));
+            return Ok(Pattern::collection(kind, all.collect::<Filled<_>>()?));
+        }
+        let mut all = Vec::new();
+        for (key, own) in elements {
+            let own = match (own, value) {
+                (None, _) => any_value(),
+                (Some(own), Some(value)) => self.pattern(own, value)?,
+                (Some(_), None) => return Err(wrong_type(span, ty)),
+            };
+            all.push(entry(self.pattern(key, element)?, own));
+        }
+        Ok(Pattern::collection(kind, all))
+    }
+}
+
+/// The templates for the components of a flat tuple. The last one may stand for several.
+fn spread(parts: &[Template], count: usize) -> Option<Vec<&Template>> {
+    let (last, first) = parts.split_last()?;
+    let rest = count.checked_sub(first.len()).filter(|rest| *rest > 0)?;
+    let last = match &last.form {
+        _ if rest == 1 => vec![last],
+        Form::Wild => vec![last; rest],
+        Form::Tuple(inner) => spread(inner, rest)?,
+        _ => return None,
+    };
+    Some(first.iter().chain(last).collect())
+}
+
+fn wrong_type(span: Span, ty: &Ty) -> Box<Diagnostic> {
+    let form = match ty {
+        Ty::Record(fields, _) if let Some(first) = fields.first() => format!("{{{first} := $…}}"),
+        Ty::Tuple(types) => format!("({})", vec!["_"; types.len()].join(", ")),
+        Ty::List(_) | Ty::Bag(_) | Ty::Map(..) => "size $…".to_owned(),
+        Ty::Sum(..) => "inl $…".to_owned(),
+        _ => "$…".to_owned(),
+    };
+    let found = Diagnostic::error(codes::TYPE_MISMATCH, span, "this pattern has another type");
+    found.here(format!("expected `{ty}`")).help(format!("write a pattern such as `{form}`")).into()
+}
+
+pub fn unknown(code: Code, span: Span, noun: &str, name: &str, hint: String) -> Box<Diagnostic> {
+    Diagnostic::error(code, span, format!("there is no {noun} `{name}`")).help(hint).into()
+}
+
+/// The error for a member of a line.
+fn bad(path: &str, span: Span, error: String) -> Box<Diagnostic> {
+    let message = if path.is_empty() { error } else { format!("the member `{path}`: {error}") };
+    Diagnostic::error(codes::TYPE_MISMATCH, span, message).into()
+}

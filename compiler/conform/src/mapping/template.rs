@@ -1,0 +1,264 @@
+//! The syntax of the texts in a mapping: evml patterns, with holes for the members of a line.
+
+use std::iter::Peekable;
+use std::vec::IntoIter;
+
+use evc_base::{Diagnostic, Span, codes};
+use evc_config::Text;
+use logos::Logos;
+
+/// The greatest depth of a template.
+const DEPTH_MAX: usize = 100;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Logos)]
+#[logos(skip r"\s+")]
+enum Token {
+    #[regex(r"[A-Za-z0-9_\-]*\$[A-Za-z0-9_.@\-]*")]
+    Hole,
+    #[regex(r"[A-Za-z][A-Za-z0-9_'\-]*")]
+    Name,
+    #[regex(r"[~\-]?[0-9]+")]
+    Int,
+    #[regex(r"`[^`]*`")]
+    Tok,
+    #[regex(r#""[^"]*""#)]
+    Str,
+    #[regex(r"[_!()\[\]{},;]|\{\||\|\}|:=|->")]
+    Symbol,
+}
+
+/// A pattern with holes, and its place in the mapping.
+#[derive(Clone, Debug)]
+pub struct Template {
+    pub form: Form,
+    pub span: Span,
+}
+
+/// The forms of templates.
+#[derive(Clone, Debug)]
+pub enum Form {
+    Wild,
+    Int(i64),
+    Tok(String),
+    Str(String),
+    Name(String),
+    /// The member of the line at a path, after a prefix.
+    Hole {
+        prefix: String,
+        path: String,
+    },
+    Not(Box<Template>),
+    /// A constructor or `size`, with its argument.
+    Applied(String, Box<Template>),
+    /// `()` if there are no components.
+    Tuple(Vec<Template>),
+    /// Some fields, each with its place.
+    Record(Vec<(String, Span, Template)>),
+    /// The elements of a list, bag or set, or the keys of a map with their values.
+    Elements(Vec<(Template, Option<Template>)>),
+}
+
+/// A statement about a message.
+#[derive(Clone, Debug)]
+pub struct Sentence {
+    pub is_optional: bool,
+    /// `receives`, `does`, `sends` or `restarts`.
+    pub verb: &'static str,
+    /// The name after the verb, and its place.
+    pub name: (String, Span),
+    pub body: Option<Template>,
+    /// The location after `from` or `to`.
+    pub peer: Option<Template>,
+}
+
+type Parsed<T> = Result<T, Box<Diagnostic>>;
+
+/// A token with its text and its place.
+type Word<'t> = (Token, &'t str, Span);
+
+/// A recursive-descent parser.
+pub struct Parser<'t> {
+    words: Peekable<IntoIter<Word<'t>>>,
+    end: Span,
+    depth: usize,
+}
+
+impl<'t> Parser<'t> {
+    /// Parses a whole text with `rule`.
+    pub fn whole<T>(text: &'t Text, rule: fn(&mut Self) -> Parsed<T>) -> Parsed<T> {
+        let mut words = Vec::new();
+        let mut lexer = Token::lexer(text.as_str());
+        while let Some(token) = lexer.next() {
+            let span = text.place(lexer.span().start, lexer.span().end);
+            let token = token.map_err(|()| {
+                let message = format!("a pattern has no `{}`", lexer.slice());
+                let help =
+                    "a pattern has values, `_` and members such as `$msg.term`, but no operators";
+                Diagnostic::error(codes::UNKNOWN_CHARACTER, span, message).help(help)
+            })?;
+            words.push((token, lexer.slice(), span));
+        }
+        let end = text.span().after();
+        let mut parser = Self { words: words.into_iter().peekable(), end, depth: 0 };
+        let parsed = rule(&mut parser)?;
+        if parser.words.peek().is_some() { Err(parser.unexpected("the end")) } else { Ok(parsed) }
+    }
+
+    /// Any number of templates.
+    pub fn atoms(&mut self) -> Parsed<Vec<Template>> {
+        let mut all = Vec::new();
+        while self.words.peek().is_some() {
+            all.push(self.atom()?);
+        }
+        Ok(all)
+    }
+
+    pub fn sentence(&mut self) -> Parsed<Sentence> {
+        let is_optional = self.takes("may");
+        let verbs =
+            [("receives", "receive"), ("does", "do"), ("sends", "send"), ("restarts", "restart")];
+        let verb = verbs.into_iter().find(|(verb, plain)| self.takes(verb) || self.takes(plain));
+        let Some((verb, _)) = verb else {
+            return Err(self.unexpected("`receives`, `does`, `sends` or `restarts`"));
+        };
+        let Some((_, name, span)) = self.words.next_if(|(token, ..)| *token == Token::Name) else {
+            let is_restart = verb == "restarts";
+            return Err(self.unexpected(if is_restart {
+                "`fresh` or `kept`"
+            } else {
+                "a message"
+            }));
+        };
+        let body = if self.is_at_atom() { Some(self.template()?) } else { None };
+        let has_peer =
+            verb == "receives" && self.takes("from") || verb == "sends" && self.takes("to");
+        let peer = if has_peer { Some(self.atom()?) } else { None };
+        Ok(Sentence { is_optional, verb, name: (name.to_owned(), span), body, peer })
+    }
+
+    pub fn template(&mut self) -> Parsed<Template> {
+        let first = self.atom()?;
+        match first.form {
+            Form::Name(name) if self.is_at_atom() => {
+                let argument = self.atom()?;
+                let span = first.span.to(argument.span);
+                Ok(Template { form: Form::Applied(name, argument.into()), span })
+            }
+            _ => Ok(first),
+        }
+    }
+
+    fn is_at_atom(&mut self) -> bool {
+        self.words.peek().is_some_and(|(token, text, _)| match token {
+            Token::Symbol => ["_", "!", "(", "[", "{", "{|"].contains(text),
+            _ => !["from", "to"].contains(text),
+        })
+    }
+
+    fn atom(&mut self) -> Parsed<Template> {
+        if !self.is_at_atom() {
+            return Err(self.unexpected("a pattern"));
+        }
+        let (token, text, start) = self.words.next().expect("it is at an atom");
+        self.depth += 1;
+        if self.depth > DEPTH_MAX {
+            let message = "this pattern is nested too deeply";
+            return Err(Diagnostic::error(codes::NESTED_TOO_DEEPLY, start, message).into());
+        }
+        let quoted = || text.get(1..text.len() - 1).expect("it has quotes").to_owned();
+        let mut span = start;
+        let form = match (token, text) {
+            (Token::Hole, _) => {
+                let (prefix, path) = text.split_once('$').expect("a hole has a `$`");
+                Form::Hole { prefix: prefix.to_owned(), path: path.to_owned() }
+            }
+            (Token::Name, _) => Form::Name(text.to_owned()),
+            (Token::Int, _) => Form::Int(text.replace('~', "-").parse().map_err(|_| {
+                Diagnostic::error(
+                    codes::MALFORMED_LITERAL,
+                    start,
+                    "this number has more than 64 bits",
+                )
+            })?),
+            (Token::Tok, _) => Form::Tok(quoted()),
+            (Token::Str, _) => Form::Str(quoted()),
+            (Token::Symbol, "_") => Form::Wild,
+            (Token::Symbol, "!") => Form::Not(self.atom()?.into()),
+            (Token::Symbol, "(") => {
+                match <[Template; 1]>::try_from(self.list(",", ")", &mut span, Self::template)?) {
+                    Ok([only]) => only.form,
+                    Err(parts) => Form::Tuple(parts),
+                }
+            }
+            (Token::Symbol, "[") => {
+                Form::Elements(self.list(";", "]", &mut span, Self::element)?)
+            }
+            (Token::Symbol, "{|") => {
+                Form::Elements(self.list(";", "|}", &mut span, Self::element)?)
+            }
+            (Token::Symbol, _)
+                if self.words.clone().nth(1).is_some_and(|(_, it, _)| it == ":=") =>
+            {
+                Form::Record(self.list(";", "}", &mut span, Self::field)?)
+            }
+            (Token::Symbol, _) => {
+                // The empty map is `{->}`.
+                self.takes("->");
+                Form::Elements(self.list(";", "}", &mut span, Self::element)?)
+            }
+        };
+        self.depth -= 1;
+        Ok(Template { form, span })
+    }
+
+    /// Items up to a closing bracket, to which `span` is extended.
+    fn list<T>(
+        &mut self,
+        separator: &str,
+        close: &str,
+        span: &mut Span,
+        item: fn(&mut Self) -> Parsed<T>,
+    ) -> Parsed<Vec<T>> {
+        let mut items = Vec::new();
+        loop {
+            if let Some((.., end)) = self.words.next_if(|(_, text, _)| *text == close) {
+                *span = span.to(end);
+                return Ok(items);
+            }
+            if !items.is_empty() && !self.takes(separator) {
+                return Err(self.unexpected(&format!("`{separator}` or `{close}`")));
+            }
+            items.push(item(self)?);
+        }
+    }
+
+    fn element(&mut self) -> Parsed<(Template, Option<Template>)> {
+        let key = self.template()?;
+        let value = if self.takes("->") { Some(self.template()?) } else { None };
+        Ok((key, value))
+    }
+
+    fn field(&mut self) -> Parsed<(String, Span, Template)> {
+        let Some((_, name, span)) = self.words.next_if(|(token, ..)| *token == Token::Name) else {
+            return Err(self.unexpected("a field"));
+        };
+        if !self.takes(":=") {
+            return Err(self.unexpected("`:=`"));
+        }
+        Ok((name.to_owned(), span, self.template()?))
+    }
+
+    fn takes(&mut self, word: &str) -> bool {
+        self.words.next_if(|(_, text, _)| *text == word).is_some()
+    }
+
+    fn unexpected(&mut self, expected: &str) -> Box<Diagnostic> {
+        let (found, span) = match self.words.peek() {
+            Some((_, text, span)) => (format!("`{text}`"), *span),
+            None => ("the end".to_owned(), self.end),
+        };
+        let message = format!("expected {expected}, found {found}");
+        let help = "a statement is like `sends vote {term := $term; voter := n$id} to n$peer`";
+        Diagnostic::error(codes::SYNTAX, span, message).help(help).into()
+    }
+}

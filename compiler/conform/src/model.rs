@@ -1,0 +1,179 @@
+//! The specification with its configuration, as a log is compared with it.
+
+use std::collections::BTreeMap;
+
+use evc_base::alternatives;
+use evc_interp::{Machine, Message, Messages};
+use evc_ir::{Direction, MessageId, System, Ty, TypeKind};
+use evc_runtime::{Header, Loc, Schema};
+
+use crate::actions::Summary;
+
+/// A configuration.
+#[derive(Clone, Debug, Default)]
+pub struct Setting {
+    /// The nodes with their processes, before the first event.
+    pub nodes: Vec<(Loc, Option<Machine>)>,
+    /// The external locations.
+    pub external: Vec<Loc>,
+    /// Whether nodes begin with a boot event.
+    pub boot: bool,
+    /// The messages that are in flight at the start, with their destinations.
+    pub initial: Vec<(Loc, Message)>,
+    /// The messages that clients may send at any time.
+    pub requests: Vec<(Loc, Message)>,
+    /// The types of the type parameters.
+    pub types: BTreeMap<String, Ty>,
+}
+
+/// A declared message, as the index of its declaration.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Kind(pub(crate) u32);
+
+impl Kind {
+    /// The kind of a message; `None` for the boot message.
+    pub(crate) fn of(message: &Message) -> Option<Self> {
+        message.index.map(Self)
+    }
+}
+
+/// The facts about a declared message.
+pub(crate) struct Declared {
+    pub name: String,
+    pub header: Header,
+    pub direction: Direction,
+    pub ty: Ty,
+    /// What its handler may do.
+    pub summary: Summary,
+}
+
+/// The meaning of the name of a type.
+pub(crate) enum Named<'m> {
+    /// Another type.
+    Alias(&'m Ty),
+    /// A data type with its constructors.
+    Data(&'m [(String, Ty)]),
+    /// A type of which nothing is known.
+    Opaque,
+}
+
+/// A specification with a configuration.
+pub struct Model {
+    pub(crate) schema: Messages,
+    pub(crate) setting: Setting,
+    pub(crate) messages: Vec<Declared>,
+    /// The state variables of a node, with their types.
+    pub(crate) variables: Vec<(String, Ty)>,
+    data: BTreeMap<String, Vec<(String, Ty)>>,
+}
+
+impl Model {
+    /// The model of a system, whose interpreted program has these messages.
+    pub fn new(system: &System, schema: Messages, setting: Setting) -> Self {
+        let root = &system[system.root];
+        let declared = system.messages.iter().zip(schema.headers()).zip(0..);
+        let messages = declared.map(|((message, header), index)| Declared {
+            name: message.name.to_string(),
+            header: header.clone(),
+            direction: message.direction,
+            ty: message.ty.clone(),
+            summary: Summary::of(root.on(MessageId(index))),
+        });
+        let data = system.types.iter().filter_map(|def| {
+            let TypeKind::Data(constructors) = &def.kind else { return None };
+            let constructors = constructors.iter().map(|(name, ty)| (name.to_string(), ty.clone()));
+            Some((def.name.to_string(), constructors.collect()))
+        });
+        Self {
+            messages: messages.collect(),
+            variables: root.vars.iter().map(|var| (var.name.to_string(), var.ty.clone())).collect(),
+            data: data.collect(),
+            schema,
+            setting,
+        }
+    }
+
+    /// The message with a name or a header.
+    ///
+    /// # Errors
+    /// A hint with the existing names.
+    pub fn kind(&self, name: &str) -> Result<Kind, String> {
+        let has_header = |own: &Declared| {
+            own.header.tokens().iter().map(|token| token.as_str()).eq(name.split_whitespace())
+        };
+        let find = |is_it: &dyn Fn(&Declared) -> bool| self.kinds().find(|it| is_it(self.of(*it)));
+        find(&|own| own.name == name).or_else(|| find(&has_header)).ok_or_else(|| {
+            let names: Vec<_> = self.messages.iter().map(|own| &own.name).collect();
+            alternatives(name, "message", "messages", &names)
+        })
+    }
+
+    /// The messages that a name in a list of omissions denotes: one, or all for `*`.
+    ///
+    /// # Errors
+    /// As [`Self::kind`].
+    pub fn omitted(&self, name: &str) -> Result<Vec<Kind>, String> {
+        if name == "*" { Ok(self.kinds().collect()) } else { Ok(vec![self.kind(name)?]) }
+    }
+
+    pub(crate) fn kinds(&self) -> impl Iterator<Item = Kind> {
+        (0..self.messages.len() as u32).map(Kind)
+    }
+
+    pub(crate) fn of(&self, kind: Kind) -> &Declared {
+        self.messages.get(kind.0 as usize).expect("a kind comes from the list of messages")
+    }
+
+    pub(crate) fn nodes(&self) -> impl Iterator<Item = Loc> {
+        self.setting.nodes.iter().map(|(node, _)| *node)
+    }
+
+    /// The location with a name, or a hint with the existing ones.
+    pub(crate) fn location(&self, name: &str) -> Result<Loc, String> {
+        let all = || self.nodes().chain(self.setting.external.iter().copied());
+        all().find(|loc| loc.name() == name).ok_or_else(|| {
+            alternatives(name, "location", "locations", &all().map(Loc::name).collect::<Vec<_>>())
+        })
+    }
+
+    /// The node with a name.
+    ///
+    /// # Errors
+    /// A message with the existing ones.
+    pub fn node(&self, name: &str) -> Result<Loc, String> {
+        self.nodes().find(|node| node.name() == name).ok_or_else(|| {
+            let names: Vec<_> = self.nodes().map(Loc::name).collect();
+            format!("`{name}` is not a node: {}", alternatives(name, "node", "nodes", &names))
+        })
+    }
+
+    /// The index and the type of a state variable, or a hint with the existing ones.
+    pub(crate) fn variable(&self, name: &str) -> Result<(usize, &Ty), String> {
+        let found = self.variables.iter().enumerate().find(|(_, (own, _))| own == name);
+        found.map(|(index, (_, ty))| (index, ty)).ok_or_else(|| {
+            let names: Vec<_> = self.variables.iter().map(|(name, _)| name).collect();
+            alternatives(name, "state", "states", &names)
+        })
+    }
+
+    pub(crate) fn named(&self, name: &str) -> Named<'_> {
+        match (self.setting.types.get(name), self.data.get(name)) {
+            (Some(ty), _) => Named::Alias(ty),
+            (None, Some(constructors)) => Named::Data(constructors),
+            (None, None) => Named::Opaque,
+        }
+    }
+
+    /// A type, or that of the configuration if it is a type parameter.
+    pub(crate) fn resolved<'t>(&'t self, ty: &'t Ty) -> &'t Ty {
+        match ty {
+            Ty::Named(name) if let Named::Alias(ty) = self.named(name) => self.resolved(ty),
+            _ => ty,
+        }
+    }
+
+    /// The name of a message.
+    pub(crate) fn name_of(&self, message: &Message) -> &str {
+        Kind::of(message).map_or("evc boot", |kind| &self.of(kind).name)
+    }
+}

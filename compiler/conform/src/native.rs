@@ -1,0 +1,93 @@
+//! Lines in evc's own form, such as `{"node":"b","receives":"copy","value":[1,5]}`.
+
+use evc_ir::Direction;
+use evc_runtime::Loc;
+use evc_runtime::trace::Recovery;
+use serde_json::Value as Json;
+
+use crate::json::{self, mismatch};
+use crate::line::{Described, Statement};
+use crate::model::{Kind, Model};
+use crate::pattern::Pattern;
+
+/// The message with a name, if a line may use it with a verb: `receives`, `does` or `sends`.
+///
+/// # Errors
+/// The problem, and a hint.
+pub fn kind(model: &Model, verb: &str, name: &str) -> Result<Kind, (String, String)> {
+    let kind = model.kind(name).map_err(|hint| (format!("there is no message `{name}`"), hint))?;
+    match (verb, model.of(kind).direction) {
+        ("does", Direction::Action) => Ok(kind),
+        ("does", _) => Err((format!("`{name}` is not an action"), "write `receives`".to_owned())),
+        (_, Direction::Action) => {
+            Err((format!("`{name}` is an action"), "write `does`".to_owned()))
+        }
+        _ => Ok(kind),
+    }
+}
+
+/// The statements of a line, in order.
+pub fn statements(model: &Model, line: &Json) -> Result<Vec<Statement>, String> {
+    let mut all = Vec::new();
+    if let Some(recovery) = line.get("restarts") {
+        all.push(Statement::Restarts(match recovery.as_str() {
+            Some("fresh") => Recovery::Fresh,
+            Some("kept") => Recovery::Kept,
+            _ => return Err(mismatch("\"fresh\" or \"kept\" after `restarts`", recovery)),
+        }));
+    }
+    if let Some(name) = line.get("receives") {
+        all.push(Statement::Receives(described(model, "receives", name, line, "from")?));
+    }
+    if let Some(name) = line.get("does") {
+        let action = described(model, "does", name, line, "from")?;
+        all.push(Statement::Does(Described { peer: None, ..action }));
+    }
+    match line.get("sends") {
+        None | Some(Json::Null) => {}
+        Some(Json::Array(sends)) => {
+            for send in sends {
+                let name =
+                    send.get("header").ok_or_else(|| mismatch("a send with `header`", send))?;
+                all.push(Statement::Sends(described(model, "sends", name, send, "to")?));
+            }
+        }
+        Some(name) if all.is_empty() => {
+            all.push(Statement::Sends(described(model, "sends", name, line, "to")?));
+        }
+        Some(other) => return Err(mismatch("an array of sends beside an event", other)),
+    }
+    Ok(all)
+}
+
+/// The member `state` of a line.
+pub fn state(model: &Model, line: &Json) -> Result<Vec<(usize, Pattern)>, String> {
+    let Some(state) = line.get("state") else { return Ok(Vec::new()) };
+    let members = state.as_object().ok_or_else(|| mismatch("an object after `state`", state))?;
+    let variable = |(name, value): (&String, &Json)| {
+        let found = model.variable(name);
+        let (index, ty) = found.map_err(|hint| format!("there is no state `{name}`: {hint}"))?;
+        let pattern = json::pattern(model, value, ty);
+        Ok((index, pattern.map_err(|error| format!("the state `{name}`: {error}"))?))
+    };
+    members.iter().map(variable).collect()
+}
+
+fn described(
+    model: &Model,
+    verb: &str,
+    name: &Json,
+    message: &Json,
+    peer: &str,
+) -> Result<Described, String> {
+    let tokens = name.as_array().and_then(|all| all.iter().map(Json::as_str).collect());
+    let text = name.as_str().map(str::to_owned).or(tokens.map(|all: Vec<&str>| all.join(" ")));
+    let name = text.ok_or_else(|| mismatch("the name of a message", name))?;
+    let kind = kind(model, verb, &name).map_err(|(problem, hint)| format!("{problem}: {hint}"))?;
+    let ty = model.resolved(&model.of(kind).ty);
+    let body = message.get("value").map_or(Ok(Pattern::any(ty)), |it| json::pattern(model, it, ty));
+    let body = body.map_err(|error| format!("the value of `{name}`: {error}"))?;
+    let peer = message.get(peer).filter(|peer| !peer.is_null());
+    let peer: Option<Result<Loc, String>> = peer.map(|peer| json::location(model, peer));
+    Ok(Described { kind, body, peer: peer.transpose()? })
+}

@@ -1,0 +1,294 @@
+//! Patterns: values of which a line gives only some parts.
+
+use std::fmt::{self, Display, Formatter};
+
+use evc_ir::Ty;
+use evc_runtime::record::Fields;
+use evc_runtime::{Loc, Map, Signed, Tok, Value, json};
+
+/// The number of elements up to which a message shows a collection.
+const SHOWN_ELEMENTS_MAX: usize = 10;
+
+/// A set of values.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Pattern {
+    Any,
+    Is(Value),
+    /// A list, bag, set or map with so many elements.
+    Size(usize),
+    /// A record with these fields, or a tuple.
+    Product(Option<Fields>, Vec<Pattern>),
+    Tagged(Tag, Box<Pattern>),
+    /// A collection with elements that are not completely given. Those of a map are pairs.
+    Collection(Collection, Vec<Pattern>),
+    /// A value of an opaque type, as a trace writes it.
+    Written(serde_json::Value),
+}
+
+/// The constructor of a value with one part.
+#[derive(Clone, Debug, PartialEq)]
+pub enum Tag {
+    Inl,
+    Inr,
+    Data(Tok),
+    Signed(Loc),
+}
+
+/// A kind of collection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Collection {
+    List,
+    Bag,
+    Map,
+}
+
+/// A part of a state that does not fit its pattern.
+pub struct Difference {
+    /// The fields and components that lead to it, such as `.log`.
+    pub path: String,
+    pub stated: String,
+    pub before: String,
+    pub after: String,
+}
+
+impl Pattern {
+    /// All values of a type.
+    pub fn any(ty: &Ty) -> Self {
+        if *ty == Ty::Unit { Self::Is(Value::Unit) } else { Self::Any }
+    }
+
+    /// The product of a type with these parts.
+    pub fn product(ty: &Ty, parts: Vec<Self>) -> Self {
+        Self::Product(ty.fields().map(Fields::new), parts)
+    }
+
+    pub fn collection(kind: Collection, elements: Vec<Self>) -> Self {
+        let Some(values) = elements.iter().map(Self::value).collect::<Option<Vec<_>>>() else {
+            return Self::Collection(kind, elements);
+        };
+        let entry = |pair: Value| match pair.components() {
+            Some([key, value]) => (key.clone(), value.clone()),
+            _ => panic!("the elements of a map are pairs"),
+        };
+        match kind {
+            Collection::List => Self::Is(Value::list(values)),
+            Collection::Bag => Self::Is(Value::bag(values)),
+            Collection::Map => {
+                let map: Map<_, _> = values.into_iter().map(entry).collect();
+                // No map fits entries with equal keys.
+                let has_all = map.len() == elements.len();
+                if has_all { Self::Is(Value::Map(map)) } else { Self::Collection(kind, elements) }
+            }
+        }
+    }
+
+    /// The value, if all its parts are given.
+    pub fn value(&self) -> Option<Value> {
+        match self {
+            Self::Is(value) => Some(value.clone()),
+            Self::Product(fields, parts) => {
+                let parts: Option<Vec<_>> = parts.iter().map(Self::value).collect();
+                Some(Value::product(fields.as_ref(), parts?))
+            }
+            Self::Tagged(tag, part) => part.value().map(|part| match tag {
+                Tag::Inl => Value::Inl(part.into()),
+                Tag::Inr => Value::Inr(part.into()),
+                Tag::Data(name) => Value::Data(name.clone(), part.into()),
+                Tag::Signed(signer) => Value::Signed(Signed::new(*signer, part)),
+            }),
+            Self::Any | Self::Size(_) | Self::Collection(..) | Self::Written(_) => None,
+        }
+    }
+
+    /// Whether some value of its type does not fit.
+    pub fn says_something(&self) -> bool {
+        match self {
+            Self::Any | Self::Is(Value::Unit) => false,
+            Self::Product(_, parts) => parts.iter().any(Self::says_something),
+            _ => true,
+        }
+    }
+
+    pub fn fits(&self, value: &Value) -> bool {
+        match (self, value) {
+            (Self::Any, _) => true,
+            (Self::Is(own), _) => own.equals(value) == Some(true),
+            (Self::Size(size), Value::List(all) | Value::Bag(all)) => all.len() == *size,
+            (Self::Size(size), Value::Map(entries)) => entries.len() == *size,
+            (Self::Product(_, parts), _) => value.components().is_some_and(|all| fit(parts, all)),
+            (Self::Tagged(Tag::Inl, part), Value::Inl(inner))
+            | (Self::Tagged(Tag::Inr, part), Value::Inr(inner)) => part.fits(inner),
+            (Self::Tagged(Tag::Data(own), part), Value::Data(name, inner)) => {
+                own == name && part.fits(inner)
+            }
+            (Self::Tagged(Tag::Signed(signer), part), Value::Signed(signed)) => {
+                signer == signed.signer() && part.fits(signed.content())
+            }
+            (Self::Collection(_, parts), Value::List(all)) => fit(parts, all),
+            (Self::Collection(_, parts), Value::Bag(all)) => fit_in_any_order(parts, all),
+            (Self::Collection(_, parts), Value::Map(entries)) => {
+                let pair =
+                    |(key, value): (&Value, &Value)| Value::tuple([key.clone(), value.clone()]);
+                fit_in_any_order(parts, &entries.iter().map(pair).collect::<Vec<_>>())
+            }
+            (Self::Written(text), _) => written(value) == *text,
+            _ => false,
+        }
+    }
+
+    /// Whether some value may fit both patterns.
+    pub fn overlaps(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Is(value), pattern) | (pattern, Self::Is(value)) => pattern.fits(value),
+            (Self::Size(one), Self::Size(other)) => one == other,
+            (Self::Product(_, these), Self::Product(_, those)) => {
+                these.iter().zip(those).all(|(this, that)| this.overlaps(that))
+            }
+            (Self::Tagged(one, this), Self::Tagged(other, that)) => {
+                one == other && this.overlaps(that)
+            }
+            _ => true,
+        }
+    }
+
+    /// Whether a value with `part` at a path may fit.
+    pub fn admits(&self, path: &[usize], part: &Value) -> bool {
+        let [at, rest @ ..] = path else { return self.fits(part) };
+        match self {
+            Self::Product(_, parts) => parts.get(*at).is_some_and(|own| own.admits(rest, part)),
+            Self::Is(value) => {
+                let own = value.components().and_then(|all| all.get(*at));
+                own.is_some_and(|own| Self::Is(own.clone()).admits(rest, part))
+            }
+            _ => true,
+        }
+    }
+
+    /// Whether each component fits that of one of two values.
+    pub fn fits_either(&self, before: &Value, after: &Value) -> bool {
+        match (self, before.components().zip(after.components())) {
+            (Self::Product(_, parts), Some((before, after))) => {
+                let mut all = parts.iter().zip(before).zip(after);
+                all.all(|((part, before), after)| part.fits_either(before, after))
+            }
+            _ => self.fits(after) || self.fits(before),
+        }
+    }
+
+    /// The components that fit neither of two values.
+    pub fn differences(&self, before: &Value, after: &Value) -> Vec<Difference> {
+        let (Self::Product(fields, parts), Some(old), Some(new)) =
+            (self, before.components(), after.components())
+        else {
+            let shown = |value: &Value| match (self, value) {
+                (Self::Size(_), Value::Map(entries)) => Self::Size(entries.len()).to_string(),
+                _ => brief(value),
+            };
+            let difference = || Difference {
+                path: String::new(),
+                stated: self.to_string(),
+                before: shown(before),
+                after: shown(after),
+            };
+            return (!self.fits_either(before, after)).then(difference).into_iter().collect();
+        };
+        let mut found = Vec::new();
+        for (at, ((part, old), new)) in parts.iter().zip(old).zip(new).enumerate() {
+            let field = fields.as_ref().and_then(|fields| fields.names().nth(at));
+            let field = field.map_or((at + 1).to_string(), str::to_owned);
+            let inside =
+                |own: Difference| Difference { path: format!(".{field}{}", own.path), ..own };
+            found.extend(part.differences(old, new).into_iter().map(inside));
+        }
+        found
+    }
+}
+
+fn fit(parts: &[Pattern], values: &[Value]) -> bool {
+    parts.len() == values.len() && parts.iter().zip(values).all(|(part, value)| part.fits(value))
+}
+
+/// Whether there is a perfect matching between patterns and values, by augmenting paths.
+fn fit_in_any_order(parts: &[Pattern], values: &[Value]) -> bool {
+    /// A value, with the pattern that it is matched with, and whether the current path has it.
+    struct Slot<'a> {
+        value: &'a Value,
+        part: Option<&'a Pattern>,
+        is_visited: bool,
+    }
+
+    fn augment<'a>(part: &'a Pattern, slots: &mut [Slot<'a>]) -> bool {
+        while let Some(at) = slots.iter().position(|own| !own.is_visited && part.fits(own.value)) {
+            let slot = slots.get_mut(at).expect("it was found");
+            slot.is_visited = true;
+            let displaced = slot.part;
+            if displaced.is_none_or(|other| augment(other, slots)) {
+                slots.get_mut(at).expect("it was found").part = Some(part);
+                return true;
+            }
+        }
+        false
+    }
+
+    let slots = values.iter().map(|value| Slot { value, part: None, is_visited: false });
+    let mut slots: Vec<_> = slots.collect();
+    parts.len() == values.len()
+        && parts.iter().all(|part| {
+            slots.iter_mut().for_each(|slot| slot.is_visited = false);
+            augment(part, &mut slots)
+        })
+}
+
+/// A value as JSON.
+pub fn written(value: &Value) -> serde_json::Value {
+    let mut text = String::new();
+    json::write_value(value, &mut text);
+    // The parser refuses values that are nested very deeply. No line can contain them either.
+    serde_json::from_str(&text).unwrap_or(serde_json::Value::String(text))
+}
+
+/// A value as evml text, in which long collections show only their size.
+pub fn brief(value: &Value) -> String {
+    let text = |value: &Value| format!("{value:#}");
+    let shortened = |size: usize| {
+        let full = (size <= SHOWN_ELEMENTS_MAX).then(|| text(value));
+        full.filter(|full| full.len() <= 6 * SHOWN_ELEMENTS_MAX)
+            .unwrap_or_else(|| Pattern::Size(size).to_string())
+    };
+    match value {
+        Value::List(all) | Value::Bag(all) => shortened(all.len()),
+        Value::Map(entries) => shortened(entries.len()),
+        _ => match value.components() {
+            Some(all) => {
+                let parts = all.iter().map(|part| Pattern::Is(part.clone())).collect();
+                Pattern::Product(value.fields(), parts).to_string()
+            }
+            None => text(value),
+        },
+    }
+}
+
+impl Display for Pattern {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let texts = |parts: &[Self]| parts.iter().map(Self::to_string).collect::<Vec<_>>();
+        match self {
+            Self::Any => f.write_str("_"),
+            Self::Is(value) => f.write_str(&brief(value)),
+            Self::Size(size) => write!(f, "size {size}"),
+            Self::Product(None, parts) => write!(f, "({})", texts(parts).join(", ")),
+            Self::Product(Some(fields), parts) => {
+                let all =
+                    fields.names().zip(parts).map(|(field, part)| format!("{field} := {part}"));
+                write!(f, "{{{}}}", all.collect::<Vec<_>>().join("; "))
+            }
+            Self::Tagged(_, _) if let Some(value) = self.value() => f.write_str(&brief(&value)),
+            Self::Tagged(Tag::Inl, part) => write!(f, "inl ({part})"),
+            Self::Tagged(Tag::Inr, part) => write!(f, "inr ({part})"),
+            Self::Tagged(Tag::Data(name), part) => write!(f, "{} ({part})", name.as_str()),
+            Self::Tagged(Tag::Signed(signer), part) => write!(f, "signed {signer} ({part})"),
+            Self::Collection(Collection::List, parts) => write!(f, "[{}]", texts(parts).join("; ")),
+            Self::Collection(_, parts) => write!(f, "{{{}}}", texts(parts).join("; ")),
+            Self::Written(text) => write!(f, "{text}"),
+        }
+    }
+}

@@ -1,0 +1,282 @@
+//! The report on a line that no run explains: what it says, and what was possible instead.
+
+use std::rc::Rc;
+
+use evc_interp::Message;
+use evc_ir::Direction;
+use evc_runtime::Loc;
+
+use crate::explanation::{Explanation, predicate};
+use crate::line::{Described, Line, Origin, Statement};
+use crate::model::{Kind, Model};
+use crate::pattern::{Difference, Pattern, brief};
+use crate::run::entry::{Entry, Envelope, Trigger};
+use crate::run::{Histories, Run};
+use crate::ways::{senders, variable, whatever_the_state};
+
+/// The number of alternatives that a refusal shows.
+const SHOWN_MAX: usize = 3;
+
+/// The number of actions that are tried to find alternatives.
+const TRIED_MAX: usize = 2_000;
+
+/// The extent of the search behind a refusal.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Certainty {
+    /// No run explains the log.
+    Certain,
+    /// No run explains it that keeps the choices which were [forgotten](crate::Search::forget).
+    Recent,
+    /// The search has reached a limit.
+    Limited,
+}
+
+/// A line that the search cannot explain.
+pub struct Refusal {
+    /// The extent of the search.
+    pub certainty: Certainty,
+    pub(crate) line: Rc<Line>,
+    /// The run up to the dead end.
+    pub(crate) histories: Histories,
+    /// The messages in flight to the node of the line.
+    pub(crate) arrived: Vec<Rc<Envelope>>,
+    pub(crate) has_duplicates: bool,
+}
+
+/// Two lists of sentences: those of the log, and those of the specification.
+#[derive(Default)]
+struct Contrast {
+    stated: Vec<String>,
+    possible: Vec<String>,
+    help: Option<String>,
+}
+
+impl Refusal {
+    pub(crate) fn new(run: &Run<'_>, line: &Rc<Line>) -> Self {
+        Self {
+            certainty: Certainty::Certain,
+            line: Rc::clone(line),
+            histories: run.histories.clone(),
+            arrived: run.inbox(line.node).all().filter(|own| run.is_alive(own)).cloned().collect(),
+            has_duplicates: run.has_duplicates,
+        }
+    }
+
+    /// The place of the line.
+    pub fn origin(&self) -> Origin {
+        self.line.origin
+    }
+
+    /// The node of the line.
+    pub fn node(&self) -> Loc {
+        self.line.node
+    }
+
+    /// The run up to the line. There is none after [`Search::forget`](crate::Search::forget).
+    pub fn explanation(&self) -> Explanation {
+        Explanation::new(&self.histories, self.line.origin.order + 1)
+    }
+
+    /// The report, as indented lines. `source` is what has made the statements, such as `the log`,
+    /// and `place` names one of its lines.
+    pub fn report(&self, model: &Model, source: &str, place: &dyn Fn(Origin) -> String) -> String {
+        let node = self.line.node;
+        let run = Run::of(model, &self.histories, &self.arrived, self.has_duplicates);
+        let Contrast { stated, possible, help } = contrast(&run, &self.line, place);
+        let mut lines = Vec::new();
+        for (subject, sentences) in [(source, stated), ("the specification", possible)] {
+            let labels =
+                std::iter::once(format!("{subject}:")).chain(std::iter::repeat(String::new()));
+            lines.extend(
+                labels.zip(sentences).map(|(label, sentence)| format!("{label:20}{sentence}")),
+            );
+        }
+        let history = run.history(node);
+        let at = |entry: &Entry| entry.line.as_ref().map(|line| place(line.origin));
+        let latest = history.iter().rev().find_map(|entry| Some((entry, entry.event.as_ref()?)));
+        if let Some((entry, event)) =
+            latest.filter(|(_, event)| !matches!(event.trigger, Trigger::Boot))
+        {
+            let at = at(entry).unwrap_or_else(|| "inferred".to_owned());
+            lines.push(format!(
+                "the latest event of {node} ({at}): it {}",
+                predicate(model, &event.trigger)
+            ));
+        }
+        let process = &run.state(node).after;
+        let same = history.iter().rev().take_while(|entry| Rc::ptr_eq(&entry.state.after, process));
+        let since =
+            match (same.clone().count() == history.len(), same.filter_map(|it| at(it)).last()) {
+                (false, Some(line)) => line,
+                (false, None) => "an inferred event".to_owned(),
+                (true, _) => "its start".to_owned(),
+            };
+        let origin = model
+            .setting
+            .nodes
+            .iter()
+            .find(|(own, _)| *own == node)
+            .and_then(|(_, it)| it.as_ref());
+        let values = process
+            .machine
+            .iter()
+            .zip(origin)
+            .flat_map(|(now, then)| now.variables().iter().zip(then.variables()));
+        let changed = model.variables.iter().zip(values).filter(|(_, (now, then))| now != then);
+        let changed: Vec<_> =
+            changed.map(|((name, _), (now, _))| format!("  {name} = {}", brief(now))).collect();
+        match changed.is_empty() {
+            true => lines.push(format!("{node} is in its initial state")),
+            false => lines.push(format!("the state of {node} since {since}:")),
+        }
+        lines.extend(changed);
+        lines.extend(help.map(|help| format!("help: {help}")));
+        lines.iter().map(|line| format!("  {line}\n")).collect()
+    }
+}
+
+fn contrast(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Contrast {
+    let ways = whatever_the_state(run, line, &|_| true);
+    let closest =
+        ways.iter().map(|way| differences(run.model, line, way)).min_by_key(|own| own.stated.len());
+    if let Some(mut contrast) = closest.filter(|contrast| !contrast.stated.is_empty()) {
+        if !matches!(line.statement, Statement::Nothing | Statement::SendsNoMore) {
+            contrast
+                .stated
+                .insert(0, format!("{} {}, and", line.node, line.statement.text(run.model)));
+        }
+        return contrast;
+    }
+    let node = line.node;
+    let state = run.state(node);
+    let model = run.model;
+    let sends = |sent: &Envelope| {
+        format!("{node} sends {}", shown(model, &sent.message, "to", Some(sent.to)))
+    };
+    let mut help = None;
+    let mut possible = match &line.statement {
+        _ if line.is_strict && !state.unstated.is_empty() => {
+            state.unstated.iter().map(|sent| sends(sent)).collect()
+        }
+        Statement::Sends(wanted) => {
+            let similar = Described { body: Pattern::Any, ..wanted.clone() };
+            let actions = senders(run, node, state, &similar).into_iter().take(TRIED_MAX);
+            let mut all = state.unstated.clone();
+            if all.iter().all(|sent| Kind::of(&sent.message) != Some(wanted.kind)) {
+                let sent = actions
+                    .flat_map(|it| run.event(node, state, Trigger::Action(it)).state.unstated);
+                all.extend(sent.filter(|sent| Kind::of(&sent.message) == Some(wanted.kind)));
+            }
+            let all = closest_of(wanted, all, |sent| (&sent.message, Some(sent.to)));
+            let is_repeated = |entry: &&Rc<Entry>| {
+                entry.sent().iter().any(|it| wanted.fits(&it.message, Some(it.to)))
+            };
+            if let Some(earlier) =
+                run.history(node).iter().rev().find(is_repeated).and_then(|it| it.line.as_ref())
+            {
+                help = Some(format!(
+                    "{node} has sent such a message at {}; a send is logged once, before the next event",
+                    place(earlier.origin)
+                ));
+            }
+            let none = || {
+                format!("{node} sends nothing more at this event, and no action of it sends this")
+            };
+            or_else(all.iter().map(|sent| sends(sent)).collect(), none)
+        }
+        Statement::Receives(wanted) => {
+            help = receipt_hint(run, node, wanted, place);
+            let all = run
+                .inbox(node)
+                .all()
+                .rev()
+                .filter(|own| Kind::of(&own.message) == Some(wanted.kind));
+            let all = closest_of(wanted, all.cloned().collect(), |own| (&own.message, own.from));
+            let sentence = |own: &Rc<Envelope>| {
+                format!("{node} can receive {}", shown(model, &own.message, "from", own.from))
+            };
+            let none = || format!("no `{}` is in flight to {node}", model.of(wanted.kind).name);
+            or_else(all.iter().map(sentence).collect(), none)
+        }
+        Statement::Does(wanted) => {
+            let all = closest_of(wanted, run.offers(node, state).to_vec(), |action| (action, None));
+            let sentence = |action| format!("{node} can do {}", shown(model, action, "", None));
+            or_else(all.iter().map(sentence).collect(), || format!("{node} offers no action"))
+        }
+        Statement::Nothing | Statement::Restarts(_) | Statement::SendsNoMore => Vec::new(),
+    };
+    possible.truncate(SHOWN_MAX);
+    Contrast { stated: vec![format!("{node} {}", line.statement.text(model))], possible, help }
+}
+
+/// The parts of the state after a way that contradict a line.
+fn differences(model: &Model, line: &Line, way: &Entry) -> Contrast {
+    let node = line.node;
+    let mut contrast = Contrast::default();
+    for (index, pattern) in &line.state {
+        let (name, _) = model.variables.get(*index).expect("a line gives variables of the model");
+        let Some((before, after)) = variable(&way.state, *index) else {
+            contrast.stated.push(format!("{node} has {name} = {pattern}"));
+            contrast.possible = vec![format!("no process runs at {node}")];
+            continue;
+        };
+        for Difference { path, stated, before, after } in pattern.differences(before, after) {
+            contrast.stated.push(format!("{node} has {name}{path} = {stated}"));
+            let earlier = match (before == after, &way.event) {
+                (true, _) => String::new(),
+                (false, Some(_)) => format!(", and {before} before this event"),
+                (false, None) => format!(", and {before} before its latest event"),
+            };
+            contrast.possible.push(format!("{node} has {name}{path} = {after}{earlier}"));
+        }
+    }
+    contrast
+}
+
+fn receipt_hint(
+    run: &Run<'_>,
+    node: Loc,
+    wanted: &Described,
+    place: &dyn Fn(Origin) -> String,
+) -> Option<String> {
+    let declared = run.model.of(wanted.kind);
+    if declared.direction == Direction::Input && wanted.body.value().is_none() {
+        return Some(format!(
+            "the line gives only a part of the input `{}`: give all of it, or list its values under `[[clients]]`",
+            declared.name
+        ));
+    }
+    let is_same = |own: &Rc<Envelope>| !own.is_local() && wanted.fits(&own.message, own.from);
+    let earlier =
+        run.history(node).iter().rev().find(|entry| entry.received().is_some_and(is_same));
+    let earlier = place(earlier?.line.as_ref()?.origin);
+    Some(format!("{node} has received such a message at {earlier}; `--dup` allows duplicates"))
+}
+
+/// The candidates that differ least from a description; only those of its kind if there are any.
+fn closest_of<T>(
+    wanted: &Described,
+    mut all: Vec<T>,
+    parts: impl Fn(&T) -> (&Message, Option<Loc>),
+) -> Vec<T> {
+    let distance = |candidate: &T| {
+        let (message, peer) = parts(candidate);
+        let is_other = Kind::of(message) != Some(wanted.kind);
+        let elsewhere = wanted.peer.zip(peer).is_some_and(|(own, peer)| own != peer);
+        let differences =
+            if is_other { 0 } else { wanted.body.differences(&message.body, &message.body).len() };
+        (is_other, differences + usize::from(elsewhere))
+    };
+    let least = all.iter().map(distance).min();
+    all.retain(|candidate| Some(distance(candidate)) == least);
+    all.dedup_by(|later, first| parts(later) == parts(first));
+    all
+}
+
+fn shown(model: &Model, message: &Message, preposition: &str, peer: Option<Loc>) -> String {
+    Described::exactly(message, peer).text(model, preposition)
+}
+
+fn or_else(sentences: Vec<String>, none: impl FnOnce() -> String) -> Vec<String> {
+    if sentences.is_empty() { vec![none()] } else { sentences }
+}

@@ -1,0 +1,262 @@
+//! A run under construction: the history of each node, and the messages in flight.
+//!
+//! An entry can be taken back although other nodes have received what it has sent. These messages
+//! are then owed, and the next equal sends of the node take their place.
+
+pub mod entry;
+mod inbox;
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use evc_interp::Message;
+use evc_runtime::trace::Recovery;
+use evc_runtime::{Effects, Loc, Process, Schema};
+
+use crate::model::Model;
+use entry::{Entry, Envelope, Event, NodeState, Snapshot, Trigger};
+use inbox::Inbox;
+
+/// The entries of each node. Its first one has no line.
+pub type Histories = BTreeMap<Loc, Vec<Rc<Entry>>>;
+
+/// A process with the actions that it offers.
+type Offers = (Rc<Snapshot>, Rc<[Message]>);
+
+/// A run under construction.
+pub struct Run<'m> {
+    pub model: &'m Model,
+    pub histories: Histories,
+    inboxes: BTreeMap<Loc, Inbox>,
+    /// The messages that are received, and no longer sent.
+    pub owed: Vec<Rc<Envelope>>,
+    /// Whether a message may be received several times.
+    pub has_duplicates: bool,
+    /// For each node, the latest process whose actions were listed.
+    offers: RefCell<BTreeMap<Loc, Offers>>,
+    next_id: Cell<u64>,
+    /// The number of steps that processes have taken.
+    steps: Cell<u64>,
+}
+
+impl<'m> Run<'m> {
+    /// The run in which the nodes have booted.
+    pub fn new(model: &'m Model, has_duplicates: bool) -> Self {
+        let mut run = Self::of(model, &Histories::new(), &[], has_duplicates);
+        for (to, message) in &model.setting.initial {
+            run.put(&run.envelope(None, *to, message.clone(), 0));
+        }
+        for (node, machine) in &model.setting.nodes {
+            let after = Snapshot::new(machine.clone());
+            let before = Rc::clone(&after);
+            let state =
+                NodeState { before, after, unstated: Vec::new(), life: 0, faulted: Vec::new() };
+            let first = match model.setting.boot {
+                true => run.event(*node, &state, Trigger::Boot),
+                false => Entry { line: None, event: None, state },
+            };
+            run.histories.insert(*node, Vec::new());
+            run.push(*node, first);
+        }
+        run
+    }
+
+    /// The run with these histories, and these messages in flight.
+    pub fn of(
+        model: &'m Model,
+        histories: &Histories,
+        in_flight: &[Rc<Envelope>],
+        has_duplicates: bool,
+    ) -> Self {
+        let mut run = Self {
+            model,
+            histories: histories.clone(),
+            inboxes: model.nodes().map(|node| (node, Inbox::default())).collect(),
+            owed: Vec::new(),
+            has_duplicates,
+            offers: RefCell::default(),
+            next_id: Cell::new(0),
+            steps: Cell::new(0),
+        };
+        in_flight.iter().for_each(|envelope| run.put(envelope));
+        run
+    }
+
+    pub fn history(&self, node: Loc) -> &[Rc<Entry>] {
+        self.histories.get(&node).expect("each node has a history")
+    }
+
+    fn history_mut(&mut self, node: Loc) -> &mut Vec<Rc<Entry>> {
+        self.histories.get_mut(&node).expect("each node has a history")
+    }
+
+    pub fn state(&self, node: Loc) -> &NodeState {
+        &self.history(node).last().expect("the first entry is never taken back").state
+    }
+
+    pub fn inbox(&self, node: Loc) -> &Inbox {
+        self.inboxes.get(&node).expect("each node has an inbox")
+    }
+
+    /// The number of the next message.
+    pub fn next_id(&self) -> u64 {
+        self.next_id.get()
+    }
+
+    /// The work so far, as a number of steps.
+    pub fn steps(&self) -> u64 {
+        self.steps.get()
+    }
+
+    /// Counts work that is about as much as a step.
+    pub fn count_step(&self) {
+        self.steps.set(self.steps.get() + 1);
+    }
+
+    /// Whether the destination of a message in flight can still receive it.
+    pub fn is_alive(&self, envelope: &Envelope) -> bool {
+        !envelope.is_local() || envelope.life == self.state(envelope.to).life
+    }
+
+    /// The actions that a node offers in a state.
+    pub fn offers(&self, node: Loc, state: &NodeState) -> Rc<[Message]> {
+        let mut known = self.offers.borrow_mut();
+        let offers = match known.get(&node) {
+            Some((process, offers)) if Rc::ptr_eq(process, &state.after) => Rc::clone(offers),
+            _ => {
+                self.count_step();
+                let mut effects = Effects::new();
+                // A process that faults when it is asked offers nothing.
+                if state.after.machine.as_ref().is_some_and(|it| it.offer(&mut effects).is_err()) {
+                    effects.clear();
+                }
+                let offers: Rc<[Message]> = effects.drain().map(|send| send.msg).collect();
+                known.insert(node, (Rc::clone(&state.after), Rc::clone(&offers)));
+                offers
+            }
+        };
+        match state.faulted.is_empty() {
+            true => offers,
+            false => offers.iter().filter(|own| !state.faulted.contains(own)).cloned().collect(),
+        }
+    }
+
+    /// The entry for an event of a node in a state. The run does not change.
+    pub fn event(&self, node: Loc, state: &NodeState, trigger: Trigger) -> Entry {
+        self.count_step();
+        let setting = &self.model.setting;
+        let is_fresh = matches!(trigger, Trigger::Restart(Recovery::Fresh));
+        let boots = setting.boot && (is_fresh || matches!(trigger, Trigger::Boot));
+        let message =
+            trigger.message().cloned().or_else(|| boots.then(|| self.model.schema.boot()));
+        let mut machine = match setting.nodes.iter().find(|(own, _)| is_fresh && *own == node) {
+            Some((_, origin)) => origin.clone(),
+            None => state.after.machine.clone(),
+        };
+        let mut effects = Effects::new();
+        let mut faulted = Vec::new();
+        if let Some((process, message)) = machine.as_mut().filter(|it| !it.halted()).zip(message)
+            && process.step(message, &mut effects).is_err()
+        {
+            // As in the simulator, an event that faults has no effect.
+            effects.clear();
+            match &trigger {
+                Trigger::Restart(_) => {}
+                Trigger::Action(action) => {
+                    faulted = [&state.faulted[..], std::slice::from_ref(action)].concat()
+                }
+                _ => faulted.clone_from(&state.faulted),
+            }
+        }
+        let life = state.life + u32::from(is_fresh);
+        let sent = effects.drain().map(|send| self.envelope(Some(node), send.to, send.msg, life));
+        let sent: Vec<_> = sent.collect();
+        let before = Rc::clone(&state.after);
+        let after =
+            if machine == before.machine { Rc::clone(&before) } else { Snapshot::new(machine) };
+        let state = NodeState { before, after, unstated: sent.clone(), life, faulted };
+        Entry { line: None, event: Some(Event { trigger, sent }), state }
+    }
+
+    /// Like [`Self::event`], for an inferred event. If it stutters, later lines may still refer to
+    /// the event before it. So it can be inserted anywhere without changing their meaning.
+    pub fn inferred(&self, node: Loc, state: &NodeState, trigger: Trigger) -> Entry {
+        let mut entry = self.event(node, state, trigger);
+        if Rc::ptr_eq(&entry.state.after, &state.after) {
+            entry.state.before = Rc::clone(&state.before);
+            entry.state.unstated.splice(0..0, state.unstated.iter().cloned());
+        }
+        entry
+    }
+
+    fn envelope(&self, from: Option<Loc>, to: Loc, message: Message, life: u32) -> Rc<Envelope> {
+        let id = self.next_id.replace(self.next_id.get() + 1);
+        Envelope::new(id, from, to, message, life)
+    }
+
+    /// Appends a new entry to the history of a node. Its sends settle equal messages that are owed.
+    pub fn push(&mut self, node: Loc, mut entry: Entry) {
+        let mut owed: Vec<_> = self.owed.iter().collect();
+        for sent in entry.event.iter_mut().flat_map(|event| &mut event.sent) {
+            if let Some(at) = owed.iter().position(|own| own.is_like(sent)) {
+                *sent = Rc::clone(owed.remove(at));
+            }
+        }
+        self.insert(node, self.history(node).len(), Rc::new(entry));
+    }
+
+    /// Inserts an entry as it is: one that was taken back, or one that stutters.
+    pub fn insert(&mut self, node: Loc, position: usize, entry: Rc<Entry>) {
+        if let Some(received) = entry.received() {
+            received.receipts.set(received.receipts.get() + 1);
+            if received.is_local() || !self.has_duplicates {
+                self.take(received);
+            }
+        }
+        for sent in entry.sent() {
+            match sent.receipts.get() {
+                0 => self.put(sent),
+                _ => self.owed.retain(|own| own.id != sent.id),
+            }
+        }
+        self.history_mut(node).insert(position, entry);
+    }
+
+    /// Takes the last entry of a node back.
+    pub fn pop(&mut self, node: Loc) -> Rc<Entry> {
+        self.remove(node, self.history(node).len() - 1)
+    }
+
+    /// Takes an entry back: the last one, or one that stutters.
+    pub fn remove(&mut self, node: Loc, position: usize) -> Rc<Entry> {
+        let entry = self.history_mut(node).remove(position);
+        for sent in entry.sent().iter().rev() {
+            match sent.receipts.get() {
+                0 => self.take(sent),
+                _ => self.owed.insert(0, Rc::clone(sent)),
+            }
+        }
+        if let Some(received) = entry.received() {
+            received.receipts.set(received.receipts.get() - 1);
+            self.put(received);
+        }
+        entry
+    }
+
+    fn put(&mut self, envelope: &Rc<Envelope>) {
+        self.inboxes.get_mut(&envelope.to).into_iter().for_each(|inbox| inbox.add(envelope));
+    }
+
+    fn take(&mut self, envelope: &Envelope) {
+        self.inboxes.get_mut(&envelope.to).into_iter().for_each(|inbox| inbox.remove(envelope));
+    }
+
+    /// Keeps only the last `count` entries of each node, and as many messages to it.
+    pub fn forget(&mut self, count: usize) {
+        for history in self.histories.values_mut() {
+            history.drain(..history.len().saturating_sub(count));
+        }
+        self.inboxes.values_mut().for_each(|inbox| inbox.truncate(count));
+    }
+}

@@ -1,0 +1,160 @@
+//! The elements of the history of a node.
+
+use std::cell::{Cell, OnceCell};
+use std::hash::{DefaultHasher, Hash, Hasher};
+use std::rc::Rc;
+
+use evc_interp::{Machine, Message};
+use evc_runtime::Loc;
+use evc_runtime::trace::Recovery;
+
+use crate::line::Line;
+
+/// A message that was sent.
+pub struct Envelope {
+    /// Its number; later messages have greater ones.
+    pub id: u64,
+    /// The sender; `None` for an initial message.
+    pub from: Option<Loc>,
+    pub to: Loc,
+    pub message: Message,
+    /// How often the sender had lost its state. A message to itself does not survive that.
+    pub life: u32,
+    /// The number of events that receive it.
+    pub receipts: Cell<u32>,
+    fingerprint: OnceCell<u64>,
+}
+
+impl Envelope {
+    pub fn new(id: u64, from: Option<Loc>, to: Loc, message: Message, life: u32) -> Rc<Self> {
+        Rc::new(Self {
+            id,
+            from,
+            to,
+            message,
+            life,
+            receipts: Cell::new(0),
+            fingerprint: OnceCell::new(),
+        })
+    }
+
+    /// A hash of its sender, its destination and its content.
+    pub fn fingerprint(&self) -> u64 {
+        *self.fingerprint.get_or_init(|| fingerprint(&(self.from, self.to, &self.message)))
+    }
+
+    /// Whether its sender is its destination.
+    pub fn is_local(&self) -> bool {
+        self.from == Some(self.to)
+    }
+
+    /// Whether both have the same content and the same destination.
+    pub fn is_like(&self, other: &Self) -> bool {
+        self.to == other.to && self.message == other.message
+    }
+}
+
+/// The cause of an event.
+#[derive(Clone)]
+pub enum Trigger {
+    Boot,
+    Receipt(Rc<Envelope>),
+    /// A message from outside.
+    Input(Message),
+    Action(Message),
+    Restart(Recovery),
+}
+
+impl Trigger {
+    /// The message that the node handles, if there is one.
+    pub fn message(&self) -> Option<&Message> {
+        match self {
+            Self::Receipt(envelope) => Some(&envelope.message),
+            Self::Input(message) | Self::Action(message) => Some(message),
+            Self::Boot | Self::Restart(_) => None,
+        }
+    }
+}
+
+/// An event, with what it has sent.
+#[derive(Clone)]
+pub struct Event {
+    pub trigger: Trigger,
+    pub sent: Vec<Rc<Envelope>>,
+}
+
+/// A process in one state. Entries share it as long as their events stutter.
+pub struct Snapshot {
+    /// The process; `None` at a node without one.
+    pub machine: Option<Machine>,
+    fingerprint: OnceCell<u64>,
+}
+
+impl Snapshot {
+    pub fn new(machine: Option<Machine>) -> Rc<Self> {
+        Rc::new(Self { machine, fingerprint: OnceCell::new() })
+    }
+
+    fn fingerprint(&self) -> u64 {
+        *self.fingerprint.get_or_init(|| fingerprint(&self.machine))
+    }
+}
+
+/// A hash that is the same in every run.
+pub fn fingerprint(value: &impl Hash) -> u64 {
+    let mut hasher = DefaultHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// Everything about a node that its next line depends on.
+#[derive(Clone)]
+pub struct NodeState {
+    /// The process before its latest event.
+    pub before: Rc<Snapshot>,
+    pub after: Rc<Snapshot>,
+    /// The sends of its latest event that no line has stated.
+    pub unstated: Vec<Rc<Envelope>>,
+    /// How often it has lost its state.
+    pub life: u32,
+    /// The actions that have faulted in this state. They do not happen again in it.
+    pub faulted: Vec<Message>,
+}
+
+impl Hash for NodeState {
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (self.before.fingerprint(), self.after.fingerprint(), self.life, &self.faulted)
+            .hash(hasher);
+        self.unstated.len().hash(hasher);
+        self.unstated.iter().for_each(|sent| sent.fingerprint().hash(hasher));
+    }
+}
+
+/// A line, an event, or both, with the state of the node afterwards.
+#[derive(Clone)]
+pub struct Entry {
+    pub line: Option<Rc<Line>>,
+    pub event: Option<Event>,
+    pub state: NodeState,
+}
+
+impl Entry {
+    /// The messages that its event has sent.
+    pub fn sent(&self) -> &[Rc<Envelope>] {
+        self.event.as_ref().map_or(&[], |event| &event.sent)
+    }
+
+    /// The message from another event or from the configuration that it receives.
+    pub fn received(&self) -> Option<&Rc<Envelope>> {
+        match &self.event.as_ref()?.trigger {
+            Trigger::Receipt(envelope) => Some(envelope),
+            _ => None,
+        }
+    }
+
+    /// The cause of its event, if that is inferred.
+    pub fn inferred(&self) -> Option<&Trigger> {
+        let trigger = &self.event.as_ref().filter(|_| self.line.is_none())?.trigger;
+        trigger.message().map(|_| trigger)
+    }
+}

@@ -1,0 +1,90 @@
+//! The messages that a node can receive.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use evc_interp::Message;
+use evc_runtime::Value;
+
+use super::entry::Envelope;
+use crate::line::Described;
+
+/// The messages in flight to one node.
+#[derive(Default)]
+pub struct Inbox {
+    by_content: BTreeMap<Message, BTreeMap<u64, Rc<Envelope>>>,
+    by_age: BTreeMap<u64, Rc<Envelope>>,
+    /// The number of messages that were ever added.
+    pub additions: u64,
+}
+
+impl Inbox {
+    pub fn add(&mut self, envelope: &Rc<Envelope>) {
+        let equal = self.by_content.entry(envelope.message.clone()).or_default();
+        equal.insert(envelope.id, Rc::clone(envelope));
+        self.by_age.insert(envelope.id, Rc::clone(envelope));
+        self.additions += 1;
+    }
+
+    pub fn remove(&mut self, envelope: &Envelope) {
+        if self.by_age.remove(&envelope.id).is_none() {
+            return;
+        }
+        let equal = self.by_content.get_mut(&envelope.message).expect("both indices have it");
+        equal.remove(&envelope.id);
+        if equal.is_empty() {
+            self.by_content.remove(&envelope.message);
+        }
+    }
+
+    /// Removes the oldest messages until `count` are left.
+    pub fn truncate(&mut self, count: usize) {
+        while self.by_age.len() > count {
+            let oldest = Rc::clone(self.all().next().expect("there are some"));
+            self.remove(&oldest);
+        }
+    }
+
+    /// All messages, the oldest first.
+    pub fn all(&self) -> impl DoubleEndedIterator<Item = &Rc<Envelope>> {
+        self.by_age.values()
+    }
+
+    /// The messages that fit a description and a condition, the oldest first. Of equal ones from
+    /// one sender, only the oldest.
+    pub fn fitting(
+        &self,
+        wanted: &Described,
+        allows: impl Fn(&Envelope) -> bool,
+    ) -> Vec<Rc<Envelope>> {
+        // Equal bags may differ in their order, so a value with one is not looked up.
+        let body = wanted.body.value().filter(|body| !has_bag(body));
+        let index = Some(wanted.kind.0);
+        let least = Message { index, body: body.clone().unwrap_or(Value::Unit), authentic: false };
+        let contents = self.by_content.range(least..).take_while(|(message, _)| {
+            message.index == index && body.as_ref().is_none_or(|body| *body == message.body)
+        });
+        let mut found = Vec::new();
+        for (_, equal) in contents.filter(|(message, _)| wanted.body.fits(&message.body)) {
+            let start = found.len();
+            for envelope in equal.values() {
+                let is_new =
+                    || found.iter().skip(start).all(|own: &Rc<Envelope>| own.from != envelope.from);
+                if wanted.fits(&envelope.message, envelope.from) && allows(envelope) && is_new() {
+                    found.push(Rc::clone(envelope));
+                    if wanted.peer.is_some() {
+                        break;
+                    }
+                }
+            }
+        }
+        found.sort_by_key(|envelope| envelope.id);
+        found
+    }
+}
+
+fn has_bag(value: &Value) -> bool {
+    let mut found = matches!(value, Value::Bag(_));
+    value.each_inside(&mut |part| found = found || has_bag(part));
+    found
+}

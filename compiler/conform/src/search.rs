@@ -1,0 +1,233 @@
+//! The search for a run that explains a log.
+//!
+//! It takes the earliest line that has a way, so the receipt of a message waits for its send. At a
+//! dead end, it goes back to the latest choice (`backtrack`) or, if the log may omit events, edits
+//! the past of a node (`infer`).
+
+mod backtrack;
+mod infer;
+mod repair;
+mod supply;
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::rc::Rc;
+
+use evc_runtime::Loc;
+
+use crate::explanation::Explanation;
+use crate::line::{Line, Statement};
+use crate::model::{Kind, Model};
+use crate::refusal::{Certainty, Refusal};
+use crate::run::Run;
+use crate::run::entry::Envelope;
+use crate::ways::ways;
+use backtrack::Trail;
+
+/// The limit of all inference in a log: a multiple of the limit at one dead end, and some more
+/// steps for each line.
+const INFERENCE_FACTOR: u64 = 4;
+const STEPS_PER_LINE: u64 = 200;
+
+/// What a log may leave out, and the limit of the search.
+#[derive(Clone, Debug)]
+pub struct Options {
+    /// The messages whose events may be missing.
+    pub omits: BTreeSet<Kind>,
+    /// Whether a message may be received several times.
+    pub has_duplicates: bool,
+    /// The number of steps that the search may take without getting further in the log.
+    pub steps_max: u64,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self { omits: BTreeSet::new(), has_duplicates: false, steps_max: 1_000_000 }
+    }
+}
+
+/// The lines of a node that are not explained yet.
+#[derive(Default)]
+struct Queue {
+    lines: VecDeque<Rc<Line>>,
+    /// If the first one has no way: the number of messages that the node had got then.
+    blocked_at: Option<u64>,
+    /// The least number of a message that the first one may receive.
+    awaited: u64,
+    /// Whether inference has failed for the first one before the other nodes went on.
+    is_deferred: bool,
+}
+
+/// A search that takes lines as they come.
+pub struct Search<'m> {
+    pub(crate) run: Run<'m>,
+    options: Options,
+    queues: BTreeMap<Loc, Queue>,
+    trail: Trail,
+    /// The number of lines that were added.
+    added: usize,
+    /// Whether they all come from one file, whose order is then likely to be that of the events.
+    is_one_file: bool,
+    /// The number of steps at which inference ends.
+    deadline: u64,
+}
+
+/// The result of trying the first line of each node.
+enum Progress {
+    Advanced,
+    /// All lines that are due are explained.
+    Finished,
+    DeadEnd,
+}
+
+impl<'m> Search<'m> {
+    /// A search without lines.
+    pub fn new(model: &'m Model, options: Options) -> Self {
+        Self {
+            run: Run::new(model, options.has_duplicates),
+            queues: model.nodes().map(|node| (node, Queue::default())).collect(),
+            trail: Trail::default(),
+            added: 0,
+            is_one_file: true,
+            deadline: 0,
+            options,
+        }
+    }
+
+    /// Adds a line behind the others of its node.
+    pub fn add(&mut self, line: Line) {
+        self.added += 1;
+        self.is_one_file &= line.origin.file == 0;
+        self.queue(line.node).lines.push_back(Rc::new(line));
+    }
+
+    /// Explains all lines whose [order](crate::Origin::order) is below `due`, and later ones as far
+    /// as that needs no revision. Those may wait for lines that are not added yet.
+    ///
+    /// # Errors
+    /// The farthest line that no way explains. The search cannot be continued.
+    pub fn explain(&mut self, due: u64) -> Result<(), Box<Refusal>> {
+        self.trail.begin();
+        let lines = (self.added - self.explained()) as u64;
+        let steps = self.options.steps_max.saturating_mul(INFERENCE_FACTOR);
+        self.deadline = steps.saturating_add(self.run.steps() + lines * STEPS_PER_LINE);
+        loop {
+            match self.advance(due) {
+                Progress::Advanced => {}
+                Progress::Finished => return Ok(()),
+                Progress::DeadEnd if self.options.omits.is_empty() => self.backtrack()?,
+                Progress::DeadEnd if self.infer(due) => {}
+                Progress::DeadEnd => {
+                    let refusal = Refusal::new(&self.run, &self.culprit());
+                    return Err(Refusal { certainty: Certainty::Limited, ..refusal }.into());
+                }
+            }
+        }
+    }
+
+    /// The number of lines of a file that are added and not explained.
+    pub fn backlog(&self, file: usize) -> usize {
+        let lines = self.queues.values().flat_map(|queue| &queue.lines);
+        lines.filter(|line| line.origin.file == file).count()
+    }
+
+    /// Bounds the memory: only the last `count` lines can be revised afterwards, and only the last
+    /// `count` messages to each node be received. There is no [`Self::explanation`] then.
+    pub fn forget(&mut self, count: usize) {
+        self.trail.forget(count);
+        self.run.forget(count + 1);
+    }
+
+    /// The run that explains the lines so far.
+    pub fn explanation(&self) -> Explanation {
+        Explanation::new(&self.run.histories, u64::MAX)
+    }
+
+    fn queue(&mut self, node: Loc) -> &mut Queue {
+        self.queues.get_mut(&node).expect("the node of a line is one of the model")
+    }
+
+    /// The first line of each node, the earliest first.
+    fn heads(&self) -> Vec<Rc<Line>> {
+        let heads = self.queues.values().filter_map(|queue| queue.lines.front());
+        let mut heads: Vec<_> = heads.cloned().collect();
+        heads.sort_by_key(|line| line.origin.order);
+        heads
+    }
+
+    /// The number of lines that are explained.
+    fn explained(&self) -> usize {
+        self.added - self.queues.values().map(|queue| queue.lines.len()).sum::<usize>()
+    }
+
+    /// Explains the earliest line that has a way.
+    fn advance(&mut self, due: u64) -> Progress {
+        let heads = self.heads();
+        for (index, line) in heads.iter().enumerate() {
+            let node = line.node;
+            let additions = self.run.inbox(node).additions;
+            let is_receipt = matches!(line.statement, Statement::Receives(_));
+            let Queue { blocked_at, awaited, .. } = *self.queue(node);
+            if blocked_at.is_none_or(|then| is_receipt && then != additions) {
+                let mut ways = ways(&self.run, line, &|envelope| envelope.id >= awaited);
+                ways.retain(|way| awaited == 0 || way.received().is_some());
+                if !ways.is_empty() {
+                    return self.choose(line, ways);
+                }
+                self.queue(node).blocked_at = Some(additions);
+            }
+            // No other node can help a line that is not a receipt.
+            let is_hopeless = !is_receipt && self.options.omits.is_empty();
+            if is_hopeless && line.origin.order < due && !self.trail.is_thorough {
+                return Progress::DeadEnd;
+            }
+            let is_next = index == 0 && self.is_one_file && line.origin.order < due;
+            if is_next && !self.options.omits.is_empty() && self.infer_in_order(line) {
+                return Progress::Advanced;
+            }
+        }
+        match heads.first() {
+            Some(line) if line.origin.order < due => Progress::DeadEnd,
+            _ => Progress::Finished,
+        }
+    }
+
+    /// Removes the first line of a node, which is explained.
+    fn dequeue(&mut self, node: Loc) {
+        let queue = self.queue(node);
+        queue.lines.pop_front();
+        *queue = Queue { lines: std::mem::take(&mut queue.lines), ..Queue::default() };
+    }
+
+    /// Lets all first lines be tried again, after the run has changed otherwise than by growing.
+    fn unblock(&mut self) {
+        self.queues.values_mut().for_each(|queue| queue.blocked_at = None);
+    }
+
+    /// The line to blame for a dead end. Other lines wait for messages that depend on it.
+    fn culprit(&self) -> Rc<Line> {
+        let heads = self.heads();
+        let is_blocked = |line: &&Rc<Line>| {
+            self.queues.get(&line.node).is_some_and(|it| it.blocked_at.is_some())
+        };
+        let is_own_fault = |line: &&Rc<Line>| match &line.statement {
+            Statement::Receives(wanted) => {
+                let is_finished = |peer| heads.iter().all(|head| head.node != peer);
+                let is_similar = |own: &Rc<Envelope>| {
+                    Kind::of(&own.message) == Some(wanted.kind) && own.from == wanted.peer
+                };
+                let latest =
+                    self.run.inbox(line.node).all().rev().find(|own| own.from == wanted.peer);
+                wanted.peer.is_none_or(is_finished) || latest.is_some_and(is_similar)
+            }
+            _ => true,
+        };
+        let blocked = || heads.iter().filter(is_blocked);
+        let is_one_file = self.is_one_file;
+        let local = blocked().find(|line| !matches!(line.statement, Statement::Receives(_)));
+        let local = local.filter(|_| self.options.omits.is_empty() || !is_one_file);
+        let likely = local.or_else(|| blocked().find(is_own_fault).filter(|_| !is_one_file));
+        Rc::clone(
+            likely.or_else(|| blocked().next()).or(heads.first()).expect("a dead end has a line"),
+        )
+    }
+}

@@ -1,0 +1,148 @@
+//! The way out of a dead end in a log that may omit events: which past is edited, and how far.
+
+use std::rc::Rc;
+
+use evc_runtime::Loc;
+
+use super::Search;
+use super::repair::{Effort, Goal, Repair};
+use super::supply::Supply;
+use crate::line::{Described, Line, Statement};
+use crate::ways::inputs;
+
+/// The efforts in the order in which they are made. Most holes are close to the line that shows
+/// them, and most others take one edit.
+const EFFORTS: [Effort; 9] = [
+    Effort { lines: 0, messages: 48, states: 0, share: 1 },
+    Effort { lines: 6, messages: 24, states: 0, share: 2 },
+    Effort { lines: 60, messages: 24, states: 0, share: 2 },
+    Effort { lines: 400, messages: 24, states: 0, share: 3 },
+    Effort { lines: 0, messages: 48, states: 16, share: 20 },
+    Effort { lines: 20, messages: 24, states: 16, share: 40 },
+    Effort { lines: 0, messages: 96, states: 256, share: 100 },
+    Effort { lines: 80, messages: 48, states: 64, share: 200 },
+    Effort { lines: 400, messages: 64, states: 256, share: 400 },
+];
+
+/// The number of efforts that are made before other nodes go on to later lines.
+const CHEAP: usize = 6;
+
+/// The number of nodes for which the other efforts are made.
+const COSTLY_NODES_MAX: usize = 2;
+
+/// The number of states of a sender in which an action for a missing message is looked for.
+const SENDER_STATES_MAX: usize = 1_000;
+
+/// The number of entries in which an inferred receipt may have taken the message of a line.
+const RECENT_ENTRIES: usize = 100;
+
+impl Search<'_> {
+    /// Explains the earliest line with inferred events, before other nodes go on to later lines.
+    /// Returns whether that has succeeded.
+    pub(super) fn infer_in_order(&mut self, line: &Rc<Line>) -> bool {
+        if std::mem::replace(&mut self.queue(line.node).is_deferred, true)
+            || self.is_sent_later(line)
+        {
+            return false;
+        }
+        (0..CHEAP).any(|level| self.infer_line(line, level))
+    }
+
+    /// Explains one line with inferred events, when no node can go on. Returns whether that has
+    /// succeeded.
+    pub(super) fn infer(&mut self, due: u64) -> bool {
+        let mut heads = self.heads();
+        heads.retain(|line| line.origin.order < due);
+        // A line that waits for another is not helped by guessing what that one will do.
+        heads.retain(|line| !self.is_sent_later(line));
+        if self.is_one_file || heads.is_empty() {
+            heads = self.heads().into_iter().take(1).collect();
+        }
+        heads.sort_by_key(|line| {
+            !self.is_one_file && matches!(line.statement, Statement::Receives(_))
+        });
+        (0..EFFORTS.len()).any(|level| {
+            let count = if level < CHEAP { heads.len() } else { COSTLY_NODES_MAX };
+            heads.iter().take(count).any(|line| self.infer_line(line, level))
+        })
+    }
+
+    fn infer_line(&mut self, line: &Rc<Line>, level: usize) -> bool {
+        if self.run.steps() >= self.deadline {
+            return false;
+        }
+        let effort = EFFORTS.get(level).expect("a level is that of an effort");
+        let is_found = self.provide(line, effort, level >= CHEAP)
+            && self.repair(line.node, Goal::Line(line), effort);
+        if is_found {
+            self.dequeue(line.node);
+        }
+        self.unblock();
+        is_found
+    }
+
+    /// Whether a line is a receipt, and the next lines of other nodes send as many such messages as
+    /// those of its node receive.
+    fn is_sent_later(&self, line: &Line) -> bool {
+        let Statement::Receives(wanted) = &line.statement else { return false };
+        let next = |node: Loc| {
+            let lines = self.queues.get(&node).into_iter().flat_map(|queue| &queue.lines);
+            lines.take(RECENT_ENTRIES).map(|line| &line.statement)
+        };
+        let is_alike = |own: &Described, peer: Option<Loc>| {
+            own.kind == wanted.kind
+                && own.body.overlaps(&wanted.body)
+                && own.peer.zip(peer).is_none_or(|(a, b)| a == b)
+        };
+        let senders = self
+            .run
+            .model
+            .nodes()
+            .filter(|own| *own != line.node && wanted.peer.is_none_or(|it| it == *own));
+        let sends = senders
+            .flat_map(next)
+            .filter(|own| matches!(own, Statement::Sends(it) if is_alike(it, Some(line.node))));
+        let receipts = next(line.node)
+            .filter(|own| matches!(own, Statement::Receives(it) if is_alike(it, wanted.peer)));
+        sends.count() >= receipts.count()
+    }
+
+    /// Lets some node send the message of a line, if that is a receipt without one. Returns whether
+    /// the node of the line may now be able to explain it. Unless it `is_late`, a message counts
+    /// that an inferred event has received.
+    fn provide(&mut self, line: &Line, effort: &Effort, is_late: bool) -> bool {
+        let (Statement::Receives(wanted), false) = (&line.statement, line.is_optional) else {
+            return true;
+        };
+        let run = &self.run;
+        let node = line.node;
+        let recent = run.history(node).iter().rev().take(RECENT_ENTRIES);
+        let mut taken =
+            recent.filter(|entry| entry.line.is_none()).filter_map(|entry| entry.received());
+        if !run.inbox(node).fitting(wanted, |own| run.is_alive(own)).is_empty()
+            || !inputs(run.model, node, wanted).is_empty()
+            || !is_late && taken.any(|own| wanted.fits(&own.message, own.from))
+        {
+            return true;
+        }
+        let may_send = |own: &Loc| *own != node && wanted.peer.is_none_or(|peer| peer == *own);
+        let senders: Vec<Loc> = run.model.nodes().filter(may_send).collect();
+        let send = Described { peer: Some(node), ..wanted.clone() };
+        let omits = &self.options.omits;
+        let supply = |sender: &Loc| Supply::of(run, omits, *sender, &send, SENDER_STATES_MAX);
+        if let Some(supply) = senders.iter().find_map(supply) {
+            supply.insert(&mut self.run);
+            return true;
+        }
+        let is_sent =
+            senders.into_iter().any(|sender| self.repair(sender, Goal::Send(&send), effort));
+        is_sent || wanted.peer.is_none_or(|peer| peer == node)
+    }
+
+    fn repair(&mut self, node: Loc, goal: Goal<'_>, effort: &Effort) -> bool {
+        let upcoming: Vec<Rc<Line>> =
+            self.queue(node).lines.iter().take(RECENT_ENTRIES).cloned().collect();
+        let steps = self.options.steps_max / 1_000 * effort.share;
+        Repair::attempt(&mut self.run, &self.options.omits, node, goal, &upcoming, effort, steps)
+    }
+}

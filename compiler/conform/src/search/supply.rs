@@ -1,0 +1,128 @@
+//! Stuttering actions in the past of a node, as a source of messages that no line sends.
+//!
+//! Such an action can be inserted into a history without changing any later entry.
+
+use std::collections::BTreeSet;
+use std::rc::Rc;
+
+use evc_interp::Message;
+use evc_runtime::Loc;
+
+use crate::line::Described;
+use crate::model::Kind;
+use crate::pattern::Pattern;
+use crate::run::Run;
+use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
+use crate::ways::senders;
+
+/// A stuttering action that could have happened.
+pub struct Supply {
+    pub node: Loc,
+    /// The entry after which it is offered.
+    anchor: Rc<Entry>,
+    entry: Rc<Entry>,
+    /// The message that it is good for.
+    pub envelope: Rc<Envelope>,
+}
+
+impl Supply {
+    /// The latest action among the last `depth` states of a node that sends a message.
+    pub fn of(
+        run: &Run<'_>,
+        omits: &BTreeSet<Kind>,
+        node: Loc,
+        wanted: &Described,
+        depth: usize,
+    ) -> Option<Self> {
+        states(run, node).take(depth).find_map(|anchor| {
+            let actions = senders(run, node, &anchor.state, wanted);
+            let fits = |sent: &Envelope| wanted.fits(&sent.message, Some(sent.to));
+            Self::among(run, omits, node, anchor, actions.iter(), &fits).into_iter().next()
+        })
+    }
+
+    /// The actions among the last `depth` states of a node that send different messages to another.
+    pub fn all(
+        run: &Run<'_>,
+        omits: &BTreeSet<Kind>,
+        node: Loc,
+        to: Loc,
+        depth: usize,
+    ) -> Vec<Self> {
+        let may_send = |action: &&Message| {
+            let summary = &run.model.of(Kind::of(action).expect("an action is declared")).summary;
+            summary.may_send(&action.body, None, Some(to), &Pattern::Any)
+        };
+        let mut seen = BTreeSet::new();
+        let mut all = Vec::new();
+        for anchor in states(run, node).take(depth) {
+            let offers = run.offers(node, &anchor.state);
+            let found =
+                Self::among(run, omits, node, anchor, offers.iter().filter(may_send), &|it| {
+                    it.to == to
+                });
+            all.extend(
+                found.into_iter().rev().filter(|own| seen.insert(own.envelope.message.clone())),
+            );
+        }
+        all
+    }
+
+    fn among<'a>(
+        run: &Run<'_>,
+        omits: &BTreeSet<Kind>,
+        node: Loc,
+        anchor: &Rc<Entry>,
+        actions: impl Iterator<Item = &'a Message>,
+        fits: &dyn Fn(&Envelope) -> bool,
+    ) -> Vec<Self> {
+        let supply = |action: &Message| {
+            let entry = run.inferred(node, &anchor.state, Trigger::Action(action.clone()));
+            let envelope = Rc::clone(entry.sent().iter().find(|sent| fits(sent))?);
+            let stutters = is_same(&entry.state, &anchor.state);
+            stutters.then(|| Self {
+                node,
+                anchor: Rc::clone(anchor),
+                entry: entry.into(),
+                envelope,
+            })
+        };
+        let is_omitted =
+            |action: &&Message| Kind::of(action).is_some_and(|kind| omits.contains(&kind));
+        actions.filter(is_omitted).filter_map(supply).collect()
+    }
+
+    /// The position of the entry after which it happens.
+    pub fn position(&self, run: &Run<'_>) -> usize {
+        position(run, self.node, &self.anchor)
+    }
+
+    /// Whether its message is the only one that the action sends to that destination.
+    pub fn is_alone(&self) -> bool {
+        self.entry.sent().iter().filter(|sent| sent.to == self.envelope.to).count() == 1
+    }
+
+    pub fn insert(&self, run: &mut Run<'_>) {
+        run.insert(self.node, self.position(run) + 1, Rc::clone(&self.entry));
+    }
+
+    pub fn remove(&self, run: &mut Run<'_>) {
+        run.remove(self.node, position(run, self.node, &self.entry));
+    }
+}
+
+fn position(run: &Run<'_>, node: Loc, entry: &Rc<Entry>) -> usize {
+    run.history(node).iter().rposition(|own| Rc::ptr_eq(own, entry)).expect("its history has it")
+}
+
+fn is_same(one: &NodeState, other: &NodeState) -> bool {
+    Rc::ptr_eq(&one.after, &other.after) && one.life == other.life
+}
+
+/// The last entry of each state of a node, the latest first.
+fn states<'r>(run: &'r Run<'_>, node: Loc) -> impl Iterator<Item = &'r Rc<Entry>> {
+    let mut later: Option<&NodeState> = None;
+    run.history(node).iter().rev().filter(move |entry| {
+        later.replace(&entry.state).is_none_or(|later| !is_same(later, &entry.state))
+    })
+}
