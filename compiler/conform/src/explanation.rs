@@ -106,6 +106,11 @@ impl Explanation {
         Self { events }
     }
 
+    /// The entries that have an event, each with its node.
+    pub(crate) fn events(&self) -> impl Iterator<Item = (Loc, &Rc<Entry>)> {
+        self.events.iter().map(|placed| (placed.node, &placed.entry))
+    }
+
     /// The inferred events, in order.
     pub fn inferred(&self, model: &Model) -> Vec<Inferred> {
         let inferred = |Placed { node, entry, next }: &Placed| {

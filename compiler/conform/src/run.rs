@@ -14,6 +14,7 @@ use evc_interp::Message;
 use evc_runtime::trace::Recovery;
 use evc_runtime::{Effects, Loc, Process, Schema};
 
+use crate::line::Line;
 use crate::model::Model;
 use entry::{Entry, Envelope, Event, NodeState, Snapshot, Trigger};
 use inbox::Inbox;
@@ -242,6 +243,23 @@ impl<'m> Run<'m> {
             self.put(received);
         }
         entry
+    }
+
+    /// Takes back the entries of a node from a position on, and those of other nodes that depend on
+    /// them. Returns their lines, for each node the latest first.
+    pub fn retract(&mut self, node: Loc, position: usize) -> Vec<Rc<Line>> {
+        let mut lines = Vec::new();
+        while self.history(node).len() > position {
+            lines.extend(self.pop(node).line.clone());
+        }
+        while let Some(owed) = self.owed.pop() {
+            // A receipt that is forgotten cannot be taken back.
+            while owed.receipts.get() > 0 && self.history(owed.to).len() > 1 {
+                lines.extend(self.pop(owed.to).line.clone());
+            }
+            self.take(&owed);
+        }
+        lines
     }
 
     fn put(&mut self, envelope: &Rc<Envelope>) {

@@ -7,11 +7,13 @@
 mod backtrack;
 mod infer;
 mod repair;
+mod revise;
 mod supply;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
+use evc_interp::Message;
 use evc_runtime::Loc;
 
 use crate::explanation::Explanation;
@@ -69,6 +71,8 @@ pub struct Search<'m> {
     is_one_file: bool,
     /// The number of steps at which inference ends.
     deadline: u64,
+    /// The inputs that have replaced others: for which line, at which event, and their values.
+    revisions: BTreeSet<(u64, usize, Message)>,
 }
 
 /// The result of trying the first line of each node.
@@ -89,6 +93,7 @@ impl<'m> Search<'m> {
             added: 0,
             is_one_file: true,
             deadline: 0,
+            revisions: BTreeSet::new(),
             options,
         }
     }
@@ -134,6 +139,7 @@ impl<'m> Search<'m> {
     /// `count` messages to each node be received. There is no [`Self::explanation`] then.
     pub fn forget(&mut self, count: usize) {
         self.trail.forget(count);
+        self.revisions.clear();
         self.run.forget(count + 1);
     }
 

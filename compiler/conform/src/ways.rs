@@ -9,6 +9,7 @@ use evc_runtime::{Loc, Schema, Value};
 
 use crate::line::{Described, Line, Statement};
 use crate::model::{Kind, Model};
+use crate::pattern::Pattern;
 use crate::run::Run;
 use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
 
@@ -68,7 +69,7 @@ pub fn whatever_the_state(
 }
 
 /// Whether each part of the state that a line gives is as before or after the latest event.
-fn fits_state(line: &Line, state: &NodeState) -> bool {
+pub fn fits_state(line: &Line, state: &NodeState) -> bool {
     line.state.iter().all(|(index, pattern)| {
         variable(state, *index).is_some_and(|(before, after)| pattern.fits_either(before, after))
     })
@@ -124,6 +125,18 @@ pub fn inputs(model: &Model, node: Loc, wanted: &Described) -> Vec<Message> {
     let known = model.setting.requests.iter().filter(|(to, _)| *to == node);
     let known = known.map(|(_, message)| message).filter(|message| wanted.fits(message, None));
     distinct(known.chain(&given))
+}
+
+/// The inputs of some kinds that need no line: those without a value, and those of the
+/// configuration.
+pub fn all_inputs(run: &Run<'_>, kinds: &BTreeSet<Kind>, node: Loc) -> Vec<Message> {
+    let model = run.model;
+    let any = |kind: &Kind| Described {
+        kind: *kind,
+        body: Pattern::any(model.resolved(&model.of(*kind).ty)),
+        peer: None,
+    };
+    kinds.iter().flat_map(|kind| inputs(model, node, &any(kind))).collect()
 }
 
 fn distinct<'m>(messages: impl Iterator<Item = &'m Message>) -> Vec<Message> {

@@ -265,6 +265,22 @@ fn an_early_wrong_guess_is_repaired() {
 }
 
 #[test]
+fn a_guessed_input_is_replaced_after_it_has_reached_another_node() {
+    let sketch = relay("guess", r#"b receives pass; {"node":"b","state":{"Sum":{"total":7}}}"#);
+    sketch.configure("[[clients]]\nto = ['a']\nheader = 'add'\nvalues = ['1', '7']");
+    let out = sketch.ends(0, "conform log --omits add");
+    assert!(out.contains("1 event inferred: 1 `add`\n  at the end: a receives add 7\n"), "{out}");
+}
+
+/// Going back makes the first line wait for the other message, while the third line is explained.
+#[test]
+fn the_line_to_blame_is_the_one_that_no_choice_gets_past() {
+    let log =
+        "a receives add 1; b receives pass; b sends sum 5; a receives add 2; c receives add 3";
+    assert!(relay("blame", log).ends(1, "conform log").starts_with("log:3: "));
+}
+
+#[test]
 fn lines_without_a_meaning_are_all_reported() {
     let log = r#"a receives ad 3; d receives add 3; b receives halve; a receives add true; {"node":"a",}; {"receives":"add"}"#;
     let ended = relay("meaningless", log).run("conform log");

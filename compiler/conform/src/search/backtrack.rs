@@ -37,8 +37,9 @@ pub struct Trail {
     failed: BTreeSet<(usize, u64)>,
     /// The messages that were sent and taken back: destination, content and sender.
     withdrawn: BTreeSet<(Loc, Message, Option<Loc>)>,
-    /// The farthest dead end, with its number of explained lines.
-    farthest: Option<(usize, Refusal)>,
+    /// The farthest dead end, with the order of its earliest unexplained line, and the number of
+    /// explained ones.
+    farthest: Option<((u64, usize), Refusal)>,
     /// The number of steps at which the search stops.
     deadline: u64,
     /// Whether this is the second pass.
@@ -99,10 +100,11 @@ impl Search<'_> {
 
     /// Takes back choices up to one that has an alternative, and takes that.
     pub(super) fn backtrack(&mut self) -> Result<(), Box<Refusal>> {
-        let explained = self.explained();
-        let is_farther = self.trail.farthest.as_ref().is_none_or(|(known, _)| explained > *known);
+        let earliest = self.heads().first().expect("a dead end has a line").origin.order;
+        let progress = (earliest, self.explained());
+        let is_farther = self.trail.farthest.as_ref().is_none_or(|(known, _)| progress > *known);
         if is_farther && !self.trail.is_thorough {
-            self.trail.farthest = Some((explained, Refusal::new(&self.run, &self.culprit())));
+            self.trail.farthest = Some((progress, Refusal::new(&self.run, &self.culprit())));
             self.trail.deadline = self.run.steps().saturating_add(self.options.steps_max);
         }
         if self.run.steps() >= self.trail.deadline {

@@ -45,7 +45,7 @@ impl Search<'_> {
         {
             return false;
         }
-        (0..CHEAP).any(|level| self.infer_line(line, level))
+        (0..CHEAP).any(|level| self.infer_line(line, level)) || self.revise(line)
     }
 
     /// Explains one line with inferred events, when no node can go on. Returns whether that has
@@ -63,8 +63,14 @@ impl Search<'_> {
         });
         (0..EFFORTS.len()).any(|level| {
             let count = if level < CHEAP { heads.len() } else { COSTLY_NODES_MAX };
-            heads.iter().take(count).any(|line| self.infer_line(line, level))
+            let mut first = heads.iter().take(count);
+            level == CHEAP && first.clone().any(|line| self.revise(line))
+                || first.any(|line| self.infer_line(line, level))
         })
+    }
+
+    fn revise(&mut self, line: &Line) -> bool {
+        self.run.steps() < self.deadline && self.revise_input(line)
     }
 
     fn infer_line(&mut self, line: &Rc<Line>, level: usize) -> bool {

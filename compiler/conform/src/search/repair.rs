@@ -15,10 +15,9 @@ use evc_runtime::Loc;
 use super::supply::Supply;
 use crate::line::{Described, Line, Statement};
 use crate::model::Kind;
-use crate::pattern::Pattern;
 use crate::run::Run;
 use crate::run::entry::{Entry, Envelope, Trigger, fingerprint};
-use crate::ways::{inputs, senders, ways};
+use crate::ways::{all_inputs, senders, ways};
 
 /// The greatest edit distance.
 const DISTANCE_MAX: u32 = 12;
@@ -316,14 +315,7 @@ impl<'a, 'm> Repair<'a, 'm> {
             actions.into_iter().filter(|action| is_omitted(omits, action)).map(Trigger::Action),
         );
 
-        for kind in omits.iter().copied() {
-            let body = Pattern::any(model.resolved(&model.of(kind).ty));
-            all.extend(
-                inputs(model, *node, &Described { kind, body, peer: None })
-                    .into_iter()
-                    .map(Trigger::Input),
-            );
-        }
+        all.extend(all_inputs(run, omits, *node).into_iter().map(Trigger::Input));
         all
     }
 

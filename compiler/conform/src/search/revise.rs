@@ -1,0 +1,153 @@
+//! Replaces a guessed input whose value has reached other nodes before a line contradicts it.
+//!
+//! No edit of one past helps then. For each other input in its place, the events since are repeated
+//! with the same choices. If they still fit their lines, and now fit the state of the next one, the
+//! search takes back everything that depends on the guess, and goes on from there.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use evc_interp::Message;
+use evc_runtime::Loc;
+
+use super::Search;
+use crate::line::Line;
+use crate::model::Kind;
+use crate::run::Run;
+use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
+use crate::ways::{all_inputs, fits_state};
+
+/// The number of guessed inputs that are considered.
+const GUESSES_MAX: usize = 30;
+
+/// The number of actions that may come before the state of the line, and of those tried in a state.
+const ACTIONS_MAX: usize = 2;
+const OFFERS_MAX: usize = 8;
+
+/// An event of the run, with its node and the state before it.
+struct Past {
+    node: Loc,
+    before: NodeState,
+    entry: Rc<Entry>,
+}
+
+impl Search<'_> {
+    /// Replaces an input, if the state that a line gives is out of reach with it and not with
+    /// another. Returns whether it has.
+    pub(super) fn revise_input(&mut self, line: &Line) -> bool {
+        let run = &self.run;
+        if reaches(run, line, run.state(line.node), ACTIONS_MAX) {
+            return false;
+        }
+        let past = self.past();
+        let guesses = past.iter().enumerate().rev().filter(|(_, own)| is_guessed_input(&own.entry));
+        let guesses: Vec<_> = guesses.take(GUESSES_MAX).collect();
+        // The earliest comes first, because its value has had the most time to spread.
+        for (at, guess) in guesses.into_iter().rev() {
+            for input in all_inputs(&self.run, &self.options.omits, guess.node) {
+                let since = past.iter().skip(at);
+                let state = repeat(&self.run, since, &input, line.node);
+                let helps =
+                    state.is_some_and(|state| reaches(&self.run, line, &state, ACTIONS_MAX));
+                if helps && self.revisions.insert((line.origin.order, at, input.clone())) {
+                    self.replace(guess, input);
+                    return true;
+                }
+            }
+        }
+        false
+    }
+
+    /// The events in a causal order.
+    fn past(&self) -> Vec<Past> {
+        let first = |(node, history): (&Loc, &Vec<Rc<Entry>>)| {
+            Some((*node, history.first()?.state.clone()))
+        };
+        let mut states: BTreeMap<_, _> = self.run.histories.iter().filter_map(first).collect();
+        let past = |(node, entry): (Loc, &Rc<Entry>)| {
+            let before =
+                states.insert(node, entry.state.clone()).expect("each node has a first entry");
+            Past { node, before, entry: Rc::clone(entry) }
+        };
+        self.explanation().events().map(past).collect()
+    }
+
+    /// Takes back an event and all that depend on it, and infers an input in its place.
+    fn replace(&mut self, guess: &Past, input: Message) {
+        let node = guess.node;
+        let position = self.run.history(node).iter().rposition(|own| Rc::ptr_eq(own, &guess.entry));
+        // The first entry stays, as the state before all that can be revised.
+        let position = position.expect("the history has its events").max(1);
+        for line in self.run.retract(node, position) {
+            let queue = self.queue(line.node);
+            queue.lines.push_front(line);
+            queue.is_deferred = false;
+        }
+        let entry = self.run.inferred(node, self.run.state(node), Trigger::Input(input));
+        self.run.push(node, entry);
+        self.unblock();
+    }
+}
+
+fn is_guessed_input(entry: &Entry) -> bool {
+    let is_input =
+        entry.event.as_ref().is_some_and(|event| matches!(event.trigger, Trigger::Input(_)));
+    is_input && entry.line.as_ref().is_none_or(|line| line.is_optional)
+}
+
+/// Whether the state that a line gives can be reached with so many actions.
+fn reaches(run: &Run<'_>, line: &Line, state: &NodeState, actions: usize) -> bool {
+    let after =
+        |action: &Message| run.event(line.node, state, Trigger::Action(action.clone())).state;
+    fits_state(line, state)
+        || actions > 0 && {
+            let offers = run.offers(line.node, state);
+            let changing = offers.iter().filter(|action| may_change(run, action)).take(OFFERS_MAX);
+            changing.map(after).any(|state| reaches(run, line, &state, actions - 1))
+        }
+}
+
+fn may_change(run: &Run<'_>, action: &Message) -> bool {
+    Kind::of(action).is_some_and(|kind| run.model.of(kind).summary.may_change)
+}
+
+/// Repeats events with an input in the place of the first. Returns the last state of a node if it is
+/// affected, and no line contradicts its event.
+fn repeat<'p>(
+    run: &Run<'_>,
+    events: impl Iterator<Item = &'p Past>,
+    input: &Message,
+    last: Loc,
+) -> Option<NodeState> {
+    let mut input = Some(Trigger::Input(input.clone()));
+    let mut states: BTreeMap<Loc, NodeState> = BTreeMap::new();
+    let mut messages: BTreeMap<u64, Rc<Envelope>> = BTreeMap::new();
+    for Past { node, before, entry } in events {
+        let event = entry.event.as_ref().expect("the past consists of events");
+        let other = entry.received().and_then(|own| messages.get(&own.id)).cloned();
+        let other = input.take().or(other.map(Trigger::Receipt));
+        if other.is_none() && !states.contains_key(node) {
+            continue;
+        }
+        let state = states.get(node).unwrap_or(before);
+        if let Trigger::Action(action) = &event.trigger
+            && may_change(run, action)
+            && !run.offers(*node, state).contains(action)
+        {
+            return None;
+        }
+        let trigger = other.unwrap_or_else(|| event.trigger.clone());
+        let new = if entry.line.is_some() {
+            run.event(*node, state, trigger)
+        } else {
+            run.inferred(*node, state, trigger)
+        };
+        if entry.line.as_ref().is_some_and(|line| !fits_state(line, &new.state)) {
+            return None;
+        }
+        let changed = event.sent.iter().zip(new.sent()).filter(|(old, new)| !old.is_like(new));
+        messages.extend(changed.map(|(old, new)| (old.id, Rc::clone(new))));
+        states.insert(*node, new.state);
+    }
+    states.remove(&last)
+}
