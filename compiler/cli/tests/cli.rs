@@ -8,8 +8,10 @@ mod actions;
 mod automata;
 #[path = "kit/browser.rs"]
 mod browser;
+#[cfg(feature = "slow")]
 #[path = "cli/byzantine.rs"]
 mod byzantine;
+#[cfg(feature = "slow")]
 #[path = "cli/chain.rs"]
 mod chain;
 #[path = "cli/claims.rs"]
@@ -52,12 +54,14 @@ mod mappings;
 mod outputs;
 #[path = "cli/pages.rs"]
 mod pages;
+#[cfg(feature = "slow")]
 #[path = "cli/pbft.rs"]
 mod pbft;
 #[path = "cli/pictures.rs"]
 mod pictures;
 #[path = "cli/projects.rs"]
 mod projects;
+#[cfg(feature = "slow")]
 #[path = "cli/raft.rs"]
 mod raft;
 #[path = "cli/reach.rs"]
@@ -88,6 +92,7 @@ mod soundness;
 mod states;
 #[path = "cli/statuses.rs"]
 mod statuses;
+#[cfg(feature = "slow")]
 #[path = "cli/systems.rs"]
 mod systems;
 #[path = "kit/terminal.rs"]
