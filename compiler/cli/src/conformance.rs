@@ -129,7 +129,7 @@ impl Files {
 /// The mark for the latest event of the node that a refusal is about.
 pub fn mark(run: &Run, refusal: &Refusal, place: &str) -> Violated {
     let latest = run.trace.records().iter().rev().find(|record| record.loc == refusal.node());
-    let events = latest.map(|record| (record.event, "latest event".to_owned()));
+    let events = latest.map(|record| (record.event, "last".to_owned()));
     Violated { title: format!("does not explain {place}"), events: events.into_iter().collect() }
 }
 

@@ -14,8 +14,8 @@ use serde_json::{Value, json};
 fn log() -> Vec<Value> {
     let path = std::env::var_os("EVC_ETCD_LOG").expect("EVC_ETCD_LOG names the log");
     let text = std::fs::read_to_string(path).expect("the log can be read");
-    let event = |line| serde_json::from_str::<Value>(line).expect("a line is JSON")["event"].take();
-    text.lines().map(event).collect()
+    let parse = |line| serde_json::from_str::<Value>(line).expect("a line is JSON");
+    text.lines().map(parse).filter_map(|line| line.get("event").cloned()).collect()
 }
 
 /// The result of a command.
@@ -64,7 +64,7 @@ fn refused_line(ended: &Ended) -> Option<usize> {
 
 /// A copy of a line, counted from 1, with other values at some pointers.
 fn changed(log: &[Value], number: usize, changes: &[(&str, Value)]) -> Value {
-    let mut line = log[number - 1].clone();
+    let mut line = log.get(number - 1).expect("the log has this line").clone();
     for (pointer, value) in changes {
         *line.pointer_mut(pointer).expect("the line has this member") = value.clone();
     }

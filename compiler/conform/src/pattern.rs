@@ -100,6 +100,11 @@ impl Pattern {
         }
     }
 
+    /// The value, if no other fits. Equal bags may differ in their order, so it has none.
+    pub fn key(&self) -> Option<Value> {
+        self.value().filter(|value| !has_bag(value))
+    }
+
     /// Whether some value of its type does not fit.
     pub fn says_something(&self) -> bool {
         match self {
@@ -202,6 +207,12 @@ impl Pattern {
         }
         found
     }
+}
+
+fn has_bag(value: &Value) -> bool {
+    let mut found = matches!(value, Value::Bag(_));
+    value.each_inside(&mut |part| found = found || has_bag(part));
+    found
 }
 
 fn fit(parts: &[Pattern], values: &[Value]) -> bool {

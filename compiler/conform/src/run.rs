@@ -110,7 +110,7 @@ impl<'m> Run<'m> {
         self.steps.get()
     }
 
-    /// Counts work that is about as much as a step.
+    /// Counts work that takes about as long as a step.
     pub fn count_step(&self) {
         self.steps.set(self.steps.get() + 1);
     }

@@ -9,6 +9,7 @@ mod infer;
 mod repair;
 mod revise;
 mod supply;
+mod withdrawn;
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;

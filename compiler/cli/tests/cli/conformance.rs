@@ -39,7 +39,7 @@ fn lines(text: &str) -> String {
 /// The relay with a file `log`.
 fn relay(name: &str, log: &str) -> Sketch {
     let sketch = Sketch::new(&format!("conform-{name}"), RELAY, "");
-    fs::write(sketch.folder.join("log"), lines(log)).unwrap();
+    fs::write(sketch.folder.join("log"), lines(log)).expect("the folder can be written");
     sketch
 }
 
@@ -114,11 +114,11 @@ fn a_wrong_send_is_refused_with_a_chart_up_to_it() {
         s: recorded schedule, 2 events
         does not explain log:3
 
-                                     a            b       c     user
-                     0   o─ add 3 ──>│            │       │       ┊
-        latest event 1               ├─ pass 3 ──>│       │       ┊
-                                     │            ├─── sum 3 ────>┊
-                                     a            b       c     user
+                             a            b       c     user
+             0   o─ add 3 ──>│            │       │       ┊
+        last 1               ├─ pass 3 ──>│       │       ┊
+                             │            ├─── sum 3 ────>┊
+                             a            b       c     user
     "#]]
     .assert_eq(&(out + &fs::read_to_string(sketch.folder.join("run.txt")).unwrap()));
 }

@@ -24,8 +24,8 @@ const OWN: &str = r#"{"up":true,"who":{"inl":"b"},"peers":[["a",null],["c",null]
 
 fn conform(name: &str, mapping: &str, log: &str) -> Ended {
     let sketch = Sketch::new(&format!("mapping-{name}"), KEEPER, "Item = 'Int * Tok'");
-    fs::write(sketch.folder.join("map.toml"), mapping).unwrap();
-    fs::write(sketch.folder.join("log"), log).unwrap();
+    fs::write(sketch.folder.join("map.toml"), mapping).expect("the folder can be written");
+    fs::write(sketch.folder.join("log"), log).expect("the folder can be written");
     sketch.run("conform log --map map.toml --message-format short")
 }
 

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use evc_interp::Message;
 use evc_runtime::Value;
 
-use super::entry::Envelope;
+use super::entry::{Envelope, fingerprint};
 use crate::line::Described;
 
 /// The messages in flight to one node.
@@ -16,13 +16,17 @@ pub struct Inbox {
     by_age: BTreeMap<u64, Rc<Envelope>>,
     /// The number of messages that were ever added.
     pub additions: u64,
+    /// A hash of the messages that does not depend on their order.
+    pub fingerprint: u64,
 }
 
 impl Inbox {
     pub fn add(&mut self, envelope: &Rc<Envelope>) {
         let equal = self.by_content.entry(envelope.message.clone()).or_default();
         equal.insert(envelope.id, Rc::clone(envelope));
-        self.by_age.insert(envelope.id, Rc::clone(envelope));
+        if self.by_age.insert(envelope.id, Rc::clone(envelope)).is_none() {
+            self.fingerprint = self.fingerprint.wrapping_add(term(envelope));
+        }
         self.additions += 1;
     }
 
@@ -30,6 +34,7 @@ impl Inbox {
         if self.by_age.remove(&envelope.id).is_none() {
             return;
         }
+        self.fingerprint = self.fingerprint.wrapping_sub(term(envelope));
         let equal = self.by_content.get_mut(&envelope.message).expect("both indices have it");
         equal.remove(&envelope.id);
         if equal.is_empty() {
@@ -57,8 +62,7 @@ impl Inbox {
         wanted: &Described,
         allows: impl Fn(&Envelope) -> bool,
     ) -> Vec<Rc<Envelope>> {
-        // Equal bags may differ in their order, so a value with one is not looked up.
-        let body = wanted.body.value().filter(|body| !has_bag(body));
+        let body = wanted.body.key();
         let index = Some(wanted.kind.0);
         let least = Message { index, body: body.clone().unwrap_or(Value::Unit), authentic: false };
         let contents = self.by_content.range(least..).take_while(|(message, _)| {
@@ -83,8 +87,7 @@ impl Inbox {
     }
 }
 
-fn has_bag(value: &Value) -> bool {
-    let mut found = matches!(value, Value::Bag(_));
-    value.each_inside(&mut |part| found = found || has_bag(part));
-    found
+/// The part of a message in the fingerprint of its inbox.
+fn term(envelope: &Envelope) -> u64 {
+    fingerprint(&(envelope.fingerprint(), envelope.is_local().then_some(envelope.life)))
 }

@@ -10,13 +10,13 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
-use evc_interp::Message;
 use evc_runtime::Loc;
 
-use super::{Progress, Search};
+use super::withdrawn::Withdrawn;
+use super::{Progress, Queue, Search};
 use crate::line::{Line, Statement};
 use crate::refusal::{Certainty, Refusal};
-use crate::run::entry::{Entry, fingerprint};
+use crate::run::entry::{Entry, Envelope, fingerprint};
 
 /// A decision about the first line of a node.
 struct Choice {
@@ -35,8 +35,7 @@ pub struct Trail {
     choices: VecDeque<Choice>,
     /// The fingerprints of states without a continuation, by their numbers of explained lines.
     failed: BTreeSet<(usize, u64)>,
-    /// The messages that were sent and taken back: destination, content and sender.
-    withdrawn: BTreeSet<(Loc, Message, Option<Loc>)>,
+    withdrawn: Withdrawn,
     /// The farthest dead end, with the order of its earliest unexplained line, and the number of
     /// explained ones.
     farthest: Option<((u64, usize), Refusal)>,
@@ -55,7 +54,7 @@ impl Trail {
     /// by offering more messages, so failures are forgotten.
     pub fn begin(&mut self) {
         self.failed.clear();
-        self.withdrawn.clear();
+        self.withdrawn = Withdrawn::default();
         self.farthest = None;
         self.is_thorough = false;
     }
@@ -146,8 +145,7 @@ impl Search<'_> {
         self.queue(node).awaited = choice.awaited;
         if choice.others.is_some() {
             let entry = self.run.pop(node);
-            let sent = entry.sent().iter().map(|sent| (sent.to, sent.message.clone(), sent.from));
-            self.trail.withdrawn.extend(sent);
+            entry.sent().iter().for_each(|sent| self.trail.withdrawn.add(sent));
             self.queue(node).lines.push_front(Rc::clone(&choice.line));
         }
     }
@@ -159,18 +157,8 @@ impl Search<'_> {
         };
         self.trail.has_races = true;
         let present = self.run.inbox(line.node).fitting(wanted, |own| self.run.is_alive(own));
-        let least = Message {
-            index: Some(wanted.kind.0),
-            body: evc_runtime::Value::Unit,
-            authentic: false,
-        };
-        let later = self.trail.withdrawn.range((line.node, least.clone(), None)..);
-        let mut later =
-            later.take_while(|(to, own, _)| *to == line.node && own.index == least.index);
-        later.any(|(_, message, from)| {
-            wanted.fits(message, *from)
-                && present.iter().all(|own| own.message != *message || own.from != *from)
-        })
+        let mut later = self.trail.withdrawn.fitting(line.node, wanted);
+        later.any(|sent| present.iter().all(|own| !own.is_like(sent) || own.from != sent.from))
     }
 
     /// Whether the current state was found to have no continuation.
@@ -187,11 +175,12 @@ impl Search<'_> {
     /// A hash of everything that the rest of the search depends on.
     fn fingerprint(&self) -> u64 {
         self.run.count_step();
-        let node = |(node, queue): (&Loc, &super::Queue)| {
-            let alive = self.run.inbox(*node).all().filter(|own| self.run.is_alive(own));
-            let flight = alive.map(|own| own.fingerprint() ^ u64::from(own.id >= queue.awaited));
-            let flight = flight.fold(0, u64::wrapping_add);
-            fingerprint(&(queue.lines.len(), queue.awaited > 0, self.run.state(*node), flight))
+        let node = |(node, queue): (&Loc, &Queue)| {
+            let inbox = self.run.inbox(*node);
+            let is_awaited = |own: &&Rc<Envelope>| queue.awaited > 0 && own.id >= queue.awaited;
+            let awaited = inbox.all().rev().take_while(is_awaited).map(|own| own.fingerprint());
+            let awaited = (queue.awaited > 0).then(|| awaited.fold(0, u64::wrapping_add));
+            fingerprint(&(queue.lines.len(), self.run.state(*node), inbox.fingerprint, awaited))
         };
         fingerprint(&self.queues.iter().map(node).collect::<Vec<_>>())
     }

@@ -408,6 +408,7 @@ impl Dependencies {
                 let is_receipt =
                     |entry: &Rc<Entry>| entry.received().is_some_and(|own| own.id == envelope.id);
                 let all = history.iter().enumerate().rev().filter(|(_, entry)| is_receipt(entry));
+                // If a receipt is forgotten, all entries may depend on it.
                 let start = all.map(|(at, _)| at).nth(receipts - 1).unwrap_or(0);
                 let positions = found.positions.entry(envelope.to).or_default();
                 let end = positions.last().map_or(history.len(), |(at, _)| *at);

@@ -111,8 +111,8 @@ fn may_change(run: &Run<'_>, action: &Message) -> bool {
     Kind::of(action).is_some_and(|kind| run.model.of(kind).summary.may_change)
 }
 
-/// Repeats events with an input in the place of the first. Returns the last state of a node if it is
-/// affected, and no line contradicts its event.
+/// Repeats events with an input in the place of the first. Returns the last state of a node if it
+/// is affected, and no line contradicts its event.
 fn repeat<'p>(
     run: &Run<'_>,
     events: impl Iterator<Item = &'p Past>,
