@@ -1,5 +1,6 @@
 //! Lines in evc's own form, such as `{"node":"b","receives":"copy","value":[1,5]}`.
 
+use evc_base::similar;
 use evc_ir::Direction;
 use evc_runtime::Loc;
 use evc_runtime::trace::Recovery;
@@ -28,6 +29,11 @@ pub fn kind(model: &Model, verb: &str, name: &str) -> Result<Kind, (String, Stri
 
 /// The statements of a line, in order.
 pub fn statements(model: &Model, line: &Json) -> Result<Vec<Statement>, String> {
+    check_spelling(line, "restarts", |it| matches!(it.as_str(), Some("fresh" | "kept")))?;
+    for verb in ["receives", "does", "sends"] {
+        let is_message = |it: &Json| it.as_str().is_some_and(|name| model.kind(name).is_ok());
+        check_spelling(line, verb, |it| is_message(it) || it[0].get("header").is_some())?;
+    }
     let mut all = Vec::new();
     if let Some(recovery) = line.get("restarts") {
         all.push(Statement::Restarts(match recovery.as_str() {
@@ -62,6 +68,10 @@ pub fn statements(model: &Model, line: &Json) -> Result<Vec<Statement>, String> 
 
 /// The member `state` of a line.
 pub fn state(model: &Model, line: &Json) -> Result<Vec<(usize, Pattern)>, String> {
+    let is_variable = |name: &String| model.variable(name).is_ok();
+    check_spelling(line, "state", |it| {
+        it.as_object().is_some_and(|it| it.keys().any(is_variable))
+    })?;
     let Some(state) = line.get("state") else { return Ok(Vec::new()) };
     let members = state.as_object().ok_or_else(|| mismatch("an object after `state`", state))?;
     let variable = |(name, value): (&String, &Json)| {
@@ -71,6 +81,19 @@ pub fn state(model: &Model, line: &Json) -> Result<Vec<(usize, Pattern)>, String
         Ok((index, pattern.map_err(|error| format!("the state `{name}`: {error}"))?))
     };
     members.iter().map(variable).collect()
+}
+
+/// An error if an object lacks a member, and has one with a similar name and a value that `fits`.
+/// Other members are the program's own; a misspelt one would go unchecked with them.
+fn check_spelling(object: &Json, member: &str, fits: impl Fn(&Json) -> bool) -> Result<(), String> {
+    let Some(members) = object.as_object().filter(|it| !it.contains_key(member)) else {
+        return Ok(());
+    };
+    let is_similar = |name: &str| similar(name, [member].into_iter()).is_some();
+    match members.iter().find(|(name, value)| is_similar(name) && fits(value)) {
+        Some((name, _)) => Err(format!("`{name}` means nothing here: did you mean `{member}`?")),
+        None => Ok(()),
+    }
 }
 
 fn described(
@@ -84,6 +107,8 @@ fn described(
     let text = name.as_str().map(str::to_owned).or(tokens.map(|all: Vec<&str>| all.join(" ")));
     let name = text.ok_or_else(|| mismatch("the name of a message", name))?;
     let kind = kind(model, verb, &name).map_err(|(problem, hint)| format!("{problem}: {hint}"))?;
+    check_spelling(message, "value", |_| true)?;
+    check_spelling(message, peer, |it| it.as_str().is_some_and(|name| model.node(name).is_ok()))?;
     let ty = model.resolved(&model.of(kind).ty);
     let body = message.get("value").map_or(Ok(Pattern::any(ty)), |it| json::pattern(model, it, ty));
     let body = body.map_err(|error| format!("the value of `{name}`: {error}"))?;

@@ -25,7 +25,7 @@ const TRIED_MAX: usize = 2_000;
 pub enum Certainty {
     /// No run explains the log.
     Certain,
-    /// No run explains it that keeps the choices which were [forgotten](crate::Search::forget).
+    /// No run explains it without choices or messages that were [forgotten](crate::Search::forget).
     Recent,
     /// The search has reached a limit.
     Limited,

@@ -270,11 +270,12 @@ impl<'m> Run<'m> {
         self.inboxes.get_mut(&envelope.to).into_iter().for_each(|inbox| inbox.remove(envelope));
     }
 
-    /// Keeps only the last `count` entries of each node, and as many messages to it.
-    pub fn forget(&mut self, count: usize) {
+    /// Keeps only the last `count` entries of each node, and as many messages to it. Returns
+    /// whether a message is forgotten.
+    pub fn forget(&mut self, count: usize) -> bool {
         for history in self.histories.values_mut() {
             history.drain(..history.len().saturating_sub(count));
         }
-        self.inboxes.values_mut().for_each(|inbox| inbox.truncate(count));
+        self.inboxes.values_mut().map(|inbox| inbox.truncate(count)).sum::<usize>() > 0
     }
 }

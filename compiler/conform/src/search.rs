@@ -141,7 +141,7 @@ impl<'m> Search<'m> {
     pub fn forget(&mut self, count: usize) {
         self.trail.forget(count);
         self.revisions.clear();
-        self.run.forget(count + 1);
+        self.trail.is_truncated |= self.run.forget(count + 1);
     }
 
     /// The run that explains the lines so far.

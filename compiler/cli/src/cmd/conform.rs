@@ -190,8 +190,8 @@ fn refused(
     let (verdict, note) = match refusal.certainty {
         Certainty::Certain => (format!("no run of `{name}` explains this line"), ""),
         Certainty::Recent => (
-            format!("no run of `{name}` explains this line"),
-            "  only the explanation of recent lines was revised; without `--follow`, all is\n",
+            format!("found no run of `{name}` that explains this line"),
+            "  `--follow` has forgotten old choices or messages; without it, all are kept\n",
         ),
         Certainty::Limited => (
             format!("found no run of `{name}` that explains this line"),

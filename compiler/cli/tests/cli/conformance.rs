@@ -297,6 +297,30 @@ fn lines_without_a_meaning_are_all_reported() {
 }
 
 #[test]
+fn a_misspelt_member_is_an_error_and_a_foreign_one_is_not() {
+    let log = [
+        r#"{"node":"a","receives":"add","ts":7,"seconds":2,"stats":{"heap":1}}"#,
+        r#"{"node":"a","recieves":"add"}"#,
+        r#"{"node":"a","receives":"add","valu":3}"#,
+        r#"{"node":"b","receives":"pass","form":"a"}"#,
+        r#"{"node":"b","receives":"pass","send":[{"header":"sum"}]}"#,
+        r#"{"node":"b","State":{"Sum":{"total":1}}}"#,
+        r#"{"node":"b","restart":"kept"}"#,
+    ];
+    let ended = relay("misspelt", &log.join("; ")).run("conform log");
+    assert_eq!(ended.status, Some(1));
+    expect![[r#"
+        error: log:2: `recieves` means nothing here: did you mean `receives`?
+               log:3: `valu` means nothing here: did you mean `value`?
+               log:4: `form` means nothing here: did you mean `from`?
+               log:5: `send` means nothing here: did you mean `sends`?
+               log:6: `State` means nothing here: did you mean `state`?
+               log:7: `restart` means nothing here: did you mean `restarts`?
+    "#]]
+    .assert_eq(&ended.err);
+}
+
+#[test]
 fn a_log_that_says_nothing_is_no_success() {
     let ended = relay("nothing", r#"{"level":"info"}"#).run("conform log");
     assert_eq!(ended.status, Some(1));
@@ -346,4 +370,19 @@ fn a_pipe_is_followed_to_its_end() {
         log.as_bytes(),
     );
     assert_eq!((ended.status, &*ended.out), (Some(0), "s: 12000 lines explained\n"));
+}
+
+#[test]
+fn a_refusal_says_that_its_message_may_be_forgotten() {
+    // With a sender and a value, these lines leave no choice open that could be forgotten.
+    let add = |value: u8| {
+        lines(&format!(r#"{{"node":"a","receives":"add","value":{value},"from":"user"}}"#))
+    };
+    let log = [add(1), add(0).repeat(8_000), lines("b receives pass 1")].concat();
+    let sketch = relay("forgotten", "a receives add 3");
+    let followed = end_of(&mut sketch.command("conform - --follow"), log.as_bytes());
+    assert!(followed.out.starts_with("-:8002: found no run"), "{}", followed.out);
+    assert!(followed.out.contains("has forgotten"), "{}", followed.out);
+    let whole = end_of(&mut sketch.command("conform - --no-claims"), log.as_bytes());
+    assert_eq!(whole.status, Some(0));
 }

@@ -42,12 +42,14 @@ impl Inbox {
         }
     }
 
-    /// Removes the oldest messages until `count` are left.
-    pub fn truncate(&mut self, count: usize) {
-        while self.by_age.len() > count {
+    /// Removes the oldest messages until `count` are left. Returns their number.
+    pub fn truncate(&mut self, count: usize) -> usize {
+        let excess = self.by_age.len().saturating_sub(count);
+        for _ in 0..excess {
             let oldest = Rc::clone(self.all().next().expect("there are some"));
             self.remove(&oldest);
         }
+        excess
     }
 
     /// All messages, the oldest first.

@@ -45,13 +45,12 @@ pub struct Trail {
     pub is_thorough: bool,
     /// Whether a line that might wait was taken back.
     has_races: bool,
-    /// Whether open choices were forgotten.
-    is_truncated: bool,
+    /// Whether open choices or messages in flight were forgotten.
+    pub is_truncated: bool,
 }
 
 impl Trail {
-    /// Prepares for lines that were added. They may contradict what has failed without them only
-    /// by offering more messages, so failures are forgotten.
+    /// Forgets the failures, because lines that were added since may send further messages.
     pub fn begin(&mut self) {
         self.failed.clear();
         self.withdrawn = Withdrawn::default();
@@ -152,9 +151,10 @@ impl Search<'_> {
 
     /// Whether a continuation has sent a message that fits a line and is not in flight now.
     fn has_race(&mut self, line: &Line) -> bool {
-        let (Statement::Receives(wanted), true) = (&line.statement, may_wait(line)) else {
+        let Statement::Receives(wanted) = &line.statement else { return false };
+        if !may_wait(line) {
             return false;
-        };
+        }
         self.trail.has_races = true;
         let present = self.run.inbox(line.node).fitting(wanted, |own| self.run.is_alive(own));
         let mut later = self.trail.withdrawn.fitting(line.node, wanted);

@@ -117,9 +117,10 @@ impl Search<'_> {
     /// the node of the line may now be able to explain it. Unless it `is_late`, a message counts
     /// that an inferred event has received.
     fn provide(&mut self, line: &Line, effort: &Effort, is_late: bool) -> bool {
-        let (Statement::Receives(wanted), false) = (&line.statement, line.is_optional) else {
+        let Statement::Receives(wanted) = &line.statement else { return true };
+        if line.is_optional {
             return true;
-        };
+        }
         let run = &self.run;
         let node = line.node;
         let recent = run.history(node).iter().rev().take(RECENT_ENTRIES);
