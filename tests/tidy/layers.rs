@@ -95,6 +95,19 @@ const MAY_USE: &[(&str, &[&str])] = &[
         "evc-conform",
         &["evc-base", "evc-ir", "evc-interp", "evc-chart", "evc-config", "evc-runtime"],
     ),
+    (
+        "evc-attack",
+        &[
+            "evc-hir",
+            "evc-lower",
+            "evc-reference",
+            "evc-claims",
+            "evc-interp",
+            "evc-analysis",
+            "evc-deployment",
+            "evc-runtime",
+        ],
+    ),
     ("evc-allocator", &[]),
     (
         "evc-machine",

@@ -317,12 +317,15 @@ pub struct Trace {
     records: Vec<Record>,
     incidents: Vec<Incident>,
     summary: Summary,
+    is_cut: bool,
 }
 
 impl Trace {
     /// A trace with only these events and totals.
     pub fn new(records: Vec<Record>, summary: Summary) -> Self {
-        Self { liars: Vec::new(), posted: Vec::new(), records, incidents: Vec::new(), summary }
+        let liars = Vec::new();
+        let posted = Vec::new();
+        Self { liars, posted, records, incidents: Vec::new(), summary, is_cut: false }
     }
 
     /// The trace with these other steps, in order.
@@ -341,6 +344,13 @@ impl Trace {
     #[must_use]
     pub fn with_posted(self, posted: Vec<Posted>) -> Self {
         Self { posted, ..self }
+    }
+
+    /// The trace with a note on whether a limit has ended the run, so that it shows no violation of
+    /// a liveness property.
+    #[must_use]
+    pub fn with_cut(self, is_cut: bool) -> Self {
+        Self { is_cut, ..self }
     }
 
     /// The trace of a run and its continuation, whose totals include both.
@@ -380,7 +390,8 @@ impl Trace {
     pub fn to_json_lines(&self) -> String {
         let mut out = String::new();
         let acts = |record: &Record| record.action.is_some() || record.offer_fault.is_some();
-        write::write_head(&self.liars, &self.posted, self.records.iter().any(acts), &mut out);
+        let has_actions = self.records.iter().any(acts);
+        write::write_head(&self.liars, &self.posted, has_actions, self.is_cut, &mut out);
         let mut incidents = self.incidents.iter().peekable();
         for record in &self.records {
             while let Some(incident) = incidents.next_if(|incident| incident.step < record.step) {

@@ -13,6 +13,7 @@ use crate::output::{Output, print};
 
 mod adversary;
 mod arguments;
+mod attack;
 mod crash;
 mod engine;
 mod environment;
@@ -21,6 +22,7 @@ mod interactive;
 mod many;
 mod network;
 mod replay;
+mod seeds;
 mod shown;
 mod simulation;
 pub mod verdicts;
@@ -50,19 +52,23 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         None => adversary::liars(arguments, &deployment)?,
     };
     let deployment = if liars.is_empty() { deployment } else { deployment.with_liars(&liars) };
-    let claims = Claims::of(&deployment, &arguments.check, arguments.no_claims)?;
     let simulation = Simulation {
         arguments,
         deployment: &deployment,
         environment: environment::read(arguments, &deployment, output)?,
         scheme: adversary::Scheme::new(arguments, &deployment)?,
         script,
+        deliveries: None,
         seed: arguments.seed,
         keeps_states: arguments.shows_states(),
     };
+    if let Some(claim) = &arguments.attack {
+        return attack::run(&simulation, system.as_ref(), claim, output);
+    }
     if let Some(runs) = arguments.runs {
         return survey(&simulation, system.as_ref(), runs, output);
     }
+    let claims = Claims::of(&deployment, &arguments.check, arguments.no_claims)?;
     let run = engine::run(&simulation, system.as_ref(), output)?;
     remark(recorded.as_ref().map_or("", |recorded| &recorded.notes));
     remark(&run.notes);

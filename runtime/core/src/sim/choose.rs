@@ -211,6 +211,17 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         Ok(Step::Incident(incident))
     }
 
+    /// Like [`World::choose`], at a given time instead of the one that the network has drawn.
+    ///
+    /// # Errors
+    /// If the choice is impossible; only the time has changed then.
+    pub fn choose_at(&mut self, choice: Choice, time_ms: u64) -> Result<Step, Refusal> {
+        (self.following, self.now_ms) = (true, time_ms);
+        let chosen = self.choose(choice);
+        self.following = false;
+        chosen
+    }
+
     /// Makes the copies of the messages that were sent last.
     pub fn settle(&mut self) -> Vec<Step> {
         let mut steps = Vec::new();
@@ -299,6 +310,6 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
             return Err(Box::new(Divergence { line: None, recorded, made: Made::Line(text) }));
         }
         let trace = Trace::new(records, self.summary()).with_incidents(incidents);
-        Ok(trace.with_posted(written.posted.clone()))
+        Ok(trace.with_posted(written.posted.clone()).with_cut(written.is_cut))
     }
 }

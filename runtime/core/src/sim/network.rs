@@ -10,6 +10,7 @@
 //! they are not delayed, but layers for all links may lose or duplicate them.
 
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 use crate::loc::Loc;
 use crate::rng::{Probability, Rng};
@@ -155,7 +156,9 @@ fn separated(sides: &[BTreeSet<Loc>], from: Option<Loc>, to: Loc) -> bool {
 }
 
 impl Layer {
-    fn concerns(&self, from: Option<Loc>, to: Loc, departs_ms: u64) -> bool {
+    /// Whether it applies to a message that enters the network at that time. `from` is `None` for a
+    /// posted message.
+    pub fn concerns(&self, from: Option<Loc>, to: Loc, departs_ms: u64) -> bool {
         let begun = self.begins_ms <= departs_ms;
         begun && self.ends_ms.is_none_or(|end| departs_ms < end) && self.links.contain(from, to)
     }
@@ -189,6 +192,15 @@ impl Links {
 }
 
 impl Delay {
+    /// The durations that can be drawn, in milliseconds.
+    pub fn range(self) -> RangeInclusive<u64> {
+        match self {
+            Self::Constant(ms) => ms..=ms,
+            Self::Uniform(least_ms, most_ms) => least_ms..=most_ms.max(least_ms),
+            Self::Exponential(_) => 0..=u64::MAX,
+        }
+    }
+
     /// Draws a delay in milliseconds. Constant delays consume no randomness.
     pub fn draw(self, rng: &mut Rng) -> u64 {
         match self {

@@ -21,6 +21,8 @@ pub struct Written<'t> {
     pub lines: Vec<Line<'t>>,
     /// The line with the totals.
     pub summary: &'t str,
+    /// Whether it says that a limit has ended the run.
+    pub is_cut: bool,
 }
 
 /// One step of a written trace.
@@ -120,6 +122,8 @@ impl<'t> Written<'t> {
         let first = all.next().map_or("", |(_, line)| line);
         let version = version(first)?;
         let liars = liars(first)?;
+        let head = Json::parse(first).map_err(|_| TraceError::NoTrace)?;
+        let is_cut = head.get("trace").and_then(|head| head.get("cut")) == Some(&Json::Bool(true));
         let mut posted = Vec::new();
         let mut lines = Vec::new();
         let mut summary = None;
@@ -139,7 +143,7 @@ impl<'t> Written<'t> {
                 lines.push(line(number, version, text, &json)?);
             }
         }
-        Ok(Self { liars, posted, lines, summary: summary.ok_or(TraceError::Cut)? })
+        Ok(Self { liars, posted, lines, summary: summary.ok_or(TraceError::Cut)?, is_cut })
     }
 }
 

@@ -11,7 +11,13 @@ use crate::value::Value;
 
 /// Appends the lines before the steps: the version, which depends on whether there are liars or
 /// actions, and each posted message.
-pub(super) fn write_head(liars: &[Loc], posted: &[Posted], has_actions: bool, out: &mut String) {
+pub(super) fn write_head(
+    liars: &[Loc],
+    posted: &[Posted],
+    has_actions: bool,
+    is_cut: bool,
+    out: &mut String,
+) {
     let version = match (has_actions, posted) {
         _ if !liars.is_empty() => VERSION,
         (true, _) => ACTIONS_VERSION,
@@ -23,6 +29,9 @@ pub(super) fn write_head(liars: &[Loc], posted: &[Posted], has_actions: bool, ou
     if !liars.is_empty() {
         out.push_str(",\"liars\":");
         json::write_array(liars, out, |liar, out| json::write_str(liar.name(), out));
+    }
+    if is_cut {
+        out.push_str(",\"cut\":true");
     }
     out.push_str("}}\n");
     for Posted { to, header, text, signed } in posted {

@@ -100,6 +100,15 @@ pub struct Arguments {
         ["seed", "steps", "schedule", "delay", "drop_rate", "dup_rate", "crash_at", "network",
          "byzantine", "twins", "lies", "stops", "crashes", "recovery", "cuts", "links"])]
     pub replay: Vec<PathBuf>,
+    /// Choose the order of deliveries so that this liveness claim stays open, while every message
+    /// arrives. The timed schedule keeps to the delays of the network; the others have no clock
+    #[arg(long, value_name = "CLAIM", conflicts_with_all =
+        ["replay", "interactive", "check", "drop_rate", "dup_rate", "crash_at", "byzantine",
+         "twins", "stops", "crashes", "recovery", "cuts"])]
+    pub attack: Option<String>,
+    /// Let chance choose N steps before the attack begins
+    #[arg(long, value_name = "N", default_value_t = 0, requires = "attack")]
+    pub attack_after: u64,
     /// Choose each step with commands on standard input; `help` lists them
     #[arg(long, conflicts_with_all = ["json", "steps"])]
     pub interactive: bool,
@@ -198,6 +207,11 @@ impl Arguments {
             (None, None, None) => chart.clone(),
             (from, to, _) => chart.window(&(from.unwrap_or(0)..=to.unwrap_or(u64::MAX))),
         }
+    }
+
+    /// Whether the user asks for the steps of the run, in a file or as JSON.
+    pub fn wants_records(&self) -> bool {
+        self.json || self.trace.is_some() || self.chart.is_some()
     }
 
     /// Whether the chart shows the states of processes.

@@ -1,24 +1,15 @@
 //! Simulates many runs with different seeds, counts the verdicts, and selects a run to show.
 
-use std::io::Write;
 use std::sync::Mutex;
-use std::sync::atomic::{AtomicU64, Ordering};
-use std::time::Duration;
 
 use evc_deployment::machines;
 use evc_ir::System;
 use evc_reference::Verdict;
-use evc_runtime::stack;
 
+use super::seeds::{self, Seeds};
 use super::simulation::{Run, Simulation};
 use super::verdicts::Claims;
 use crate::failure::{Outcome, input};
-use crate::terminal;
-
-/// The interval between checks whether all runs are complete, and the number of checks between two
-/// progress reports.
-const WAIT: Duration = Duration::from_millis(5);
-const WAITS: u32 = 100;
 
 /// The verdicts on a claim: how many runs gave each of them.
 #[derive(Clone, Copy, Default)]
@@ -114,53 +105,10 @@ impl Survey {
     }
 }
 
-/// Distributes the numbers of the remaining runs.
-struct Numbers {
-    next: AtomicU64,
-    runs: u64,
-}
-
-impl Numbers {
-    /// The number of the next run; `None` if all have been started.
-    fn take(&self) -> Option<u64> {
-        let number = self.next.fetch_add(1, Ordering::Relaxed);
-        (number < self.runs).then_some(number)
-    }
-
-    /// Prevents further runs from being started.
-    fn stop(&self) {
-        self.next.store(self.runs, Ordering::Relaxed);
-    }
-}
-
 /// Simulates `runs` runs on all processors. The first seed is that of the arguments.
 pub fn survey(simulation: &Simulation<'_>, system: &System, runs: u64) -> Outcome<Survey> {
-    let numbers = Numbers { next: AtomicU64::new(0), runs };
     let survey = Mutex::new(Survey::default());
-    let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    std::thread::scope(|scope| {
-        let work = || {
-            let done = work(simulation, system, &numbers, &survey);
-            if done.is_err() {
-                numbers.stop();
-            }
-            done
-        };
-        // Starts as many threads as the system allows.
-        let spawn =
-            |_| std::thread::Builder::new().spawn_scoped(scope, move || stack::ample(work)).ok();
-        let workers: Vec<_> = (0..threads).map_while(spawn).collect();
-        if workers.is_empty() {
-            return work();
-        }
-        tell_progress(runs, &survey, || {
-            workers.iter().all(std::thread::ScopedJoinHandle::is_finished)
-        });
-        workers.into_iter().try_for_each(|worker| match worker.join() {
-            Ok(done) => done,
-            Err(panic) => std::panic::resume_unwind(panic),
-        })
-    })?;
+    seeds::share(simulation.seed, runs, &|seeds| work(simulation, system, seeds, &survey))?;
     Ok(survey.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner))
 }
 
@@ -168,7 +116,7 @@ pub fn survey(simulation: &Simulation<'_>, system: &System, runs: u64) -> Outcom
 fn work(
     simulation: &Simulation<'_>,
     system: &System,
-    numbers: &Numbers,
+    seeds: &Seeds,
     survey: &Mutex<Survey>,
 ) -> Outcome {
     let Simulation { arguments, deployment, .. } = simulation;
@@ -183,35 +131,11 @@ fn work(
         }
         Ok(())
     };
-    while let Some(number) = numbers.take() {
-        let seed = simulation.seed.wrapping_add(number);
+    while let Some(seed) = seeds.take() {
         let simulation = Simulation { seed, ..simulation.clone() };
         let run = simulation.run(program.schema(), nodes.clone())?;
         let verdicts = claims.as_ref().map(|claims| claims.verdicts(&run)).transpose()?;
         add(seed, &run, &verdicts.unwrap_or_default())?;
     }
     Ok(())
-}
-
-/// Shows the progress on a terminal until all runs are complete.
-fn tell_progress(runs: u64, survey: &Mutex<Survey>, is_done: impl Fn() -> bool) {
-    let mut err = std::io::stderr();
-    let mut waits = 0;
-    let mut shown = false;
-    while !is_done() {
-        std::thread::sleep(WAIT);
-        waits += 1;
-        if waits % WAITS != 0 || !terminal::rewrites_lines() {
-            continue;
-        }
-        let done = survey.lock().map_or(0, |survey| survey.runs);
-        let percent = done * 100 / runs.max(1);
-        // If standard error is closed, progress is not shown, but the runs continue.
-        let _ = write!(err, "\r{done} of {runs} runs ({percent}%)\x1b[K");
-        let _ = err.flush();
-        shown = true;
-    }
-    if shown {
-        let _ = write!(err, "\r\x1b[K");
-    }
 }

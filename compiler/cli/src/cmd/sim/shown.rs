@@ -76,7 +76,8 @@ fn chart(simulation: &Simulation<'_>, run: &Run, violated: Option<&Violated>) ->
     let Simulation { arguments, deployment, .. } = simulation;
     let nodes: Vec<Loc> = deployment.config.internal().collect();
     let external: Vec<Loc> = deployment.config.external().collect();
-    let is_chosen = arguments.interactive || !arguments.replay.is_empty();
+    let is_chosen =
+        arguments.interactive || !arguments.replay.is_empty() || arguments.attack.is_some();
     let has_seed = !is_chosen && arguments.schedule != Order::Fifo;
     let mut incidents = network::partitions(&run.network, &run.trace);
     incidents.extend(deployment.incidents(&run.trace));
@@ -85,6 +86,7 @@ fn chart(simulation: &Simulation<'_>, run: &Run, violated: Option<&Violated>) ->
         spec: &deployment.name(),
         schedule: match arguments.schedule {
             _ if arguments.interactive => "interactive",
+            _ if arguments.attack.is_some() => "adversarial",
             _ if is_chosen => "recorded",
             Order::Timed => "timed",
             Order::Random => "random",

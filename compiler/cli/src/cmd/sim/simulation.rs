@@ -4,10 +4,11 @@ use std::io::IsTerminal;
 use std::path::Path;
 use std::sync::Arc;
 
+use evc_attack::Delivery;
 use evc_chart::history::Journal;
 use evc_deployment::{Deployment, posted};
 use evc_runtime::sim::{Divergence, Network, Options, Schedule, Step, World};
-use evc_runtime::trace::{Happening, Posted, Trace, Written};
+use evc_runtime::trace::{Choice, Happening, Posted, Trace, Written};
 use evc_runtime::{Header, Loc, Process, Schema};
 
 use super::adversary::{Adversary, Scheme};
@@ -32,6 +33,8 @@ pub struct Simulation<'a> {
     pub scheme: Option<Arc<Scheme>>,
     /// The trace to replay, if there is one.
     pub script: Option<Written<'a>>,
+    /// The steps that an attacker has chosen, if there is one.
+    pub deliveries: Option<&'a [Delivery]>,
     /// The seed of all random choices.
     pub seed: u64,
     /// Whether to record the states of processes.
@@ -53,9 +56,11 @@ pub struct Run {
 }
 
 /// A world before its first step, with what its seed has chosen.
-struct Start<P: Process, S: Schema<Msg = P::Msg>> {
-    world: World<P, S>,
-    network: Network,
+pub struct Start<P: Process, S: Schema<Msg = P::Msg>> {
+    /// The processes, with the first messages in flight.
+    pub world: World<P, S>,
+    /// The network of the world.
+    pub network: Network,
     /// The requests of clients.
     posted: Vec<Posted>,
     injector: Injector,
@@ -84,14 +89,15 @@ impl Simulation<'_> {
         if self.arguments.interactive {
             return self.play(start);
         }
-        match &self.script {
-            Some(script) => self.replay(start.world, script),
-            None => Ok(self.finish(start, adversary)),
+        match (&self.script, self.deliveries) {
+            (Some(script), _) => self.replay(start.world, script),
+            (None, Some(deliveries)) => self.deliver(start, deliveries),
+            (None, None) => Ok(self.finish(start, adversary)),
         }
     }
 
     /// The world before the first step.
-    fn start<P: Process, S: Schema<Msg = P::Msg> + Clone>(
+    pub fn start<P: Process, S: Schema<Msg = P::Msg> + Clone>(
         &self,
         schema: S,
         nodes: Vec<(Loc, Option<P>)>,
@@ -169,7 +175,36 @@ impl Simulation<'_> {
         let trace = world.clone().replay(script).map_err(diverged)?;
         let trace = trace.with_liars(script.liars.clone());
         let journal = self.retell(world, script)?;
-        Ok(Run { trace, network: Network::PERFECT, journal, is_cut: false, notes: String::new() })
+        let is_cut = script.is_cut;
+        Ok(Run { trace, network: Network::PERFECT, journal, is_cut, notes: String::new() })
+    }
+
+    /// Takes the steps of an attacker.
+    fn deliver<P: Process, S: Schema<Msg = P::Msg>>(
+        &self,
+        Start { mut world, posted, .. }: Start<P, S>,
+        deliveries: &[Delivery],
+    ) -> Outcome<Run> {
+        let mut records = Vec::new();
+        let mut recorder = self.recorder(&world);
+        for delivery in deliveries {
+            let step = world.choose_at(Choice::Deliver(delivery.message), delivery.time_ms);
+            let step = step.map_err(|refusal| {
+                input(format!("cannot repeat step {} of the attack: {refusal}", world.steps()))
+                    .help("check whether a class of the claim faults: `evc sim --check` says so")
+            })?;
+            recorder.iter_mut().for_each(|recorder| recorder.enter(&step, &world));
+            let Step::Event(record) = step else { panic!("a delivery is an event") };
+            records.push(*record);
+        }
+        let is_cut = self.has_to_go_on(&world);
+        Ok(Run {
+            trace: Trace::new(records, world.summary()).with_posted(posted).with_cut(is_cut),
+            network: Network::PERFECT,
+            journal: recorder.map(|recorder| recorder.journal),
+            is_cut,
+            notes: String::new(),
+        })
     }
 
     /// Steps a world until nothing is left to do, or a limit is reached.

@@ -100,7 +100,7 @@ pub fn claims(reference: &Reference, named: &[String]) -> Outcome<Vec<Claim>> {
 }
 
 /// The failure for a name that cannot be checked.
-fn unknown(error: NoClaim) -> Failure {
+pub fn unknown(error: NoClaim) -> Failure {
     let help = match &error {
         NoClaim::Unknown { name, known } => match evc_sema::similar(name, known.iter()) {
             Some(similar) => format!("did you mean `{similar}`?"),

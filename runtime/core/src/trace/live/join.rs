@@ -554,7 +554,7 @@ impl<'j, 't> Joiner<'j, 't> {
             is_fault || matches!(event.origin, Origin::Action(_))
         };
         let honest = lives.iter().filter(|life| !life.lies);
-        write_head(liars, posted, honest.flat_map(|life| &life.events).any(acts), &mut out);
+        write_head(liars, posted, honest.flat_map(|life| &life.events).any(acts), false, &mut out);
         Self {
             deployment,
             lives,
