@@ -4,6 +4,8 @@
 
 #[path = "cli/actions.rs"]
 mod actions;
+#[path = "cli/attacks.rs"]
+mod attacks;
 #[path = "cli/automata.rs"]
 mod automata;
 #[path = "kit/browser.rs"]

@@ -3,6 +3,7 @@
 use std::str::FromStr;
 use std::time::Duration;
 
+use evc_net::config::Parameter;
 use evc_net::{Client, Config};
 use evc_runtime::{Fixed, Function, Loc, Tok};
 use tracing::warn;
@@ -48,6 +49,12 @@ impl Service {
     /// # Errors
     /// If one is missing or of a wrong type.
     pub fn new(config: &Config) -> Result<Self, ServiceError> {
+        let mut config = config.clone();
+        // Without a limit, no slot is handed over.
+        if config.parameters.iter().all(|parameter| parameter.name != "limit") {
+            let limit = Parameter { name: "limit".to_owned(), text: "0".to_owned(), line: 0 };
+            config.parameters.push(limit);
+        }
         let values = config.values(spec::Params::<Script>::NAMES)?;
         let params = spec::Params::from_values(&values)
             .map_err(|problem| ServiceError::Parameters { file: config.file.clone(), problem })?;

@@ -24,13 +24,13 @@ use std::time::Duration;
 
 use evc_cluster::{Figures, History};
 
-use cluster::{Cluster, KEYS};
+use cluster::{Cluster, KEYS, Limit};
 use store::{Reader, Worker, judge};
 
 /// Lets one of each kind fail while clients work, and goes on with the next when `pause` is over
 /// and a hundred more calls have been answered.
-fn endure(name: &str, clients: usize, pause: Duration) {
-    let mut cluster = Cluster::start(name);
+fn endure(name: &str, clients: usize, pause: Duration, limit: Limit) {
+    let mut cluster = Cluster::start(name, limit);
     let work = cluster.work();
     let answered = cluster.answered();
     let workers: Vec<_> = (0..clients).map(|number| Worker::new(number, &work)).collect();
@@ -39,7 +39,12 @@ fn endure(name: &str, clients: usize, pause: Duration) {
         history.run(workers);
         history
     });
-    let go_on = |what: &str| {
+    let mut swaps = 0;
+    let mut swap = |cluster: &Cluster, protocol: &str| {
+        swaps += 1;
+        cluster.swap(swaps, protocol);
+    };
+    let wait = |what: &str| {
         let before = answered();
         sleep(pause);
         let mut patience = 0;
@@ -50,26 +55,40 @@ fn endure(name: &str, clients: usize, pause: Duration) {
         }
         println!("{:6} calls more: {what}", answered() - before);
     };
-    go_on("2/3-consensus decides");
+    // With a limit of one tick, each phase lasts until the replicas have left 2/3-consensus again.
+    let mut go_on = |cluster: &Cluster, protocol: Option<&str>, what: &str| {
+        protocol.iter().for_each(|protocol| swap(cluster, protocol));
+        wait(what);
+        if limit == Limit::OneTick {
+            let before = cluster.switches_to_paxos();
+            swap(cluster, "2/3");
+            for waited in 0.. {
+                assert!(waited < 1000, "no slot is handed over: {what}");
+                wait(what);
+                if cluster.switches_to_paxos() > before {
+                    break;
+                }
+            }
+        }
+    };
+    go_on(&cluster, None, "2/3-consensus decides");
     cluster.kill("v4");
-    go_on("a voter is dead");
+    go_on(&cluster, None, "a voter is dead");
     cluster.link().cut();
-    go_on("a replica does not reach a voter");
+    go_on(&cluster, None, "a replica does not reach a voter");
     cluster.link().mend();
-    cluster.swap(1, "paxos");
-    go_on("Paxos decides");
+    go_on(&cluster, Some("paxos"), "Paxos decides");
     cluster.server("l1").pause().unwrap();
-    go_on("the leader is stopped");
+    go_on(&cluster, None, "the leader is stopped");
     cluster.server("l1").resume().unwrap();
-    go_on("it goes on");
+    go_on(&cluster, None, "it goes on");
     cluster.kill("a3");
-    go_on("an acceptor is dead");
+    go_on(&cluster, None, "an acceptor is dead");
     cluster.kill("l2");
-    go_on("the other leader is dead");
+    go_on(&cluster, None, "the other leader is dead");
     cluster.kill("r3");
-    go_on("a replica is dead");
-    cluster.swap(2, "2/3");
-    go_on("2/3-consensus decides again");
+    go_on(&cluster, None, "a replica is dead");
+    go_on(&cluster, Some("2/3"), "2/3-consensus decides again");
     cluster.end_work();
 
     let mut history = clients.join().unwrap();
@@ -81,11 +100,16 @@ fn endure(name: &str, clients: usize, pause: Duration) {
 
 #[test]
 fn one_of_each_kind_may_fail() {
-    endure("short", 4, Duration::ZERO);
+    endure("short", 4, Duration::ZERO, Limit::Absent);
+}
+
+#[test]
+fn false_alarms_keep_the_order() {
+    endure("impatient", 4, Duration::ZERO, Limit::OneTick);
 }
 
 #[test]
 #[ignore = "takes a minute"]
 fn one_of_each_kind_may_fail_in_a_minute() {
-    endure("long", 10, Duration::from_secs(6));
+    endure("long", 10, Duration::from_secs(6), Limit::Absent);
 }

@@ -56,11 +56,12 @@ pub struct Verify {
 
 impl Verify {
     /// The keys that take a limit of the search, each with its maximum.
-    pub const KEYS: [(&str, u64); 8] = [
+    pub const KEYS: [(&str, u64); 9] = [
         ("copies", COUNT_MAX),
         ("lies", COUNT_MAX),
         ("bodies", COUNT_MAX),
         ("lag", COUNT_MAX),
+        ("local", u64::MAX),
         ("max-states", u64::MAX),
         ("depth", COUNT_MAX),
         ("memory", u64::MAX),

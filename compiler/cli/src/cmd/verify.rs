@@ -426,7 +426,7 @@ impl Arguments {
                 .or_else(|| said.get("max-states"))
                 .or(self.explore.map(|_| EXPLORED_MAX)),
             depth_max: count(self.depth, said, "depth"),
-            local_max: self.local,
+            local_max: self.local.or_else(|| said.get("local")),
             memory_max_bytes,
             faults: if self.allow_faults || self.reach.is_some() {
                 Faults::Allowed

@@ -66,7 +66,7 @@ fn what_the_systems_promise_holds_in_storms() {
 /// A copy of the examples in which one of them contains a mistake.
 fn mistaken(name: &str, right: &str, wrong: &str) -> PathBuf {
     let copies = folder(&format!("{name} with {wrong}").replace(['/', '<'], " "));
-    for name in ["aneris", "leader-ring", "paxos", "two-thirds"] {
+    for name in ["aneris", "handover", "leader-ring", "paxos", "two-thirds"] {
         let copy = copies.join(name);
         fs::create_dir_all(&copy).expect("the folder can be written");
         for file in fs::read_dir(examples().join(name)).expect("the example is there") {
@@ -115,6 +115,22 @@ fn mistakes_are_found_in_every_order_of_messages() {
         let Ended { status, out, err } = verify(&copies, name, config, &[]);
         assert_eq!(status, Some(1), "{name}, {wrong}: {out}{err}");
         assert!(out.ends_with("violated\n"), "{name}, {wrong}: {out}");
+    }
+}
+
+#[test]
+#[cfg(feature = "slow")]
+fn paxos_gets_what_the_voters_can_decide() {
+    let verified = |examples: &Path| {
+        run(&["verify", &examples.join("handover/one-slot.evml").display().to_string()])
+    };
+    let Ended { status, out, err } = verified(examples());
+    assert!(status == Some(0) && out.contains("guarantee carried: held"), "{out}{err}");
+    let goes_on_voting = mistaken("two-thirds", "own.round or own.is_last", "own.round");
+    let takes_any_answer = mistaken("handover", "(m.slot, cmd) |", "(m.slot, m.cmd) |");
+    for copies in [goes_on_voting, takes_any_answer] {
+        let Ended { status, out, err } = verified(&copies);
+        assert!(status == Some(1) && out.contains("guarantee carried: violated"), "{out}{err}");
     }
 }
 

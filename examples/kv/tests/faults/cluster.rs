@@ -25,6 +25,15 @@ pub struct Work {
     pub ended: AtomicBool,
 }
 
+/// When replicas hand a slot of 2/3-consensus over to Paxos.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Limit {
+    /// Never: the configuration has no `limit`, like those of earlier versions.
+    Absent,
+    /// If it is open at any tick.
+    OneTick,
+}
+
 /// A process for each location of `roles.toml`.
 pub struct Cluster {
     folder: PathBuf,
@@ -35,13 +44,17 @@ pub struct Cluster {
 }
 
 impl Cluster {
-    pub fn start(name: &str) -> Self {
+    pub fn start(name: &str, limit: Limit) -> Self {
         let folder = std::env::temp_dir().join(format!("evc-kv-{}-{name}", std::process::id()));
         std::fs::create_dir_all(folder.join("keys")).unwrap();
         let key = include_str!("../../keys/monitor.key");
         std::fs::write(folder.join("keys/monitor.key"), key).unwrap();
         // The addresses for clients are given with the others, so that all are different.
         let text = include_str!("../../roles.toml");
+        let usual = "limit = \"10\"\n";
+        assert!(text.contains(usual));
+        let text =
+            text.replace(usual, if limit == Limit::OneTick { "limit = \"1\"\n" } else { "" });
         let more = "r1 = \"127.0.0.1:1\"\nr2 = \"127.0.0.1:1\"\nr3 = \"127.0.0.1:1\"\n";
         let both = Addresses::fresh(&format!("{text}#####{more}")).unwrap();
         let (text, more) = both.text().split_once("#####").unwrap();
@@ -97,6 +110,12 @@ impl Cluster {
 
     pub fn server(&self, name: &str) -> &Server {
         &self.servers[name]
+    }
+
+    /// How often the first replica has delivered a swap to Paxos.
+    pub fn switches_to_paxos(&self) -> usize {
+        let log = self.server("r1").log().unwrap();
+        log.lines().filter(|line| line.contains("from now on") && line.contains("paxos")).count()
     }
 
     pub fn kill(&mut self, name: &str) {
