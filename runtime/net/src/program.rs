@@ -23,9 +23,10 @@ use crate::handshake::VERSION;
 use crate::journal::Predecessor;
 use crate::observe::Console;
 use crate::remote;
+use crate::specification::Generated;
 use crate::streams::LogWriter;
 
-pub use crate::specification::Program;
+pub use crate::specification::{Instance, Program, Specification};
 
 /// For parameters whose module lists no constructors: there are none, or an older evc has generated
 /// it.
@@ -104,38 +105,58 @@ macro_rules! program {
 /// Runs the program with its command line and returns its exit status: 0 success; 1 the
 /// configuration is wrong; 2 usage, or an error of the system.
 pub fn node_main<P: Program>() -> ExitCode {
-    run::<P>(None, None)
+    run(&Generated::<P>::MODULE, None, None)
 }
 
 /// Like [`node_main`], for nodes that take over from the version `Old`.
 pub fn node_main_from<P: Program, Old: Program>() -> ExitCode {
-    run::<P>(None, Some(Predecessor::of::<Old>))
+    run(&Generated::<P>::MODULE, None, Some(&Predecessor::of::<Old>))
 }
 
 /// Like [`node_main`], with a default configuration for command lines that name none. Its path is
 /// relative to the current folder.
 pub fn node_main_with<P: Program>(configuration: &str) -> ExitCode {
-    run::<P>(Some(configuration), None)
+    run(&Generated::<P>::MODULE, Some(configuration), None)
+}
+
+/// Like [`node_main`], for a specification that is known only at run time. Its nodes take over from
+/// the version `old`, if there is one.
+pub fn node_main_of<S>(specification: &S, old: Option<Arc<S>>) -> ExitCode
+where
+    S: Specification + Send + Sync + 'static,
+{
+    match old {
+        None => run(specification, None, None),
+        Some(old) => {
+            let from = |config: &Config| Predecessor::of_specification(Arc::clone(&old), config);
+            run(specification, None, Some(&from))
+        }
+    }
 }
 
 /// A function that gives the version that a program takes over from, for its configuration.
-type Before = Option<fn(&Config) -> Predecessor>;
+type Before<'f> = Option<&'f (dyn Fn(&Config) -> Predecessor + Sync)>;
 
-fn run<P: Program>(usual: Option<&str>, from: Before) -> ExitCode {
+fn run(
+    specification: &(impl Specification + Sync),
+    usual: Option<&str>,
+    from: Before<'_>,
+) -> ExitCode {
     // Values may be nested as deep as specifications make them.
-    stack::ample(|| run_here::<P>(usual, from))
+    stack::ample(|| run_here(specification, usual, from))
 }
 
-fn run_here<P: Program>(usual: Option<&str>, from: Before) -> ExitCode {
+fn run_here(specification: &impl Specification, usual: Option<&str>, from: Before<'_>) -> ExitCode {
+    let name = specification.name();
     let code = match parse(std::env::args_os(), usual) {
-        Ok(Command::Help) => print(&help(P::NAME, usual)),
-        Ok(Command::Version) => print(&version_text(P::NAME)),
+        Ok(Command::Help) => print(&help(name, usual)),
+        Ok(Command::Version) => print(&version_text(name)),
         Ok(Command::Run(request)) => {
             request.log.start();
-            ended(P::NAME, serve::<P>(&request, from))
+            ended(name, serve(specification, &request, from))
         }
-        Ok(Command::Step(config)) => ended(P::NAME, be_stepped::<P>(&config)),
-        Err(error) => fail(P::NAME, &format!("{error}; try `--help`"), 2),
+        Ok(Command::Step(config)) => ended(name, be_stepped(specification, &config)),
+        Err(error) => fail(name, &format!("{error}; try `--help`"), 2),
     };
     ExitCode::from(code)
 }
@@ -339,32 +360,41 @@ fn level(text: &str) -> Result<LevelFilter, lexopt::Error> {
 }
 
 /// Creates the specification with the values of a configuration.
-fn configured<P: Program>(mut config: Config) -> Result<(Config, P), ProgramError> {
-    config.constructors = P::CONSTRUCTORS.iter().map(ToString::to_string).collect();
-    let values = config.values(P::PARAMETERS)?;
+fn configured<S: Specification>(
+    specification: &S,
+    mut config: Config,
+) -> Result<(Config, S::Instance), ProgramError> {
+    let parameters = specification.parameters();
+    config.constructors = specification.constructors();
+    let values = config.values(&parameters)?;
     // The compiled program has types instead of the type parameters that a file may set.
-    config.parameters.retain(|parameter| P::PARAMETERS.contains(&parameter.name.as_str()));
-    match P::new(values) {
+    config.parameters.retain(|parameter| parameters.contains(&parameter.name.as_str()));
+    match specification.instance(values) {
         Ok(program) => Ok((config, program)),
         Err(problem) => Err(ProgramError::Parameters { file: config.file, problem }),
     }
 }
 
 /// Lets the program at standard input and output step the processes.
-fn be_stepped<P: Program>(config: &Path) -> Result<(), ProgramError> {
-    let (_, program) = configured::<P>(Config::read(config)?)?;
+fn be_stepped(specification: &impl Specification, config: &Path) -> Result<(), ProgramError> {
+    let (_, program) = configured(specification, Config::read(config)?)?;
     let input = std::io::stdin().lock();
     let output = std::io::stdout().lock();
     remote::serve(&program, input, output).map_err(ProgramError::Stepped)
 }
 
-fn serve<P: Program>(request: &Request, from: Before) -> Result<(), ProgramError> {
+fn serve(
+    specification: &impl Specification,
+    request: &Request,
+    from: Before<'_>,
+) -> Result<(), ProgramError> {
     let config = Config::read(&request.config)?;
     let predecessor = from.map(|from| from(&config));
-    let types = config.parameters.iter().filter(|given| !P::PARAMETERS.contains(&&*given.name));
+    let parameters = specification.parameters();
+    let types = config.parameters.iter().filter(|given| !parameters.contains(&&*given.name));
     let types = types.map(|given| (given.name.clone(), given.text.clone())).collect();
     let gateways = Gateways::parse(&request.gateways, &config, types)?;
-    let (config, program) = configured::<P>(config)?;
+    let (config, program) = configured(specification, config)?;
     let places = request.nodes.iter().map(|name| config.named(name));
     let mut locs: Vec<Loc> =
         places.map(|place| place.map(|place| place.loc)).collect::<Result<_, _>>()?;
@@ -376,13 +406,13 @@ fn serve<P: Program>(request: &Request, from: Before) -> Result<(), ProgramError
         locs = config.internal().collect();
     }
     let place = |loc| {
-        let process = program.at(loc).map_err(|fault| ProgramError::Placement { loc, fault });
+        let process = program.install(loc).map_err(|fault| ProgramError::Placement { loc, fault });
         process.map(|process| (loc, process))
     };
     let nodes = locs.into_iter().map(place).collect::<Result<_, _>>()?;
     let Request { until, listen, metrics, trace, data, .. } = request.clone();
     let options = Options { until, observer: Arc::new(Console), listen, metrics, trace, data };
-    let schema = program.schema();
+    let schema = program.messages();
     Ok(cluster::run_with_gateways(&config, schema, nodes, options, predecessor, &gateways)?)
 }
 

@@ -1,4 +1,6 @@
-//! The interface of a generated package: the processes and messages of its specification.
+//! The interface of a node program: the processes and messages of its specification.
+
+use std::marker::PhantomData;
 
 use evc_runtime::{Fault, Loc, Process, Schema, Value};
 
@@ -31,4 +33,83 @@ pub trait Program: Sized {
     /// # Errors
     /// A fault while its placement or initial state is computed.
     fn at(&self, loc: Loc) -> Result<Option<Self::Process>, Fault>;
+}
+
+/// A specification that may be known only at run time, such as an interpreted one.
+pub trait Specification {
+    /// The specification with values for its parameters.
+    type Instance: Instance;
+
+    /// Its name, for `--help` and `--version`.
+    fn name(&self) -> &str;
+
+    /// The names of its value parameters, in the order in which [`Self::instance`] takes them.
+    fn parameters(&self) -> Vec<&str>;
+
+    /// The constructors of its data types.
+    fn constructors(&self) -> Vec<String>;
+
+    /// The specification with those values.
+    ///
+    /// # Errors
+    /// If a value is not of its parameter's type.
+    fn instance(&self, values: Vec<Value>) -> Result<Self::Instance, String>;
+}
+
+/// A specification with values for its parameters. Each [`Program`] is one.
+pub trait Instance {
+    /// The processes it installs.
+    type Process: Process;
+    /// Its messages.
+    type Schema: Schema<Msg = <Self::Process as Process>::Msg>;
+
+    /// The schema of its messages.
+    fn messages(&self) -> Self::Schema;
+
+    /// The process for a location, if any.
+    ///
+    /// # Errors
+    /// A fault while its placement or initial state is computed.
+    fn install(&self, loc: Loc) -> Result<Option<Self::Process>, Fault>;
+}
+
+impl<P: Program> Instance for P {
+    type Process = P::Process;
+    type Schema = P::Schema;
+
+    fn messages(&self) -> P::Schema {
+        self.schema()
+    }
+
+    fn install(&self, loc: Loc) -> Result<Option<P::Process>, Fault> {
+        self.at(loc)
+    }
+}
+
+/// The specification of a generated module.
+pub(crate) struct Generated<P>(PhantomData<fn() -> P>);
+
+impl<P> Generated<P> {
+    /// The only value.
+    pub const MODULE: Self = Self(PhantomData);
+}
+
+impl<P: Program> Specification for Generated<P> {
+    type Instance = P;
+
+    fn name(&self) -> &str {
+        P::NAME
+    }
+
+    fn parameters(&self) -> Vec<&str> {
+        P::PARAMETERS.to_vec()
+    }
+
+    fn constructors(&self) -> Vec<String> {
+        P::CONSTRUCTORS.iter().map(ToString::to_string).collect()
+    }
+
+    fn instance(&self, values: Vec<Value>) -> Result<P, String> {
+        P::new(values)
+    }
 }

@@ -17,7 +17,7 @@ use crate::journal::replay::{Replay, Viewer};
 use crate::journal::takeover::{Author, Heir, Report};
 use crate::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
 use crate::renumbering::Renumbering;
-use crate::specification::Program;
+use crate::specification::{Generated, Instance, Program, Specification};
 
 /// The version that nodes take over from: what `--from` names.
 #[derive(Clone)]
@@ -47,13 +47,19 @@ impl Predecessor {
 
     /// The version of a generated module.
     pub fn of<G: Program>(config: &Config) -> Self {
-        let mut config = config.clone();
-        config.constructors = G::CONSTRUCTORS.iter().map(ToString::to_string).collect();
-        config.parameters.retain(|parameter| G::PARAMETERS.contains(&parameter.name.as_str()));
-        Self::new(G::NAME, config, |config, at| {
-            let program = G::new(config.values(G::PARAMETERS).map_err(|error| error.to_string())?)?;
-            Ok((program.schema(), program.at(at).map_err(|fault| fault.to_string())?))
+        let old = Generated::<G>::MODULE;
+        Self::new(G::NAME, own_config(&old, config), |config, at| {
+            installed(&Generated::<G>::MODULE, config, at)
         })
+    }
+
+    /// The version of a specification that is known only at run time.
+    pub(crate) fn of_specification<S>(old: Arc<S>, config: &Config) -> Self
+    where
+        S: Specification + Send + Sync + 'static,
+    {
+        let name = old.name().to_owned();
+        Self::new(&name, own_config(&*old, config), move |config, at| installed(&*old, config, at))
     }
 
     /// The digest of its version and its messages, with the parameters of the configuration.
@@ -85,6 +91,26 @@ impl Predecessor {
         };
         self.installed(&Config { parameters, ..self.config.clone() }, at)
     }
+}
+
+/// A configuration with the constructors of an old version, and only with its parameters.
+fn own_config(old: &impl Specification, config: &Config) -> Config {
+    let mut config = config.clone();
+    let parameters = old.parameters();
+    config.constructors = old.constructors();
+    config.parameters.retain(|parameter| parameters.contains(&parameter.name.as_str()));
+    config
+}
+
+/// The schema of an old version, and its process at a location.
+fn installed<I: Instance>(
+    old: &impl Specification<Instance = I>,
+    config: &Config,
+    at: Loc,
+) -> Result<(I::Schema, Option<I::Process>), String> {
+    let values = config.values(&old.parameters()).map_err(|error| error.to_string())?;
+    let instance = old.instance(values)?;
+    Ok((instance.messages(), instance.install(at).map_err(|fault| fault.to_string())?))
 }
 
 /// Whether the node at a location signs its messages.

@@ -8,6 +8,7 @@ use evc_runtime::Header;
 use tracing::level_filters::LevelFilter;
 
 use super::{Command, Log, Request, has_colours, help, parse, serve};
+use crate::specification::Generated;
 use crate::tests::{Players, config_with};
 
 fn command(line: &str) -> Result<Command, String> {
@@ -88,7 +89,7 @@ fn run(name: &str, parameters: &str, nodes: &[&str]) -> Result<(), (u8, String)>
         data: None,
         gateways: Vec::new(),
     };
-    let result = serve::<Players>(&request, None);
+    let result = serve(&Generated::<Players>::MODULE, &request, None);
     std::fs::remove_file(path).unwrap();
     result.map_err(|error| (error.exit_code(), error.to_string()))
 }

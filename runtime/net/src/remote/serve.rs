@@ -11,13 +11,13 @@ use super::{
     Followed, Installed, Numbered, Offers, Posted, Question, Sends, Stepped, complaint, decoded,
     read, write,
 };
-use crate::specification::Program;
+use crate::specification::Instance;
 
 /// The messages of its processes.
-type MsgOf<P> = <<P as Program>::Process as Process>::Msg;
+type MsgOf<P> = <<P as Instance>::Process as Process>::Msg;
 
 /// A program whose processes are stepped from outside.
-struct Host<'p, P: Program> {
+struct Host<'p, P: Instance> {
     program: &'p P,
     schema: P::Schema,
     processes: BTreeMap<i64, P::Process>,
@@ -36,14 +36,14 @@ struct Host<'p, P: Program> {
 ///
 /// # Errors
 /// If a pipe fails, or a question is invalid.
-pub fn serve<P: Program>(
+pub fn serve<P: Instance>(
     program: &P,
     mut input: impl BufRead,
     output: impl Write,
 ) -> io::Result<()> {
     let mut host = Host {
         program,
-        schema: program.schema(),
+        schema: program.messages(),
         processes: BTreeMap::new(),
         installed: 0,
         kept: BTreeMap::new(),
@@ -74,7 +74,7 @@ fn unknown() -> io::Error {
     io::Error::new(io::ErrorKind::InvalidData, "there is no process or message of that number")
 }
 
-impl<P: Program> Host<'_, P> {
+impl<P: Instance> Host<'_, P> {
     fn answer(&mut self, question: Question) -> io::Result<Option<Vec<u8>>> {
         Ok(match question {
             Question::Install(loc) => bytes(&self.install(loc)),
@@ -101,7 +101,7 @@ impl<P: Program> Host<'_, P> {
     }
 
     fn install(&mut self, loc: Loc) -> Installed {
-        match self.program.at(loc) {
+        match self.program.install(loc) {
             Ok(process) => {
                 let told = process.map(|process| {
                     let done = process.offer(&mut self.fx);
