@@ -6,6 +6,10 @@
 //! which fault is reported where several parts of one event have none but faults; the interpreter,
 //! which runs the same automata, has the same faults and final states too.
 //!
+//! These are the variants of `evc build`, too: tests are compiled without optimisation, and
+//! random specifications also run without the optional passes. All store the same bytes after each
+//! step, so each can go on with the state of another one.
+//!
 //! `EVC_RANDOM_SEEDS=1000..1300 cargo test -p evc-tests --test suite_random` does it with the
 //! random specifications of those seeds alone.
 
@@ -19,8 +23,10 @@ use evc_ir::{Direction, System};
 use evc_reference::{Reference, ReferenceProcess};
 use evc_runtime::dynamic::Message;
 use evc_runtime::rng::{Probability, Rng};
+use evc_runtime::saved::Storage;
 use evc_runtime::sim::{Delay, Effect, Network, Options, Schedule, World};
 use evc_runtime::trace::{Record, Trace};
+use evc_runtime::wire::Reader;
 use evc_runtime::{Fault, FaultKind, Header, Loc, Process, Schema, Site, Value};
 
 /// How many runs each specification makes.
@@ -45,6 +51,8 @@ struct Runner<'a> {
     posts: &'a [(Loc, Header, Value)],
     /// After how many steps it ends at the latest.
     steps_max: u64,
+    /// The stored states with which processes start; the others start as they are installed.
+    initial: &'a [(Loc, Vec<u8>)],
 }
 
 /// What came of a run.
@@ -56,6 +64,25 @@ struct Ran {
     steps: u64,
     /// The state variables of all processes at the end. The reference evaluator has none.
     states: Vec<(Loc, Vec<(String, Value)>)>,
+    /// The description of the stored states of each process.
+    storages: Vec<Storage>,
+    /// The stored states of the processes as they were installed.
+    initial: Vec<(Loc, Vec<u8>)>,
+    /// The stored states of all processes after each step, if states can be stored.
+    stored: Vec<Vec<u8>>,
+}
+
+/// The stored state of a process.
+fn save(process: &impl Process) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    process.save(&mut bytes);
+    bytes
+}
+
+/// Gives a stored state to a process that was just installed.
+fn restore(process: &mut impl Process, bytes: &[u8]) {
+    let mut input = Reader::trusting(bytes);
+    process.restore(&mut input).and_then(|()| input.finish()).expect("a stored state can be read");
 }
 
 impl Runner<'_> {
@@ -72,6 +99,17 @@ impl Runner<'_> {
                 Err(fault) => uninstalled.push((loc, fault)),
             }
         }
+        let installed = nodes.iter().filter_map(|(loc, process)| Some((*loc, process.clone()?)));
+        let mut installed: Vec<(Loc, P)> = installed.collect();
+        let storages = installed.iter().map(|(_, process)| process.storage()).collect();
+        installed.retain(|(_, process)| process.storage().shape.is_ok());
+        let initial = installed.iter().map(|(loc, process)| (*loc, save(process))).collect();
+        for (loc, state) in self.initial {
+            let process =
+                nodes.iter_mut().find(|(own, _)| own == loc).and_then(|own| own.1.as_mut());
+            restore(process.expect("all variants have a process there"), state);
+        }
+        let mut stored = Vec::new();
         let mut world = World::new(schema, nodes, vec![Loc::new("c")], self.options.clone());
         for (to, header, body) in self.posts {
             let msg = world.schema().message(header, body).expect("it is declared");
@@ -84,8 +122,21 @@ impl Runner<'_> {
                 break;
             }
             trace = trace.followed_by(next);
+            for (loc, new) in &installed {
+                let state = save(world.process(*loc).expect("no process crashes"));
+                restore(&mut new.clone(), &state);
+                stored.push(state);
+            }
         }
-        Ran { uninstalled, trace, steps: world.steps(), states: world.states() }
+        Ran {
+            uninstalled,
+            trace,
+            steps: world.steps(),
+            states: world.states(),
+            storages,
+            initial,
+            stored,
+        }
     }
 }
 
@@ -117,6 +168,8 @@ struct Tally {
     faults: u64,
     /// Steps that processes take by themselves.
     actions: u64,
+    /// Stored states that the variant without passes has in common with the default one.
+    stored: u64,
     /// Specifications of which no run sent anything.
     silent: u64,
 }
@@ -146,13 +199,14 @@ impl Subject {
         let sources = &self.analysis.sources;
         let values = evc_random::parameters(&self.system, &mut rng);
         let program = match Program::new(&self.system, values.clone(), sources) {
-            Ok(program) => program,
+            Ok(program) => program.stored(&self.system, sources),
             Err(refused) => return self.refuses(&values, &refused.to_string()),
         };
         let reference = Reference::new(&self.analysis.hir, sources, &values);
         let reference = reference.unwrap_or_else(|error| panic!("{}: {error}", self.key));
         let (options, posts) = self.environment(&program, &mut rng);
-        let runner = Runner { options: &options, posts: &posts, steps_max: STEPS_MAX };
+        let runner =
+            Runner { options: &options, posts: &posts, steps_max: STEPS_MAX, initial: &[] };
         let interpreted = runner.run(program.schema(), &|loc| program.at(loc));
         let generated = generated::run(self.key, &runner, &self.given(&values));
         let generated = generated.unwrap_or_else(|error| panic!("{}: {error}", self.key));
@@ -164,6 +218,14 @@ impl Subject {
         let runner = Runner { steps_max: generated.steps, ..runner };
         let at = |loc| ReferenceProcess::<Message>::at(&reference, loc);
         let defined = levelled(runner.run(reference.schema(), &at));
+        if generated::no_passes::KEYS.contains(&self.key) {
+            let context = format!("without passes: {context}");
+            let variant = self.without_passes(&runner, &values, &generated, &context);
+            tally.stored += variant.stored.len() as u64;
+            let variant = levelled(variant);
+            assert_lines(&variant.1, &defined.1, "by definition", &context);
+            assert_eq!(variant, defined, "as Rust, and by definition: {context}");
+        }
         let summary = generated.trace.summary();
         tally.events += summary.events;
         tally.faults += summary.faults;
@@ -174,6 +236,32 @@ impl Subject {
         let generated = levelled(generated);
         assert_lines(&generated.1, &defined.1, "by definition", &context);
         assert_eq!(generated, defined, "as Rust, and by definition: {context}");
+    }
+
+    /// The run of the variant without passes. It and the default one, whose run is `usual`, store
+    /// the same states.
+    ///
+    /// Only initial states may differ: a process that never asks whether an event is its first one
+    /// does not keep track. So each variant also runs from the initial states of the other one.
+    fn without_passes(
+        &self,
+        runner: &Runner<'_>,
+        values: &[Value],
+        usual: &Ran,
+        context: &str,
+    ) -> Ran {
+        let given = self.given(values);
+        let run = |runner| generated::no_passes::run(self.key, runner, &given).expect(context);
+        let variant = run(runner);
+        assert_eq!(variant.storages, usual.storages, "{context}");
+        let from_usual = Runner { initial: &usual.initial, ..*runner };
+        let continued = run(&from_usual);
+        assert_eq!(continued.stored, usual.stored, "{context}");
+        assert_eq!(continued.trace, variant.trace, "{context}");
+        let from_variant = Runner { initial: &variant.initial, ..*runner };
+        let continued = generated::run(self.key, &from_variant, &given).expect(context);
+        assert_eq!(continued, *usual, "{context}");
+        variant
     }
 
     /// The headers of the actions.
@@ -192,7 +280,7 @@ impl Subject {
     /// Generated Rust refuses parameters with the words of the interpreter.
     fn refuses(&self, values: &[Value], why: &str) {
         let options = Options::calm(false);
-        let runner = Runner { options: &options, posts: &[], steps_max: 0 };
+        let runner = Runner { options: &options, posts: &[], steps_max: 0, initial: &[] };
         assert_eq!(
             generated::run(self.key, &runner, &self.given(values)).expect_err("refused"),
             why
@@ -259,5 +347,6 @@ fn generated_rust_does_what_the_definition_says() {
     assert!(refused.len() * 10 < count, "only {count} become Rust, and not {refused:?}");
     let runs = count as u64 * RUNS;
     assert!(tally.sends > runs && tally.faults > runs / 10, "little happens: {tally:?}");
+    assert!(tally.stored > runs, "few states are stored: {tally:?}");
     assert!(tally.actions > runs / 10, "processes do little by themselves: {tally:?}");
 }

@@ -6,7 +6,7 @@ use std::ops::Range;
 use std::path::Path;
 
 use evc_base::{Diagnostic, codes};
-use evc_driver::{Analysis, Memory};
+use evc_driver::{Analysis, FewerPasses, Memory};
 use evc_runtime::rng::Rng;
 
 use crate::configured::entries;
@@ -18,6 +18,9 @@ mod cases;
 /// The random specifications of a test run. `tests/suite_random.rs` says how to ask for others.
 const SEEDS: Range<u64> = 0..40;
 
+/// How many of them are also compiled without the optional passes. With other seeds, all are.
+const VARIED: usize = 20;
+
 /// The variable of the environment that asks for other seeds.
 const VARIABLE: &str = "EVC_RANDOM_SEEDS";
 
@@ -28,20 +31,27 @@ struct Program {
 }
 
 /// The text of the module that has them all: the generated modules, `PROGRAMS`, which are the
-/// texts that they are from, and `REFUSED`, the names of those that do not become Rust.
+/// texts that they are from, and `REFUSED`, the names of those that do not become Rust. Random
+/// ones are also in the module `no_passes`, as that variant of `evc build` has them.
 pub fn text() -> String {
     println!("cargo::rerun-if-env-changed={VARIABLE}");
-    let programs = match std::env::var(VARIABLE) {
-        Ok(asked) => random(seeds(&asked)),
-        Err(_) => random(SEEDS).into_iter().chain(written()).collect(),
-    };
+    let asked = std::env::var(VARIABLE).ok();
+    let mut programs = random(asked.as_deref().map_or(SEEDS, seeds));
+    let varied = if asked.is_some() { programs.len() } else { VARIED };
+    if asked.is_none() {
+        programs.extend(written());
+    }
     let mut modules = Vec::new();
+    let mut variants = Vec::new();
     let mut table = String::new();
     let mut refused = Vec::new();
-    for Program { key, texts } in programs {
+    for (number, Program { key, texts }) in programs.into_iter().enumerate() {
         match compile(&texts) {
             Ok(rust) => {
                 writeln!(table, "    ({key:?}, &{texts:?}),").expect("a string takes all text");
+                if number < varied {
+                    variants.push(Module { key: key.clone(), rust: without_passes(&texts) });
+                }
                 modules.push(Module { key, rust });
             }
             Err(found) => {
@@ -59,8 +69,17 @@ pub const PROGRAMS: &[(&str, &[(&str, &str)])] = &[
 
 /// What does not become Rust.
 pub const REFUSED: &[&str] = &{refused:?};
+
+/// The variant without the optional passes.
+pub mod no_passes {{
+{}
+/// The names of its specifications.
+pub const KEYS: &[&str] = &{:?};
+}}
 ",
-        module::print(&modules)
+        module::print(&modules),
+        module::print(&variants),
+        variants.iter().map(|variant| &variant.key).collect::<Vec<_>>()
     )
 }
 
@@ -126,4 +145,14 @@ fn compile(texts: &[(String, String)]) -> Result<String, Vec<Diagnostic>> {
     let analysis = analyse(texts);
     let system = evc_driver::lower(&analysis)?;
     evc_codegen::generate(&system, &analysis.sources).map(|rust| rust.module())
+}
+
+/// The module of the variant `no-passes`, for a specification that becomes Rust.
+fn without_passes(texts: &[(String, String)]) -> String {
+    let analysis = analyse(texts);
+    let usual = evc_driver::lower(&analysis).expect("it has been compiled");
+    let FewerPasses { system, .. } = FewerPasses::of(&analysis, &usual);
+    let rust = evc_codegen::generate(&system, &analysis.sources);
+    let rust = rust.unwrap_or_else(|found| panic!("only with passes: {found:#?}\n{texts:#?}"));
+    rust.unsimplified().module()
 }

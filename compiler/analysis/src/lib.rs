@@ -4,6 +4,7 @@
 //! one, and not the earlier phases.
 
 mod configuration;
+mod fewer_passes;
 mod version;
 
 use evc_base::{Diagnostic, FileId, SourceMap, Span};
@@ -16,6 +17,7 @@ use evc_syntax::ast::Program;
 pub use configuration::{
     Client, Configuration, Forgotten, Initial, UNRECOGNISED, Value, key, string,
 };
+pub use fewer_passes::FewerPasses;
 pub use version::{Novelty, novelties};
 
 /// An analysed source text that has not been lowered.

@@ -1,0 +1,66 @@
+//! A system without the optional passes, which stores the same states as the one with them.
+//!
+//! Some passes decide the parts of a state: which classes share a variable, whether it is a bag,
+//! and whether a halted machine stays. They always run. The others change only code in most
+//! specifications, but a read that one of them removes may be the last one of a variable. So each
+//! is left out in turn, and runs again if the [`Storage`] has changed.
+
+use evc_ir::System;
+use evc_ir::storage::Storage;
+use evc_lower::Passes;
+
+use crate::Analysis;
+
+/// An optional pass, or several with one switch.
+struct Switch {
+    /// The words by which users are told of it.
+    name: &'static str,
+    off: fn(&mut Passes),
+}
+
+/// The switches in the order in which they are tried: those for the most code first.
+const SWITCHES: [Switch; 7] = [
+    Switch { name: "simplifying statements", off: |passes| passes.simplify.tidy = false },
+    Switch { name: "ordering updates", off: |passes| passes.simplify.order = false },
+    Switch { name: "indexing sub-processes", off: |passes| passes.simplify.index = false },
+    Switch { name: "inlining", off: |passes| passes.inline = false },
+    Switch { name: "specialising sub-processes", off: |passes| passes.simplify.spawned = false },
+    Switch { name: "unwrapping bags", off: |passes| passes.simplify.single = false },
+    Switch { name: "removing unused parts", off: |passes| passes.simplify.unused = false },
+];
+
+/// A specification that is lowered with as few passes as its stored states allow.
+#[derive(Clone, Debug)]
+pub struct FewerPasses {
+    /// The message automata.
+    pub system: System,
+    /// The names of the passes that had to run for this specification.
+    pub kept: Vec<&'static str>,
+}
+
+impl FewerPasses {
+    /// Lowers a specification again. `usual` is the result of [`lower`](crate::lower) for it.
+    pub fn of(analysis: &Analysis, usual: &System) -> Self {
+        let expected = Storage::of(usual, &analysis.sources);
+        let stores_the_same = |system: &System| {
+            let found = Storage::of(system, &analysis.sources);
+            found.shape == expected.shape && found.description == expected.description
+        };
+        let mut passes = Passes::ALL;
+        let mut result = Self { system: usual.clone(), kept: Vec::new() };
+        for Switch { name, off } in SWITCHES {
+            let mut fewer = passes;
+            off(&mut fewer);
+            let lowered = evc_lower::lower_with(&analysis.hir, &usual.file, &fewer);
+            match lowered.map(|system| System { version: usual.version, ..system }) {
+                Ok(system) if stores_the_same(&system) => {
+                    passes = fewer;
+                    result.system = system;
+                }
+                // An error also means that the pass is needed: a `carry` may fit only after it.
+                Ok(_) | Err(_) => result.kept.push(name),
+            }
+        }
+        result
+    }
+}
