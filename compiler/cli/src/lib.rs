@@ -13,6 +13,7 @@ mod deployment;
 mod discovery;
 mod failure;
 mod failure_options;
+mod interpreted;
 mod interruption;
 mod liars;
 mod output;
@@ -20,6 +21,7 @@ mod package;
 mod predecessor;
 mod script;
 mod terminal;
+mod variant;
 
 use std::process::ExitCode;
 
@@ -83,7 +85,7 @@ fn tell_lack_of_room() {
 pub fn main() -> ExitCode {
     tell_lack_of_room();
     // Values may be nested deeply.
-    evc_runtime::stack::ample(run)
+    interpreted::main().unwrap_or_else(|| evc_runtime::stack::ample(run))
 }
 
 fn run() -> ExitCode {

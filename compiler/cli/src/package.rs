@@ -55,6 +55,17 @@ pub fn manifest(name: &str, features: &[&str]) -> String {
     )
 }
 
+/// The end of the manifest of a package that rustc does not optimise. Settings for packages take
+/// precedence over those of a profile, which the user's environment may change.
+pub fn unoptimised(name: &str) -> String {
+    format!(
+        "\n[profile.release.package.{name}]\nopt-level = 0\n\n\
+         [profile.release.package.\"*\"]\nopt-level = 0\n\n\
+         # Without this, a node would mostly check signatures.\n\
+         [profile.release.package.curve25519-dalek]\nopt-level = 3\n"
+    )
+}
+
 /// The main program of a package whose module `spec` contains the specification. `head` is its
 /// documentation. `configuration` is the default if the command line names none.
 pub fn program(specification: &str, head: &str, configuration: Option<&str>) -> String {

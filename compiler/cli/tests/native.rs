@@ -10,6 +10,9 @@ mod cluster;
 mod command;
 #[path = "kit/gateway.rs"]
 mod gateway;
+#[cfg(unix)]
+#[path = "native/variants.rs"]
+mod variants;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

@@ -22,6 +22,9 @@ mod restarts;
 mod services;
 #[path = "tcp/values.rs"]
 mod values;
+#[cfg(unix)]
+#[path = "tcp/variants.rs"]
+mod variants;
 
 use std::fs;
 use std::io::Write;

@@ -12,6 +12,7 @@ use evc_net::remote::Remote;
 use super::build;
 use crate::failure::{Outcome, environment};
 use crate::output::Output;
+use crate::variant::Variant;
 
 /// Builds the program of a specification, starts it, and stops it after `use_it` has returned. The
 /// package is the same as that of `evc build`.
@@ -25,7 +26,7 @@ pub fn with<T>(
     let file = &sources.source(deployment.analysis.file).name;
     let config = &deployment.config.file;
     let rust = build::rust(system, sources, output)?;
-    let modules = build::Modules { system, rust: &rust, old: None };
+    let modules = build::Modules { system, rust: &rust, old: None, variant: Variant::Default };
     let package = build::package(&modules, file, None, deployment.config.tls.is_some())?;
     let binary = package.compile()?;
     let mut program = Command::new(&binary);

@@ -18,6 +18,7 @@ use crate::liars;
 use crate::output::Output;
 use crate::predecessor::Old;
 use crate::terminal;
+use crate::variant::Variant;
 
 /// An engine that runs the processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -202,6 +203,7 @@ fn native(
         system: &deployment.system,
         rust: &rust,
         old: old.map(|old| &old.system).zip(before.as_ref()),
+        variant: Variant::Default,
     };
     let package = build::package(&modules, &arguments.file, None, deployment.config.tls.is_some())?;
     let binary = package.compile()?;
