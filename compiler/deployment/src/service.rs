@@ -1,13 +1,14 @@
 //! Files with which a service manager starts the nodes of a configuration, watches them, and starts
 //! them again.
 //!
-//! They run the program that `evc build` makes, with its state on disk.
+//! They run the programs that `evc build` makes, with their states on disk.
 
 mod kubernetes;
 mod secret;
 mod systemd;
 
 pub use kubernetes::Pods;
+pub use secret::shell_word;
 pub use systemd::{HiddenSocket, Units};
 
 /// The port at which the first node serves its metrics.

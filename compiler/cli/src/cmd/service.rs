@@ -1,16 +1,23 @@
 //! `evc service`
 
+mod placement;
+
 use std::io::Write;
+use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
 use clap::ValueEnum;
-use evc_deployment::service::{File, Pods, Units, label};
+use evc_deployment::Deployment;
+use evc_deployment::service::{File, Pods, Units, label, shell_word};
+use evc_runtime::Loc;
 
 use crate::credentials::save;
 use crate::deployment::{analyse, deploy};
 use crate::failure::{Outcome, environment, input};
 use crate::output::{Output, print};
 use crate::package;
+use crate::variant::Variant;
+use placement::Placed;
 
 /// A service manager, which starts the nodes and watches them.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -35,6 +42,12 @@ pub struct Arguments {
     /// The container image with the program of `evc build`, for Kubernetes
     #[arg(long, value_name = "IMAGE", required_if_eq("manager", "kubernetes"))]
     image: Option<String>,
+    /// Run variants of the program, so that at most F nodes have the same one
+    #[arg(long, value_name = "F")]
+    max_alike: Option<NonZeroUsize>,
+    /// Count only these nodes, as in `r1,r2,r3,r4`; the others run the default variant
+    #[arg(long, value_name = "NODES", value_delimiter = ',', requires = "max_alike")]
+    among: Vec<String>,
     /// The folder for the files
     #[arg(long, value_name = "DIR", default_value = ".")]
     out: PathBuf,
@@ -51,21 +64,59 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     }
     let name = &*label(&deployment.name());
     let program = &*package::name(&arguments.file, &deployment.name());
+    let placed = placed(arguments, &deployment)?;
+    let programs: Vec<_> = placed.iter().map(|own| own.variant.program(program)).collect();
+    let programs = &programs;
     match arguments.manager {
         Manager::Systemd => {
-            let files = Units { name, program, places: &deployment.config.places }.files();
+            let files = Units { name, programs, places: &deployment.config.places }.files();
             let help = format!("put it into a folder below `/run`, such as `/run/{name}`");
-            write(files.map_err(|error| input(error).help(help))?, arguments)
+            write(files.map_err(|error| input(error).help(help))?, arguments)?;
         }
         Manager::Kubernetes => {
             let image = arguments.image.as_deref().expect("clap requires it for Kubernetes");
-            let pods = Pods::new(&deployment, name, program, image);
+            let pods = Pods::new(&deployment, name, programs, image);
             write(vec![pods.file()], arguments)?;
-            let Some(command) = pods.secret_command() else { return Ok(()) };
-            writeln!(std::io::stderr(), "# The pods need this secret:\n{command}")
-                .map_err(environment)
+            if let Some(command) = pods.secret_command() {
+                writeln!(std::io::stderr(), "# The pods need this secret:\n{command}")
+                    .map_err(environment)?;
+            }
         }
     }
+    if arguments.max_alike.is_some() {
+        let builds = builds(&arguments.file, &deployment, &placed);
+        write!(std::io::stderr(), "# The nodes need these programs:\n{builds}")
+            .map_err(environment)?;
+    }
+    Ok(())
+}
+
+/// The nodes in order, each with its variant.
+fn placed(arguments: &Arguments, deployment: &Deployment) -> Outcome<Vec<Placed>> {
+    let nodes: Vec<Loc> = deployment.config.internal().collect();
+    let node = |name: &String| match deployment.named(name)? {
+        loc if nodes.contains(&loc) => Ok(loc),
+        _ => Err(input(format!("expected a node, found the external location `{name}`"))
+            .help("remove it from `--among`")),
+    };
+    let among = match arguments.among.is_empty() {
+        true => nodes.clone(),
+        false => arguments.among.iter().map(node).collect::<Outcome<_>>()?,
+    };
+    placement::place(&nodes, &among, arguments.max_alike.unwrap_or(NonZeroUsize::MAX))
+}
+
+/// The commands that build the variants, one a line, each with its nodes in a comment.
+fn builds(file: &str, deployment: &Deployment, placed: &[Placed]) -> String {
+    let file = shell_word(file);
+    let tls = if deployment.config.tls.is_some() { " --tls" } else { "" };
+    let line = |variant: &Variant| {
+        let nodes = placed.iter().filter(|own| own.variant == *variant);
+        let nodes: Vec<_> = nodes.map(|own| own.node.name().escape_debug().to_string()).collect();
+        let command = format!("evc build {file}{tls} --variant {variant}");
+        (!nodes.is_empty()).then(|| format!("{command}  # {}\n", nodes.join(", ")))
+    };
+    Variant::value_variants().iter().filter_map(line).collect()
 }
 
 /// Writes files, and prints their paths.

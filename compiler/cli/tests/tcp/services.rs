@@ -253,3 +253,122 @@ fn a_pod_has_the_keys_that_its_node_needs_and_no_others() {
     let options = [("--config", ""), ("--node-number", "1"), ("--listen", ""), ("--metrics", "")];
     assert!(start(&options, &mounted, config).log().contains("n2: listening at"));
 }
+
+/// Runs `evc service` for seven nodes of Paxos, with a folder for its files.
+fn paxos(home: &Path, more: &[&str]) -> Ended {
+    let mut command = evc(&["service", "examples/paxos/paxos.evml", "--force"]);
+    command.args(["--config", "examples/paxos/five.toml", "--out"]).arg(home);
+    end_of(command.args(more), b"")
+}
+
+/// The program of each unit, and the commands that build them.
+fn placement(home: &Path, more: &[&str]) -> String {
+    let made = paxos(home, more);
+    assert_eq!(made.status, Some(0), "{}", made.err);
+    let line = |path: &str| {
+        let unit = fs::read_to_string(path).expect("the command has written it");
+        let program = unit.lines().find_map(|line| line.strip_prefix("ExecStart="));
+        let program = program.expect("a unit has a command").trim_end_matches(" \\");
+        format!("{}: {program}\n", path.rsplit('/').next().expect("a path has a last part"))
+    };
+    made.out.lines().map(line).collect::<String>() + &made.err
+}
+
+#[test]
+fn units_run_as_few_variants_as_the_limit_allows() {
+    let home = folder("systemd variants");
+    expect![[r#"
+        paxos-r1.service: /usr/local/bin/paxos
+        paxos-r2.service: /usr/local/bin/paxos-no-passes
+        paxos-l1.service: /usr/local/bin/paxos-unoptimised
+        paxos-l2.service: /usr/local/bin/paxos-interpreted
+        paxos-a1.service: /usr/local/bin/paxos
+        paxos-a2.service: /usr/local/bin/paxos-no-passes
+        paxos-a3.service: /usr/local/bin/paxos-unoptimised
+        # The nodes need these programs:
+        evc build examples/paxos/paxos.evml --variant default  # r1, a1
+        evc build examples/paxos/paxos.evml --variant no-passes  # r2, a2
+        evc build examples/paxos/paxos.evml --variant unoptimised  # l1, a3
+        evc build examples/paxos/paxos.evml --variant interpreted  # l2
+    "#]]
+    .assert_eq(&placement(&home, &["--max-alike", "2"]));
+    expect![[r#"
+        paxos-r1.service: /usr/local/bin/paxos
+        paxos-r2.service: /usr/local/bin/paxos
+        paxos-l1.service: /usr/local/bin/paxos
+        paxos-l2.service: /usr/local/bin/paxos
+        paxos-a1.service: /usr/local/bin/paxos
+        paxos-a2.service: /usr/local/bin/paxos-no-passes
+        paxos-a3.service: /usr/local/bin/paxos-unoptimised
+        # The nodes need these programs:
+        evc build examples/paxos/paxos.evml --variant default  # r1, r2, l1, l2, a1
+        evc build examples/paxos/paxos.evml --variant no-passes  # a2
+        evc build examples/paxos/paxos.evml --variant unoptimised  # a3
+    "#]]
+    .assert_eq(&placement(&home, &["--max-alike", "1", "--among", "a3,a1,a2,a1"]));
+}
+
+#[test]
+fn a_placement_that_cannot_be_made_writes_nothing() {
+    let home = folder("refused variants");
+    let lines = [
+        &["--max-alike", "1"][..],
+        &["--max-alike", "1", "--among", "a1,client"],
+        &["--max-alike", "1", "--among", "a1,a4"],
+    ];
+    let errors = lines.map(|more| {
+        let ended = paxos(&home, more);
+        assert_eq!(ended.status, Some(1), "{}", ended.err);
+        ended.err
+    });
+    expect![[r#"
+        error: expected at most 4 nodes for 4 variants and `--max-alike 1`, found 7
+          help: name only the nodes that vote with `--among`, or allow `--max-alike 2`
+        error: expected a node, found the external location `client`
+          help: remove it from `--among`
+        error: examples/paxos/five.toml: no location is named `a4`: did you mean `a1`?
+    "#]]
+    .assert_eq(&errors.concat());
+    for usage in [["--max-alike", "0"], ["--among", "a1"]] {
+        assert_eq!(paxos(&home, &usage).status, Some(2));
+    }
+    assert_eq!(fs::read_dir(&home).expect("it is there").count(), 0);
+}
+
+/// The test plays the part of Kubernetes, with programs that print their command lines.
+#[cfg(unix)]
+#[test]
+fn a_pod_runs_the_variant_of_its_number() {
+    let home = folder("kubernetes variants");
+    let all = files(&home, &["--for", "kubernetes", "--image", "ring:1", "--max-alike", "1"]);
+    let [(_, text)] = &all[..] else { panic!("{all:?}") };
+    let (_, command) = text.split_once("command:\n").expect("a pod has a command");
+    let (command, _) = command.split_once("          args:\n").expect("its arguments follow");
+    expect![[r#"
+        command:
+                    - /bin/sh
+                    - -c
+                    - |
+                      case $NUMBER in
+                        0) exec /usr/local/bin/leader-ring "$@" ;;
+                        1) exec /usr/local/bin/leader-ring-no-passes "$@" ;;
+                        2) exec /usr/local/bin/leader-ring-unoptimised "$@" ;;
+                        *) echo "there is no node $NUMBER" >&2; exit 1 ;;
+                      esac
+                    - node
+    "#]]
+    .assert_eq(&format!("command:\n{command}"));
+    let (_, script) = command.split_once("- |\n").expect("it has a script");
+    let (script, name) = script.rsplit_once("- ").expect("the name of the script follows");
+    let script = script.replace("/usr/local/bin/", "echo ");
+    let pod = |number| {
+        let mut shell = std::process::Command::new("/bin/sh");
+        end_of(
+            shell.args(["-c", &script, name.trim(), "--a=1", "--b=2"]).env("NUMBER", number),
+            b"",
+        )
+    };
+    assert_eq!(pod("0").out, "leader-ring --a=1 --b=2\n");
+    assert_eq!(pod("2").out, "leader-ring-unoptimised --a=1 --b=2\n");
+    assert_eq!(pod("3").status, Some(1));
+}

@@ -13,7 +13,8 @@ const PORT: u16 = 7000;
 pub struct Pods<'a> {
     /// The name of all objects.
     name: &'a str,
-    program: &'a str,
+    /// The name of the program of each node, in order.
+    programs: &'a [String],
     image: &'a str,
     /// The configuration, with the addresses and paths that it has in the pods.
     configuration: Configuration,
@@ -21,15 +22,20 @@ pub struct Pods<'a> {
 }
 
 impl<'a> Pods<'a> {
-    /// The pods of a deployment, which run `program` from a container image.
-    pub fn new(deployment: &Deployment, name: &'a str, program: &'a str, image: &'a str) -> Self {
+    /// The pods of a deployment, which run one of `programs` each, from one container image.
+    pub fn new(
+        deployment: &Deployment,
+        name: &'a str,
+        programs: &'a [String],
+        image: &'a str,
+    ) -> Self {
         let mut configuration = deployment.configuration.clone();
         let nodes = configuration.places.locations.iter_mut().filter(|location| !location.external);
         for (number, node) in nodes.enumerate() {
             node.address = format!("{name}-{number}.{name}:{PORT}");
         }
         let secret = Secret::take(name, &deployment.config, &mut configuration);
-        Self { name, program, image, configuration, secret }
+        Self { name, programs, image, configuration, secret }
     }
 
     /// The command that creates the secret with the certificates and keys, if the pods need one.
@@ -100,9 +106,25 @@ impl<'a> Pods<'a> {
         text
     }
 
+    /// The command of a container. All pods of a set have one template, and a second set would have
+    /// other volumes. So a shell chooses among several programs.
+    fn command(&self) -> String {
+        let first = self.programs.first().expect("a set has a node");
+        if self.programs.iter().all(|program| program == first) {
+            return format!(" [/usr/local/bin/{first}]");
+        }
+        let mut text =
+            "\n      - /bin/sh\n      - -c\n      - |\n        case $NUMBER in\n".to_owned();
+        for (number, program) in self.programs.iter().enumerate() {
+            text += &format!("          {number}) exec /usr/local/bin/{program} \"$@\" ;;\n");
+        }
+        text + "          *) echo \"there is no node $NUMBER\" >&2; exit 1 ;;\n        esac\n      - node"
+    }
+
     /// The specification of one pod.
     fn pod(&self) -> String {
-        let Self { name, program, .. } = self;
+        let name = self.name;
+        let command = self.command();
         let image = quoted(self.image);
         let mut text = format!(
             "securityContext:\n  \
@@ -115,7 +137,7 @@ impl<'a> Pods<'a> {
              containers:\n  \
                - name: node\n    \
                  image: {image}\n    \
-                 command: [/usr/local/bin/{program}]\n    \
+                 command:{command}\n    \
                  args:\n      \
                    - --config=/etc/{name}/{name}.toml\n      \
                    - --node-number=$(NUMBER)\n      \

@@ -21,8 +21,8 @@ const RUNTIME: [&str; 2] = ["/run", "/var/run"];
 pub struct Units<'a> {
     /// The name of the units, of their folders, and of the user that runs them.
     pub name: &'a str,
-    /// The name of the program.
-    pub program: &'a str,
+    /// The name of the program of each node, in order.
+    pub programs: &'a [String],
     /// All locations.
     pub places: &'a [Place],
 }
@@ -48,12 +48,13 @@ impl Units<'_> {
             self.places.iter().all(|place| !place.address.ends_with(&end))
         };
         let nodes = self.places.iter().filter(|place| !place.external);
-        let nodes = nodes.zip((METRICS..).filter(is_free));
-        Ok(nodes.map(|(node, metrics)| self.unit(node, metrics)).collect())
+        assert_eq!(nodes.clone().count(), self.programs.len(), "each node has one program");
+        let nodes = nodes.zip(self.programs).zip((METRICS..).filter(is_free));
+        Ok(nodes.map(|((node, program), metrics)| self.unit(node, program, metrics)).collect())
     }
 
-    fn unit(&self, node: &Place, metrics: u16) -> File {
-        let Self { name, program, .. } = self;
+    fn unit(&self, node: &Place, program: &str, metrics: u16) -> File {
+        let name = self.name;
         let folder = unix_socket(&node.address).map(socket_folder).unwrap_or_default();
         let user = name.get(..USER_BYTES_MAX).unwrap_or(name);
         let at = file_name(node.loc);
