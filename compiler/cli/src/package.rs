@@ -55,11 +55,12 @@ pub fn manifest(name: &str, features: &[&str]) -> String {
     )
 }
 
-/// The end of the manifest of a package that rustc does not optimise. Settings for packages take
-/// precedence over those of a profile, which the user's environment may change.
+/// The end of the manifest of a package that rustc does not optimise. Cargo reports the level
+/// of the profile; those of the packages hold even if the user's environment changes that.
 pub fn unoptimised(name: &str) -> String {
     format!(
-        "\n[profile.release.package.{name}]\nopt-level = 0\n\n\
+        "\n[profile.release]\nopt-level = 0\n\n\
+         [profile.release.package.{name}]\nopt-level = 0\n\n\
          [profile.release.package.\"*\"]\nopt-level = 0\n\n\
          # Without this, a node would mostly check signatures.\n\
          [profile.release.package.curve25519-dalek]\nopt-level = 3\n"
