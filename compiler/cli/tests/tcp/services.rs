@@ -323,7 +323,7 @@ fn a_placement_that_cannot_be_made_writes_nothing() {
     });
     expect![[r#"
         error: expected at most 4 nodes for 4 variants and `--max-alike 1`, found 7
-          help: name only the nodes that vote with `--among`, or allow `--max-alike 2`
+          help: name only the nodes that vote with `--among`, or allow `--max-alike 2` if the protocol tolerates as many liars
         error: expected a node, found the external location `client`
           help: remove it from `--among`
         error: examples/paxos/five.toml: no location is named `a4`: did you mean `a1`?

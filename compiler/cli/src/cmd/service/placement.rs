@@ -29,7 +29,8 @@ pub fn place(nodes: &[Loc], among: &[Loc], alike: NonZeroUsize) -> Outcome<Vec<P
              found {count}"
         ))
         .help(format!(
-            "name only the nodes that vote with `--among`, or allow `--max-alike {}`",
+            "name only the nodes that vote with `--among`, or allow `--max-alike {}` if the \
+             protocol tolerates as many liars",
             count.div_ceil(variants)
         )));
     };
