@@ -78,6 +78,14 @@ fn verdicts_are_those_of_the_definition_on_all_runs() {
     }
 }
 
+/// In the first protocol, a shorter run than the first counterexample needs the causal order. In
+/// the second, only a run without any number violates a claim about all numbers.
+#[test]
+fn rare_protocols_have_the_verdicts_of_the_definition() {
+    let tally = compare([3_002_619, 3_006_231].into_iter(), "rare", Case::compare);
+    assert_eq!(tally.differences, 0, "see above");
+}
+
 #[test]
 fn residuals_decide_single_runs_as_the_definition_does() {
     let tally = compare(0..4 * PROTOCOLS, "residuals", Case::compare_translations);

@@ -108,7 +108,10 @@ impl<'a> Runs<'a> {
                         witness.applies |= is_complete && is_certain && samples.is_empty();
                         witness.is_decided &= samples.is_empty();
                     }
-                    Verdict::NotEvaluated(_) => witness.is_decided &= !is_complete,
+                    // With an assumption, a beginning of a run may be the only violation.
+                    Verdict::NotEvaluated(_) => {
+                        witness.is_decided &= !is_complete && assumption.is_none();
+                    }
                     Verdict::Vacuous(_) => {}
                 }
             }
