@@ -1,6 +1,6 @@
 //! `evc sim --attack`: which protocols the order of messages keeps undecided, and which it does not.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 
 use expect_test::expect;
@@ -28,7 +28,7 @@ struct Case {
 impl Case {
     fn new(name: &str, [example, config]: [&str; 2], edits: &[(&str, &str)]) -> Self {
         let text = fs::read_to_string(root().join(format!("examples/{example}/{config}.toml")));
-        let text = edits.iter().fold(text.unwrap(), |text, (old, new)| {
+        let text = edits.iter().fold(text.expect("the example has it"), |text, (old, new)| {
             assert!(text.contains(old), "{old}");
             text.replace(old, new)
         });
@@ -52,7 +52,7 @@ impl Case {
     fn with(name: &str, spec: &str, config: &str) -> Self {
         let folder = folder(&format!("attack {name}"));
         let path = |file| folder.join(file).display().to_string();
-        fs::write(path("config.toml"), config).unwrap();
+        fs::write(path("config.toml"), config).expect("the folder is there");
         Self { spec: spec.to_owned(), config: path("config.toml"), trace: path("run.jsonl") }
     }
 
@@ -73,8 +73,9 @@ impl Case {
 
     /// The events of the trace.
     fn events(&self) -> Vec<Value> {
-        let text = fs::read_to_string(&self.trace).unwrap();
-        let lines = text.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
+        let text = fs::read_to_string(&self.trace).expect("the trace was written");
+        let lines =
+            text.lines().map(|line| serde_json::from_str::<Value>(line).expect("it is JSON"));
         lines.filter(|line| line.get("event").is_some()).collect()
     }
 
@@ -82,18 +83,17 @@ impl Case {
     fn ballots(&self) -> usize {
         let events = self.events();
         let prepares = events.iter().filter(|event| is_called(event, "prepare"));
-        let ballots: BTreeMap<String, ()> =
-            prepares.map(|own| (own["value"].to_string(), ())).collect();
+        let ballots: BTreeSet<String> = prepares.map(|own| own["value"].to_string()).collect();
         ballots.len()
     }
 }
 
 fn is_called(message: &Value, name: &str) -> bool {
-    message["header"].as_array().unwrap().last().unwrap() == name
+    message["header"].as_array().and_then(|tokens| tokens.last()).expect("it has a header") == name
 }
 
 fn number(value: &Value) -> u64 {
-    value.as_u64().unwrap()
+    value.as_u64().expect("it is a number")
 }
 
 /// Checks from the events alone that each message has taken a time within the bounds, that timers
@@ -104,7 +104,8 @@ fn assert_delays(events: &[Value], least_ms: u64, most_ms: u64) {
         let now_ms = number(&event["time"]);
         assert!(in_flight.values().all(|(_, due_ms)| now_ms <= *due_ms), "{event}");
         if let Some(cause) = event["cause"].as_u64() {
-            let (ready_ms, _) = in_flight.remove(&[cause, number(&event["send"])]).unwrap();
+            let times = in_flight.remove(&[cause, number(&event["send"])]);
+            let (ready_ms, _) = times.expect("the message is in flight");
             assert!(ready_ms <= now_ms, "{event}");
         }
         let sends = event["sends"].as_array().into_iter().flatten().zip(0..);

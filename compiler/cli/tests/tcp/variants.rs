@@ -82,7 +82,7 @@ fn interpreted(home: &Path, arguments: &[&str]) -> PathBuf {
 #[test]
 fn an_interpreted_program_contains_the_included_texts() {
     let home = folder("interpreted includes");
-    for example in ["aneris", "paxos", "two-thirds"] {
+    for example in ["aneris", "handover", "paxos", "two-thirds"] {
         let file = format!("{example}/{example}.evml");
         fs::create_dir_all(home.join("texts").join(example)).expect("a new folder");
         let copied = fs::copy(root().join("examples").join(&file), home.join("texts").join(&file));
