@@ -12,7 +12,7 @@ pub(crate) enum Aim {
     /// Two continuations have different outcomes. This is the criterion of the proof.
     Bivalent,
     /// No continuation has an outcome within so many steps. This also finds endless runs with one
-    /// possible outcome, such as those of two leaders that propose the same, but no theorem says so.
+    /// possible outcome, such as those of two leaders with one proposal, but no theorem says so.
     Far(u64),
 }
 

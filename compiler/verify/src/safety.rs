@@ -297,7 +297,7 @@ impl Safety {
                 // The search may have taken an earlier event for a cause.
                 let number = number.expect("only claims are refuted");
                 self.monitor.claims[number].obstacle = Some(reason);
-                // The next search does not observe the claim, so it shows nothing about shorter runs.
+                // The next search ignores the claim, so it shows nothing about shorter runs.
                 self.nearest.iter_mut().for_each(|found| found.length = Length::Any);
                 return Ok(Ending::Again(Reason::Refuted));
             }

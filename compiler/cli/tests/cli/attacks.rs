@@ -1,4 +1,4 @@
-//! `evc sim --attack`: which protocols the order of messages keeps undecided, and which it does not.
+//! `evc sim --attack`: which protocols the order of messages keeps undecided, and which not.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;

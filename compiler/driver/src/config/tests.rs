@@ -94,7 +94,7 @@ fn what_a_checker_is_told() {
             13 │ drops = 1
                │ ^^^^^ unknown
                │
-               = help: it may have `links`, `drop`, `dup`, `stops`, `crashes`, `recovery`, `cuts`, `delays`, `byzantine`, `copies`, `lies`, `bodies`, `lag`, `max-states`, `depth`, `memory`, `time`, `[verify.only]` and `[verify.forget]`
+               = help: it may have `links`, `drop`, `dup`, `stops`, `crashes`, `recovery`, `cuts`, `delays`, `byzantine`, `copies`, `lies`, `bodies`, `lag`, `local`, `max-states`, `depth`, `memory`, `time`, `[verify.only]` and `[verify.forget]`
 
             error[EV0401]: `dup` has the wrong form
                ┌─ c.toml:14:7
