@@ -24,5 +24,6 @@ pub const LIBRARY: &[(&str, &str)] = &[
     ("signature.evml", include_str!("../evml/signature.evml")),
     ("class.evml", include_str!("../evml/class.evml")),
     ("logic.evml", include_str!("../evml/logic.evml")),
+    ("ring.evml", include_str!("../evml/ring.evml")),
     ("broadcast.evml", include_str!("../evml/broadcast.evml")),
 ];

@@ -3,14 +3,13 @@
 //! Names, predicates with their arguments, `if`, `case` and local definitions are replaced by what
 //! they stand for. A construct that cannot be replaced is refused with a reason, never guessed.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use evc_base::Span;
+use evc_hir::scope::{Scope, bound, name, reduced, resolved};
 use evc_hir::semantics::{depends_on_events, is_linearizable};
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{
-    Builtin, Connective, DefKind, Expr, ExprKind, Hir, LocalId, Pat, PatKind, Quantifier,
-};
+use evc_hir::{Builtin, Connective, Expr, ExprKind, Hir, LocalId, Pat, PatKind, Quantifier};
 
 use crate::formula::{Atom, Formula, Formulas};
 use crate::refused::Refused;
@@ -28,9 +27,6 @@ const PARTS_MAX: u32 = 200_000;
 /// Why a class with variable arguments cannot be observed.
 pub(crate) const ARGUMENTS: &str = "it observes a class whose arguments are variables: begin the \
                                     claim with `forall` for them";
-
-/// The meaning of local variables: expressions whose own variables are those of quantifiers.
-pub(crate) type Scope = BTreeMap<LocalId, Expr>;
 
 pub(crate) type Built<T = Formula> = Result<T, Refused>;
 
@@ -218,7 +214,7 @@ impl<'a> Translation<'a> {
             }
             _ => {}
         }
-        if let Some((body, scope)) = self.reduced(expr, Vec::new(), scope) {
+        if let Some((body, scope)) = reduced(self.hir, expr, Vec::new(), scope) {
             return self.proposition(&body, truth, &scope);
         }
         let expr = resolved(expr, scope);
@@ -228,50 +224,6 @@ impl<'a> Translation<'a> {
             return self.refuse(expr.span, reason);
         }
         self.holds(&expr, truth)
-    }
-
-    /// The reduct of an application: the body of the function, with its arguments in the scope.
-    /// `args` are further arguments, the last one first. `None` if the function is recursive or
-    /// built in.
-    fn reduced(&self, head: &Expr, mut args: Vec<Expr>, scope: &Scope) -> Option<(Expr, Scope)> {
-        let continued = |body: &Expr, args: Vec<Expr>, scope: Scope| match args.is_empty() {
-            true => Some((body.clone(), scope)),
-            false => self.reduced(body, args, &scope),
-        };
-        match &head.kind {
-            ExprKind::Apply(function, arg) => {
-                args.push(resolved(arg, scope));
-                self.reduced(function, args, scope)
-            }
-            ExprKind::Global(id, _) if self.hir[*id].kind != DefKind::LetRec => {
-                continued(&self.hir[*id].body, args, Scope::new())
-            }
-            ExprKind::Local(id, _) => continued(scope.get(id)?, args, Scope::new()),
-            ExprKind::Lambda(pat, body) => {
-                let scope = bound(self.hir, pat, args.pop()?, scope);
-                continued(body, args, scope)
-            }
-            ExprKind::Let(pat, value, body) => {
-                continued(body, args, bound(self.hir, pat, resolved(value, scope), scope))
-            }
-            // `not` and `before` can be arguments, too.
-            ExprKind::Builtin(Builtin::Negation | Builtin::Before | Builtin::LocallyBefore)
-                if !args.is_empty() =>
-            {
-                let apply = |function: Expr, arg: Expr| {
-                    let View::Con(Con::Arrow, [_, ty]) = self.hir.types.view(function.ty) else {
-                        panic!("the type checker accepts only functions here");
-                    };
-                    Expr {
-                        ty: *ty,
-                        span: function.span,
-                        kind: ExprKind::Apply(function.into(), arg.into()),
-                    }
-                };
-                Some((args.into_iter().rev().fold(head.clone(), apply), Scope::new()))
-            }
-            _ => None,
-        }
     }
 
     /// The formula that says that an expression of type `Bool` has this truth value.
@@ -292,7 +244,8 @@ impl<'a> Translation<'a> {
             _ => {}
         }
         let value = resolved(expr, scope);
-        match self.has_events(&value).then(|| self.reduced(expr, Vec::new(), scope)).flatten() {
+        match self.has_events(&value).then(|| reduced(self.hir, expr, Vec::new(), scope)).flatten()
+        {
             Some((body, scope)) => self.proposition(&body, truth, &scope),
             None => self.holds(&value, truth),
         }
@@ -300,56 +253,5 @@ impl<'a> Translation<'a> {
 
     fn is(&self, ty: TyId, con: &Con) -> bool {
         matches!(self.hir.types.view(ty), View::Con(own, _) if own == con)
-    }
-}
-
-/// An expression in which only variables of quantifiers are left.
-pub(crate) fn resolved(expr: &Expr, scope: &Scope) -> Expr {
-    let mut expr = expr.clone();
-    expr.substitute(scope);
-    expr
-}
-
-/// The expression that is a variable of the text.
-fn name(hir: &Hir, id: LocalId) -> Expr {
-    Expr { kind: ExprKind::Local(id, Vec::new()), ty: hir[id].scheme.ty, span: hir[id].span }
-}
-
-/// A scope with the variables of a pattern that matches every value.
-fn bound(hir: &Hir, pat: &Pat, value: Expr, scope: &Scope) -> Scope {
-    let mut scope = scope.clone();
-    bind(hir, pat, value, &mut scope);
-    scope
-}
-
-/// Adds the variables of such a pattern to a scope.
-pub(crate) fn bind(hir: &Hir, pat: &Pat, value: Expr, scope: &mut Scope) {
-    match (&pat.kind, &value.kind) {
-        (PatKind::Wild | PatKind::Unit, _) => {}
-        (PatKind::Var(id), _) => {
-            scope.insert(*id, value);
-        }
-        (PatKind::Tuple(pats), ExprKind::Tuple(parts)) if pats.len() <= parts.len() => {
-            for (at, pat) in pats.iter().enumerate() {
-                let is_last = at + 1 == pats.len() && pats.len() < parts.len();
-                let part = match is_last {
-                    true => {
-                        Expr { kind: ExprKind::Tuple(parts[at..].to_vec()), ty: pat.ty, ..value }
-                    }
-                    false => parts[at].clone(),
-                };
-                bind(hir, pat, part, scope);
-            }
-        }
-        (PatKind::Record(fields), ExprKind::Record(parts)) => {
-            for (field, own) in fields {
-                bind(hir, own, parts[hir.position(pat.ty, field)].clone(), scope);
-            }
-        }
-        _ => pat.each_variable(&mut |id| {
-            let kind =
-                ExprKind::Let(pat.clone().into(), value.clone().into(), name(hir, id).into());
-            scope.insert(id, Expr { kind, ..name(hir, id) });
-        }),
     }
 }

@@ -3,13 +3,14 @@
 //! The six forms of properties are propositions (`properties.md` of the manual), and are translated
 //! like these.
 
+use evc_hir::scope::{Scope, bind, resolved};
 use evc_hir::semantics::{parameters, suppositions, without_conclusion};
 use evc_hir::ty::{Con, View};
 use evc_hir::{Expr, ExprKind, LocalId, ParamId, Pat, PatKind, Property, PropertyKind};
 use evc_reference::Claim;
 
 use crate::formula::{Atom, Formula};
-use crate::normal::{Built, Scope, Translation, bind, resolved};
+use crate::normal::{Built, Translation};
 use crate::refused::Refused;
 
 /// A statement about a claim.

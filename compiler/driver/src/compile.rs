@@ -5,20 +5,36 @@
 
 use evc_analysis::{Analysis, lower};
 use evc_base::{Diagnostic, FileId, Severity, SourceMap, codes};
-use evc_sema::{Includes, Others};
+use evc_sema::Others;
+use evc_syntax::Fields;
 use evc_syntax::ast::Program;
 
 use crate::include::{self, Included};
-use crate::library;
 use crate::loader::{LoadError, Loader};
+use crate::{library, proof};
 
 /// Loads, parses and analyses a specification with all that it includes.
 ///
 /// # Errors
 /// If the text cannot be loaded. An included text that cannot be loaded is a diagnostic.
 pub fn analyse(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
-    analyse_with(loader, path, |first, program, includes| {
-        library::needed(first, std::iter::once(program).chain(includes.programs()))
+    analyse_with(loader, path, None, |first, programs| library::needed(first, programs.into_iter()))
+}
+
+/// Like [`analyse`], with the name and the text of a proof. Its declarations follow `main`, and it
+/// is the last of the included files.
+///
+/// # Errors
+/// As [`analyse`].
+pub fn analyse_with_proof(
+    loader: &dyn Loader,
+    path: &str,
+    name: &str,
+    text: &str,
+) -> Result<Analysis, LoadError> {
+    let proof = Source { name, text };
+    analyse_with(loader, path, Some(proof), |first, programs| {
+        library::needed(first, programs.into_iter())
     })
 }
 
@@ -27,21 +43,36 @@ pub fn analyse(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
 /// # Errors
 /// As [`analyse`].
 pub fn analyse_with_whole_library(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
-    analyse_with(loader, path, |first, _, _| library::whole(first))
+    analyse_with(loader, path, None, |first, _| library::whole(first))
+}
+
+/// A text that is not loaded.
+struct Source<'s> {
+    name: &'s str,
+    text: &'s str,
 }
 
 fn analyse_with(
     loader: &dyn Loader,
     path: &str,
-    library: impl FnOnce(FileId, &Program, &Includes) -> library::Part,
+    proof: Option<Source<'_>>,
+    library: impl FnOnce(FileId, Vec<&Program>) -> library::Part,
 ) -> Result<Analysis, LoadError> {
     let text = loader.load(path)?;
     let mut sources = SourceMap::new();
     let file = sources.add(path, text);
     let first = library::add(&mut sources);
-    let (program, included) = include::parse(loader, &mut sources, file);
+    let (mut program, mut included) = include::parse(loader, &mut sources, file);
     let mut diagnostics = included.diagnostics;
-    let library = library(first, &program, &included.texts);
+    let proof = proof.map(|Source { name, text }| {
+        let file = sources.add(name, text);
+        included.files.push(file);
+        let fields = Fields::of(included.texts.programs().chain([&program]));
+        proof::parse(&mut sources, file, &fields, &mut diagnostics)
+    });
+    let programs = std::iter::once(&program).chain(included.texts.programs()).chain(&proof);
+    let library = library(first, programs.collect());
+    program.properties.extend(proof.into_iter().flat_map(|proof| proof.items));
     let others = Others { library: library.as_library(), includes: &included.texts };
     let (hir, found) = evc_sema::analyse_with(&program, others);
     diagnostics.extend(found);

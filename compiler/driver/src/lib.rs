@@ -13,6 +13,7 @@ pub mod explain;
 mod include;
 mod library;
 pub mod loader;
+mod proof;
 pub mod render;
 pub mod report;
 pub mod toplevel;
@@ -20,7 +21,9 @@ pub mod toplevel;
 #[cfg(test)]
 mod tests;
 
-pub use compile::{analyse, analyse_with_whole_library, check, warnings_to_run};
+pub use compile::{
+    analyse, analyse_with_proof, analyse_with_whole_library, check, warnings_to_run,
+};
 pub use evc_analysis::{Analysis, FewerPasses, constructors, lower, lower_observed, runnable};
 pub use include::format;
 pub use library::{library_files, library_names};

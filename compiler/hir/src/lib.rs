@@ -7,6 +7,7 @@
 mod expr;
 mod ids;
 mod library;
+pub mod scope;
 mod selection;
 pub mod semantics;
 mod source;
@@ -63,6 +64,8 @@ pub struct Hir {
     pub properties: Vec<Property>,
     /// The propositions named by `guarantee`, in order.
     pub guarantees: Vec<Expr>,
+    /// The propositions named by `assume`, in order.
+    pub assumptions: Vec<Expr>,
     /// The predicates of all subset types `{x : T | P}`, which have no effect at run time.
     pub predicates: Vec<Expr>,
     /// The main class.

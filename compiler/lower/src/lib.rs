@@ -48,7 +48,7 @@ use budget::Budget;
 use classes::scope::Scope;
 use classes::triggers::OfDefinitions;
 use names::Names;
-use observe::Observation;
+use observe::{Function, Observation};
 use program::builder::ActionBuilder;
 use program::functions::Functions;
 use program::place::Place;
@@ -114,20 +114,22 @@ pub fn lower(hir: &Hir, file: &str) -> Result<System, Vec<Diagnostic>> {
 /// # Errors
 /// As [`lower`].
 pub fn lower_with(hir: &Hir, file: &str, passes: &Passes) -> Result<System, Vec<Diagnostic>> {
-    lower_observed_with(hir, file, passes, &[])
+    lower_all(hir, file, passes, &[], &[]).map(|(system, _)| system)
 }
 
-fn lower_observed_with(
+/// Lowers a specification with observations and further functions, whose ids it also returns.
+fn lower_all(
     hir: &Hir,
     file: &str,
     passes: &Passes,
     observed: &[Observation<'_>],
-) -> Result<System, Vec<Diagnostic>> {
+    functions: &[Function],
+) -> Result<(System, Vec<ir::FunctionId>), Vec<Diagnostic>> {
     // Evaluation nests deeper than the stacks of ordinary threads allow.
     let (most, least) = STACK;
     evc_base::stack::within(most, least, |bytes| {
         let budget = Budget::new((bytes / (most / 100)) as u32);
-        lower_here(hir, file, passes, observed, budget)
+        lower_here(hir, file, passes, observed, functions, budget)
     })
 }
 
@@ -136,8 +138,9 @@ fn lower_here(
     file: &str,
     passes: &Passes,
     observed: &[Observation<'_>],
+    functions: &[Function],
     budget: Budget,
-) -> Result<System, Vec<Diagnostic>> {
+) -> Result<(System, Vec<ir::FunctionId>), Vec<Diagnostic>> {
     let Some(main) = &hir.main else {
         let start = Span::new(evc_base::FileId(0), 0, 0);
         return Err(vec![no_main(start)]);
@@ -146,6 +149,9 @@ fn lower_here(
     let root = match (lowering.root(main), lowering.diagnostics.is_empty()) {
         (Ok(root), true) => root,
         (Ok(_) | Err(Abort), _) => return Err(lowering.diagnostics),
+    };
+    let Ok(functions) = lowering.further_functions(functions) else {
+        return Err(lowering.diagnostics);
     };
     let name = hir.name.clone().unwrap_or_else(|| stem(file));
     let mut system = match lowering.system(name, file, root) {
@@ -161,7 +167,7 @@ fn lower_here(
     ir::simplify::simplify(&mut system, &passes.simplify);
     let refused = carries::check(hir, &mut system);
     debug_verify(&system);
-    if refused.is_empty() { Ok(system) } else { Err(refused) }
+    if refused.is_empty() { Ok((system, functions)) } else { Err(refused) }
 }
 
 /// The diagnostic for a program without a main class.

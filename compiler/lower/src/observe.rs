@@ -15,11 +15,12 @@ use smol_str::{SmolStr, format_smolstr};
 
 use crate::actions::SharedBags;
 use crate::classes::halting::Time;
-use crate::classes::scope::Slot;
+use crate::classes::scope::{Scope, Slot};
 use crate::classes::{Form, Node, NodeId};
 use crate::conditions::is;
-use crate::program::value::Value;
-use crate::{Block, Lowered, Lowering, Passes, lower_observed_with};
+use crate::program::builder::ActionBuilder;
+use crate::program::value::{Bound, Env, Value};
+use crate::{Block, Lowered, Lowering, Passes, lower_all};
 
 /// The first token of observations' headers. It contains a space, so no specification can use it.
 pub const HEADER: &str = "evc observed";
@@ -47,10 +48,77 @@ pub fn lower_observed(
     file: &str,
     observed: &[Observation<'_>],
 ) -> Result<System, Vec<Diagnostic>> {
-    lower_observed_with(hir, file, &Passes::ALL, observed)
+    lower_with_functions(hir, file, observed, &[]).map(|(system, _)| system)
+}
+
+/// An expression that becomes a function of the system, such as a part of a claim.
+#[derive(Clone, Debug)]
+pub struct Function {
+    /// Its free variables, which are not generic.
+    pub params: Vec<hir::LocalId>,
+    /// The expression. It says nothing of events.
+    pub body: hir::Expr,
+    /// The one of these variables that is the location of the process, if it may sign values.
+    pub own: Option<hir::LocalId>,
+}
+
+/// Like [`lower_observed`], with further functions. Also returns their ids.
+///
+/// # Errors
+/// As [`lower_observed`].
+pub fn lower_with_functions(
+    hir: &Hir,
+    file: &str,
+    observed: &[Observation<'_>],
+    functions: &[Function],
+) -> Result<(System, Vec<ir::FunctionId>), Vec<Diagnostic>> {
+    lower_all(hir, file, &Passes::ALL, observed, functions)
 }
 
 impl<'a> Lowering<'a> {
+    /// Adds functions to the system, and returns their ids.
+    pub(crate) fn further_functions(
+        &mut self,
+        all: &'a [Function],
+    ) -> Lowered<Vec<ir::FunctionId>> {
+        self.scopes.push(Scope::new(Vec::new(), None));
+        let ids = all.iter().map(|function| self.further_function(function)).collect();
+        self.scopes.pop();
+        ids
+    }
+
+    fn further_function(
+        &mut self,
+        Function { params, body, own }: &'a Function,
+    ) -> Lowered<ir::FunctionId> {
+        let span = body.span;
+        let mut env = Env::default();
+        let mut typed = Vec::new();
+        let mut signer = None;
+        for (id, local) in params.iter().zip(0..) {
+            let ty = self.ty(self.hir[*id].scheme.ty, &env);
+            let value = Expr::new(ExprKind::Local(ir::LocalId(local)), ty.clone(), span);
+            if *own == Some(*id) {
+                signer = Some(value.clone());
+            }
+            env.bind(*id, Bound::Value(Value::Dynamic(value)));
+            typed.push((self.hir[*id].name.clone(), ty));
+        }
+        let outer = std::mem::replace(&mut self.action, ActionBuilder::function(&typed));
+        let body =
+            self.with_own(signer, |this| this.closed(span, |this, out| this.eval(body, &env, out)));
+        let locals = std::mem::replace(&mut self.action, outer).locals;
+        let params = params.len();
+        Ok(self.add_function(ir::Function {
+            name: "claim".into(),
+            params,
+            locals,
+            body: body?,
+            doc: None,
+            span,
+        }))
+    }
+
     /// Whether classes are observed in the machine under construction.
     pub(crate) fn is_observing(&self) -> bool {
         self.scopes.len() == 1 && !self.observed.is_empty()

@@ -211,14 +211,7 @@ impl Reference {
     /// The keyword that declares the claim.
     pub fn kind(&self, claim: Claim) -> &'static str {
         match claim {
-            Claim::Property(id) => match self.program.hir[id].kind {
-                PropertyKind::Invariant => "invariant",
-                PropertyKind::Ordering => "ordering",
-                PropertyKind::Consistency => "consistency",
-                PropertyKind::Convergence => "convergence",
-                PropertyKind::Progress => "progress",
-                PropertyKind::Memory => "memory",
-            },
+            Claim::Property(id) => self.program.hir[id].kind.keyword(),
             Claim::Guarantee(_) => "guarantee",
             Claim::Definition(_) => "let",
             Claim::Refinement(_) => "refines",

@@ -365,6 +365,20 @@ pub enum PropertyKind {
     Memory,
 }
 
+impl PropertyKind {
+    /// The keyword that declares such a property.
+    pub fn keyword(self) -> &'static str {
+        match self {
+            Self::Invariant => "invariant",
+            Self::Ordering => "ordering",
+            Self::Consistency => "consistency",
+            Self::Convergence => "convergence",
+            Self::Progress => "progress",
+            Self::Memory => "memory",
+        }
+    }
+}
+
 /// The class that a progress or memory property is about.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PropertyWith {

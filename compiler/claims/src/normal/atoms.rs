@@ -1,10 +1,11 @@
 //! Translates values, equations and observations.
 
+use evc_hir::scope::{Scope, resolved};
 use evc_hir::ty::{Con, View};
 use evc_hir::{Builtin, Expr, ExprKind, Hir, LocalId, ParamId, Selection};
 use evc_reference::datum::{Datum, NoDatum};
 
-use super::{ARGUMENTS, Built, Scope, Translation, resolved};
+use super::{ARGUMENTS, Built, Translation};
 use crate::formula::{Atom, Formula, Range};
 use crate::step::Observed;
 use crate::term::{Constant, Term};

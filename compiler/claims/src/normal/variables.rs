@@ -5,10 +5,11 @@
 
 use std::collections::BTreeSet;
 
+use evc_hir::scope::{Scope, name, resolved};
 use evc_hir::ty::{Con, View};
 use evc_hir::{Expr, ExprKind, LocalId};
 
-use super::{Built, Scope, Translation, name, resolved};
+use super::{Built, Translation};
 use crate::formula::{Atom, Events, Formula, Range, Variable};
 use crate::term::Term;
 

@@ -267,6 +267,7 @@ impl Infer {
     /// `assume p q`: hypotheses of all properties that follow.
     pub(super) fn assume(&mut self, _item: &ast::Item, names: &[ast::Name]) {
         let assumed = self.propositions(names);
+        self.hir.assumptions.extend(assumed.iter().cloned());
         self.properties.assumptions.extend(assumed);
     }
 
