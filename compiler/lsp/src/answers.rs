@@ -477,7 +477,7 @@ impl Session {
         let uri = params.text_document.uri;
         let checked = self.checked(&uri)?;
         let lens = |lens: outline::Lens| {
-            let arguments = json!([uri.as_str()]);
+            let arguments = [vec![uri.as_str().to_owned()], lens.claims].concat();
             json!({
                 "range": self.range(&checked, lens.span),
                 "command": {

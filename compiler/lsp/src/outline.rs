@@ -1,7 +1,11 @@
 //! The declarations of a text as an outline, and its code lenses.
 
+use std::slice::from_ref;
+
 use evc_base::Span;
-use evc_syntax::ast::{Binding, Direction, Item, ItemKind, Name, PatternKind, Program};
+use evc_syntax::ast::{
+    Binding, Direction, Item, ItemKind, Name, PatternKind, Program, PropertyKind,
+};
 
 /// The kind of a declaration, which determines its icon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -135,27 +139,42 @@ fn bound(binding: &Binding, span: Span, detail: &'static str, found: &mut Vec<En
 
 /// A command that an editor offers above a part of a text. The editor runs the command, because
 /// only it knows the configurations and where to show a chart.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lens {
     /// The part above which it is shown.
     pub span: Span,
     /// The label.
     pub title: &'static str,
-    /// The editor's command, which gets the text's URI as its argument.
+    /// The editor's command, which gets the text's URI as its first argument.
     pub command: &'static str,
+    /// The further arguments: the names of the claims that the command is about.
+    pub claims: Vec<String>,
 }
 
-/// The lenses of a text: on `main`, and on every property.
+/// The lenses of a text: on `main`, and on every property and guarantee.
 pub fn lenses(program: &Program) -> Vec<Lens> {
-    let simulate = |span| Lens { span, title: "Simulate", command: "evml.simulate" };
-    let verify = |span| Lens { span, title: "Verify", command: "evml.verify" };
+    let lens = |span, title, command| Lens { span, title, command, claims: Vec::new() };
+    let simulate = |span| lens(span, "Simulate", "evml.simulate");
+    let verify = |span| lens(span, "Verify", "evml.verify");
+    let prove = |span, claims: &[Name]| Lens {
+        claims: claims.iter().map(|name| name.text.to_string()).collect(),
+        ..lens(span, "Prove", "evml.prove")
+    };
     let mut found = Vec::new();
     if let Some(main) = &program.main {
-        found.extend([simulate(main.span), verify(main.span)]);
+        found.extend([simulate(main.span), verify(main.span), prove(main.span, &[])]);
     }
-    for item in program.items.iter().chain(&program.properties) {
-        if matches!(item.kind, ItemKind::Property(_) | ItemKind::Guarantee(_)) {
-            found.push(verify(item.span));
+    for Item { kind, span, .. } in program.items.iter().chain(&program.properties) {
+        match kind {
+            // A convergence is a liveness property, which `evc prove` does not handle.
+            ItemKind::Property(property) if property.kind == PropertyKind::Convergence => {
+                found.push(verify(*span));
+            }
+            ItemKind::Property(property) => {
+                found.extend([verify(*span), prove(*span, from_ref(&property.name))]);
+            }
+            ItemKind::Guarantee(names) => found.extend([verify(*span), prove(*span, names)]),
+            _ => {}
         }
     }
     found

@@ -55,6 +55,11 @@ function isUnknown(outcome: Outcome): boolean {
   return outcome.status === 2 && /unrecognized subcommand/.test(outcome.errors);
 }
 
+/** The verdict of `evc verify` or `evc prove`: the last line of the output. */
+function verdictOf(outcome: Outcome): string {
+  return outcome.output.trimEnd().split("\n").at(-1) ?? "";
+}
+
 export class Commands {
   constructor(
     private readonly log: vscode.OutputChannel,
@@ -133,8 +138,7 @@ export class Commands {
       return;
     }
     this.log.appendLine(outcome.output + outcome.errors);
-    // The last line says what came of it, and how much was looked at.
-    const verdict = outcome.output.trimEnd().split("\n").at(-1) ?? "";
+    const verdict = verdictOf(outcome);
     const show = "Show Output";
     let choice: string | undefined;
     if (outcome.status === 0) {
@@ -151,6 +155,35 @@ export class Commands {
       await this.fail("Verification", outcome);
     }
     if (choice === show) this.log.show(true);
+  }
+
+  /** `evc prove`, for the claims that a code lens names, or else for all. */
+  async prove(argument: unknown, claims: unknown[]): Promise<void> {
+    const file = await specification(argument);
+    if (file === undefined) return;
+    const names = claims.filter((claim) => typeof claim === "string");
+    const checks = names.flatMap((name) => ["--check", name]);
+    const outcome = await evc(file, "Proving", ["prove", file.fsPath, ...checks]);
+    if (outcome === undefined) return;
+    if (isUnknown(outcome)) {
+      await vscode.window.showWarningMessage("This version of evc cannot prove: install a newer one.");
+      return;
+    }
+    const verdict = verdictOf(outcome);
+    if (outcome.status !== 0 && outcome.status !== 3 && !verdict.startsWith("violated")) {
+      await this.fail("Proof", outcome);
+      return;
+    }
+    this.log.appendLine(outcome.output + outcome.errors);
+    if (outcome.status === 0) {
+      const show = "Show Output";
+      if ((await vscode.window.showInformationMessage(verdict, show)) === show) this.log.show(true);
+      return;
+    }
+    // The step that breaks a claim is only in the output.
+    this.log.show(true);
+    if (outcome.status === 3) await vscode.window.showWarningMessage(verdict);
+    else await vscode.window.showErrorMessage(verdict);
   }
 
   /** The Rust module that evc makes of the specification. */

@@ -38,7 +38,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<void> 
   const log = vscode.window.createOutputChannel("evml", { log: true });
   const texts = new Texts();
   const commands = new Commands(log, texts);
-  const add = (name: string, run: (argument: unknown) => Promise<void>) =>
+  const add = (name: string, run: (argument: unknown, ...more: unknown[]) => Promise<void>) =>
     vscode.commands.registerCommand(`evml.${name}`, run);
   context.subscriptions.push(
     log,
@@ -46,6 +46,7 @@ export async function activate(context: vscode.ExtensionContext): Promise<void> 
     add("check", (argument) => commands.check(argument)),
     add("simulate", (argument) => commands.simulate(argument)),
     add("verify", (argument) => commands.verify(argument)),
+    add("prove", (argument, ...claims) => commands.prove(argument, claims)),
     add("showRust", (argument) => commands.showRust(argument)),
     add("showMachines", (argument) => commands.showGraph(argument, "machine")),
     add("showFlow", (argument) => commands.showGraph(argument, "flow")),

@@ -239,20 +239,32 @@ fn lenses_stand_on_main_and_on_properties() {
     let mut editor = Editor::ready(&["utf-8"]);
     let text = format!(
         "{HEAD}class C = State (\\slf. 0, \\slf.\\x.\\n. n + 1, ask'base) ;;\n\
-         invariant i on n in C == n >= 0 ;;\nmain (\\slf.\\n. {{answer'send slf n}}) o C @ nodes\n"
+         invariant i on n in C == n >= 0 ;;\n\
+         convergence c on n and m in C == n = m ;;\n\
+         let p = forall e : Event. e = e ;;\n\
+         let q = p ;;\n\
+         guarantee p q\n\
+         main (\\slf.\\n. {{answer'send slf n}}) o C @ nodes\n"
     );
     editor.open(&text);
     let lenses = editor.answer("textDocument/codeLens", json!({ "textDocument": { "uri": URI } }));
-    let shown: Vec<_> = lenses
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|lens| {
-            let command = &lens["command"];
-            assert_eq!(command["arguments"], json!([URI]));
-            (lens["range"]["start"]["line"].as_u64().unwrap(), command["command"].as_str().unwrap())
-        })
-        .collect();
-    assert_eq!(shown, [(8, "evml.simulate"), (8, "evml.verify"), (7, "evml.verify")]);
+    let shown = lenses.as_array().unwrap().iter().map(|lens| {
+        let command = &lens["command"];
+        let line = &lens["range"]["start"]["line"];
+        json!([line, command["title"], command["command"], command["arguments"]])
+    });
+    assert_eq!(
+        shown.collect::<Value>(),
+        json!([
+            [12, "Simulate", "evml.simulate", [URI]],
+            [12, "Verify", "evml.verify", [URI]],
+            [12, "Prove", "evml.prove", [URI]],
+            [7, "Verify", "evml.verify", [URI]],
+            [7, "Prove", "evml.prove", [URI, "i"]],
+            [8, "Verify", "evml.verify", [URI]],
+            [11, "Verify", "evml.verify", [URI]],
+            [11, "Prove", "evml.prove", [URI, "p", "q"]],
+        ])
+    );
     editor.leave();
 }
