@@ -108,6 +108,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "evc-runtime",
         ],
     ),
+    ("evc-prove", &["evc-base", "evc-hir", "evc-ir", "evc-lower", "evc-analysis"]),
     ("evc-allocator", &[]),
     (
         "evc-machine",

@@ -17,6 +17,7 @@ pub mod log;
 pub mod lsp;
 pub mod machine;
 pub mod new;
+pub mod prove;
 pub mod repl;
 pub mod run;
 pub mod send;

@@ -64,6 +64,8 @@ mod pictures;
 #[path = "cli/projects.rs"]
 mod projects;
 #[cfg(feature = "slow")]
+#[path = "cli/proofs.rs"]
+mod proofs;
 #[path = "cli/raft.rs"]
 mod raft;
 #[path = "cli/reach.rs"]
@@ -88,6 +90,8 @@ mod silence;
 mod simulations;
 #[path = "kit/sketch.rs"]
 mod sketch;
+#[path = "kit/solver.rs"]
+mod solver;
 #[path = "cli/soundness.rs"]
 mod soundness;
 #[path = "cli/states.rs"]

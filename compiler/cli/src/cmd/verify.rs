@@ -2,14 +2,15 @@
 
 use std::collections::BTreeSet;
 use std::num::NonZeroUsize;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use clap::ValueEnum;
+use clap::{Parser, ValueEnum};
 use evc_base::Span;
 use evc_check::{Coverage, Delays, Faults, Keeping, Links, Network, Stops, Strategy};
 use evc_config::{Byzantine, Failures, Verify};
 use evc_deployment::{Deployment, Quota};
+use evc_driver::Analysis;
 use evc_reference::Claim;
 use evc_runtime::sim::Recovery;
 use evc_verify::{Bounds, ReductionKind};
@@ -184,6 +185,9 @@ pub struct Arguments {
 /// the search.
 const EXPLORED_MAX: u64 = 100_000;
 
+/// The limit for the states of a search that the user has not asked for.
+const FEW_STATES: &str = "20000";
+
 /// The default number of bodies that liars try for each header.
 const BODIES_MAX: u32 = 1_000;
 
@@ -277,6 +281,25 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         };
     }
     worst
+}
+
+/// Searches a few states for a run that violates one of some claims, and prints it if there is one.
+pub fn look_for_violation(
+    analysis: Analysis,
+    config: &Path,
+    names: &[String],
+    output: &Output,
+) -> Outcome {
+    #[derive(Parser)]
+    struct Line {
+        #[command(flatten)]
+        arguments: Arguments,
+    }
+    let Line { arguments } = Line::parse_from(["evc", "SPEC", "--max-states", FEW_STATES]);
+    let mut deployment = deploy(analysis, config, output)?;
+    arguments.allow_failures(&mut deployment)?;
+    let watch = arguments.watch(&deployment)?;
+    claims::look_for_violation(&deployment, &watch, &arguments, names, output)
 }
 
 /// The context of a search that may have to be ended together with the program.

@@ -15,7 +15,7 @@ use crate::cmd::sim::verdicts::claims;
 use crate::deployment::lower;
 use crate::failure::{Failure, Outcome, input};
 use crate::interruption;
-use crate::output::Output;
+use crate::output::{Output, print};
 
 /// Searches for violations, and prints the results.
 pub fn verify(
@@ -53,6 +53,29 @@ pub fn verify(
         }
         None => outcome,
     }
+}
+
+/// Searches for violations of the claims with some names, and prints the results only if it finds
+/// one.
+pub fn look_for_violation(
+    deployment: &Deployment,
+    watch: &Watch,
+    arguments: &Arguments,
+    names: &[String],
+    output: &Output,
+) -> Outcome {
+    let reference = reference(deployment)?;
+    let mut claims = reference.claims();
+    claims.retain(|claim| names.iter().any(|name| *name == reference.name(*claim)));
+    let (findings, _) = find(deployment, &reference, &claims, watch, arguments.engine, output)?;
+    watch.limits.end();
+    if findings.found.as_ref().is_none_or(|found| found.claim.is_none()) {
+        return Ok(());
+    }
+    print("\n")?;
+    let bounds = &watch.bounds;
+    Printer { deployment, reference: &reference, bounds, upgrade: None, arguments, output }
+        .print(&findings)
 }
 
 /// The evaluator for the claims of a deployment.

@@ -1,6 +1,7 @@
 //! Random claims about random protocols. The verdict of `evc verify` must be that of the definition
 //! of the language on all runs, and must not depend on reductions or on other claims. A faster
-//! comparison checks only the translation of claims, on single runs.
+//! comparison checks only the translation of claims, on single runs. No run may violate a claim
+//! that `evc prove` proves.
 //!
 //! The ordinary tests check a few protocols. To check others for some time, starting with a given
 //! seed:
@@ -18,10 +19,13 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
 use self::case::{Case, REDUCED};
+use self::solver::has_solver;
 use super::limits::now;
 
 mod case;
 mod oracle;
+#[path = "../../../tests/kit/solver.rs"]
+mod solver;
 mod translation;
 
 /// The number of protocols in the ordinary tests.
@@ -92,6 +96,26 @@ fn residuals_decide_single_runs_as_the_definition_does() {
     assert_eq!(tally.differences, 0, "see above");
     for verdict in ["held", "violated"] {
         assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 100), "{tally:?}");
+    }
+}
+
+#[test]
+fn no_run_violates_a_proved_claim() {
+    if !has_solver() {
+        return;
+    }
+    let tally = compare(0..PROTOCOLS, "proofs", Case::compare_proofs);
+    assert_eq!(tally.differences, 0, "see above");
+    for verdict in ["proved", "violated"] {
+        assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 3), "{tally:?}");
+    }
+}
+
+#[test]
+#[ignore = "it takes as long as one wants"]
+fn proofs_for_long() {
+    if has_solver() {
+        compare_for_long("proofs-for-long", Case::compare_proofs);
     }
 }
 

@@ -4,10 +4,11 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use clap::Parser;
-use evc_check::{Choice, Keeping, Lie, Network};
+use evc_check::{Choice, Keeping, Lie, Network, Stops};
 use evc_deployment::Deployment;
-use evc_driver::Disk;
+use evc_driver::{Analysis, Disk};
 use evc_interp::Message;
+use evc_prove::{Program, Solver, Task, Verdict, prove};
 use evc_random::{Protocol, protocol};
 use evc_reference::{Claim, Reference};
 use evc_runtime::Loc;
@@ -137,6 +138,44 @@ impl Case {
             let compare = |own: &Reference| translation::compare(&deployment, own, claim, &traces);
             let verdicts = reference.at_ease(compare)?;
             words.extend(verdicts.iter().map(|own| if *own { "violated" } else { "held" }.into()));
+        }
+        Ok(words)
+    }
+
+    /// Checks that no run violates a claim that is proved, and returns the verdicts.
+    pub fn compare_proofs(&self) -> Compared<Vec<String>> {
+        let Deployed { deployment, reference, output, .. } = &self.deploy().map_err(told)?;
+        let deployment = &deployment.with_liars(&[]);
+        let Analysis { hir, sources, file, .. } = &deployment.analysis;
+        let task = Task { hir, sources, file: *file, proof: None, selected: &[] };
+        let solver = &mut Solver::start(Program::Z3).expect("the test has found it");
+        let findings = prove(&task, solver).map_err(|error| format!("{error:?}"))?;
+
+        let program = lower(&deployment.analysis, output).map_err(told)?;
+        let program = deployment.program(&program).map_err(|error| told(error.into()))?;
+        let network = Network { duplicate: 2, ..Network::RELIABLE };
+        let runs =
+            Runs::new(deployment, &program, network, &Stops::default(), &mut Rng::new(self.seed));
+        let claims = reference.claims();
+        let witnesses = runs.map_err(told)?.judge(reference, &claims);
+        let mut words = Vec::new();
+        for (claim, witness) in claims.iter().zip(witnesses) {
+            let name = reference.name(*claim);
+            let judgement = findings.judgements.iter().find(|own| own.name == name);
+            let word = match (&judgement.expect("each claim has a verdict").verdict, witness.prefix)
+            {
+                (Verdict::Proved | Verdict::Vacuous, Some(run)) => {
+                    return Err(format!(
+                        "{name} is proved, and this run violates it:\n{}",
+                        run.to_json_lines()
+                    ));
+                }
+                (Verdict::Proved | Verdict::Vacuous, None) => "proved",
+                (Verdict::NotEvaluated(_), _) => "not evaluated",
+                (_, Some(_)) => "violated",
+                (_, None) => OPEN,
+            };
+            words.push(word.to_owned());
         }
         Ok(words)
     }

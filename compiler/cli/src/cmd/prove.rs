@@ -1,0 +1,172 @@
+//! `evc prove`: proves properties for any number of processes.
+
+use std::io::ErrorKind;
+use std::path::{Path, PathBuf};
+
+use evc_driver::{Analysis, Disk, Loader, Memory};
+use evc_prove::{Findings, Program, ProveError, Sameness, Solver, Task, Verdict};
+
+use super::verify;
+use crate::deployment::{analyse, lower};
+use crate::discovery;
+use crate::failure::{Failure, Outcome, environment, input, write};
+use crate::output::{Output, print};
+
+mod chart;
+mod report;
+
+/// The hint for a solver that is missing, or too old.
+const INSTALL: &str = "install a recent z3 with `pip install z3-solver`, and put it on the PATH";
+
+/// Prove the properties of a specification for any number of processes, with an SMT solver
+#[derive(Debug, clap::Args)]
+pub struct Arguments {
+    /// The specification. Its lemmas are in the file beside it that ends in `.proof`, which evc
+    /// writes if it finds them itself
+    file: String,
+    /// Prove only this property or guarantee; repeatable
+    #[arg(long, value_name = "NAME")]
+    check: Vec<String>,
+    /// Only check that the compiled automaton does what the classes define
+    #[arg(long, conflicts_with_all = ["check", "config"])]
+    same: bool,
+    /// The configuration in which to look for a run that violates what is not proved [default: the
+    /// one beside the specification]
+    #[arg(long, short, value_name = "CONFIG")]
+    config: Option<PathBuf>,
+}
+
+/// Compares the automaton with the classes, tries to prove the claims, and prints the verdicts.
+pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
+    let Arguments { file, check, same, config } = arguments;
+    let analysis = analyse(file, output)?;
+    let system = lower(&analysis, output)?;
+    let solver = &mut start()?;
+    let sameness = evc_prove::same(&analysis.hir, &system, &system.file, solver)
+        .map_err(|error| failure(error, &analysis, output))?;
+    print(&report::sameness(&sameness, &analysis.sources))?;
+    match sameness {
+        Sameness::Differs(_) => return Err(Failure::Reported),
+        Sameness::Equal if *same => return Ok(()),
+        _ if *same => return Err(Failure::Incomplete),
+        _ => {}
+    }
+
+    let path = Path::new(file).with_extension("proof").display().to_string();
+    let mut proof = match Disk.load(&path) {
+        Ok(text) => Some(with_proof(file, &path, &text, output)?),
+        Err(error) if error.is_not_found() => None,
+        Err(error) => return Err(environment(error)),
+    };
+    let mut findings = prove(&analysis, proof.as_ref(), check, solver, output)?;
+    if proof.is_none()
+        && let Some(text) = learn(&analysis, file, &path, &findings, solver, output)?
+    {
+        write(Path::new(&path), &text)?;
+        print(&format!("learned lemmas: written to `{path}`\n"))?;
+        proof = Some(with_proof(file, &path, &text, output)?);
+        findings = prove(&analysis, proof.as_ref(), check, solver, output)?;
+    }
+    print(&report::verdicts(&findings, &proof.as_ref().unwrap_or(&analysis).sources, &path))?;
+
+    let unproved = unproved(&findings);
+    if !unproved.is_empty() {
+        let found = discovery::usual(Path::new(file), config.as_deref());
+        // Without a configuration there is no run to look for.
+        if let Ok(pair) = found {
+            verify::look_for_violation(analysis.clone(), &pair.configuration, &unproved, output)?;
+        }
+    }
+    report::conclusion(&findings)
+}
+
+/// The first solver on the PATH.
+fn start() -> Outcome<Solver> {
+    for program in Program::ALL {
+        match Solver::start(program) {
+            Ok(solver) => return Ok(solver),
+            Err(error) if error.kind() == ErrorKind::NotFound => {}
+            Err(error) => {
+                return Err(
+                    environment(format!("cannot run `{}`: {error}", program.name())).help(INSTALL)
+                );
+            }
+        }
+    }
+    Err(environment("no SMT solver is on the PATH: expected `z3` or `cvc5`").help(INSTALL))
+}
+
+/// Analyses a specification with the text of its proof, and prints the errors in that.
+fn with_proof(file: &str, path: &str, text: &str, output: &Output) -> Outcome<Analysis> {
+    let analysis = evc_driver::analyse_with_proof(&Disk, file, path, text).map_err(environment)?;
+    let errors = analysis.diagnostics.iter().filter(|own| own.is_error());
+    output.report(&analysis.sources, &errors.cloned().collect::<Vec<_>>())?;
+    Ok(analysis)
+}
+
+/// Tries to prove the claims of a specification, which may have been analysed again with a proof.
+fn prove(
+    plain: &Analysis,
+    with_proof: Option<&Analysis>,
+    selected: &[String],
+    solver: &mut Solver,
+    output: &Output,
+) -> Outcome<Findings> {
+    let analysis = with_proof.unwrap_or(plain);
+    let Analysis { hir, sources, file, .. } = analysis;
+    let proof = with_proof.and_then(|own| own.included.last().copied());
+    let task = Task { hir, sources, file: *file, proof, selected };
+    evc_prove::prove(&task, solver).map_err(|error| failure(error, analysis, output))
+}
+
+/// Searches for the text of a proof for some of the claims that are not proved.
+fn learn(
+    analysis: &Analysis,
+    file: &str,
+    path: &str,
+    findings: &Findings,
+    solver: &mut Solver,
+    output: &Output,
+) -> Outcome<Option<String>> {
+    let unproved = unproved(findings);
+    if unproved.is_empty() {
+        return Ok(None);
+    }
+    // The files may change while the search goes on.
+    let mut texts = Memory::default();
+    for id in [&analysis.file].into_iter().chain(&analysis.included) {
+        let source = analysis.sources.source(*id);
+        texts.insert(&source.name, &*source.text);
+    }
+    let analyse = |text: &str| {
+        evc_driver::analyse_with_proof(&texts, file, path, text).expect("the text is in memory")
+    };
+    evc_prove::learn(&unproved, &analyse, solver).map_err(|error| failure(error, analysis, output))
+}
+
+/// The names of the claims of the specification whose induction has failed.
+fn unproved(findings: &Findings) -> Vec<String> {
+    let claims = findings.judgements.iter().filter(|own| !own.is_lemma);
+    let failed =
+        claims.filter(|own| matches!(own.verdict, Verdict::NotProved(_) | Verdict::Dependent(_)));
+    failed.map(|own| own.name.clone()).collect()
+}
+
+fn failure(error: ProveError, analysis: &Analysis, output: &Output) -> Failure {
+    match error {
+        ProveError::NotLowered(found) => match output.report(&analysis.sources, &found) {
+            Err(failure) => failure,
+            Ok(()) => input("the specification cannot be lowered"),
+        },
+        ProveError::UnknownClaim { name, known } => {
+            let help = match evc_sema::similar(&name, known.iter()) {
+                Some(similar) => format!("did you mean `{similar}`?"),
+                None => "name a property, or a proposition after `guarantee`".to_owned(),
+            };
+            input(format!("nothing claims `{name}`")).help(help)
+        }
+        ProveError::Solver(error) => {
+            environment(format!("the solver has failed: {error}")).help(INSTALL)
+        }
+    }
+}

@@ -1,0 +1,51 @@
+//! Draws the step at which an induction fails: a column for each process, and the receipt between
+//! the states before and after it.
+
+use evc_prove::{Change, Row};
+
+/// The width above which the processes stand below each other.
+const WIDTH_MAX: usize = 100;
+
+/// The chart of a step with a message of this name.
+pub fn chart(message: &str, change: &Change) -> String {
+    let all: Vec<usize> = (0..change.processes.len()).collect();
+    let mut text = table(message, change, &all);
+    if text.lines().any(|line| line.chars().count() > WIDTH_MAX) {
+        let tables = all.iter().map(|column| table(message, change, &[*column]));
+        text = tables.collect::<Vec<_>>().join("\n");
+    }
+    let value = |Row { name, values }: &Row| format!("`{name}` is {}", values.concat());
+    let variables: Vec<String> = change.variables.iter().map(value).collect();
+    if !variables.is_empty() {
+        text += &format!("\n  Here {}.", variables.join(", "));
+    }
+    text
+}
+
+/// The lines for some of the processes. Only the first process takes the step.
+fn table(message: &str, change: &Change, columns: &[usize]) -> String {
+    let Change { processes, body, before, after, .. } = change;
+    let mut rows = vec![Row { name: String::new(), values: processes.clone() }];
+    rows.extend(before.iter().cloned());
+    if columns.contains(&0) {
+        let body = body.as_ref().map(|body| format!(" {body}")).unwrap_or_default();
+        let mut values = vec!["│".to_owned(); processes.len()];
+        values.splice(..1, [format!("● {message}{body}")]);
+        rows.push(Row { name: "receives".to_owned(), values });
+        rows.extend(after.iter().cloned());
+    }
+    let cells = |row: &Row| -> Vec<String> {
+        let values = columns.iter().filter_map(|column| row.values.get(*column));
+        [&row.name].into_iter().chain(values).cloned().collect()
+    };
+    let lines: Vec<Vec<String>> = rows.iter().map(cells).collect();
+    let width = |column: usize| {
+        lines.iter().filter_map(|line| Some(line.get(column)?.chars().count())).max()
+    };
+    let widths: Vec<usize> = (0..).map_while(width).collect();
+    let line = |cells: &Vec<String>| {
+        let padded = cells.iter().zip(&widths).map(|(cell, width)| format!("  {cell:width$}"));
+        format!("{}\n", padded.collect::<String>().trim_end())
+    };
+    lines.iter().map(line).collect()
+}

@@ -1,0 +1,206 @@
+//! `evc prove`: its texts and statuses.
+
+use std::fs;
+use std::path::PathBuf;
+
+use expect_test::expect;
+
+use crate::command::{Ended, end_of, evc, folder, root};
+use crate::solver::has_solver;
+
+#[cfg(feature = "slow")]
+#[path = "proofs/mistakes.rs"]
+mod mistakes;
+
+/// A copy of a specification of the repository, with its configuration and its proof.
+struct Files {
+    folder: PathBuf,
+}
+
+impl Files {
+    /// Copies the files with a path and the usual endings, as `p.evml`, `p.toml` and `p.proof`.
+    fn new(name: &str, path: &str) -> Self {
+        let files = Self { folder: folder(&format!("proofs {name}")) };
+        for ending in ["evml", "toml", "proof"] {
+            if let Ok(text) = fs::read_to_string(root().join(format!("{path}.{ending}"))) {
+                files.write(ending, &text);
+            }
+        }
+        files
+    }
+
+    fn read(&self, ending: &str) -> String {
+        fs::read_to_string(self.folder.join(format!("p.{ending}"))).expect("the file is there")
+    }
+
+    fn write(&self, ending: &str, text: &str) {
+        fs::write(self.folder.join(format!("p.{ending}")), text).expect("the folder is there");
+    }
+
+    fn edit(&self, ending: &str, old: &str, new: &str) {
+        let text = self.read(ending);
+        assert!(text.contains(old), "{old}");
+        self.write(ending, &text.replacen(old, new, 1));
+    }
+
+    fn run(&self, line: &str) -> Ended {
+        end_of(evc(&line.split(' ').collect::<Vec<_>>()).current_dir(&self.folder), b"")
+    }
+
+    /// All that a command prints, if it ends with a status.
+    fn text(&self, line: &str, status: i32) -> String {
+        let Ended { status: ended, out, err } = self.run(line);
+        assert_eq!(ended, Some(status), "{out}{err}");
+        out + &err
+    }
+}
+
+const RAFT: &str = "tests/specs/raft_election";
+const TOKEN_RING: &str = "tests/specs/token_ring";
+
+#[test]
+fn a_proof_names_its_lemmas_and_assumptions() {
+    if !has_solver() {
+        return;
+    }
+    let files = Files::new("raft", RAFT);
+    expect![[r#"
+        compiled as defined: proved
+        lemma votes_remembered: proved
+        lemma one_vote: proved
+        lemma voters_voted: proved
+        lemma elected_by_majority: proved
+        lemma elected_once: proved
+        guarantee election_safety: proved
+        links: all may delay, reorder, lose and duplicate messages; only inputs come from outside
+        nodes: each may stop; none lies, or restarts without its state
+        assumed: that no parameter lists a location twice
+        proved, for any number of processes
+    "#]]
+    .assert_eq(&files.text("prove p.evml --check election_safety", 0));
+    expect![[r#"
+        compiled as defined: proved
+    "#]]
+    .assert_eq(&files.text("prove p.evml --same", 0));
+    expect![[r#"
+        compiled as defined: proved
+        memory asked: proved
+        guarantee leaders_lead: not evaluated: p.evml:168:27: its conclusion needs the causal order: only `l-before` is known
+        links: all may delay, reorder, lose and duplicate messages; only inputs come from outside
+        nodes: each may stop; none lies, or restarts without its state
+        assumed: that no parameter lists a location twice
+        not proved: 1 of 2 claims
+    "#]].assert_eq(&files.text("prove p.evml --check leaders_lead --check asked", 3));
+}
+
+#[test]
+fn a_missing_lemma_shows_the_step() {
+    if !has_solver() {
+        return;
+    }
+    let files = Files::new("missing lemma", TOKEN_RING);
+    files.edit("proof", "passed_on entered_with", "passed_on");
+    fs::remove_file(files.folder.join("p.toml")).unwrap();
+    let text = files.text("prove p.evml --check single_use", 3);
+    assert!(text.contains("guarantee single_use: not proved: this step may break it"), "{text}");
+    assert!(text.contains("  receives     ● token "), "{text}");
+    assert!(text.contains("\n               p1\n"), "one process is enough: {text}");
+    assert!(text.ends_with("not proved: 1 of 5 claims\n"), "{text}");
+}
+
+#[test]
+fn a_violation_comes_with_its_run() {
+    if !has_solver() {
+        return;
+    }
+    let files = Files::new("violation", TOKEN_RING);
+    files.edit("evml", "then (false, ticket, wanted)", "then (false, 0, wanted)");
+    files.write("proof", "");
+    let text = files.text("prove p.evml --check admitted", 1);
+    assert!(text.contains("This run violates the invariant `admitted`"), "{text}");
+    assert!(text.ends_with("\nviolated\n"), "{text}");
+}
+
+#[test]
+fn mistakes_in_a_proof_have_their_places() {
+    if !has_solver() {
+        return;
+    }
+    let files = Files::new("mistakes", TOKEN_RING);
+    let mut text = files.text("prove p.evml --check single_us", 1);
+    for proof in [
+        "input more : Int\nlet p = forall l : Loc. was-sent token'base l true => false ;;",
+        "let p = forall l : Loc. value-at Enter l > 0 => false ;; guarantee p",
+        "let p = forall l : Loc. was-sent Enter l 1 => false ;; guarantee p",
+    ] {
+        files.write("proof", proof);
+        text += &files.text("prove p.evml", 1);
+    }
+    expect![[r#"
+        compiled as defined: proved
+        error: nothing claims `single_us`
+          help: did you mean `single_use`?
+        compiled as defined: proved
+        error[EV0010]: expected a definition or a claim, found a part of a system
+          ┌─ p.proof:1:1
+          │
+        1 │ input more : Int
+          │ ^^^^^^^^^^^^^^^^
+          │
+          = help: move it to the specification: a proof does not change what runs
+
+        error[EV0201]: type mismatch
+          ┌─ p.proof:2:47
+          │
+        2 │ let p = forall l : Loc. was-sent token'base l true => false ;;
+          │                         --------------------- ^^^^ this is `Bool`
+          │                         │
+          │                         the function is `Int -> Bool`
+          │
+          = expected `Int`
+               found `Bool`
+          = help: to turn a `Bool` into a number, write `if b then 1 else 0`
+
+        compiled as defined: proved
+        error[EV0314]: expected a state, found a class that does not always have one value
+          ┌─ p.proof:1:34
+          │
+        1 │ let p = forall l : Loc. value-at Enter l > 0 => false ;; guarantee p
+          │                                  ^^^^^
+          │
+          = help: use `was-observed` for its past values
+
+        compiled as defined: proved
+        error[EV0090]: a proof cannot use this: `was-sent` needs the class of a message, such as `vote'base`
+          ┌─ p.proof:1:34
+          │
+        1 │ let p = forall l : Loc. was-sent Enter l 1 => false ;; guarantee p
+          │                                  ^^^^^
+
+    "#]].assert_eq(&text);
+}
+
+#[test]
+fn without_a_solver_it_says_what_to_install() {
+    let files = Files::new("no solver", TOKEN_RING);
+    let ended = end_of(evc(&["prove", "p.evml"]).current_dir(&files.folder).env("PATH", ""), b"");
+    assert_eq!(ended.status, Some(2));
+    expect![[r#"
+        error: no SMT solver is on the PATH: expected `z3` or `cvc5`
+          help: install a recent z3 with `pip install z3-solver`, and put it on the PATH
+    "#]]
+    .assert_eq(&ended.err);
+}
+
+#[test]
+fn learned_lemmas_are_kept() {
+    if !has_solver() {
+        return;
+    }
+    let files = Files::new("learned", "examples/ring-automaton/automaton");
+    fs::remove_file(files.folder.join("p.proof")).unwrap();
+    let first = files.text("prove p.evml", 0);
+    let line = "learned lemmas: written to `p.proof`\n";
+    assert!(first.contains(line) && first.contains("guarantee one_leader: proved"), "{first}");
+    assert_eq!(files.text("prove p.evml", 0), first.replace(line, ""));
+}

@@ -1,0 +1,309 @@
+//! Candidates for invariants: the claims in all their views, and facts that the types suggest.
+//!
+//! A wrong candidate costs only time, because `induction` drops it.
+
+use std::collections::BTreeMap;
+use std::slice::from_ref;
+
+use evc_hir::LocalId;
+use evc_ir::{Direction, MessageId, Ty};
+
+use crate::claim::{Atom, Claim, Formula};
+use crate::script::Count;
+use crate::statement::{Statement, View, Vocabulary};
+use crate::term::{Term, Variable, names};
+use crate::theory::{Moment, Runs, Theory};
+
+/// The maximum number of combinations of views of one claim.
+const VIEWS_MAX: usize = 32;
+
+/// A formula that may be an invariant: its matrix holds for all values of its variables.
+pub(crate) struct Candidate {
+    pub(crate) variables: Vec<Variable>,
+    /// The matrix at the start.
+    pub(crate) start: Term,
+    /// The matrix at any moment.
+    pub(crate) before: Term,
+    /// The matrix after each step from there.
+    pub(crate) after: Vec<Term>,
+    /// For each step, a true formula that helps the solver to compare cardinalities.
+    pub(crate) hints: Vec<Term>,
+    pub(crate) origin: Origin,
+    /// Whether it has to hold if a claim does. Otherwise it is a guess.
+    pub(crate) is_expected: bool,
+    /// Those of its variables that cardinalities depend on; `None` if it has no cardinality.
+    pub(crate) counted: Option<Vec<Variable>>,
+}
+
+impl Candidate {
+    /// The formula at any moment, with some of its variables left free.
+    pub(crate) fn open(&self, free: &[Variable]) -> Term {
+        let bound = self.variables.iter().filter(|own| !free.contains(own));
+        Term::forall(&bound.cloned().collect::<Vec<_>>(), &self.before)
+    }
+}
+
+/// The source of a candidate.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Origin {
+    /// It is the claim with this index.
+    Claim(usize),
+    /// It is that claim with other views of its events.
+    View(usize),
+    /// It is about the state of one process.
+    States,
+    /// It says which locations receive a message, occur in one, or have a state.
+    Locations,
+}
+
+/// Makes the candidates of a theory.
+pub(crate) struct Generator<'g, 'a> {
+    pub(crate) theory: &'g mut Theory<'a>,
+    pub(crate) vocabulary: Vocabulary<'g>,
+    pub(crate) runs: &'g Runs,
+    pub(crate) made: Vec<Candidate>,
+}
+
+impl Generator<'_, '_> {
+    fn add(
+        &mut self,
+        origin: Origin,
+        variables: &[Variable],
+        mut matrix: impl FnMut(&mut Theory<'_>, &Moment) -> Term,
+    ) {
+        let mut at = |moment| {
+            self.theory.script.counts.clear();
+            let term = matrix(self.theory, moment);
+            let term = self.theory.script.named(variables, &Ty::Bool, term);
+            (term, std::mem::take(&mut self.theory.script.counts))
+        };
+        let (start, _) = at(&self.runs.start);
+        let (before, counts) = at(&self.runs.before);
+        let mut after = Vec::new();
+        let mut hints = Vec::new();
+        for step in &self.runs.steps {
+            let (term, later) = at(&step.after);
+            after.push(term);
+            hints.push(Term::all(
+                counts.iter().zip(&later).map(|(one, other)| hint(variables, one, other)),
+            ));
+        }
+        let is_counted = |own: &&Variable| counts.iter().any(|count| count.params.contains(own));
+        let counted =
+            (!counts.is_empty()).then(|| variables.iter().filter(is_counted).cloned().collect());
+        let is_expected = matches!(origin, Origin::Claim(_));
+        let candidate = Candidate {
+            variables: variables.to_vec(),
+            start,
+            before,
+            after,
+            origin,
+            hints,
+            is_expected,
+            counted,
+        };
+        self.made.push(candidate);
+    }
+
+    /// Adds a claim with each combination of the views of its events.
+    pub(crate) fn claim(&mut self, index: usize, claim: &Claim) {
+        let mut combinations = vec![BTreeMap::new()];
+        for event in &claim.variables {
+            let Some(view) = self.other_view(*event, &claim.matrix) else { continue };
+            let mut others = combinations.clone();
+            others.iter_mut().for_each(|views| _ = views.insert(*event, view));
+            combinations.extend(others);
+            combinations.truncate(VIEWS_MAX);
+        }
+        let vocabulary = self.vocabulary;
+        for views in combinations.iter().rev() {
+            let origin = if views.is_empty() { Origin::Claim(index) } else { Origin::View(index) };
+            let named = vocabulary.variables(self.theory, &claim.variables, views);
+            let variables: Vec<Variable> = named.iter().map(|(_, own)| own.clone()).collect();
+            self.add(origin, &variables, |theory, moment| {
+                Statement::new(theory, vocabulary, moment, views).open(&named, &claim.matrix)
+            });
+            // A claim about one event can only hold if it does of the next one.
+            let events = claim
+                .variables
+                .iter()
+                .filter(|id| vocabulary.translation.locations.contains_key(id));
+            self.made.last_mut().expect("it has just been added").is_expected |=
+                events.count() == 1;
+        }
+    }
+
+    /// The view besides the past that fits all classes that a formula observes at an event.
+    fn other_view(&self, event: LocalId, formula: &Formula) -> Option<View> {
+        let mut views = Vec::new();
+        let mut left = vec![formula];
+        while let Some(formula) = left.pop() {
+            match formula {
+                Formula::Literal(Atom::Observes { class, event: own, .. }, _) if *own == event => {
+                    views.push(self.view_of(*class)?);
+                }
+                Formula::Literal(..) => {}
+                Formula::All(parts) | Formula::Any(parts) => left.extend(parts),
+                Formula::Forall(_, body) | Formula::Exists(_, body) => left.push(body),
+            }
+        }
+        views.first().copied().filter(|first| views.iter().all(|view| view == first))
+    }
+
+    fn view_of(&self, class: usize) -> Option<View> {
+        match self.vocabulary.translation.classes[class].base() {
+            Some(message) => {
+                let id = MessageId(message.0);
+                let direction = self.theory.script.system[id].direction;
+                matches!(direction, Direction::Internal | Direction::Output)
+                    .then_some(View::InFlight(id))
+            }
+            None => self.runs.before.is_steady(class).then_some(View::Current),
+        }
+    }
+
+    /// Adds that only events change a state, and that each number in it stays at least what it was
+    /// at first, and at any event. A number that is not there at first stays natural.
+    pub(crate) fn states(&mut self) {
+        let loc = self.theory.script.variable("loc", &Ty::Loc);
+        for (index, variable) in self.theory.machine.vars.iter().enumerate() {
+            let first = self.runs.start.variable(index, &loc.name);
+            self.add(Origin::States, from_ref(&loc), |_, moment| {
+                moment.has_begun(&loc.name).or(&moment.variable(index, &loc.name).equals(&first))
+            });
+            for (at, first) in parts(self.theory, &variable.ty, &first, &Ty::Int).iter().enumerate()
+            {
+                let least = if first.guard.is(true) { first.term.clone() } else { Term::int(0) };
+                self.add(Origin::States, from_ref(&loc), |theory, moment| {
+                    let whole = moment.variable(index, &loc.name);
+                    let now = parts(theory, &variable.ty, &whole, &Ty::Int).swap_remove(at);
+                    now.guard.implies(&least.at_most(&now.term))
+                });
+            }
+        }
+        for (class, ty) in self.theory.classes().into_iter().enumerate() {
+            let Some(_) = self.runs.before.values[class] else { continue };
+            let event = self.theory.script.variable("event", &Ty::Int);
+            let earlier = self.theory.script.variable("earlier", ty);
+            let numbers = parts(self.theory, ty, &earlier.name, &Ty::Int).into_iter().enumerate();
+            for (at, then) in numbers.filter(|(_, own)| own.guard.is(true)) {
+                self.add(Origin::States, &[event.clone(), earlier.clone()], |theory, moment| {
+                    let observes = theory.observes(class, &event.name, &earlier.name);
+                    let state =
+                        moment.values[class].as_ref().expect("it is a state at every moment");
+                    let whole = Term::apply(state, [&theory.location(&event.name)]);
+                    let now = parts(theory, ty, &whole, &Ty::Int).swap_remove(at);
+                    moment
+                        .has_happened(&event.name)
+                        .and(&observes)
+                        .implies(&then.term.at_most(&now.term))
+                });
+            }
+        }
+    }
+
+    /// Adds that a message which a claim observes was sent before it was received.
+    pub(crate) fn receipts(&mut self) {
+        for (class, ty) in self.theory.classes().into_iter().enumerate() {
+            let Some(View::InFlight(message)) = self.view_of(class) else { continue };
+            let event = self.theory.script.variable("event", &Ty::Int);
+            let body = self.theory.script.variable("body", ty);
+            self.add(Origin::Locations, &[event.clone(), body.clone()], |theory, moment| {
+                let is_received = moment.has_happened(&event.name).and(&theory.observes(
+                    class,
+                    &event.name,
+                    &body.name,
+                ));
+                is_received.implies(&moment.sent(
+                    message,
+                    &theory.location(&event.name),
+                    &body.name,
+                ))
+            });
+        }
+    }
+
+    /// Adds, for each parameter that names locations, that only these occur in a message, or change
+    /// a state variable.
+    pub(crate) fn locations(&mut self) {
+        let system = self.theory.script.system;
+        let loc = self.theory.script.variable("loc", &Ty::Loc);
+        for (number, param) in system.params.iter().enumerate() {
+            if param.ty != Ty::Loc && param.ty.element() != Some(&Ty::Loc) {
+                continue;
+            }
+            let named = self.theory.scope(&[]).parameter(number, &param.ty);
+            let is_named = |theory: &mut Theory<'_>, loc: &Term| match param.ty {
+                Ty::Loc => loc.equals(&named),
+                _ => theory.script.member(&param.ty, &named, loc),
+            };
+            let is_sent = |id: &MessageId| {
+                matches!(system[*id].direction, Direction::Internal | Direction::Output)
+            };
+            for id in self.theory.messages().filter(is_sent) {
+                let body = self.theory.script.variable("body", &system[id].ty);
+                let receiver = Part { guard: Term::new(true), term: loc.name.clone() };
+                let mentioned = parts(self.theory, &system[id].ty, &body.name, &Ty::Loc);
+                for Part { guard, term } in [receiver].iter().chain(&mentioned) {
+                    self.add(Origin::Locations, &[loc.clone(), body.clone()], |theory, moment| {
+                        moment
+                            .sent(id, &loc.name, &body.name)
+                            .and(guard)
+                            .implies(&is_named(theory, term))
+                    });
+                }
+            }
+            for index in 0..self.theory.machine.vars.len() {
+                let first = self.runs.start.variable(index, &loc.name);
+                self.add(Origin::Locations, from_ref(&loc), |theory, moment| {
+                    moment
+                        .variable(index, &loc.name)
+                        .equals(&first)
+                        .or(&is_named(theory, &loc.name))
+                });
+            }
+        }
+    }
+}
+
+/// A true formula that gives the solver a cardinality after a step for each one before it. Without
+/// it, a quantifier around the cardinality has no trigger.
+fn hint(free: &[Variable], before: &Count, after: &Count) -> Term {
+    let inner = |count: &Count| -> Vec<Variable> {
+        count.params.iter().filter(|own| !free.contains(own)).cloned().collect()
+    };
+    let these = inner(before);
+    let those = inner(after);
+    if these.is_empty() || !these.iter().map(|own| &own.ty).eq(those.iter().map(|own| &own.ty)) {
+        return Term::new(true);
+    }
+    let size = after.size.with(&those, &names(&these).cloned().collect::<Vec<_>>());
+    Term::triggered(&these, &[&before.size], &Term::int(0).at_most(&size))
+}
+
+/// A part of a value.
+pub(crate) struct Part {
+    /// Whether the value has it.
+    pub(crate) guard: Term,
+    pub(crate) term: Term,
+}
+
+/// The parts of a value that have the `wanted` type, outside of collections.
+pub(crate) fn parts(theory: &mut Theory<'_>, ty: &Ty, whole: &Term, wanted: &Ty) -> Vec<Part> {
+    if ty == wanted {
+        return vec![Part { guard: Term::new(true), term: whole.clone() }];
+    }
+    if ty.element().is_some() {
+        return Vec::new();
+    }
+    let constructors = theory.script.constructors(ty);
+    let mut found = Vec::new();
+    for constructor in &constructors {
+        let test = if constructors.len() == 1 { Term::new(true) } else { constructor.test(whole) };
+        for (at, ty) in constructor.fields.iter().enumerate() {
+            let inner = parts(theory, ty, &constructor.field(at, whole), wanted).into_iter();
+            found.extend(inner.map(|part| Part { guard: test.and(&part.guard), ..part }));
+        }
+    }
+    found
+}

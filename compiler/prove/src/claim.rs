@@ -1,0 +1,482 @@
+//! Claims as formulas in negation normal form, whose universal variables stand in front.
+//!
+//! The parts without quantifiers and events become functions, which are lowered like the rest of
+//! the specification. Where the theory knows less than a claim asks, the formula is stronger than
+//! the claim, or the claim is refused.
+
+use std::collections::BTreeMap;
+
+use evc_base::Span;
+use evc_hir::Component;
+use evc_hir::scope::{Scope, bind, reduced, resolved};
+use evc_hir::ty::{Con, Scheme, TyId, View};
+use evc_hir::{Builtin, Connective, Expr, ExprKind, Hir, Local, LocalId, MessageId, Quantifier};
+use evc_lower::observe::Function;
+use smol_str::SmolStr;
+
+mod generics;
+mod property;
+mod readings;
+
+pub(crate) use readings::{Reading, Relation};
+
+/// The maximum number of parts that a claim has when its definitions are replaced.
+const PARTS_MAX: u32 = 2000;
+
+/// Why a claim cannot be proved.
+#[derive(Clone, Debug)]
+pub struct Refusal {
+    /// The part of the text.
+    pub span: Span,
+    /// The reason.
+    pub reason: String,
+}
+
+pub(crate) type Built<T = Formula> = Result<T, Refusal>;
+
+/// A statement about the events so far.
+#[derive(Clone, Debug)]
+pub(crate) enum Formula {
+    Literal(Atom, bool),
+    All(Vec<Formula>),
+    Any(Vec<Formula>),
+    Forall(Vec<LocalId>, Box<Formula>),
+    Exists(Vec<LocalId>, Box<Formula>),
+}
+
+/// A statement without parts that are statements. Values are functions, by their indices.
+#[derive(Clone, Debug)]
+pub(crate) enum Atom {
+    Holds(usize),
+    Member {
+        value: usize,
+        list: usize,
+    },
+    /// The event has happened, at the location that its second variable stands for.
+    Happened(LocalId),
+    /// A class produces a value that is equal to this one, or `is_identical`.
+    Observes {
+        class: usize,
+        value: usize,
+        event: LocalId,
+        is_identical: bool,
+    },
+    /// The first event is earlier in the run.
+    Earlier(LocalId, LocalId),
+    Together(LocalId, LocalId),
+    Same(LocalId, LocalId),
+}
+
+/// A claim: its matrix holds for all values of its variables.
+#[derive(Clone, Debug)]
+pub(crate) struct Claim {
+    pub(crate) variables: Vec<LocalId>,
+    pub(crate) matrix: Formula,
+    /// The negation of its assumptions.
+    pub(crate) excuse: Formula,
+}
+
+/// A class that claims observe.
+#[derive(Clone)]
+pub(crate) struct Class {
+    pub(crate) expr: Expr,
+    /// Whether they use the value of a state before the event.
+    pub(crate) before: bool,
+}
+
+impl Class {
+    /// The message, if it is the class of its bodies.
+    pub(crate) fn base(&self) -> Option<MessageId> {
+        match self.expr.kind {
+            ExprKind::Component(id, Component::Base) if !self.before => Some(id),
+            _ => None,
+        }
+    }
+}
+
+/// The translation of all claims of a specification.
+#[derive(Clone)]
+pub(crate) struct Translation {
+    /// The specification, with the variables of the formulas.
+    pub(crate) hir: Hir,
+    pub(crate) classes: Vec<Class>,
+    pub(crate) functions: Vec<Function>,
+    /// For each variable for a value, a function that has it as its only parameter.
+    pub(crate) signatures: BTreeMap<LocalId, usize>,
+    /// For each variable for an event, the one for its location.
+    pub(crate) locations: BTreeMap<LocalId, LocalId>,
+    /// The meanings of the parameters that stand for parts of the theory, by their names.
+    pub(crate) readings: BTreeMap<SmolStr, Reading>,
+    /// Whether the current claim is an invariant of a proof. It speaks of the theory itself, not of
+    /// the runs that the theory approximates.
+    pub(crate) is_lemma: bool,
+    /// The universal variables of the current claim.
+    universals: Vec<LocalId>,
+    /// Whether the current part is inside an existential quantifier, or an assumption.
+    is_nested: bool,
+    parts: u32,
+}
+
+pub(crate) fn refuse<T>(span: Span, reason: &str) -> Built<T> {
+    Err(Refusal { span, reason: reason.to_owned() })
+}
+
+impl Translation {
+    pub(crate) fn new(hir: &Hir) -> Self {
+        Self {
+            hir: hir.clone(),
+            classes: Vec::new(),
+            functions: Vec::new(),
+            signatures: BTreeMap::new(),
+            locations: BTreeMap::new(),
+            readings: BTreeMap::new(),
+            is_lemma: false,
+            universals: Vec::new(),
+            is_nested: false,
+            parts: 0,
+        }
+    }
+
+    /// The claim that a proposition holds.
+    pub(crate) fn guarantee(&mut self, expr: &Expr) -> Built<Claim> {
+        self.claim(&[], |this| this.proposition(expr, true, &Scope::new()))
+    }
+
+    /// A claim with assumptions. Those that cannot be stated are left out, which makes it stronger.
+    fn claim(&mut self, assumed: &[Expr], body: impl FnOnce(&mut Self) -> Built) -> Built<Claim> {
+        let excuses = assumed.iter().filter_map(|expr| self.negation(expr).ok());
+        let excuse = Formula::Any(excuses.collect());
+        self.parts = 0;
+        let matrix = Formula::Any(vec![excuse.clone(), body(self)?]);
+        Ok(Claim { variables: std::mem::take(&mut self.universals), matrix, excuse })
+    }
+
+    /// A formula without free variables that implies that a proposition is false. Its events are
+    /// all existential, so it stays true while a run goes on.
+    pub(crate) fn negation(&mut self, expr: &Expr) -> Built {
+        let mut own = Self { is_nested: true, is_lemma: false, parts: 0, ..self.clone() };
+        let formula = own.proposition(expr, false, &Scope::new())?;
+        *self = Self { is_nested: false, is_lemma: self.is_lemma, ..own };
+        Ok(formula)
+    }
+
+    /// A formula that implies that a proposition has this truth value.
+    fn proposition(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
+        self.parts += 1;
+        if self.parts > PARTS_MAX {
+            return refuse(expr.span, "it is too large when its definitions are written out");
+        }
+        let whole = resolved(expr, scope);
+        if self.is(expr.ty, &Con::Bool) && !self.has_events(&self.located(&whole)) {
+            return Ok(Formula::Literal(Atom::Holds(self.function(&whole)?), truth));
+        }
+        match &expr.kind {
+            ExprKind::Logic(connective, a, b) => self.logic(*connective, a, b, truth, scope),
+            ExprKind::And(a, b) => self.logic(Connective::And, a, b, truth, scope),
+            ExprKind::Or(a, b) => self.logic(Connective::Or, a, b, truth, scope),
+            ExprKind::Holds(inner) => self.proposition(inner, truth, scope),
+            ExprKind::Bool(value) => Ok(join(*value == truth, Vec::new())),
+            ExprKind::Quantified(quantifier, variables, body) => {
+                let is_universal = truth == (*quantifier == Quantifier::Forall);
+                self.quantified(is_universal, variables, scope, &mut |this, scope| {
+                    this.proposition(body, truth, scope)
+                })
+            }
+            ExprKind::Observes(class, value, event) => {
+                let event = self.event(event, scope)?;
+                let value = self.function(&resolved(value, scope))?;
+                let class = self.class(&resolved(class, scope), false, truth)?;
+                Ok(Formula::Literal(
+                    Atom::Observes { class, value, event, is_identical: false },
+                    truth,
+                ))
+            }
+            ExprKind::Member(value, list) => {
+                let value = self.function(&resolved(value, scope))?;
+                let list = self.function(&resolved(list, scope))?;
+                Ok(Formula::Literal(Atom::Member { value, list }, truth))
+            }
+            ExprKind::If(condition, yes, no) => {
+                let mut parts = Vec::new();
+                for (is_met, branch) in [(true, yes), (false, no)] {
+                    let other = self.proposition(condition, !is_met, scope)?;
+                    parts.push(Formula::Any(vec![other, self.proposition(branch, truth, scope)?]));
+                }
+                Ok(Formula::All(parts))
+            }
+            ExprKind::Let(pat, value, body) => {
+                let mut inner = scope.clone();
+                bind(&self.hir, pat, resolved(value, scope), &mut inner);
+                self.proposition(body, truth, &inner)
+            }
+            _ => self.application(expr, truth, scope),
+        }
+    }
+
+    fn logic(
+        &mut self,
+        connective: Connective,
+        a: &Expr,
+        b: &Expr,
+        truth: bool,
+        scope: &Scope,
+    ) -> Built {
+        let (is_all, of_a) = match connective {
+            Connective::And | Connective::Conj => (truth, truth),
+            Connective::Or | Connective::Disj => (!truth, truth),
+            Connective::Implies => (!truth, !truth),
+            Connective::Iff => {
+                let mut parts = Vec::new();
+                for of_a in [true, false] {
+                    let other = self.proposition(a, !of_a, scope)?;
+                    parts.push(Formula::Any(vec![
+                        other,
+                        self.proposition(b, of_a == truth, scope)?,
+                    ]));
+                }
+                return Ok(Formula::All(parts));
+            }
+        };
+        Ok(join(
+            is_all,
+            vec![self.proposition(a, of_a, scope)?, self.proposition(b, truth, scope)?],
+        ))
+    }
+
+    /// A predicate with its arguments, or a name.
+    fn application(&mut self, expr: &Expr, truth: bool, scope: &Scope) -> Built {
+        let (head, args) = expr.spine();
+        match (&head.kind, &args[..]) {
+            (ExprKind::Builtin(Builtin::Negation | Builtin::Not), [operand]) => {
+                self.proposition(operand, !truth, scope)
+            }
+            (ExprKind::Builtin(own @ (Builtin::Equal | Builtin::Unequal)), [a, b])
+                if self.is(a.ty, &Con::Event) =>
+            {
+                let same = Atom::Same(self.event(a, scope)?, self.event(b, scope)?);
+                Ok(Formula::Literal(same, truth == (*own == Builtin::Equal)))
+            }
+            (ExprKind::Builtin(Builtin::LocallyBefore), [a, b]) => {
+                Ok(locally_before(self.event(a, scope)?, self.event(b, scope)?, truth))
+            }
+            (ExprKind::Builtin(Builtin::Before), _) if truth => {
+                refuse(expr.span, "its conclusion needs the causal order: only `l-before` is known")
+            }
+            // An event that is not earlier is no cause.
+            (ExprKind::Builtin(Builtin::Before), [a, b]) => Ok(Formula::Literal(
+                Atom::Earlier(self.event(a, scope)?, self.event(b, scope)?),
+                false,
+            )),
+            _ => match self.reduct(expr, scope) {
+                Some((body, scope)) => self.proposition(&body, truth, &scope),
+                None => refuse(
+                    expr.span,
+                    "this proposition is computed: write it with connectives and quantifiers",
+                ),
+            },
+        }
+    }
+
+    /// The body of the definition that an expression applies, with the scope of its arguments.
+    fn reduct(&mut self, expr: &Expr, scope: &Scope) -> Option<(Expr, Scope)> {
+        let expr = generics::with_instance(&mut self.hir, expr);
+        reduced(&self.hir, &expr, Vec::new(), scope)
+    }
+
+    /// A quantifier over variables of the text. `body` translates its body in a scope with them.
+    fn quantified(
+        &mut self,
+        is_universal: bool,
+        variables: &[LocalId],
+        scope: &Scope,
+        body: &mut dyn FnMut(&mut Self, &Scope) -> Built,
+    ) -> Built {
+        let mut scope = scope.clone();
+        let mut made = Vec::new();
+        let mut guards = Vec::new();
+        for id in variables {
+            let Local { name, scheme: Scheme { ty, .. }, span } = self.hir[*id].clone();
+            let variable = if self.is(ty, &Con::Event) {
+                // Otherwise an infinite run could violate it although each of its beginnings holds.
+                if is_universal && self.is_nested && !self.is_lemma {
+                    return refuse(span, "it says that something exists for all events");
+                }
+                let event = self.new_event(span, &mut made)?;
+                guards.push(Formula::Literal(Atom::Happened(event), !is_universal));
+                event
+            } else {
+                // The sorts of other types have elements that are no values.
+                if !is_universal && !self.is_plain(ty) && !self.is_lemma {
+                    return refuse(span, "it needs a witness of this type: take it from an event");
+                }
+                self.new_value(ty, span, &mut made)?
+            };
+            self.hir.locals[variable.0 as usize].name = name;
+            scope.insert(*id, Expr { kind: ExprKind::Local(variable, Vec::new()), ty, span });
+        }
+        let is_nested = self.is_nested;
+        self.is_nested |= !is_universal;
+        guards.push(body(self, &scope)?);
+        self.is_nested = is_nested;
+        let body = join(!is_universal, guards);
+        Ok(match (is_universal, is_nested) {
+            (true, false) => {
+                self.universals.extend(made);
+                body
+            }
+            // Quantifiers that follow each other become one: the outer one alone may have no
+            // trigger.
+            _ => match (is_universal, body) {
+                (true, Formula::Forall(inner, body)) => {
+                    Formula::Forall([made, inner].concat(), body)
+                }
+                (true, body) => Formula::Forall(made, body.into()),
+                (false, Formula::Exists(inner, body)) => {
+                    Formula::Exists([made, inner].concat(), body)
+                }
+                (false, body) => Formula::Exists(made, body.into()),
+            },
+        })
+    }
+
+    fn new_local(&mut self, ty: TyId, span: Span) -> LocalId {
+        let scheme = Scheme { generics: Vec::new(), ty };
+        self.hir.locals.push(Local { name: SmolStr::default(), scheme, span });
+        LocalId(self.hir.locals.len() as u32 - 1)
+    }
+
+    fn new_value(&mut self, ty: TyId, span: Span, made: &mut Vec<LocalId>) -> Built<LocalId> {
+        let is_no_data = |view: View<'_>| {
+            matches!(
+                view,
+                View::Con(Con::Event | Con::Prop | Con::Class | Con::Type | Con::Arrow, _)
+            )
+        };
+        if self.hir.types.any(ty, &is_no_data) {
+            return refuse(span, "this variable ranges over no data");
+        }
+        let id = self.new_local(ty, span);
+        let signature = self.function(&Expr { kind: ExprKind::Local(id, Vec::new()), ty, span })?;
+        self.signatures.insert(id, signature);
+        made.push(id);
+        Ok(id)
+    }
+
+    fn new_event(&mut self, span: Span, made: &mut Vec<LocalId>) -> Built<LocalId> {
+        let loc = self.hir.types.atom(Con::Loc);
+        let location = self.new_value(loc, span, made)?;
+        let ty = self.hir.types.atom(Con::Event);
+        let event = self.new_local(ty, span);
+        self.locations.insert(event, location);
+        made.push(event);
+        Ok(event)
+    }
+
+    fn event(&self, expr: &Expr, scope: &Scope) -> Built<LocalId> {
+        match resolved(expr, scope).kind {
+            ExprKind::Local(id, _) if self.locations.contains_key(&id) => Ok(id),
+            _ => refuse(expr.span, "this event is computed: name a variable"),
+        }
+    }
+
+    /// The index of an observed class. `truth` says whether the claim needs it to have a value.
+    fn class(&mut self, expr: &Expr, before: bool, truth: bool) -> Built<usize> {
+        if !expr.free_variables().is_empty() {
+            return refuse(expr.span, "it observes a class whose arguments are variables");
+        }
+        self.check_types(expr)?;
+        let class = Class { expr: expr.clone(), before };
+        // The theory takes an output for a receipt, where other classes have more values.
+        if truth && class.base().is_none() && !self.is_lemma {
+            return refuse(
+                expr.span,
+                "its conclusion observes a class other than that of a message",
+            );
+        }
+        let is_it = |own: &Class| {
+            own.before == before
+                && match (&own.expr.kind, &expr.kind) {
+                    (ExprKind::Global(a, these), ExprKind::Global(b, _)) => {
+                        a == b && these.is_empty()
+                    }
+                    _ => own.base().is_some() && own.base() == class.base(),
+                }
+        };
+        Ok(self.classes.iter().position(is_it).unwrap_or_else(|| {
+            self.classes.push(class);
+            self.classes.len() - 1
+        }))
+    }
+
+    /// The index of a new function that computes a value from the variables of the formula.
+    fn function(&mut self, expr: &Expr) -> Built<usize> {
+        let body = self.located(expr);
+        if self.has_events(&body) {
+            return refuse(
+                expr.span,
+                "it computes with an event: use it with `observes`, `location`, `before` and `=`",
+            );
+        }
+        self.check_types(&body)?;
+        let params = body.free_variables().into_iter().collect();
+        self.functions.push(Function { params, body, own: None });
+        Ok(self.functions.len() - 1)
+    }
+
+    /// Checks that an expression is no part of a generic definition, whose types are not known.
+    fn check_types(&self, expr: &Expr) -> Built<()> {
+        let mut is_generic = false;
+        let is_open = |view: View<'_>| matches!(view, View::Generic(_));
+        expr.each(&mut |part| is_generic |= self.hir.types.any(part.ty, &is_open));
+        if is_generic {
+            refuse(expr.span, "this part has a generic type: annotate it")
+        } else {
+            Ok(())
+        }
+    }
+
+    /// An expression with variables for the locations of its events.
+    fn located(&self, expr: &Expr) -> Expr {
+        let mut expr = expr.clone();
+        expr.each_mut(&mut |part| {
+            if let ExprKind::Apply(function, event) = &part.kind
+                && let ExprKind::Builtin(Builtin::Location) = function.kind
+                && let ExprKind::Local(event, _) = &event.kind
+                && let Some(location) = self.locations.get(event)
+            {
+                part.kind = ExprKind::Local(*location, Vec::new());
+            }
+        });
+        expr
+    }
+
+    fn has_events(&self, expr: &Expr) -> bool {
+        expr.free_variables().iter().any(|id| self.locations.contains_key(id))
+    }
+
+    fn is(&self, ty: TyId, con: &Con) -> bool {
+        matches!(self.hir.types.view(ty), View::Con(own, _) if own == con)
+    }
+
+    /// Whether each element of the sort of a type is a value of it.
+    fn is_plain(&self, ty: TyId) -> bool {
+        use Con::{Bool, Int, Loc, Product, Record, Sum, Unit};
+        let is_other = |view: View<'_>| {
+            !matches!(view, View::Con(Int | Bool | Unit | Loc | Product | Record(_) | Sum, _))
+        };
+        !self.hir.types.any(ty, &is_other)
+    }
+}
+
+fn join(is_all: bool, parts: Vec<Formula>) -> Formula {
+    match <[Formula; 1]>::try_from(parts) {
+        Ok([only]) => only,
+        Err(parts) if is_all => Formula::All(parts),
+        Err(parts) => Formula::Any(parts),
+    }
+}
+
+fn locally_before(first: LocalId, second: LocalId, truth: bool) -> Formula {
+    let atoms = [Atom::Earlier(first, second), Atom::Together(first, second)];
+    join(truth, atoms.map(|atom| Formula::Literal(atom, truth)).into())
+}

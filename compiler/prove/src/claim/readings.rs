@@ -1,0 +1,109 @@
+//! The words of a text whose meaning comes from the theory.
+//!
+//! Each becomes a parameter that is a function, so that it is lowered like any other and may stand
+//! inside comprehensions and helper functions.
+
+use evc_hir::ty::{Con, View};
+use evc_hir::{Expr, ExprKind, Param, ParamId};
+use smol_str::format_smolstr;
+
+use super::{Built, Translation, refuse};
+use evc_base::Span;
+
+/// The meaning of a parameter.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Reading {
+    /// It decides equality.
+    Decider,
+    /// It says something of the observed class with this index, at the current moment.
+    Moment { relation: Relation, class: usize, span: Span },
+}
+
+/// The vocabulary of proofs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Relation {
+    /// `was-sent`.
+    Sent,
+    /// `was-observed`.
+    Observed,
+    /// `value-at`.
+    Value,
+}
+
+impl Translation {
+    /// Finds the meanings, and replaces the words of proofs by parameters. `is_vocabulary` says
+    /// whether a place belongs to their declarations.
+    pub(crate) fn read(&mut self, is_vocabulary: &dyn Fn(Span) -> bool) -> Built<()> {
+        for param in &self.hir.params {
+            if let View::Con(Con::Deq, _) = self.hir.types.view(param.ty) {
+                self.readings.insert(param.name.clone(), Reading::Decider);
+            }
+        }
+        for at in 0..self.hir.defs.len() {
+            let mut body = self.hir.defs[at].body.clone();
+            if at < self.hir.library && self.hir.defs[at].name == "ring-position" {
+                // Proofs need only that it is a function: `is-ring` says the rest.
+                self.parameterise(&mut body);
+            }
+            self.replace(&mut body, is_vocabulary)?;
+            self.hir.defs[at].body = body;
+        }
+        for at in 0..self.hir.properties.len() {
+            let mut body = self.hir.properties[at].body.clone();
+            self.replace(&mut body, is_vocabulary)?;
+            self.hir.properties[at].body = body;
+        }
+        Ok(())
+    }
+
+    fn replace(&mut self, whole: &mut Expr, is_vocabulary: &dyn Fn(Span) -> bool) -> Built<()> {
+        let mut result = Ok(());
+        whole.each_mut(&mut |expr| {
+            if let ExprKind::Apply(function, class) = &expr.kind
+                && let ExprKind::Constant(id, _) = function.kind
+                && is_vocabulary(self.hir[id].span)
+            {
+                let name = self.hir[id].name.clone();
+                match self.reading(&name, class) {
+                    Ok(reading) => {
+                        let id = self.parameterise(expr);
+                        self.readings.insert(self.hir[id].name.clone(), reading);
+                    }
+                    Err(refusal) => result = Err(refusal),
+                }
+            }
+        });
+        result
+    }
+
+    fn reading(&mut self, word: &str, class: &Expr) -> Built<Reading> {
+        let relation = match word {
+            "was-sent" => Relation::Sent,
+            "was-observed" => Relation::Observed,
+            "value-at" => Relation::Value,
+            other => panic!("`{other}` is no word of proofs"),
+        };
+        let span = class.span;
+        let class = self.class(class, false, false)?;
+        if relation == Relation::Sent && self.classes[class].base().is_none() {
+            return refuse(span, "`was-sent` needs the class of a message, such as `vote'base`");
+        }
+        Ok(Reading::Moment { relation, class, span })
+    }
+
+    /// Replaces an expression by a new parameter.
+    fn parameterise(&mut self, expr: &mut Expr) -> ParamId {
+        let id = ParamId(self.hir.params.len() as u32);
+        // Names in specifications cannot contain spaces, so this name is unique.
+        let name = format_smolstr!("reading {}", id.0);
+        self.hir.params.push(Param {
+            name,
+            ty: expr.ty,
+            constraint: None,
+            doc: None,
+            span: expr.span,
+        });
+        expr.kind = ExprKind::Param(id);
+        id
+    }
+}

@@ -1,0 +1,207 @@
+//! Describes the step at which an induction fails, with as few processes as possible.
+
+use std::collections::BTreeSet;
+use std::io;
+
+use evc_base::Span;
+use evc_ir::Ty;
+
+use crate::attempts;
+use crate::dialogue::Answer;
+use crate::induction::{Condition, Failure, Induction};
+use crate::model::Model;
+use crate::term::Term;
+use crate::theory::Step;
+use crate::value::Value;
+
+/// The reason for which an induction fails. No run needs to reach the state before the step.
+#[derive(Clone, Debug)]
+pub struct Counterexample {
+    /// The name of the message of the step; `None` if the claim fails at the start.
+    pub message: Option<String>,
+    /// The values in the step, unless the solver has given up.
+    pub change: Option<Change>,
+    /// The expressions in the step or the claim whose values the theory does not know.
+    pub unknown: BTreeSet<Span>,
+}
+
+/// The values in a step, as evml text. Its process is the first one.
+#[derive(Clone, Debug)]
+pub struct Change {
+    /// The processes that the step and the claim mention.
+    pub processes: Vec<String>,
+    /// The body of the message; `None` for the boot message.
+    pub body: Option<String>,
+    /// The parameters that are functions of a location, and the state variables before the step.
+    pub before: Vec<Row>,
+    /// The state variables that the step changes.
+    pub after: Vec<Row>,
+    /// The other parameters that name a location, and the variables of the claim.
+    pub variables: Vec<Row>,
+}
+
+/// A name with its values: one for each process, or a single one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Row {
+    /// The name.
+    pub name: String,
+    /// The values.
+    pub values: Vec<String>,
+}
+
+/// A row before the solver has answered.
+struct Asked {
+    name: String,
+    ty: Ty,
+    terms: Vec<Term>,
+}
+
+impl Induction<'_, '_> {
+    /// Describes a failure. `names` are those that the text gives to the variables of its
+    /// candidate, and `places` the terms for the locations among them.
+    pub(crate) fn counterexample(
+        &mut self,
+        failure: &Failure,
+        names: &[Named],
+    ) -> io::Result<Counterexample> {
+        let mut question =
+            self.question(failure.candidate, failure.condition, &failure.premises, attempts::MODEL);
+        let unknown = self.theory.script.symbols.unexplained_in(&question.facts);
+        let Condition::Step(index) = failure.condition else {
+            return Ok(Counterexample { message: None, change: None, unknown });
+        };
+        let step = &self.runs.steps[index];
+        let message = step.message.map(|id| &self.theory.script.system[id]);
+        let name = message.map_or("boot", |own| &own.name).to_owned();
+
+        let mut places = vec![step.loc.clone()];
+        places.extend(names.iter().filter(|own| own.ty == Ty::Loc).map(|own| own.term.clone()));
+        let body = message.zip(step.body.clone()).map(|(own, body)| Asked {
+            name: String::new(),
+            ty: own.ty.clone(),
+            terms: vec![body],
+        });
+        let groups = [
+            vec![Asked { name: String::new(), ty: Ty::Loc, terms: places.clone() }],
+            body.into_iter().collect(),
+            self.functions(&places),
+            self.states(None, &places),
+            self.states(Some(step), &places),
+            self.constants(names),
+        ];
+        question.shown = groups.iter().flatten().flat_map(|row| row.terms.clone()).collect();
+
+        for others in 0..places.len() {
+            let mut question = question.clone();
+            let chosen: Vec<_> =
+                (0..others).map(|_| self.theory.script.variable("process", &Ty::Loc)).collect();
+            let is_chosen = |place: &Term| {
+                Term::any(chosen.iter().map(|own| place.equals(&own.name)))
+                    .or(&place.equals(&step.loc))
+            };
+            question.facts.extend(places.iter().map(is_chosen));
+            question.constants.extend(chosen);
+            let Answer::Model { values, .. } =
+                question.ask(self.solver, &self.theory.script.symbols, attempts::MODEL.effort)?
+            else {
+                continue;
+            };
+            let mut model = Model::read(&self.theory.script, &values);
+            let mut row = |own: &Asked| Row {
+                name: own.name.clone(),
+                values: own.terms.iter().map(|_| model.next(&own.ty)).collect(),
+            };
+            let rows = groups.each_ref().map(|group| group.iter().map(&mut row).collect());
+            return Ok(Counterexample { message: Some(name), change: Some(change(rows)), unknown });
+        }
+        Ok(Counterexample { message: Some(name), change: None, unknown })
+    }
+
+    /// The parameters that give each location a value, or list locations.
+    fn functions(&mut self, places: &[Term]) -> Vec<Asked> {
+        let mut rows = Vec::new();
+        for (index, param) in self.theory.script.system.params.iter().enumerate() {
+            if param.ty.element() == Some(&Ty::Loc) {
+                let group = self.theory.scope(&[]).parameter(index, &param.ty);
+                let terms =
+                    places.iter().map(|place| self.theory.script.member(&param.ty, &group, place));
+                rows.push(Asked {
+                    name: format!("in {}", param.name),
+                    ty: Ty::Bool,
+                    terms: terms.collect(),
+                });
+            }
+            let Ty::Function(from, to) = &param.ty else { continue };
+            if **from != Ty::Loc || !to.is_data() || param.name.contains(' ') {
+                continue;
+            }
+            let mut scope = self.theory.scope(&[]);
+            let function = Value::term(&param.ty, scope.parameter(index, &param.ty));
+            let value = |place: &Term| {
+                scope.opaque("apply", &[function.clone(), Value::term(from, place.clone())], to)
+            };
+            rows.push(Asked {
+                name: param.name.to_string(),
+                ty: (**to).clone(),
+                terms: places.iter().map(value).collect(),
+            });
+        }
+        rows
+    }
+
+    /// The state variables of classes, before a step or after it.
+    fn states(&self, step: Option<&Step>, places: &[Term]) -> Vec<Asked> {
+        let moment = step.map_or(&self.runs.before, |step| &step.after);
+        let variables =
+            self.theory.machine.vars.iter().enumerate().filter(|(_, own)| !own.parts.is_empty());
+        variables
+            .map(|(index, own)| Asked {
+                name: own.name.to_string(),
+                ty: own.ty.clone(),
+                terms: places.iter().map(|place| moment.variable(index, place)).collect(),
+            })
+            .collect()
+    }
+
+    /// The parameters that are locations, and the variables that have names.
+    fn constants(&mut self, names: &[Named]) -> Vec<Asked> {
+        let mut rows = Vec::new();
+        for (index, param) in self.theory.script.system.params.iter().enumerate() {
+            if param.ty == Ty::Loc {
+                let terms = vec![self.theory.scope(&[]).parameter(index, &Ty::Loc)];
+                rows.push(Asked { name: param.name.to_string(), ty: Ty::Loc, terms });
+            }
+        }
+        let named = names.iter().filter(|own| !own.name.is_empty());
+        rows.extend(named.map(|own| Asked {
+            name: own.name.clone(),
+            ty: own.ty.clone(),
+            terms: vec![own.term.clone()],
+        }));
+        rows
+    }
+}
+
+/// A variable of a claim, or the location of one that is an event.
+pub(crate) struct Named {
+    /// Its text; empty if the claim does not name it.
+    pub(crate) name: String,
+    pub(crate) ty: Ty,
+    pub(crate) term: Term,
+}
+
+/// The change of the rows that [`Induction::counterexample`] asks for, with each process once.
+fn change([places, body, functions, before, after, variables]: [Vec<Row>; 6]) -> Change {
+    let places = &places[0].values;
+    let is_first = |at: &usize| !places[..*at].contains(&places[*at]);
+    let columns: Vec<usize> = (0..places.len()).filter(is_first).collect();
+    let distinct = |values: &[String]| columns.iter().map(|at| values[*at].clone()).collect();
+    let narrowed = |row: &Row| Row { name: row.name.clone(), values: distinct(&row.values) };
+    Change {
+        processes: distinct(places),
+        body: body.first().map(|row| row.values[0].clone()),
+        after: after.iter().filter(|row| !before.contains(row)).map(narrowed).collect(),
+        before: functions.iter().chain(&before).map(narrowed).collect(),
+        variables,
+    }
+}

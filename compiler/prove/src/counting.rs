@@ -1,0 +1,198 @@
+//! Cardinalities: how many values satisfy a condition.
+//!
+//! A solver cannot count, so these values become an element of a sort of finite sets, and axioms
+//! say what proofs need of their sizes: a larger set has an element that a smaller one lacks, and
+//! two subsets of a group intersect if they are together larger than it. The thresholds stay
+//! arithmetic, so majorities and Byzantine quorums need no rules of their own.
+
+use std::slice::from_ref;
+
+use evc_ir::Ty;
+
+use crate::script::{Count, Script};
+use crate::symbols::{Costly, Symbols};
+use crate::term::{Term, Variable, binders, names};
+
+/// The finite sets of the values of a type.
+#[derive(Clone)]
+struct Sets {
+    element: Variable,
+    sort: Term,
+    /// The relation between a set and its elements.
+    has: String,
+    /// The function from a set to its size.
+    size: String,
+}
+
+impl Sets {
+    fn of(script: &mut Script<'_>, element: &Variable) -> Self {
+        let symbols = &mut script.symbols;
+        let of = &element.sort;
+        let sort =
+            Term::new(symbols.share(&format!("sets {of}"), |own| own.sort("Set").to_string()));
+        let has = symbols.share(&format!("has {of}"), |own| {
+            own.function("has", [&sort, of], &Term::new("Bool"))
+        });
+        let mut sets = Self { element: element.clone(), sort, has, size: String::new() };
+        sets.size = symbols.share(&format!("size {of}"), |own| {
+            sets.size = own.function("size", [&sets.sort], &Term::new("Int"));
+            sets.explain(own);
+            sets.size.clone()
+        });
+        sets
+    }
+
+    fn has(&self, set: &Term, element: &Term) -> Term {
+        Term::apply(&self.has, [set, element])
+    }
+
+    fn size(&self, set: &Term) -> Term {
+        Term::apply(&self.size, [set])
+    }
+
+    fn variable(&self, symbols: &mut Symbols) -> Variable {
+        let ty = Ty::Bag(self.element.ty.clone().into());
+        Variable { name: symbols.variable("set"), sort: self.sort.clone(), ty }
+    }
+
+    /// An element that depends on some sets.
+    fn witness(&self, symbols: &mut Symbols, sets: &[Variable]) -> Term {
+        let sorts = sets.iter().map(|own| &own.sort);
+        Term::apply(symbols.function("witness", sorts, &self.element.sort), names(sets))
+    }
+
+    /// Adds the axioms of all sets.
+    fn explain(&self, symbols: &mut Symbols) {
+        let pair = [self.variable(symbols), self.variable(symbols)];
+        let [one, other] = &pair;
+        let size = self.size(&one.name);
+
+        let first = self.witness(symbols, from_ref(one));
+        let second = self.witness(symbols, from_ref(one));
+        let has_second = self.has(&one.name, &second).and(&first.equals(&second).not());
+        let small = Term::all([
+            Term::int(0).at_most(&size),
+            Term::int(0).less(&size).implies(&self.has(&one.name, &first)),
+            Term::int(1).less(&size).implies(&has_second),
+        ]);
+        symbols.axiom(&self.size, Term::triggered(from_ref(one), &[&size], &small));
+
+        let has = self.has(&one.name, &self.element.name);
+        let inhabited = has.implies(&Term::int(0).less(&size));
+        let variables = [one.clone(), self.element.clone()];
+        symbols.axiom(&self.size, Term::triggered(&variables, &[&has], &inhabited));
+
+        let other_size = self.size(&other.name);
+        let witness = self.witness(symbols, &pair);
+        let differs = self.has(&one.name, &witness).and(&self.has(&other.name, &witness).not());
+        let larger = other_size.less(&size).implies(&differs);
+        symbols.axiom(&self.size, Term::triggered(&pair, &[&size, &other_size], &larger));
+    }
+
+    /// The set of the elements that satisfy a condition, as a function of some variables.
+    fn comprehension(&self, symbols: &mut Symbols, params: &[Variable], condition: &Term) -> Term {
+        let variables = [params, from_ref(&self.element)].concat();
+        let symbol = symbols.share(&format!("set {} {condition}", binders(&variables)), |own| {
+            let symbol = own.function("set", params.iter().map(|own| &own.sort), &self.sort);
+            let has = self.has(&Term::apply(&symbol, names(params)), &self.element.name);
+            own.axiom(&symbol, Term::triggered(&variables, &[&has], &has.equals(condition)));
+            symbol
+        });
+        Term::apply(symbol, names(params))
+    }
+}
+
+/// The number of the values of a variable that satisfy a condition. They have to be finitely many.
+pub(crate) fn count(
+    script: &mut Script<'_>,
+    bound: &[Variable],
+    element: &Variable,
+    condition: &Term,
+) -> Term {
+    let params = condition.occurring(bound);
+    let fields = element.ty.components().unwrap_or_default();
+    if let Some(at) = fields.iter().position(|ty| *ty == Ty::Loc) {
+        return count_by_location(script, &params, element, at, condition);
+    }
+    script.has_counted |= element.ty == Ty::Loc;
+    let sets = Sets::of(script, element);
+    let size = sets.size(&sets.comprehension(&mut script.symbols, &params, condition));
+    script.counts.push(Count { params, size: size.clone() });
+    size
+}
+
+/// The number of tuples or records with a location, such as messages with their senders. It is the
+/// number of these locations, unless two have the same.
+fn count_by_location(
+    script: &mut Script<'_>,
+    params: &[Variable],
+    element: &Variable,
+    at: usize,
+    condition: &Term,
+) -> Term {
+    let tuple = script.constructors(&element.ty).remove(0);
+    let loc = script.variable("loc", &Ty::Loc);
+    let is_there = condition.and(&tuple.field(at, &element.name).equals(&loc.name));
+    let locations = count(script, params, &loc, &Term::exists(from_ref(element), &is_there));
+    let one = script.unknown(params, &element.ty);
+    let other = script.unknown(params, &element.ty);
+    let collide = Term::all([
+        condition.with(from_ref(element), from_ref(&one)),
+        condition.with(from_ref(element), from_ref(&other)),
+        tuple.field(at, &one).equals(&tuple.field(at, &other)),
+        one.equals(&other).not(),
+    ]);
+    let description =
+        format!("count {} {} {condition}", binders(params), binders(from_ref(element)));
+    let symbol = script.symbols.share(&description, |symbols| {
+        let symbol =
+            symbols.function("count", params.iter().map(|own| &own.sort), &Term::new("Int"));
+        let number = Term::apply(&symbol, names(params));
+        let fact = locations.at_most(&number).and(&number.at_most(&locations).or(&collide));
+        symbols.axiom(&symbol, Term::triggered(params, &[&number], &fact));
+        symbol
+    });
+    Term::apply(symbol, names(params))
+}
+
+/// The size of a parameter that is a bag or list of different locations.
+pub(crate) fn group_size(script: &mut Script<'_>, ty: &Ty, group: &Term) -> Term {
+    script.has_counted = true;
+    let loc = script.variable("loc", &Ty::Loc);
+    let is_member = script.member(ty, group, &loc.name);
+    let sets = Sets::of(script, &loc);
+    Term::new(script.symbols.share(&format!("group {group}"), |symbols| {
+        let symbol = symbols.function("members", [], &Term::new("Int"));
+        let members = Term::new(&symbol);
+        symbols.axiom(&symbol, Term::int(0).at_most(&members));
+
+        let pair = [sets.variable(symbols), sets.variable(symbols)];
+        let sizes = pair.each_ref().map(|set| sets.size(&set.name));
+        let witness = sets.witness(symbols, &pair);
+        let [in_one, in_other] = pair.each_ref().map(|set| sets.has(&set.name, &witness));
+        let is_outside = is_member.with(from_ref(&loc), from_ref(&witness)).not();
+        let overlap = in_one.and(&in_other).or(&in_one.or(&in_other).and(&is_outside));
+        let pigeonhole = members.less(&sizes[0].plus(&sizes[1])).implies(&overlap);
+        symbols.costly(
+            &symbol,
+            Costly::Subsets,
+            Term::triggered(&pair, &[&sizes[0], &sizes[1]], &pigeonhole),
+        );
+
+        // A set of members that is as large as the group has all of them.
+        let set = &pair[0];
+        let stranger = sets.witness(symbols, from_ref(set));
+        let is_stranger = is_member.with(from_ref(&loc), from_ref(&stranger)).not();
+        let has_stranger = sets.has(&set.name, &stranger).and(&is_stranger);
+        let has = sets.has(&set.name, &loc.name);
+        let has_all = Term::triggered(from_ref(&loc), &[&is_member], &is_member.implies(&has));
+        let is_whole = members.equals(&sizes[0]).and(&has_all);
+        let bounded = Term::any([sizes[0].less(&members), is_whole, has_stranger]);
+        symbols.costly(
+            &symbol,
+            Costly::Subsets,
+            Term::triggered(from_ref(set), &[&sizes[0]], &bounded),
+        );
+        symbol
+    }))
+}

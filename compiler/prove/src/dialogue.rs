@@ -1,0 +1,154 @@
+//! Questions to an SMT solver.
+//!
+//! Each question stands alone, and the solver's work is limited in its own units. So an answer
+//! depends neither on earlier questions nor on the speed of the machine.
+
+use std::collections::BTreeSet;
+use std::fmt::Write;
+use std::io;
+
+use crate::process::{Program, Solver};
+use crate::symbols::{Declared, Symbols};
+use crate::term::{Term, Variable};
+
+/// The question whether some facts contradict each other.
+#[derive(Clone, Default)]
+pub(crate) struct Question {
+    /// The free variables of the facts.
+    pub(crate) constants: Vec<Variable>,
+    pub(crate) facts: Vec<Term>,
+    /// Further facts, with numbers. The answer says which of them it needs.
+    pub(crate) premises: Vec<(usize, Term)>,
+    /// The terms whose values a model is asked for.
+    pub(crate) shown: Vec<Term>,
+}
+
+/// The answer to a question.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Answer {
+    /// The facts contradict each other, with the premises of these numbers.
+    Contradiction(BTreeSet<usize>),
+    /// The solver has a model, with these values of the terms that were to be shown. Unless it is
+    /// certain, it may violate a fact with quantifiers.
+    Model { values: String, is_certain: bool },
+    /// The solver has given up.
+    Unknown,
+}
+
+/// How hard the solver tries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Effort {
+    /// The work that it may spend. z3 does some million units in a second.
+    pub(crate) work: u64,
+    /// Whether it instantiates quantifiers from models, besides the terms that occur.
+    pub(crate) uses_models: bool,
+}
+
+impl Effort {
+    pub(crate) const QUICK: Self = Self { work: 300_000, uses_models: false };
+    pub(crate) const MODELS: Self = Self { work: 1_000_000, uses_models: true };
+    pub(crate) const LONG: Self = Self { work: 5_000_000, uses_models: false };
+
+    /// The commands that prepare a solver for a question.
+    fn options(self, program: Program) -> String {
+        let Self { work, uses_models } = self;
+        let own = match program {
+            Program::Z3 => format!(
+                "(set-option :smt.auto_config false)\n(set-option :pi.max_multi_patterns 1)\n(set-option :smt.mbqi {uses_models})\n"
+            ),
+            Program::Cvc5 => format!(
+                "(set-option :rlimit-per {})\n(set-option :enum-inst {uses_models})\n",
+                work / 10
+            ),
+        };
+        format!(
+            "(reset)\n(set-option :produce-unsat-cores true)\n(set-option :produce-models true)\n\
+             {own}(set-logic ALL)\n(push 1)\n"
+        )
+    }
+
+    /// The commands that let a solver answer.
+    fn check(self, program: Program) -> String {
+        match program {
+            Program::Z3 => {
+                format!("(set-option :rlimit {})\n(check-sat)\n(set-option :rlimit 0)\n", self.work)
+            }
+            Program::Cvc5 => "(check-sat)\n".to_owned(),
+        }
+    }
+}
+
+impl Question {
+    /// All its terms.
+    pub(crate) fn terms(&self) -> impl Iterator<Item = &Term> {
+        let sorts = self.constants.iter().map(|own| &own.sort);
+        let premises = self.premises.iter().map(|(_, own)| own);
+        sorts.chain(&self.facts).chain(premises).chain(&self.shown)
+    }
+
+    /// Asks a solver. One that crashes has given up.
+    pub(crate) fn ask(
+        &self,
+        solver: &mut Solver,
+        symbols: &Symbols,
+        effort: Effort,
+    ) -> io::Result<Answer> {
+        match self.answer(solver, symbols, effort) {
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => {
+                solver.restart().map(|()| Answer::Unknown)
+            }
+            answer => answer,
+        }
+    }
+
+    fn answer(&self, solver: &mut Solver, symbols: &Symbols, effort: Effort) -> io::Result<Answer> {
+        let mut text = effort.options(solver.program());
+        text += &symbols.commands(self.terms(), &mut Declared::default());
+        let mut line = |line: String| writeln!(text, "{line}").expect("a string takes any text");
+        for Variable { name, sort, .. } in &self.constants {
+            line(format!("(declare-const {name} {sort})"));
+        }
+        for (at, (_, premise)) in self.premises.iter().enumerate() {
+            line(format!("(assert (! {premise} :named premise{at}))"));
+        }
+        self.facts.iter().for_each(|fact| line(format!("(assert {fact})")));
+        text += &effort.check(solver.program());
+        let answer = exchange(solver, &text)?;
+        match answer.trim() {
+            "unsat" => {
+                let core = exchange(solver, "(get-unsat-core)\n")?;
+                let names = core.split(|own: char| !own.is_alphanumeric());
+                let numbers = names.filter_map(|name| name.strip_prefix("premise")?.parse().ok());
+                Ok(Answer::Contradiction(numbers.map(|at: usize| self.premises[at].0).collect()))
+            }
+            "unknown" if self.shown.is_empty() => Ok(Answer::Unknown),
+            "sat" if self.shown.is_empty() => {
+                Ok(Answer::Model { values: String::new(), is_certain: true })
+            }
+            "sat" => {
+                Ok(Answer::Model { values: exchange(solver, &self.request())?, is_certain: true })
+            }
+            // A solver that has reached its limit has no model.
+            "unknown" => match solver.exchange(&self.request())? {
+                values if values.starts_with("(error") => Ok(Answer::Unknown),
+                values => Ok(Answer::Model { values, is_certain: false }),
+            },
+            other => Err(io::Error::other(format!("it answers `{other}`"))),
+        }
+    }
+
+    /// The command that asks for the values.
+    fn request(&self) -> String {
+        let terms: Vec<&str> = self.shown.iter().map(Term::text).collect();
+        format!("(get-value ({}))\n", terms.join(" "))
+    }
+}
+
+/// Sends commands that a solver has to accept.
+pub(crate) fn exchange(solver: &mut Solver, commands: &str) -> io::Result<String> {
+    let answer = solver.exchange(commands)?;
+    match answer.lines().find(|line| line.starts_with("(error")) {
+        Some(error) => Err(io::Error::other(error.to_owned())),
+        None => Ok(answer),
+    }
+}

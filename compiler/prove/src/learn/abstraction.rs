@@ -1,0 +1,329 @@
+//! The transition system of a specification, with the terms of its predicates at each moment.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+use std::ops::Range;
+
+use evc_ir::{Direction, Ty};
+
+use super::cube::{Cube, Literal};
+use super::predicates::{Kind, Predicate};
+use crate::candidates::{Candidate, Generator, parts};
+use crate::claim::Claim;
+use crate::induction::Induction;
+use crate::problem::Problem;
+use crate::process::Solver;
+use crate::proof::{assumptions, check_states};
+use crate::statement::Vocabulary;
+use crate::symbols::Declared;
+use crate::term::{Term, Variable};
+use crate::theory::Theory;
+
+/// A moment.
+#[derive(Clone, Copy)]
+pub(super) enum When {
+    Start,
+    /// Any moment.
+    Before,
+    /// The moment after the step with this index from there.
+    After(usize),
+}
+
+/// Something at each moment.
+#[derive(Clone)]
+pub(super) struct Timed<T> {
+    pub(super) start: T,
+    pub(super) before: T,
+    /// The one after each step.
+    pub(super) after: Vec<T>,
+}
+
+impl<T> Timed<T> {
+    pub(super) fn at(&self, when: When) -> &T {
+        match when {
+            When::Start => &self.start,
+            When::Before => &self.before,
+            When::After(step) => &self.after[step],
+        }
+    }
+}
+
+/// A term for which a diagram has a variable.
+#[derive(Clone)]
+pub(super) struct Element {
+    pub(super) ty: Ty,
+    pub(super) term: Term,
+}
+
+/// A step.
+pub(super) struct Transition {
+    /// The index of its message; `None` for the boot message.
+    message: Option<usize>,
+    /// Whether it needs no message of a process.
+    pub(super) is_spontaneous: bool,
+    /// The condition under which it can happen.
+    pub(super) guard: Term,
+    /// The facts about its event.
+    pub(super) event: Term,
+    /// Its location, and then the parts of its message.
+    pub(super) elements: Vec<Element>,
+}
+
+impl Transition {
+    /// Whether the predicates of a kind say that its message was sent.
+    pub(super) fn receives(&self, kind: &Kind) -> bool {
+        matches!(kind, Kind::Sent(message) if self.message == Some(*message))
+    }
+}
+
+/// A claim of the specification.
+pub(super) struct NamedTarget {
+    pub(super) name: String,
+    /// Its negation.
+    pub(super) target: Target,
+}
+
+/// A set of states that a search tries to exclude: a cube, or the negation of a claim.
+#[derive(Clone)]
+pub(super) struct Target {
+    pub(super) constants: Vec<Variable>,
+    /// The variables of a cube by their indices, or the values and locations in a claim.
+    pub(super) elements: Vec<Element>,
+    /// The formula about the constants.
+    pub(super) formula: Timed<Term>,
+    /// The cube, if it is one.
+    pub(super) cube: Option<Cube>,
+}
+
+/// All that a search knows of a specification.
+pub(super) struct Abstraction {
+    /// The commands that declare the symbols, and assert what is known of any moment.
+    pub(super) background: String,
+    /// The assumptions at the start.
+    pub(super) assumed_at_start: Term,
+    pub(super) transitions: Vec<Transition>,
+    /// The predicates, without those that mean the same as another.
+    pub(super) predicates: Vec<Predicate>,
+    /// The parameters of each predicate.
+    pub(super) params: Vec<Vec<Variable>>,
+    /// The symbols of each predicate.
+    symbols: Vec<Timed<String>>,
+    pub(super) claims: Vec<NamedTarget>,
+}
+
+impl Abstraction {
+    /// The abstraction of a problem whose lemmas state some predicates, for the claims with some
+    /// names. There is none if a class of a predicate is no state.
+    pub(super) fn new(
+        problem: &Problem,
+        predicates: &[Predicate],
+        claims: &[String],
+        solver: &mut Solver,
+    ) -> io::Result<Option<Self>> {
+        let Problem { translation, system, functions, goals, .. } = problem;
+        let vocabulary = Vocabulary { translation, functions };
+        let theory = &mut Theory::new(system, translation.hir.messages.len());
+        vocabulary.interpret(theory, None);
+        let runs = &theory.runs();
+        if check_states(problem, runs).is_err() {
+            return Ok(None);
+        }
+        let assumptions = &assumptions(theory, vocabulary, runs, &problem.excuse);
+        let mut generator = Generator { theory, vocabulary, runs, made: Vec::new() };
+        generator.states();
+        generator.locations();
+        let guesses = &std::mem::take(&mut generator.made);
+
+        let mut this = Self {
+            background: String::new(),
+            assumed_at_start: assumptions.start.clone(),
+            transitions: Vec::new(),
+            predicates: Vec::new(),
+            params: Vec::new(),
+            symbols: Vec::new(),
+            claims: Vec::new(),
+        };
+        for (goal, predicate) in goals.iter().filter(|goal| goal.is_lemma).zip(predicates) {
+            // Without a predicate that the theory cannot state, the search can only fail sooner.
+            if let Ok(claim) = &goal.claim {
+                // The variables of a claim are numbered in the order of the text.
+                let mut claim = claim.clone();
+                claim.variables.sort();
+                let candidate = stated(&mut generator, &claim);
+                this.add_predicate(generator.theory, predicate, candidate);
+            }
+        }
+        for goal in goals.iter().filter(|goal| claims.contains(&goal.name)) {
+            if let Ok(claim) = &goal.claim {
+                let target = this.negation(&mut generator, claim);
+                this.claims.push(NamedTarget { name: goal.name.clone(), target });
+            }
+        }
+        for (step, assumed) in runs.steps.iter().zip(&assumptions.after) {
+            let mut elements = this.elements(theory, &Ty::Loc, &step.loc);
+            if let Some((id, body)) = step.message.zip(step.body.as_ref()) {
+                elements.extend(this.elements(theory, &system[id].ty, body));
+            }
+            this.transitions.push(Transition {
+                message: step.message.map(|id| id.index()),
+                is_spontaneous: step.message.is_none_or(|id| {
+                    matches!(system[id].direction, Direction::Input | Direction::Action)
+                }),
+                guard: step.guard.and(assumed),
+                event: step.event.clone(),
+                elements,
+            });
+        }
+
+        let mut induction = Induction {
+            theory,
+            runs,
+            assumptions,
+            candidates: guesses,
+            solver,
+            invariants: BTreeSet::new(),
+            shown: BTreeMap::new(),
+        };
+        induction.extend(&(0..guesses.len()).collect(), false)?;
+        let known = induction.invariants.iter().map(|own| &guesses[*own]);
+        let known = known.map(|own| Term::forall(&own.variables, &own.before));
+        let known = Term::all(known.chain([assumptions.before.clone()]));
+        let terms = this.terms();
+        let commands =
+            theory.script.symbols.commands(terms.iter().chain([&known]), &mut Declared::default());
+        this.background = format!("{commands}(assert {known})\n");
+        Ok(Some(this))
+    }
+
+    fn add_predicate(
+        &mut self,
+        theory: &mut Theory<'_>,
+        predicate: &Predicate,
+        candidate: Candidate,
+    ) {
+        let Candidate { variables, start, before, after, .. } = candidate;
+        let mut define = |term| theory.script.define("predicate", &variables, &Ty::Bool, term);
+        let symbols = Timed {
+            start: define(&start),
+            before: define(&before),
+            after: after.iter().map(define).collect(),
+        };
+        if self.symbols.iter().all(|own| own.before != symbols.before) {
+            self.predicates.push(predicate.clone());
+            self.params.push(variables);
+            self.symbols.push(symbols);
+        }
+    }
+
+    /// The parts of a value that can be arguments of predicates.
+    fn elements(&self, theory: &mut Theory<'_>, ty: &Ty, whole: &Term) -> Vec<Element> {
+        let types: BTreeSet<&Ty> = self.params.iter().flatten().map(|own| &own.ty).collect();
+        let mut found = Vec::new();
+        for wanted in types {
+            let parts = parts(theory, ty, whole, wanted).into_iter();
+            found.extend(parts.map(|part| Element { ty: wanted.clone(), term: part.term }));
+        }
+        found
+    }
+
+    fn negation(&self, generator: &mut Generator<'_, '_>, claim: &Claim) -> Target {
+        let Candidate { variables, start, before, after, .. } = stated(generator, claim);
+        let Generator { theory, vocabulary, .. } = generator;
+        let ids = vocabulary.variables(theory, &claim.variables, &BTreeMap::new());
+        let mut elements = Vec::new();
+        for ((id, _), variable) in ids.iter().zip(&variables) {
+            if vocabulary.translation.locations.contains_key(id) {
+                let location = theory.location(&variable.name);
+                elements.extend(self.elements(theory, &Ty::Loc, &location));
+            } else {
+                elements.extend(self.elements(theory, &variable.ty, &variable.name));
+            }
+        }
+        let formula = Timed {
+            start: start.not(),
+            before: before.not(),
+            after: after.iter().map(Term::not).collect(),
+        };
+        Target { constants: variables, elements, formula, cube: None }
+    }
+
+    /// Terms that reach all symbols of the questions of a search.
+    fn terms(&self) -> Vec<Term> {
+        let mut terms = vec![self.assumed_at_start.clone()];
+        for Timed { start, before, after } in &self.symbols {
+            terms.extend([start, before].into_iter().chain(after).map(Term::new));
+        }
+        for Transition { guard, event, elements, .. } in &self.transitions {
+            terms.extend([guard.clone(), event.clone()]);
+            terms.extend(elements.iter().map(|own| own.term.clone()));
+        }
+        for Target { constants, elements, formula, .. } in self.claims.iter().map(|own| &own.target)
+        {
+            let Timed { start, before, after } = formula;
+            terms.extend([start, before].into_iter().chain(after).cloned());
+            terms.extend(constants.iter().map(|own| own.sort.clone()));
+            terms.extend(elements.iter().map(|own| own.term.clone()));
+        }
+        terms
+    }
+
+    /// The term of a literal, with elements for its variables.
+    pub(super) fn term(&self, literal: &Literal, when: When, elements: &[Element]) -> Term {
+        let args = literal.args.iter().map(|arg| &elements[*arg].term);
+        let atom = Term::apply(self.symbols[literal.predicate].at(when), args);
+        if literal.is_positive { atom } else { atom.not() }
+    }
+
+    /// Whether a step may change a predicate.
+    pub(super) fn changes(&self, predicate: usize, step: usize) -> bool {
+        self.symbols[predicate].after[step] != self.symbols[predicate].before
+    }
+
+    /// Whether a step may change some predicate.
+    pub(super) fn changes_any(&self, step: usize) -> bool {
+        (0..self.predicates.len()).any(|own| self.changes(own, step))
+    }
+
+    /// The atoms of a predicate whose arguments are among the elements in a range.
+    pub(super) fn atoms(
+        &self,
+        predicate: usize,
+        elements: &[Element],
+        range: Range<usize>,
+    ) -> Vec<Literal> {
+        let mut tuples = vec![Vec::new()];
+        for param in &self.params[predicate] {
+            let choices = range.clone().filter(|at| elements[*at].ty == param.ty);
+            let longer =
+                choices.flat_map(|at| tuples.iter().map(move |own| [own, &[at][..]].concat()));
+            tuples = longer.collect();
+        }
+        tuples.into_iter().map(|args| Literal { predicate, args, is_positive: true }).collect()
+    }
+
+    /// The states in which a normalised cube holds.
+    pub(super) fn target(&self, cube: &Cube) -> Target {
+        let mut constants = BTreeMap::new();
+        for literal in &cube.0 {
+            for (arg, param) in literal.args.iter().zip(&self.params[literal.predicate]) {
+                let make =
+                    || Variable { name: Term::new(format_args!("arg!{arg}")), ..param.clone() };
+                constants.entry(*arg).or_insert_with(make);
+            }
+        }
+        assert!(constants.keys().copied().eq(0..constants.len()), "the cube is normalised");
+        let constants: Vec<Variable> = constants.into_values().collect();
+        let element = |own: &Variable| Element { ty: own.ty.clone(), term: own.name.clone() };
+        let elements: Vec<Element> = constants.iter().map(element).collect();
+        let at = |when| Term::all(cube.0.iter().map(|own| self.term(own, when, &elements)));
+        let after = (0..self.transitions.len()).map(When::After).map(at).collect();
+        let formula = Timed { start: at(When::Start), before: at(When::Before), after };
+        Target { constants, elements, formula, cube: Some(cube.clone()) }
+    }
+}
+
+/// The terms of a claim about past events.
+fn stated(generator: &mut Generator<'_, '_>, claim: &Claim) -> Candidate {
+    generator.claim(0, claim);
+    generator.made.pop().expect("the claim itself follows its other views")
+}

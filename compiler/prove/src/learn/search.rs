@@ -1,0 +1,204 @@
+//! Backward reachability with guesses that samples check (Conchon and others 2013, "Invariants for
+//! finite instances and beyond").
+//!
+//! A counterexample to the induction of a claim or a lemma has a state before its step. The search
+//! guesses the shortest lemma that excludes that state and no sample. If there is none, the state
+//! counts as reachable: the state after the step becomes a sample, and the lemmas that it refutes
+//! are withdrawn. The search ends when all lemmas that the claim needs are inductive together.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+
+use super::abstraction::{Abstraction, Target};
+use super::consecution::{Consecution, Outcome};
+use super::cube::Cube;
+use super::samples::Samples;
+use super::session::{Session, switch};
+use crate::term::Term;
+
+/// The maximum work of all searches, in the units of z3.
+const WORK_MAX: u64 = 80_000_000;
+
+/// The work of looking at one part of a diagram, in these units.
+const NODE_WORK: u64 = 3;
+
+/// A statement that a target is never reached.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Statement {
+    /// The claim with this index.
+    Claim(usize),
+    /// The lemma with this number.
+    Lemma(usize),
+}
+
+/// A condition for a statement.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Obligation {
+    statement: Statement,
+    /// The step that has to keep it; `None` if it has to hold at the start.
+    step: Option<usize>,
+}
+
+/// The negation of a cube.
+struct Lemma {
+    cube: Cube,
+    target: Target,
+}
+
+/// A search, with the lemmas so far.
+pub(super) struct Search<'s, 'z> {
+    abstraction: &'s Abstraction,
+    session: &'s mut Session<'z>,
+    samples: Samples,
+    lemmas: Vec<Lemma>,
+    /// The numbers of the lemmas that have not been withdrawn.
+    alive: BTreeSet<usize>,
+    /// The obligations that were shown, each with the lemmas that it needs.
+    shown: BTreeMap<Obligation, BTreeSet<usize>>,
+    /// The number of the parts of diagrams that were looked at.
+    nodes: usize,
+}
+
+impl<'s, 'z> Search<'s, 'z> {
+    pub(super) fn new(
+        abstraction: &'s Abstraction,
+        session: &'s mut Session<'z>,
+        samples: Samples,
+    ) -> Self {
+        Self {
+            abstraction,
+            session,
+            samples,
+            lemmas: Vec::new(),
+            alive: BTreeSet::new(),
+            shown: BTreeMap::new(),
+            nodes: 0,
+        }
+    }
+
+    fn has_work_left(&self) -> bool {
+        self.session.work + self.nodes as u64 * NODE_WORK < WORK_MAX
+    }
+
+    /// Searches for lemmas with which the claim with an index is inductive. Returns whether it has
+    /// found them.
+    pub(super) fn establish(&mut self, claim: usize) -> io::Result<bool> {
+        while self.has_work_left() {
+            let Err(obligation) = self.needed(&[claim], &self.alive) else { return Ok(true) };
+            let (before, after) = match self.ask(obligation, &self.alive.clone())? {
+                Outcome::Refuted(_) => continue,
+                Outcome::Reached { before, after } => (before, after),
+                Outcome::Unknown => return Ok(false),
+            };
+            let guess = before
+                .as_ref()
+                .and_then(|diagram| self.samples.separating(diagram, &mut self.nodes));
+            let guess = guess.map(Cube::normalised);
+            match (guess, obligation.statement) {
+                // A model that violates a lemma would come again and again.
+                (Some(cube), _) if self.alive.iter().any(|own| self.lemmas[*own].cube == cube) => {
+                    return Ok(false);
+                }
+                (Some(cube), _) => self.add(cube)?,
+                (None, Statement::Claim(_)) => return Ok(false),
+                (None, Statement::Lemma(number)) => {
+                    self.samples.add(&after);
+                    self.alive.remove(&number);
+                    self.alive.retain(|own| !self.samples.has(&self.lemmas[*own].cube));
+                }
+            }
+        }
+        Ok(false)
+    }
+
+    fn add(&mut self, cube: Cube) -> io::Result<()> {
+        let target = self.abstraction.target(&cube);
+        let number = self.lemmas.len();
+        let formula = Term::forall(&target.constants, &target.formula.before.not());
+        self.session.tell(&switch(number, &formula))?;
+        self.lemmas.push(Lemma { cube, target });
+        self.alive.insert(number);
+        Ok(())
+    }
+
+    /// The cubes of lemmas for some claims that are established. No lemma can be left out, unless
+    /// the work has not sufficed to see that.
+    pub(super) fn minimised(&mut self, claims: &[usize]) -> io::Result<Vec<Cube>> {
+        let all = self.alive.clone();
+        let Some(mut kept) = self.sufficient(claims, &all)? else { return Ok(Vec::new()) };
+        let mut order: Vec<usize> = kept.iter().copied().collect();
+        let size = |cube: &Cube| cube.0.iter().map(|own| 1 + own.args.len()).sum::<usize>();
+        order.sort_by_key(|own| std::cmp::Reverse(size(&self.lemmas[*own].cube)));
+        for lemma in order {
+            let mut others = kept.clone();
+            if others.remove(&lemma)
+                && let Some(fewer) = self.sufficient(claims, &others)?
+            {
+                kept = fewer;
+            }
+        }
+        Ok(kept.iter().map(|own| self.lemmas[*own].cube.clone()).collect())
+    }
+
+    /// Those of some lemmas with which some claims are inductive, if the solver shows that.
+    fn sufficient(
+        &mut self,
+        claims: &[usize],
+        lemmas: &BTreeSet<usize>,
+    ) -> io::Result<Option<BTreeSet<usize>>> {
+        loop {
+            let obligation = match self.needed(claims, lemmas) {
+                Ok(needed) => return Ok(Some(needed)),
+                Err(obligation) => obligation,
+            };
+            if !self.has_work_left()
+                || !matches!(self.ask(obligation, lemmas)?, Outcome::Refuted(_))
+            {
+                return Ok(None);
+            }
+        }
+    }
+
+    /// Those of some lemmas that some claims need, directly or not. The error is an obligation that
+    /// has not been shown from these lemmas.
+    fn needed(
+        &self,
+        claims: &[usize],
+        lemmas: &BTreeSet<usize>,
+    ) -> Result<BTreeSet<usize>, Obligation> {
+        let mut needed = BTreeSet::new();
+        let mut left: Vec<Statement> = claims.iter().copied().map(Statement::Claim).collect();
+        while let Some(statement) = left.pop() {
+            let formula = &self.target(statement).formula;
+            let steps =
+                (0..formula.after.len()).filter(|step| formula.after[*step] != formula.before);
+            for step in [None].into_iter().chain(steps.map(Some)) {
+                let obligation = Obligation { statement, step };
+                let core = self.shown.get(&obligation).filter(|core| core.is_subset(lemmas));
+                let new = core.ok_or(obligation)?.iter().filter(|own| needed.insert(**own));
+                left.extend(new.copied().map(Statement::Lemma));
+            }
+        }
+        Ok(needed)
+    }
+
+    fn target(&self, statement: Statement) -> &Target {
+        match statement {
+            Statement::Claim(index) => &self.abstraction.claims[index].target,
+            Statement::Lemma(number) => &self.lemmas[number].target,
+        }
+    }
+
+    /// Tries to show an obligation from some lemmas.
+    fn ask(&mut self, obligation: Obligation, lemmas: &BTreeSet<usize>) -> io::Result<Outcome> {
+        let Obligation { statement, step } = obligation;
+        let target = &self.target(statement).clone();
+        let lemmas = if step.is_some() { lemmas } else { &BTreeSet::new() };
+        let outcome = Consecution { abstraction: self.abstraction, target, step, lemmas }
+            .ask(self.session)?;
+        if let Outcome::Refuted(core) = &outcome {
+            self.shown.insert(obligation, core.clone());
+        }
+        Ok(outcome)
+    }
+}

@@ -1,0 +1,63 @@
+//! Proves safety properties for any number of processes, by induction over the steps of a run.
+//!
+//! The specification is lowered together with the classes that its claims observe, and its IR
+//! becomes a theory for an SMT solver. Locations are an uninterpreted sort, and each state variable
+//! is a function of the location. A message that was sent can be received at any time and any
+//! number of times, or never. A relation records what each class has produced at each event so far.
+//!
+//! The theory has all runs of the specification, and more: an expression that it cannot state
+//! becomes an unknown value. So a proof may fail for a true claim, but holds for no false one.
+//! [`same`] compares the IR with the equations of the classes, and [`learn`] searches for the
+//! lemmas of a proof. Only [`Solver`] does I/O.
+//!
+//! | term | is |
+//! |---|---|
+//! | claim | a property or guarantee, as a formula whose universal variables stand in front |
+//! | lemma | a claim of the proof, which is the text that continues a specification |
+//! | step | the receipt of one kind of message by any process |
+//! | moment | the state at the start, before a step, or after it |
+//! | candidate | a formula about a moment that may be an invariant |
+//! | guess | a candidate that no claim needs to be true |
+//! | view | the reading of an event of a claim in a candidate: past, in flight, or current |
+//!
+//! Reading order: `problem` and `claim` translate the text; `term`, `symbols`, `script`, `value`
+//! and `counting` are the vocabulary; `evaluation` and `execution` run the IR on unknown values;
+//! `theory` makes moments and steps; `statement` says a claim of a moment; `candidates` proposes
+//! invariants; `induction` keeps an inductive subset, with `attempts` and `dialogue`; and `proof`
+//! makes the verdicts, with `counterexample` and `model`.
+
+#![expect(
+    clippy::indexing_slicing,
+    reason = "a wrong number has to end the proof: to leave out what it stands for would look like \
+              a proof"
+)]
+
+mod attempts;
+mod candidates;
+mod claim;
+mod counterexample;
+mod counting;
+mod dialogue;
+mod evaluation;
+mod execution;
+mod induction;
+mod learn;
+mod model;
+mod problem;
+mod process;
+mod proof;
+mod same;
+mod script;
+mod statement;
+mod symbols;
+mod term;
+mod theory;
+mod value;
+
+pub use claim::Refusal;
+pub use counterexample::{Change, Counterexample, Row};
+pub use learn::learn;
+pub use problem::Task;
+pub use process::{Program, Solver};
+pub use proof::{Findings, Judgement, ProveError, Verdict, prove};
+pub use same::{Aspect, Mismatch, Occasion, Sameness, same};

@@ -1,0 +1,165 @@
+//! Prints the values of a solver's model as evml text.
+
+use std::collections::{BTreeMap, VecDeque};
+
+use evc_ir::Ty;
+
+use crate::script::{Script, entry};
+
+/// The text for a value that has none in evml, such as a map with infinitely many keys.
+const UNPRINTABLE: &str = "…";
+
+/// An expression that the solver has printed.
+#[derive(Clone)]
+enum Printed {
+    Atom(String),
+    List(Vec<Printed>),
+}
+
+/// The values of some terms, in order.
+pub(crate) struct Model<'m, 'a> {
+    script: &'m Script<'a>,
+    values: VecDeque<Printed>,
+    /// The locations so far. They are called `p1`, `p2` and so on.
+    locations: Vec<String>,
+}
+
+impl<'m, 'a> Model<'m, 'a> {
+    /// Reads the answer to `get-value`: a list of pairs of a term and its value.
+    pub(crate) fn read(script: &'m Script<'a>, answer: &str) -> Self {
+        let spaced = answer.replace('(', " ( ").replace(')', " ) ");
+        let mut open = vec![Vec::new()];
+        for word in spaced.split_whitespace() {
+            let done = match word {
+                "(" => {
+                    open.push(Vec::new());
+                    continue;
+                }
+                ")" => Printed::List(open.pop().expect("the solver's brackets match")),
+                atom => Printed::Atom(atom.to_owned()),
+            };
+            open.last_mut().expect("the solver's brackets match").push(done);
+        }
+        let pairs = open[0].iter().flat_map(Printed::parts);
+        let values = pairs.filter_map(|pair| Some(pair.parts().last()?.expanded(&BTreeMap::new())));
+        Self { script, values: values.collect(), locations: Vec::new() }
+    }
+
+    /// The next value, which has this type.
+    pub(crate) fn next(&mut self, ty: &Ty) -> String {
+        let value = self.values.pop_front().expect("the solver gives a value for each term");
+        self.text(&value, ty)
+    }
+
+    fn text(&mut self, value: &Printed, ty: &Ty) -> String {
+        self.known(value, ty).unwrap_or_else(|| UNPRINTABLE.to_owned())
+    }
+
+    fn known(&mut self, value: &Printed, ty: &Ty) -> Option<String> {
+        let (head, args) = value.application()?;
+        let mut constructors = self.script.declared(ty).iter();
+        let constructor = constructors.find(|own| own.symbol == head);
+        let mut fields = || {
+            let fields = args.iter().zip(&constructor?.fields);
+            Some(fields.map(|(arg, ty)| self.text(arg, ty)).collect::<Vec<_>>())
+        };
+        Some(match ty {
+            Ty::Bool => head.to_owned(),
+            Ty::Int if head == "-" => format!("~{}", args.first()?.application()?.0),
+            Ty::Int => head.to_owned(),
+            Ty::Str => format!("{:?}", self.script.texts.get(head.parse::<usize>().ok()?)?),
+            Ty::Tok => format!("`{}`", self.script.texts.get(head.parse::<usize>().ok()?)?),
+            Ty::Loc => {
+                if !self.locations.iter().any(|own| own == head) {
+                    self.locations.push(head.to_owned());
+                }
+                format!("p{}", self.locations.iter().position(|own| own == head)? + 1)
+            }
+            Ty::Unit | Ty::Tuple(_) => format!("({})", fields()?.join(", ")),
+            Ty::Record(names, _) => {
+                let named =
+                    names.iter().zip(fields()?).map(|(name, own)| format!("{name} := {own}"));
+                format!("{{{}}}", named.collect::<Vec<_>>().join("; "))
+            }
+            Ty::Sum(..) | Ty::Named(_) => {
+                let inner = fields()?.pop()?;
+                let is_simple = !inner.contains(' ') || inner.starts_with(['(', '{', '[']);
+                let label = &constructor?.label;
+                if is_simple { format!("{label} {inner}") } else { format!("{label} ({inner})") }
+            }
+            Ty::List(element) => format!("[{}]", self.elements(value, element)?.join("; ")),
+            Ty::Bag(element) => format!("{{{}}}", self.elements(value, element)?.join("; ")),
+            Ty::Map(key, own) => self.map(value, key, own)?,
+            Ty::Real | Ty::Msg | Ty::Digest | Ty::Signed(_) | Ty::Function(..) => return None,
+        })
+    }
+
+    fn elements(&mut self, mut list: &Printed, ty: &Ty) -> Option<Vec<String>> {
+        let mut elements = Vec::new();
+        while let [head, tail] = list.application()?.1 {
+            elements.push(self.text(head, ty));
+            list = tail;
+        }
+        Some(elements)
+    }
+
+    /// A map: a constant array with some entries stored in it.
+    fn map(&mut self, mut array: &Printed, key: &Ty, value: &Ty) -> Option<String> {
+        let found = &self.script.declared(&entry(value)).first()?.symbol;
+        let mut entries = BTreeMap::new();
+        let text = |this: &mut Self, entry: &Printed| match entry.application()? {
+            (head, [inner]) if head == found => Some(this.text(inner, value)),
+            _ => None,
+        };
+        while let Some(("store", [rest, own, entry])) = array.application() {
+            let own = self.text(own, key);
+            let entry = text(self, entry);
+            entries.entry(own).or_insert(entry);
+            array = rest;
+        }
+        let [Printed::List(_), others] = array.parts() else { return None };
+        entries.entry(UNPRINTABLE.to_owned()).or_insert(text(self, others));
+        let shown = entries.into_iter().filter_map(|(key, own)| Some(format!("{key} -> {}", own?)));
+        let shown = shown.collect::<Vec<_>>().join("; ");
+        Some(if shown.is_empty() { "{->}".to_owned() } else { format!("{{{shown}}}") })
+    }
+}
+
+impl Printed {
+    fn parts(&self) -> &[Self] {
+        match self {
+            Self::Atom(_) => &[],
+            Self::List(parts) => parts,
+        }
+    }
+
+    /// Its symbol and the arguments. The symbol is empty if the function is no symbol.
+    fn application(&self) -> Option<(&str, &[Self])> {
+        match self {
+            Self::Atom(symbol) => Some((symbol, &[])),
+            Self::List(parts) => match parts.split_first()? {
+                (Self::Atom(symbol), args) => Some((symbol, args)),
+                (Self::List(_), args) => Some(("", args)),
+            },
+        }
+    }
+
+    /// The expression without local definitions.
+    fn expanded(&self, names: &BTreeMap<String, Self>) -> Self {
+        match (self, self.application()) {
+            (Self::Atom(name), _) => names.get(name).unwrap_or(self).clone(),
+            (_, Some(("let", [definitions, body]))) => {
+                let mut inner = names.clone();
+                for definition in definitions.parts() {
+                    if let Some((name, [value])) = definition.application() {
+                        inner.insert(name.to_owned(), value.expanded(names));
+                    }
+                }
+                body.expanded(&inner)
+            }
+            (Self::List(parts), _) => {
+                Self::List(parts.iter().map(|own| own.expanded(names)).collect())
+            }
+        }
+    }
+}

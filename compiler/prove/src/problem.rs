@@ -1,0 +1,172 @@
+//! Collects the claims and assumptions of a specification and its proof, and lowers them.
+
+use evc_base::{Diagnostic, FileId, SourceMap, Span, codes};
+use evc_hir::{Expr, ExprKind, Hir, IncludeId, Selection};
+use evc_ir::{FunctionId, System};
+use evc_lower::observe::{Observation, lower_with_functions};
+
+use crate::claim::{Built, Claim, Formula, Refusal, Translation, refuse};
+
+/// A specification with the claims to be proved.
+#[derive(Clone, Copy)]
+pub struct Task<'t> {
+    /// The specification, with its proof.
+    pub hir: &'t Hir,
+    /// Their texts.
+    pub sources: &'t SourceMap,
+    /// The text of the specification.
+    pub file: FileId,
+    /// The text of the proof, if there is one.
+    pub proof: Option<FileId>,
+    /// The names of the claims to be proved; all of them if it is empty.
+    pub selected: &'t [String],
+}
+
+/// A claim of the text.
+pub(crate) struct Goal {
+    /// The keyword of its declaration.
+    pub(crate) kind: &'static str,
+    pub(crate) name: String,
+    /// Whether it belongs to the proof.
+    pub(crate) is_lemma: bool,
+    /// Whether it is a short form, which speaks of one process.
+    pub(crate) is_local: bool,
+    pub(crate) claim: Built<Claim>,
+}
+
+/// The formulas of a task, and the system that they speak of.
+pub(crate) struct Problem {
+    pub(crate) translation: Translation,
+    pub(crate) system: System,
+    /// The functions of the translation in that system.
+    pub(crate) functions: Vec<FunctionId>,
+    /// The lemmas in the order of the proof, then the claims of the specification.
+    pub(crate) goals: Vec<Goal>,
+    /// The negation of the assumptions.
+    pub(crate) excuse: Formula,
+    /// Their descriptions.
+    pub(crate) assumed: Vec<String>,
+}
+
+impl Problem {
+    /// Translates a task. The diagnostics say why its specification or proof cannot be lowered.
+    pub(crate) fn new(task: &Task<'_>) -> Result<Self, Vec<Diagnostic>> {
+        let Task { hir, sources, file, proof, .. } = *task;
+        let file = &sources.source(file).name;
+        let is_in_proof = |span: Span| Some(span.file) == proof;
+        let mut translation = Translation::new(hir);
+        let is_vocabulary =
+            |span: Span| sources.is_library(span) && sources.source(span.file).name == "proof.evml";
+        translation.read(&is_vocabulary).map_err(unusable)?;
+        lower(&translation, file)?;
+        let hir = &translation.hir.clone();
+
+        let mut excuses = Vec::new();
+        let mut assumed = Vec::new();
+        let constraints = hir.params.iter().filter_map(|param| {
+            Some((format!("the constraint of `{}`", param.name), param.constraint.as_ref()?))
+        });
+        let assumptions = hir.assumptions.iter().filter(|expr| is_in_proof(expr.span));
+        for (description, expr) in
+            constraints.chain(assumptions.map(|expr| (format!("`{}`", name(hir, expr)), expr)))
+        {
+            match attempt(&mut translation, file, |own| own.negation(expr)) {
+                Ok(excuse) => {
+                    excuses.push(excuse);
+                    assumed.push(description);
+                }
+                Err(refusal) if is_in_proof(expr.span) => return Err(unusable(refusal)),
+                // Without it, the claims are stronger.
+                Err(_) => {}
+            }
+        }
+
+        let mut goals = Vec::new();
+        for property in &hir.properties {
+            translation.is_lemma = is_in_proof(property.span);
+            let goal = Goal {
+                kind: property.kind.keyword(),
+                name: qualified(hir, property.include, &property.name),
+                is_lemma: translation.is_lemma,
+                is_local: !translation.is_lemma,
+                claim: attempt(&mut translation, file, |own| own.property(property)),
+            };
+            goals.push((property.span, goal));
+        }
+        for expr in &hir.guarantees {
+            translation.is_lemma = is_in_proof(expr.span);
+            let goal = Goal {
+                kind: "guarantee",
+                name: name(hir, expr),
+                is_lemma: translation.is_lemma,
+                is_local: false,
+                claim: attempt(&mut translation, file, |own| own.guarantee(expr)),
+            };
+            goals.push((expr.span, goal));
+        }
+        for refinement in &hir.refinements {
+            let claim =
+                refuse(refinement.span, "it compares whole runs with another specification");
+            let name = refinement.name.to_string();
+            goals.push((
+                refinement.span,
+                Goal { kind: "refines", name, is_lemma: false, is_local: false, claim },
+            ));
+        }
+        goals.sort_by_key(|(span, goal)| (!goal.is_lemma, goal.is_lemma.then_some(*span)));
+        let goals = goals.into_iter().map(|(_, goal)| goal).collect();
+        let (system, functions) = lower(&translation, file)?;
+        Ok(Self { translation, system, functions, goals, excuse: Formula::Any(excuses), assumed })
+    }
+}
+
+/// The diagnostic for a part of a proof that cannot be stated.
+fn unusable(Refusal { span, reason }: Refusal) -> Vec<Diagnostic> {
+    vec![Diagnostic::error(codes::NOT_YET, span, format!("a proof cannot use this: {reason}"))]
+}
+
+fn name(hir: &Hir, proposition: &Expr) -> String {
+    match proposition.kind {
+        ExprKind::Global(id, _) => qualified(hir, hir[id].include, &hir[id].name),
+        ExprKind::Param(id) => hir[id].name.to_string(),
+        ExprKind::Constant(id, _) => hir[id].name.to_string(),
+        _ => "proposition".to_owned(),
+    }
+}
+
+fn qualified(hir: &Hir, include: Option<IncludeId>, name: &str) -> String {
+    include.map_or_else(|| name.to_owned(), |id| format!("{}_{name}", hir[id].name))
+}
+
+/// Translates something, and keeps its classes and functions only if they can be lowered.
+fn attempt<T>(
+    translation: &mut Translation,
+    file: &str,
+    translate: impl FnOnce(&mut Translation) -> Built<T>,
+) -> Built<T> {
+    let mut next = translation.clone();
+    let built = translate(&mut next)?;
+    if let Err(found) = lower(&next, file) {
+        let first = found.first().expect("what cannot be lowered has a diagnostic");
+        return refuse(first.primary.span, &first.message);
+    }
+    *translation = next;
+    Ok(built)
+}
+
+fn lower(
+    translation: &Translation,
+    file: &str,
+) -> Result<(System, Vec<FunctionId>), Vec<Diagnostic>> {
+    let observed = translation.classes.iter().map(|own| Observation {
+        class: &own.expr,
+        before: own.before,
+        selection: &Selection::Whole,
+    });
+    lower_with_functions(
+        &translation.hir,
+        file,
+        &observed.collect::<Vec<_>>(),
+        &translation.functions,
+    )
+}

@@ -1,0 +1,286 @@
+//! Takes the claims of a specification to their verdicts.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io;
+
+use evc_base::{Diagnostic, codes};
+use evc_ir::{Direction, Ty};
+
+use crate::candidates::{Candidate, Generator, Origin};
+use crate::claim::{Claim, Formula, Reading, Refusal, Relation};
+use crate::counterexample::{Counterexample, Named};
+use crate::dialogue::Effort;
+use crate::induction::{Assumptions, Failure, Induction};
+use crate::problem::{Goal, Problem, Task};
+use crate::process::Solver;
+use crate::statement::{Statement, Vocabulary};
+use crate::term::Term;
+use crate::theory::{Moment, Runs, Theory};
+
+/// The result for one claim.
+#[derive(Clone, Debug)]
+pub enum Verdict {
+    /// It holds in every run.
+    Proved,
+    /// Its induction fails.
+    NotProved(Box<Counterexample>),
+    /// Its induction fails after that of the claim with this name, which it may need.
+    Dependent(String),
+    /// Its assumptions contradict each other.
+    Vacuous,
+    /// It cannot be stated.
+    NotEvaluated(Refusal),
+}
+
+/// A claim with its verdict.
+#[derive(Clone, Debug)]
+pub struct Judgement {
+    /// The keyword of its declaration.
+    pub kind: &'static str,
+    /// Its name.
+    pub name: String,
+    /// Whether it belongs to the proof, not to the specification.
+    pub is_lemma: bool,
+    /// The verdict.
+    pub verdict: Verdict,
+}
+
+/// The results for a specification.
+#[derive(Clone, Debug, Default)]
+pub struct Findings {
+    /// The invariants of the proof that were tried, then the selected claims.
+    pub judgements: Vec<Judgement>,
+    /// Descriptions of what the proofs assume.
+    pub assumed: Vec<String>,
+    /// The messages and actions that no process can ever receive.
+    pub impossible: Vec<String>,
+}
+
+/// Why there are no verdicts.
+#[derive(Debug)]
+pub enum ProveError {
+    /// The specification or its proof cannot be lowered.
+    NotLowered(Vec<Diagnostic>),
+    /// A selected claim does not exist.
+    UnknownClaim {
+        /// Its name.
+        name: String,
+        /// The names of all claims.
+        known: Vec<String>,
+    },
+    /// The solver has failed.
+    Solver(io::Error),
+}
+
+impl From<io::Error> for ProveError {
+    fn from(error: io::Error) -> Self {
+        Self::Solver(error)
+    }
+}
+
+/// Tries to prove the selected claims of a specification, each with the help of the others.
+///
+/// # Errors
+/// If the specification cannot be lowered, has no such claim, or the solver fails.
+pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveError> {
+    let problem = Problem::new(task).map_err(ProveError::NotLowered)?;
+    let Problem { translation, system, functions, goals, .. } = &problem;
+    if let Some(name) =
+        task.selected.iter().find(|name| goals.iter().all(|goal| goal.name != **name))
+    {
+        let known = goals.iter().map(|goal| goal.name.clone()).collect();
+        return Err(ProveError::UnknownClaim { name: name.clone(), known });
+    }
+    let is_selected = |goal: &Goal| task.selected.is_empty() || task.selected.contains(&goal.name);
+
+    let vocabulary = Vocabulary { translation, functions };
+    let theory = &mut Theory::new(system, translation.hir.messages.len());
+    vocabulary.interpret(theory, None);
+    let runs = &theory.runs();
+    check_states(&problem, runs)?;
+    let assumptions = &assumptions(theory, vocabulary, runs, &problem.excuse);
+    let mut generator = Generator { theory, vocabulary, runs, made: Vec::new() };
+    generator.states();
+    generator.locations();
+    generator.receipts();
+    for (index, goal) in goals.iter().enumerate() {
+        goal.claim.iter().for_each(|claim| generator.claim(index, claim));
+    }
+    let candidates = &generator.made;
+    let mut induction = Induction {
+        theory,
+        runs,
+        assumptions,
+        candidates,
+        solver,
+        invariants: BTreeSet::new(),
+        shown: BTreeMap::new(),
+    };
+    let search = search(&mut induction, goals, &is_selected)?;
+
+    let mut findings = Findings { assumed: problem.assumed.clone(), ..Findings::default() };
+    for (index, goal) in goals.iter().enumerate() {
+        if is_selected(goal) || goal.is_lemma && search.has_used_lemmas {
+            let verdict = match &goal.claim {
+                Ok(claim) => {
+                    verdict(&mut induction, vocabulary, goals, index, claim, &search.failures)?
+                }
+                Err(refusal) => Verdict::NotEvaluated(refusal.clone()),
+            };
+            let Goal { kind, is_lemma, .. } = *goal;
+            findings.judgements.push(Judgement {
+                kind,
+                name: goal.name.clone(),
+                is_lemma,
+                verdict,
+            });
+        }
+    }
+    for (index, step) in runs.steps.iter().enumerate() {
+        if let Some(message) = step.message.map(|id| &system[id])
+            && message.direction != Direction::Output
+            && induction.is_impossible(index)?
+        {
+            findings.impossible.push(message.name.to_string());
+        }
+    }
+    if induction.theory.script.has_counted {
+        findings.assumed.push("that no parameter lists a location twice".to_owned());
+    }
+    Ok(findings)
+}
+
+/// Checks that `value-at` is only applied to states.
+pub(crate) fn check_states(problem: &Problem, runs: &Runs) -> Result<(), ProveError> {
+    let moments: Vec<&Moment> = [&runs.start, &runs.before]
+        .into_iter()
+        .chain(runs.steps.iter().map(|step| &step.after))
+        .collect();
+    let mut found = Vec::new();
+    for reading in problem.translation.readings.values() {
+        if let Reading::Moment { relation: Relation::Value, class, span } = *reading
+            && moments.iter().any(|moment| moment.values[class].is_none())
+        {
+            let message = "expected a state, found a class that does not always have one value";
+            found.push(
+                Diagnostic::error(codes::NOT_A_STATE, span, message)
+                    .help("use `was-observed` for its past values"),
+            );
+        }
+    }
+    if found.is_empty() { Ok(()) } else { Err(ProveError::NotLowered(found)) }
+}
+
+/// The assumptions at each moment, from the formula that one of them is false.
+pub(crate) fn assumptions(
+    theory: &mut Theory<'_>,
+    vocabulary: Vocabulary<'_>,
+    runs: &Runs,
+    excuse: &Formula,
+) -> Assumptions {
+    let mut at = |moment| {
+        let term = Statement::new(theory, vocabulary, moment, &BTreeMap::new()).formula(excuse);
+        Term::new(theory.script.define("assumed", &[], &Ty::Bool, &term.not()))
+    };
+    Assumptions {
+        start: at(&runs.start),
+        before: at(&runs.before),
+        after: runs.steps.iter().map(|step| at(&step.after)).collect(),
+    }
+}
+
+/// The end of the search for invariants.
+struct Search {
+    /// The claims that were dropped in the last stage, in that order.
+    failures: Vec<Failure>,
+    has_used_lemmas: bool,
+}
+
+/// Extends the invariants in stages until the selected claims are among them. Claims about one
+/// process come first, because they need few other facts.
+fn search(
+    induction: &mut Induction<'_, '_>,
+    goals: &[Goal],
+    is_selected: &dyn Fn(&Goal) -> bool,
+) -> io::Result<Search> {
+    let candidates = induction.candidates;
+    let those = |is_wanted: &dyn Fn(Origin) -> bool| -> BTreeSet<usize> {
+        (0..candidates.len()).filter(|own| is_wanted(candidates[*own].origin)).collect()
+    };
+    let wanted =
+        those(&|origin| matches!(origin, Origin::Claim(goal) if is_selected(&goals[goal])));
+    let local = those(&|origin| match origin {
+        Origin::Claim(goal) | Origin::View(goal) => goals[goal].is_local,
+        Origin::States => true,
+        Origin::Locations => false,
+    });
+    induction.extend(&local, false)?;
+    if wanted.is_subset(&induction.invariants) {
+        return Ok(Search { failures: Vec::new(), has_used_lemmas: false });
+    }
+    induction.extend(&those(&|origin| origin == Origin::Locations), false)?;
+    let rest = those(&|origin| match origin {
+        Origin::Claim(goal) | Origin::View(goal) => {
+            goals[goal].is_lemma || is_selected(&goals[goal])
+        }
+        Origin::States | Origin::Locations => false,
+    });
+    let mut failures = induction.extend(&rest, true)?;
+    failures.retain(|own| matches!(candidates[own.candidate].origin, Origin::Claim(_)));
+    Ok(Search { failures, has_used_lemmas: true })
+}
+
+/// The verdict on the goal with an index.
+fn verdict(
+    induction: &mut Induction<'_, '_>,
+    vocabulary: Vocabulary<'_>,
+    goals: &[Goal],
+    index: usize,
+    claim: &Claim,
+    failures: &[Failure],
+) -> io::Result<Verdict> {
+    let candidates = induction.candidates;
+    let goal_of = |failure: &Failure| match candidates[failure.candidate].origin {
+        Origin::Claim(goal) => goal,
+        other => panic!("{other:?} is no claim"),
+    };
+    let Some(at) = failures.iter().position(|own| goal_of(own) == index) else {
+        let is_it = |own: &usize| candidates[*own].origin == Origin::Claim(index);
+        assert!(
+            induction.invariants.iter().any(is_it),
+            "a claim that was not dropped is an invariant"
+        );
+        let start = &induction.runs.start;
+        let excuse = Statement::new(induction.theory, vocabulary, start, &BTreeMap::new())
+            .formula(&claim.excuse);
+        let assumed = induction.assumptions.start.and(&excuse.not());
+        let is_vacuous = induction.is_contradictory(assumed, Effort::QUICK)?;
+        return Ok(if is_vacuous { Verdict::Vacuous } else { Verdict::Proved });
+    };
+    if let Some(lemma) =
+        failures[..at].iter().map(|own| &goals[goal_of(own)]).find(|own| own.is_lemma)
+    {
+        return Ok(Verdict::Dependent(lemma.name.clone()));
+    }
+    let names = names(induction.theory, vocabulary, claim, &candidates[failures[at].candidate]);
+    Ok(Verdict::NotProved(induction.counterexample(&failures[at], &names)?.into()))
+}
+
+/// The variables of a claim as the text calls them.
+fn names(
+    theory: &mut Theory<'_>,
+    vocabulary: Vocabulary<'_>,
+    claim: &Claim,
+    candidate: &Candidate,
+) -> Vec<Named> {
+    let ids = vocabulary.variables(theory, &claim.variables, &BTreeMap::new());
+    let named = ids.iter().zip(&candidate.variables).map(|((id, _), variable)| {
+        let name = vocabulary.translation.hir[*id].name.to_string();
+        if !vocabulary.translation.locations.contains_key(id) {
+            return Named { name, ty: variable.ty.clone(), term: variable.name.clone() };
+        }
+        let name = if name.is_empty() { name } else { format!("location {name}") };
+        Named { name, ty: Ty::Loc, term: theory.location(&variable.name) }
+    });
+    named.collect()
+}

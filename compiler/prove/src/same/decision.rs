@@ -1,0 +1,98 @@
+//! Asks the solver about the conditions of one case.
+//!
+//! A fold is an uninterpreted function of its step, so two loops are equal once their steps are
+//! known to be. Such lemmas are proved for pairs of loops, inner loops first, as in the sweeping of
+//! equivalence checkers (Kuehlmann and Krohm 1997).
+
+use std::io;
+
+use crate::dialogue::{Answer, Effort, Question};
+use crate::process::Solver;
+use crate::same::conditions::{Condition, Conditions};
+use crate::same::symbolic::{Encoder, Loop};
+use crate::symbols::Symbols;
+use crate::term::Term;
+
+/// The effort for a condition. They have no quantifiers.
+const EFFORT: Effort = Effort { work: 3_000_000, uses_models: true };
+
+/// What is known about the terms of an encoder.
+struct Context<'c> {
+    solver: &'c mut Solver,
+    symbols: &'c Symbols,
+    facts: Vec<Term>,
+}
+
+impl<'c> Context<'c> {
+    fn new(solver: &'c mut Solver, encoder: &'c Encoder<'_>) -> Self {
+        Self { solver, symbols: &encoder.script.symbols, facts: encoder.assumptions.clone() }
+    }
+
+    /// Asks whether a formula can be false.
+    fn ask(&mut self, formula: &Term) -> io::Result<Answer> {
+        let facts = [&self.facts[..], &[formula.not()]].concat();
+        Question { facts, ..Question::default() }.ask(self.solver, self.symbols, EFFORT)
+    }
+
+    fn follows(&mut self, formula: &Term) -> io::Result<bool> {
+        Ok(formula.is(true) || matches!(self.ask(formula)?, Answer::Contradiction(_)))
+    }
+}
+
+/// The first condition that the solver does not prove.
+pub(super) fn unproved<'c>(
+    solver: &mut Solver,
+    encoder: &Encoder<'_>,
+    conditions: &'c Conditions,
+) -> io::Result<Option<&'c Condition>> {
+    let mut context = Context::new(solver, encoder);
+    let mut is_swept = false;
+    for condition in &conditions.all {
+        if context.follows(&condition.formula)? {
+            continue;
+        }
+        if is_swept {
+            return Ok(Some(condition));
+        }
+        is_swept = true;
+        sweep(&mut context, &conditions.defined, &conditions.compiled)?;
+        if !context.follows(&condition.formula)? {
+            return Ok(Some(condition));
+        }
+    }
+    Ok(None)
+}
+
+/// The first condition that is false in a model.
+pub(super) fn refuted<'c>(
+    solver: &mut Solver,
+    encoder: &Encoder<'_>,
+    conditions: &'c Conditions,
+) -> io::Result<Option<&'c Condition>> {
+    let mut context = Context::new(solver, encoder);
+    for condition in &conditions.all {
+        if let Answer::Model { is_certain: true, .. } = context.ask(&condition.formula)? {
+            return Ok(Some(condition));
+        }
+    }
+    Ok(None)
+}
+
+/// Adds that the steps of two loops are equal where both are reached, if their bodies are.
+///
+/// The variables of a loop occur neither in its path condition nor in an assumption, and the lemmas
+/// about inner loops hold for all their values. So the bodies are equal for all these values.
+fn sweep(context: &mut Context<'_>, defined: &[Loop], compiled: &[Loop]) -> io::Result<()> {
+    for one in defined {
+        for other in compiled {
+            if one.depth != other.depth || one.ty != other.ty || one.step == other.step {
+                continue;
+            }
+            let both = one.path.and(&other.path);
+            if context.follows(&both.implies(&one.body.equals(&other.body)))? {
+                context.facts.push(both.implies(&one.step.equals(&other.step)));
+            }
+        }
+    }
+    Ok(())
+}

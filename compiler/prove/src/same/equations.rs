@@ -1,0 +1,280 @@
+//! The equations of the classes at one event, as `evc-reference` states them.
+//!
+//! The equations refer to earlier events only through what [`Memory`](super::graph::Memory)
+//! describes: the states after the previous event, the last bag that was not empty, or whether a
+//! class has ended. Here that is given, as a bag or a boolean for each such class.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use evc_hir::StateKind;
+use evc_ir::{FunctionId, MessageId, Ty};
+
+use crate::claim::Built;
+use crate::same::frame::Frame;
+use crate::same::graph::{Form, Graph, NodeId, Pure};
+use crate::same::operations::Operand;
+use crate::same::symbolic::{Encoder, Function, Value};
+use crate::term::Term;
+
+/// The memory of each class that has one.
+pub(super) type Memories<'a> = BTreeMap<NodeId, Value<'a>>;
+
+/// A message with its body.
+pub(super) struct Received<'a> {
+    pub(super) message: MessageId,
+    pub(super) body: Value<'a>,
+}
+
+/// The status of each class between two events.
+pub(super) struct Status {
+    /// Whether it will never produce again.
+    pub(super) halted: Vec<Term>,
+    /// Whether the process needs its values: it has not halted, and is the main class, offers an
+    /// action, or is an input of a live class. No other class has any effect, now or later.
+    pub(super) live: Vec<Term>,
+}
+
+/// What the classes do at an event.
+pub(super) struct Reaction<'a> {
+    /// The bag of each class.
+    pub(super) bags: Vec<Value<'a>>,
+    pub(super) memories: Memories<'a>,
+}
+
+/// The classes at an event.
+#[derive(Clone)]
+pub(super) struct Classes<'a> {
+    pub(super) graph: &'a Graph,
+    /// The lowered form of each pure function.
+    pub(super) functions: &'a [FunctionId],
+    /// A frame for these functions.
+    pub(super) frame: Frame<'a>,
+}
+
+impl<'a> Classes<'a> {
+    fn loc(&self) -> Value<'a> {
+        Value::Term(Ty::Loc, self.frame.event.loc.clone())
+    }
+
+    /// `f loc(e) x1 … xn`
+    fn apply(&self, encoder: &mut Encoder<'a>, pure: Pure, args: &[Value<'a>]) -> Built<Value<'a>> {
+        self.frame.invoke(encoder, self.functions[pure.0], [&[self.loc()], args].concat())
+    }
+
+    /// The memory of a class before the first event.
+    pub(super) fn first_memory(&self, encoder: &mut Encoder<'a>, id: NodeId) -> Built<Value<'a>> {
+        Ok(match self.graph.nodes[id].form {
+            Form::State { init, .. } => Value::one(self.apply(encoder, init, &[])?),
+            Form::Feedback { .. } | Form::Prior => Value::empty(),
+            Form::Until | Form::Once => Value::bool(Term::new(false)),
+            _ => panic!("other classes have no memory"),
+        })
+    }
+
+    /// The status of the classes, given their flags and whether the next event is the first.
+    pub(super) fn status(
+        &self,
+        encoder: &mut Encoder<'a>,
+        memories: &Memories<'a>,
+        is_first: &Term,
+    ) -> Built<Status> {
+        let mut halted: Vec<Term> = Vec::new();
+        for (id, node) in self.graph.nodes.iter().enumerate() {
+            let inputs: Vec<Term> = node.inputs.iter().map(|id| halted[*id].clone()).collect();
+            let own = match node.form {
+                Form::Null => Term::new(true),
+                Form::Base(_)
+                | Form::Verify(_)
+                | Form::ComposeBags(_)
+                | Form::State { .. }
+                | Form::Prior
+                | Form::Default(_) => Term::new(false),
+                Form::Compose(_) | Form::Feedback { .. } | Form::Skip => Term::any(inputs),
+                Form::Parallel | Form::Otherwise => Term::all(inputs),
+                Form::At(locations) => {
+                    let locations = self.apply(encoder, locations, &[])?;
+                    let loc = Operand { ty: &Ty::Loc, value: self.loc() };
+                    encoder.contains(&locations, &loc)?.not().or(&inputs[0])
+                }
+                Form::Branch { condition, holds } => {
+                    let condition = self.apply(encoder, condition, &[])?;
+                    let condition = encoder.truth(&condition)?;
+                    if holds { condition.not() } else { condition }.or(&inputs[0])
+                }
+                Form::Until | Form::Once => encoder.truth(&memories[&id])?.or(&inputs[0]),
+                Form::Output(_) => is_first.not(),
+            };
+            halted.push(encoder.short(&Ty::Bool, own));
+        }
+        let mut live = vec![Term::new(false); halted.len()];
+        live[self.graph.main] = Term::new(true);
+        for offer in &self.graph.offers {
+            live[offer.class] = live[offer.class].or(&halted[self.graph.main].not());
+        }
+        for (id, node) in self.graph.nodes.iter().enumerate().rev() {
+            live[id] = encoder.short(&Ty::Bool, live[id].and(&halted[id].not()));
+            for input in &node.inputs {
+                if live[*input] != live[id] {
+                    live[*input] = live[*input].or(&live[id]);
+                }
+            }
+        }
+        Ok(Status { halted, live })
+    }
+
+    /// The bags of the classes at an event, and their memories after it.
+    pub(super) fn react(
+        &self,
+        encoder: &mut Encoder<'a>,
+        before: &Memories<'a>,
+        status: &Status,
+        received: Option<&Received<'a>>,
+    ) -> Built<Reaction<'a>> {
+        let mut reaction = Reaction { bags: Vec::new(), memories: before.clone() };
+        for (id, node) in self.graph.nodes.iter().enumerate() {
+            let inputs: Vec<_> = node.inputs.iter().map(|id| reaction.bags[*id].clone()).collect();
+            let memory = reaction.memories.get_mut(&id);
+            let bag = encoder.under(&status.live[id], |encoder| match memory {
+                Some(memory) => self.with_memory(encoder, &node.form, inputs, memory),
+                None => self.without_memory(encoder, &node.form, inputs, received),
+            })?;
+            reaction.bags.push(encoder.choose(&status.halted[id], Value::empty(), bag));
+        }
+        Ok(reaction)
+    }
+
+    /// The instructions for the actions that the classes offer at an event without a message.
+    pub(super) fn offers(&self, encoder: &mut Encoder<'a>, bags: &[Value<'a>]) -> Built<Value<'a>> {
+        let mut all = Vec::new();
+        for offer in &self.graph.offers {
+            let this = self.clone();
+            let instruction: Function<'a> = Rc::new(move |encoder, body| {
+                let delay = match offer.delay {
+                    Some(delay) => this.apply(encoder, delay, &[])?,
+                    None => Value::int(Term::int(0)),
+                };
+                let message = encoder.message(offer.action, &body, false)?;
+                Ok(Value::one(Value::Tuple([delay, this.loc(), message].into())))
+            });
+            all.push(encoder.each(&bags[offer.class], &instruction)?);
+        }
+        Ok(Value::Joined(all.into()))
+    }
+
+    /// The bag of a class without a memory that has not halted.
+    fn without_memory(
+        &self,
+        encoder: &mut Encoder<'a>,
+        form: &Form,
+        inputs: Vec<Value<'a>>,
+        received: Option<&Received<'a>>,
+    ) -> Built<Value<'a>> {
+        let base = |message: MessageId| match received {
+            Some(received) if received.message == message => Value::one(received.body.clone()),
+            _ => Value::empty(),
+        };
+        let event = &self.frame.event;
+        match *form {
+            Form::Null => Ok(Value::empty()),
+            Form::Base(message) => Ok(base(message)),
+            Form::Verify(message) => {
+                Ok(encoder.choose(&event.is_authentic, base(message), Value::empty()))
+            }
+            Form::Compose(function) => self.cross(encoder, function, &inputs, Vec::new()),
+            Form::ComposeBags(function) => self.apply(encoder, function, &inputs),
+            Form::Parallel | Form::At(_) | Form::Branch { .. } => Ok(Value::Joined(inputs.into())),
+            Form::Skip => Ok(encoder.choose(&event.is_first, Value::empty(), inputs[0].clone())),
+            Form::Default(default) => {
+                otherwise(encoder, &inputs[0], |encoder| self.apply(encoder, default, &[]))
+            }
+            Form::Otherwise => otherwise(encoder, &inputs[0], |_| Ok(inputs[1].clone())),
+            Form::Output(function) => self.apply(encoder, function, &[]),
+            Form::Feedback { .. } | Form::State { .. } | Form::Until | Form::Once | Form::Prior => {
+                panic!("these classes have a memory")
+            }
+        }
+    }
+
+    /// The bag of a class with a memory that has not halted. The memory gets its next value.
+    fn with_memory(
+        &self,
+        encoder: &mut Encoder<'a>,
+        form: &Form,
+        mut inputs: Vec<Value<'a>>,
+        memory: &mut Value<'a>,
+    ) -> Built<Value<'a>> {
+        let before = memory.clone();
+        match form {
+            Form::State { kind, transitions, .. } => {
+                let mut steps = Vec::new();
+                for (transition, input) in transitions.iter().copied().zip(&inputs) {
+                    let this = self.clone();
+                    let states = before.clone();
+                    let update: Function<'a> = Rc::new(move |encoder, value| {
+                        let this = this.clone();
+                        let next: Function<'a> = Rc::new(move |encoder, state| {
+                            this.apply(encoder, transition, &[value.clone(), state]).map(Value::one)
+                        });
+                        encoder.each(&states, &next)
+                    });
+                    steps.push(encoder.each(input, &update)?);
+                }
+                *memory = otherwise(encoder, &Value::Joined(steps.into()), |_| Ok(before.clone()))?;
+                Ok(if *kind == StateKind::State { memory.clone() } else { before })
+            }
+            Form::Feedback { function, default } => {
+                inputs.push(match default {
+                    Some(default) => {
+                        otherwise(encoder, &before, |encoder| self.apply(encoder, *default, &[]))?
+                    }
+                    None => before.clone(),
+                });
+                let bag = self.cross(encoder, *function, &inputs, Vec::new())?;
+                *memory = otherwise(encoder, &bag, |_| Ok(before))?;
+                Ok(bag)
+            }
+            Form::Prior => {
+                *memory = otherwise(encoder, &inputs[0], |_| Ok(before.clone()))?;
+                Ok(before)
+            }
+            // `Once(X)` is `X until X`.
+            Form::Until | Form::Once => {
+                let ends = encoder.is_empty(inputs.last().expect("it has an input"))?.not();
+                *memory = Value::bool(encoder.truth(&before)?.or(&ends));
+                Ok(inputs.swap_remove(0))
+            }
+            _ => panic!("other classes have no memory"),
+        }
+    }
+
+    /// `⊎ {f loc(e) c1 … ck x1 … xn | x1 ∈ X1, …, xn ∈ Xn}` for the chosen values `c1 … ck`, with
+    /// `x1` changing slowest.
+    fn cross(
+        &self,
+        encoder: &mut Encoder<'a>,
+        function: Pure,
+        bags: &[Value<'a>],
+        chosen: Vec<Value<'a>>,
+    ) -> Built<Value<'a>> {
+        let Some((first, later)) = bags.split_first() else {
+            return self.apply(encoder, function, &chosen);
+        };
+        let this = self.clone();
+        let later = later.to_vec();
+        let body: Function<'a> = Rc::new(move |encoder, value| {
+            this.cross(encoder, function, &later, [&chosen[..], &[value]].concat())
+        });
+        encoder.each(first, &body)
+    }
+}
+
+/// A bag, or another one if it is empty.
+fn otherwise<'a>(
+    encoder: &mut Encoder<'a>,
+    bag: &Value<'a>,
+    other: impl FnOnce(&mut Encoder<'a>) -> Built<Value<'a>>,
+) -> Built<Value<'a>> {
+    let is_empty = encoder.is_empty(bag)?;
+    encoder.branch(&is_empty, other, |_| Ok(bag.clone()))
+}

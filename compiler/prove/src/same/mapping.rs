@@ -1,0 +1,88 @@
+//! Refinement mappings: which state variable holds the memory of each class.
+//!
+//! They are guessed from places, names and types. The solver checks the guess, so a wrong one can
+//! only make a comparison fail.
+
+use std::collections::BTreeMap;
+
+use evc_ir::{FunctionId, Machine, StateVar, System, Ty, VarId};
+
+use crate::same::graph::{Graph, Memory, Node, NodeId};
+
+/// The maximum number of mappings that are tried.
+const MAPPINGS_MAX: usize = 32;
+
+/// The variable of each class with a memory. Without one, a flag is never set while the process
+/// runs, and a bag has no effect.
+pub(super) type Mapping = BTreeMap<NodeId, Option<VarId>>;
+
+/// The type of the values of a class with a bag as its memory.
+pub(super) fn element<'a>(
+    memory: Memory,
+    lowered: &'a System,
+    functions: &[FunctionId],
+) -> Option<&'a Ty> {
+    match memory {
+        Memory::Flag => None,
+        Memory::Bag(identity) => Some(&lowered[functions[identity.0]].body.ty),
+    }
+}
+
+/// The number of bags of one element that a variable of a type leaves out of a bag of elements of
+/// another; `None` if it cannot stand for such a bag.
+pub(super) fn singletons(element: &Ty, variable: &Ty) -> Option<usize> {
+    let bag = Ty::Bag(element.clone().into());
+    let mut types = std::iter::successors(Some(&bag), |ty| match ty {
+        Ty::Bag(inner) => Some(inner),
+        _ => None,
+    });
+    types.position(|ty| ty == variable)
+}
+
+/// The plausible mappings: at least one. `lowered` has the `functions` of the graph.
+pub(super) fn mappings(
+    graph: &Graph,
+    lowered: &System,
+    functions: &[FunctionId],
+    machine: &Machine,
+) -> Vec<Mapping> {
+    let mut mappings = vec![Mapping::new()];
+    for (id, node) in graph.nodes.iter().enumerate() {
+        let Some(memory) = node.memory else { continue };
+        let candidates = candidates(node, element(memory, lowered, functions), machine);
+        let extended = mappings.iter().flat_map(|mapping| {
+            candidates.iter().map(|candidate| {
+                let mut mapping = mapping.clone();
+                mapping.insert(id, *candidate);
+                mapping
+            })
+        });
+        mappings = extended.take(MAPPINGS_MAX).collect();
+    }
+    mappings
+}
+
+/// The plausible variables for a bag of elements of a type, or else for a flag.
+fn candidates(node: &Node, element: Option<&Ty>, machine: &Machine) -> Vec<Option<VarId>> {
+    let fits = |var: &StateVar| match element {
+        Some(element) => singletons(element, &var.ty).is_some(),
+        None => var.ty == Ty::Bool,
+    };
+    let select = |is_likely: &dyn Fn(&StateVar) -> bool| -> Vec<Option<VarId>> {
+        let vars = (0..).map(VarId).zip(&machine.vars);
+        vars.filter(|(_, var)| fits(var) && is_likely(var)).map(|(id, _)| Some(id)).collect()
+    };
+    let by_place = select(&|var| var.span == node.span);
+    if !by_place.is_empty() {
+        return by_place;
+    }
+    let by_name = select(&|var| var.name == node.name);
+    if !by_name.is_empty() && element.is_some() {
+        return by_name;
+    }
+    let mut by_type = select(&|_| true);
+    if by_type.is_empty() || element.is_none() {
+        by_type.insert(0, None);
+    }
+    by_type
+}

@@ -1,0 +1,84 @@
+//! The results of a comparison.
+
+use std::fmt::{self, Display};
+
+use evc_base::Span;
+
+use crate::claim::Refusal;
+
+/// The result of comparing a system with the classes of its specification.
+#[derive(Clone, Debug)]
+pub enum Sameness {
+    /// They do the same in every history without a fault, for all parameters.
+    Equal,
+    /// They differ for some parameters, state and message. No run need reach this state.
+    Differs(Mismatch),
+    /// The solver has found neither a proof nor a real difference.
+    Undecided(Mismatch),
+    /// The comparison does not understand a part of them.
+    NotChecked(Refusal),
+}
+
+/// A condition of a comparison that is not proved.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Mismatch {
+    /// When it has to hold.
+    pub occasion: Occasion,
+    /// What it compares.
+    pub aspect: Aspect,
+    /// The class or function that it is about.
+    pub span: Span,
+}
+
+/// When the classes and the system are compared.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Occasion {
+    /// Before the first event.
+    Start,
+    /// At the boot message.
+    Boot,
+    /// At the message or action of this name.
+    Message(String),
+    /// Between two events.
+    Between,
+    /// At a call of the recursive function of this name.
+    Call(String),
+}
+
+/// What is compared.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Aspect {
+    /// Whether a location has a process.
+    Placement,
+    /// What a class in the definition of this name remembers.
+    State(String),
+    /// The messages that are sent: their order, delays, destinations, signatures and bodies.
+    Messages,
+    /// Whether the process halts.
+    Halting,
+    /// The actions that are enabled, with their order and delays.
+    Actions,
+    /// The result of a function.
+    Result,
+}
+
+impl Display for Mismatch {
+    /// A noun phrase, such as "the messages at `vote`".
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.aspect {
+            Aspect::Placement => write!(f, "the placement"),
+            Aspect::State(name) => write!(f, "the state of `{name}`"),
+            Aspect::Messages => write!(f, "the messages"),
+            Aspect::Halting => write!(f, "the halting"),
+            Aspect::Actions => write!(f, "the enabled actions"),
+            Aspect::Result => write!(f, "the result"),
+        }?;
+        match &self.occasion {
+            Occasion::Start => write!(f, " at the start"),
+            Occasion::Boot => write!(f, " at the boot message"),
+            Occasion::Message(name) => write!(f, " at `{name}`"),
+            Occasion::Between => write!(f, " between events"),
+            Occasion::Call(name) => write!(f, " of `{name}`"),
+        }
+    }
+}

@@ -1,0 +1,341 @@
+//! The vocabulary for a system: sorts for the types of its IR, and symbols for its operations.
+//!
+//! Different values of a type are different elements of its sort, so a function without a
+//! definition can stand for any operation. A type whose structure the solver cannot state has an
+//! uninterpreted sort.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use evc_ir::recursion::Recursion;
+use evc_ir::{FunctionId, Message, MessageId, ParamId, System, Ty, TypeKind};
+use smol_str::SmolStr;
+
+use crate::symbols::Symbols;
+use crate::term::{Term, Variable, names};
+
+/// The length from which a term gets a name, so that its uses do not repeat it.
+const SHORT: usize = 60;
+
+/// A constructor of a datatype.
+#[derive(Clone)]
+pub(crate) struct Constructor {
+    /// Its name in evml; empty for tuples and records.
+    pub(crate) label: String,
+    pub(crate) symbol: String,
+    pub(crate) fields: Vec<Ty>,
+}
+
+impl Constructor {
+    pub(crate) fn build<'t>(&self, fields: impl IntoIterator<Item = &'t Term>) -> Term {
+        Term::apply(&self.symbol, fields)
+    }
+
+    pub(crate) fn test(&self, value: &Term) -> Term {
+        Term::apply(format_args!("(_ is {})", self.symbol), [value])
+    }
+
+    pub(crate) fn field(&self, at: usize, value: &Term) -> Term {
+        Term::apply(format_args!("{}.{at}", self.symbol), [value])
+    }
+}
+
+/// The meaning of a parameter that is a function: a symbol of the theory.
+#[derive(Clone)]
+pub(crate) struct Meaning {
+    pub(crate) symbol: String,
+    /// The number of its arguments.
+    pub(crate) arity: usize,
+    /// Whether it is another symbol at another moment.
+    pub(crate) changes: bool,
+}
+
+/// A cardinality.
+pub(crate) struct Count {
+    /// The variables that it depends on.
+    pub(crate) params: Vec<Variable>,
+    pub(crate) size: Term,
+}
+
+/// The vocabulary so far.
+pub(crate) struct Script<'a> {
+    pub(crate) system: &'a System,
+    pub(crate) symbols: Symbols,
+    sorts: BTreeMap<Ty, Term>,
+    /// The constructors of the types that are datatypes.
+    constructors: BTreeMap<Ty, Vec<Constructor>>,
+    /// The symbols of operations, by their names and types.
+    operations: BTreeMap<(String, Vec<Ty>), String>,
+    /// The lists whose `member` has its axioms.
+    explained: BTreeSet<Ty>,
+    /// The strings and tokens. Each is the integer of its index.
+    pub(crate) texts: Vec<String>,
+    pub(crate) meanings: BTreeMap<ParamId, Meaning>,
+    /// How often a meaning that changes was used.
+    pub(crate) changing_uses: usize,
+    pub(crate) recursion: Recursion,
+    /// The symbols of recursive functions.
+    pub(crate) recursive: BTreeMap<FunctionId, String>,
+    /// The parameters that are bags or lists of locations.
+    pub(crate) groups: BTreeSet<Term>,
+    /// The cardinalities so far.
+    pub(crate) counts: Vec<Count>,
+    /// Whether locations were counted. Then no location may occur twice in a group.
+    pub(crate) has_counted: bool,
+}
+
+impl<'a> Script<'a> {
+    pub(crate) fn new(system: &'a System) -> Self {
+        Self {
+            system,
+            symbols: Symbols::default(),
+            sorts: BTreeMap::new(),
+            constructors: BTreeMap::new(),
+            operations: BTreeMap::new(),
+            explained: BTreeSet::new(),
+            texts: Vec::new(),
+            meanings: BTreeMap::new(),
+            changing_uses: 0,
+            recursion: Recursion::of(&system.functions),
+            recursive: BTreeMap::new(),
+            groups: BTreeSet::new(),
+            counts: Vec::new(),
+            has_counted: false,
+        }
+    }
+
+    pub(crate) fn variable(&mut self, hint: &str, ty: &Ty) -> Variable {
+        Variable { name: self.symbols.variable(hint), sort: self.sort(ty), ty: ty.clone() }
+    }
+
+    /// A new function without a definition.
+    pub(crate) fn function(&mut self, hint: &str, params: &[&Ty], result: &Ty) -> String {
+        let params: Vec<Term> = params.iter().map(|ty| self.sort(ty)).collect();
+        let result = self.sort(result);
+        self.symbols.function(hint, &params, &result)
+    }
+
+    /// A function without a definition. Equal names and types give the same one.
+    pub(crate) fn operation(&mut self, name: &str, params: &[&Ty], result: &Ty) -> String {
+        let key = (name.to_owned(), params.iter().copied().chain([result]).cloned().collect());
+        if let Some(known) = self.operations.get(&key) {
+            return known.clone();
+        }
+        let symbol = self.function(name, params, result);
+        self.operations.insert(key, symbol.clone());
+        symbol
+    }
+
+    /// A new function of the variables in scope.
+    pub(crate) fn skolem(&mut self, hint: &str, bound: &[Variable], ty: &Ty) -> String {
+        self.function(hint, &bound.iter().map(|own| &own.ty).collect::<Vec<_>>(), ty)
+    }
+
+    /// A new unknown value, which may depend on the variables in scope.
+    pub(crate) fn unknown(&mut self, bound: &[Variable], ty: &Ty) -> Term {
+        Term::apply(self.skolem("unknown", bound, ty), names(bound))
+    }
+
+    /// A short term for a long one with these variables.
+    pub(crate) fn named(&mut self, bound: &[Variable], ty: &Ty, term: Term) -> Term {
+        if term.size() < SHORT && !term.has_quantifier() || term.is_flat() {
+            return term;
+        }
+        let params = term.occurring(bound);
+        Term::apply(self.define("value", &params, ty, &term), names(&params))
+    }
+
+    /// The symbol of the function with a definition.
+    pub(crate) fn define(
+        &mut self,
+        hint: &str,
+        params: &[Variable],
+        ty: &Ty,
+        body: &Term,
+    ) -> String {
+        let sort = self.sort(ty);
+        self.symbols.define(hint, params, &sort, body)
+    }
+
+    /// The term of a string or token.
+    pub(crate) fn text(&mut self, text: &str) -> Term {
+        if !self.texts.iter().any(|own| own == text) {
+            self.texts.push(text.to_owned());
+        }
+        Term::new(self.texts.iter().position(|own| own == text).expect("it has just been added"))
+    }
+
+    /// Whether a list or bag has an element.
+    pub(crate) fn member(&mut self, ty: &Ty, collection: &Term, element: &Term) -> Term {
+        Term::apply(self.membership(ty), [collection, element])
+    }
+
+    fn membership(&mut self, ty: &Ty) -> String {
+        let element = ty.element().expect("only lists and bags have elements");
+        self.operation("member", &[&listed(ty), element], &Ty::Bool)
+    }
+
+    /// The constructors of the empty list or bag, and of one with a first element. With their first
+    /// use, `member` gets its axioms; without these, a solver finds models more often.
+    pub(crate) fn list(&mut self, ty: &Ty) -> [Constructor; 2] {
+        let Ok([nil, cons]) = <[Constructor; 2]>::try_from(self.constructors(ty)) else {
+            panic!("`{ty}` is no list");
+        };
+        if self.explained.insert(listed(ty)) {
+            let head = self.variable("head", &cons.fields[0]);
+            let tail = self.variable("tail", ty);
+            let sought = self.variable("sought", &cons.fields[0]);
+            let in_nil = self.member(ty, &nil.build([]), &sought.name);
+            let in_cons = self.member(ty, &cons.build([&head.name, &tail.name]), &sought.name);
+            let in_parts =
+                sought.name.equals(&head.name).or(&self.member(ty, &tail.name, &sought.name));
+            let member = self.membership(ty);
+            let of_nil = Term::triggered(std::slice::from_ref(&sought), &[&in_nil], &in_nil.not());
+            self.symbols.axiom(&member, of_nil);
+            let of_cons = in_cons.equals(&in_parts);
+            self.symbols
+                .axiom(&member, Term::triggered(&[head, tail, sought], &[&in_cons], &of_cons));
+        }
+        [nil, cons]
+    }
+
+    /// The constructors of a type; none if its sort is no datatype.
+    pub(crate) fn constructors(&mut self, ty: &Ty) -> Vec<Constructor> {
+        self.sort(ty);
+        self.declared(ty).to_vec()
+    }
+
+    /// The constructors of a type whose sort has been declared.
+    pub(crate) fn declared(&self, ty: &Ty) -> &[Constructor] {
+        self.constructors.get(&listed(ty)).map_or(&[], Vec::as_slice)
+    }
+
+    pub(crate) fn sort(&mut self, ty: &Ty) -> Term {
+        if let Some(known) = self.sorts.get(ty) {
+            return known.clone();
+        }
+        let alternative = |label: &str, fields: &[&Ty]| {
+            (label.to_owned(), fields.iter().copied().cloned().collect::<Vec<_>>())
+        };
+        let sort = match ty {
+            Ty::Bool => Term::new("Bool"),
+            Ty::Int | Ty::Str | Ty::Tok => Term::new("Int"),
+            Ty::Map(key, value) if self.is_exact(key) => {
+                Term::apply("Array", [&self.sort(key), &self.sort(&entry(value))])
+            }
+            Ty::Unit => self.datatype(ty, vec![alternative("", &[])]),
+            Ty::Tuple(_) | Ty::Record(..) => self.datatype(ty, vec![alternative("", &ty.parts())]),
+            Ty::Sum(left, right) => {
+                self.datatype(ty, vec![alternative("inl", &[left]), alternative("inr", &[right])])
+            }
+            Ty::Bag(_) => self.sort(&listed(ty)),
+            Ty::List(element) => self
+                .datatype(ty, vec![alternative("nil", &[]), alternative("cons", &[element, ty])]),
+            Ty::Named(name) if let Some(data) = self.data(name) => {
+                let alternatives = data.iter().map(|(label, ty)| alternative(label, &[ty]));
+                self.datatype(ty, alternatives.collect())
+            }
+            // A message has a body and a signature. The last constructor is for all others.
+            Ty::Msg => {
+                let messages =
+                    self.system.messages.iter().filter(|own| !self.may_have_messages(&own.ty));
+                let known = messages.map(|own| alternative(&own.name, &[&own.ty, &Ty::Int]));
+                self.datatype(ty, known.chain([alternative("", &[&Ty::Int])]).collect())
+            }
+            Ty::Real
+            | Ty::Loc
+            | Ty::Digest
+            | Ty::Signed(_)
+            | Ty::Map(..)
+            | Ty::Function(..)
+            | Ty::Named(_) => self.symbols.sort(if *ty == Ty::Loc { "Loc" } else { "Opaque" }),
+        };
+        self.sorts.insert(ty.clone(), sort.clone());
+        sort
+    }
+
+    /// The constructor for the messages of a kind, unless their bodies may have messages.
+    pub(crate) fn message(&mut self, id: MessageId) -> Option<Constructor> {
+        let system = self.system;
+        let has_constructor = |message: &&Message| !self.may_have_messages(&message.ty);
+        let earlier = system.messages[..id.index()].iter().filter(has_constructor).count();
+        has_constructor(&&system[id]).then(|| self.constructors(&Ty::Msg).swap_remove(earlier))
+    }
+
+    fn may_have_messages(&self, ty: &Ty) -> bool {
+        match ty {
+            Ty::Msg => true,
+            Ty::Named(name) => {
+                self.data(name).into_iter().flatten().any(|(_, ty)| self.may_have_messages(ty))
+            }
+            _ => ty.parts().into_iter().any(|part| self.may_have_messages(part)),
+        }
+    }
+
+    fn datatype(&mut self, ty: &Ty, alternatives: Vec<(String, Vec<Ty>)>) -> Term {
+        let sort = Term::new(self.symbols.reserve("Data"));
+        // A list has a field of its own type.
+        self.sorts.insert(ty.clone(), sort.clone());
+        let mut constructors = Vec::new();
+        let mut text = String::new();
+        for (number, (label, fields)) in alternatives.into_iter().enumerate() {
+            let symbol = format!("{sort}.c{number}");
+            let selectors = fields.iter().enumerate();
+            let selectors = selectors.map(|(at, ty)| format!(" ({symbol}.{at} {})", self.sort(ty)));
+            text += &format!("({symbol}{})", selectors.collect::<String>());
+            constructors.push(Constructor { label, symbol, fields });
+        }
+        self.symbols.declare(sort.text(), format!("(declare-datatypes (({sort} 0)) (({text})))"));
+        self.constructors.insert(ty.clone(), constructors);
+        sort
+    }
+
+    /// The constructors of a data type that does not contain itself.
+    fn data(&self, name: &str) -> Option<&'a [(SmolStr, Ty)]> {
+        let constructors =
+            |name: &str| match &self.system.types.iter().find(|own| own.name == name)?.kind {
+                TypeKind::Data(constructors) => Some(&constructors[..]),
+                TypeKind::Parameter | TypeKind::Abstract(_) => None,
+            };
+        let own = constructors(name)?;
+        let mut seen = BTreeSet::new();
+        let mut left: Vec<&Ty> = own.iter().map(|(_, ty)| ty).collect();
+        while let Some(ty) = left.pop() {
+            left.extend(ty.parts());
+            if let Ty::Named(inner) = ty
+                && seen.insert(inner.as_str())
+            {
+                left.extend(constructors(inner).into_iter().flatten().map(|(_, ty)| ty));
+            }
+        }
+        (!seen.contains(name)).then_some(own)
+    }
+
+    /// Whether values of a type are equal only if they are identical. Bags are not: they have an
+    /// order, which their equality ignores.
+    pub(crate) fn is_exact(&self, ty: &Ty) -> bool {
+        match ty {
+            Ty::Bag(_) | Ty::Function(..) | Ty::Msg | Ty::Real => false,
+            Ty::Named(name) => match self.data(name) {
+                Some(data) => data.iter().all(|(_, ty)| self.is_exact(ty)),
+                None => {
+                    let mut types = self.system.types.iter();
+                    types.any(|own| own.name == *name && own.kind == TypeKind::Parameter)
+                }
+            },
+            _ => ty.parts().into_iter().all(|part| self.is_exact(part)),
+        }
+    }
+}
+
+/// The type of the result of a search in a map with these values.
+pub(crate) fn entry(value: &Ty) -> Ty {
+    Ty::Sum(value.clone().into(), Ty::Unit.into())
+}
+
+/// A type, with a list for a bag. The two have one sort.
+fn listed(ty: &Ty) -> Ty {
+    match ty {
+        Ty::Bag(element) => Ty::List(element.clone()),
+        other => other.clone(),
+    }
+}

@@ -1,0 +1,216 @@
+//! States the formulas of claims as terms about a moment.
+
+use std::collections::BTreeMap;
+
+use evc_hir::LocalId;
+use evc_ir::{FunctionId, MessageId, ParamId, Ty};
+
+use crate::claim::{Atom, Formula, Reading, Relation, Translation};
+use crate::evaluation::Evaluation;
+use crate::script::Meaning;
+use crate::term::{Term, Variable};
+use crate::theory::{Moment, Theory};
+use crate::value::Value;
+
+/// The reading of a variable for an event. A claim is about past events. The other views say the
+/// same of events that can come next, which is what its induction needs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum View {
+    Past,
+    /// The receipt of a message of this kind that has been sent.
+    InFlight(MessageId),
+    /// An event that only shows the current state of a process.
+    Current,
+}
+
+/// The claims of a specification, with their functions in the IR.
+#[derive(Clone, Copy)]
+pub(crate) struct Vocabulary<'v> {
+    pub(crate) translation: &'v Translation,
+    pub(crate) functions: &'v [FunctionId],
+}
+
+impl Vocabulary<'_> {
+    /// Gives the parameters that have a reading their meaning: at a moment, or only those that need
+    /// none.
+    pub(crate) fn interpret(&self, theory: &mut Theory<'_>, moment: Option<&Moment>) {
+        for (param, id) in theory.script.system.params.iter().zip(0..) {
+            let is_exact =
+                |ty: &Ty| matches!(ty, Ty::Function(of, _) if theory.script.is_exact(of));
+            let meaning = match (self.translation.readings.get(&param.name), moment) {
+                (Some(Reading::Decider), _) if is_exact(&param.ty) => {
+                    Meaning { symbol: "=".to_owned(), arity: 2, changes: false }
+                }
+                (Some(Reading::Moment { relation, class, .. }), Some(moment)) => {
+                    let symbol = match relation {
+                        Relation::Sent => {
+                            let message = self.translation.classes[*class].base();
+                            &moment.sent[message.expect("only messages are sent").0 as usize]
+                        }
+                        Relation::Observed => &moment.observed[*class],
+                        Relation::Value => moment.values[*class].as_ref().expect("it is a state"),
+                    };
+                    let arity = if *relation == Relation::Value { 1 } else { 2 };
+                    Meaning { symbol: symbol.clone(), arity, changes: true }
+                }
+                _ => continue,
+            };
+            theory.script.meanings.insert(ParamId(id), meaning);
+        }
+    }
+
+    /// The variables for those of a claim. The location of a past event needs none, and an event in
+    /// another view needs only that.
+    pub(crate) fn variables(
+        &self,
+        theory: &mut Theory<'_>,
+        ids: &[LocalId],
+        views: &BTreeMap<LocalId, View>,
+    ) -> Vec<(LocalId, Variable)> {
+        let Translation { signatures, locations, .. } = self.translation;
+        let is_implied = |id: &LocalId| {
+            locations.iter().any(|(event, own)| own == id && !views.contains_key(event))
+        };
+        let ids = ids.iter().filter(|id| !views.contains_key(id) && !is_implied(id));
+        ids.map(|id| {
+            let ty = match signatures.get(id) {
+                Some(signature) => &theory.script.system[self.functions[*signature]].locals[0].ty,
+                None => &Ty::Int,
+            };
+            (*id, theory.script.variable(&self.translation.hir[*id].name, ty))
+        })
+        .collect()
+    }
+}
+
+/// A formula in translation.
+pub(crate) struct Statement<'s, 'a> {
+    theory: &'s mut Theory<'a>,
+    vocabulary: Vocabulary<'s>,
+    moment: &'s Moment,
+    /// The views other than the past.
+    views: &'s BTreeMap<LocalId, View>,
+    bound: Vec<Variable>,
+    names: BTreeMap<LocalId, Term>,
+}
+
+impl<'s, 'a> Statement<'s, 'a> {
+    pub(crate) fn new(
+        theory: &'s mut Theory<'a>,
+        vocabulary: Vocabulary<'s>,
+        moment: &'s Moment,
+        views: &'s BTreeMap<LocalId, View>,
+    ) -> Self {
+        vocabulary.interpret(theory, Some(moment));
+        Self { theory, vocabulary, moment, views, bound: Vec::new(), names: BTreeMap::new() }
+    }
+
+    /// The term of a formula with further free variables.
+    pub(crate) fn open(&mut self, variables: &[(LocalId, Variable)], body: &Formula) -> Term {
+        let outer = self.bound.len();
+        for (id, variable) in variables {
+            self.names.insert(*id, variable.name.clone());
+            self.bound.push(variable.clone());
+            if let Some(location) = self.vocabulary.translation.locations.get(id) {
+                self.names.insert(*location, self.theory.location(&variable.name));
+            }
+        }
+        let body = self.formula(body);
+        self.bound.truncate(outer);
+        body
+    }
+
+    /// The term that says that a formula holds for all values of some variables, or for some.
+    fn quantified(&mut self, is_all: bool, ids: &[LocalId], body: &Formula) -> Term {
+        let variables = self.vocabulary.variables(self.theory, ids, self.views);
+        let body = self.open(&variables, body);
+        let variables: Vec<Variable> = variables.into_iter().map(|(_, own)| own).collect();
+        if is_all { Term::forall(&variables, &body) } else { Term::exists(&variables, &body) }
+    }
+
+    pub(crate) fn formula(&mut self, formula: &Formula) -> Term {
+        match formula {
+            Formula::Literal(atom, true) => self.atom(atom),
+            Formula::Literal(atom, false) => self.atom(atom).not(),
+            Formula::All(parts) => Term::all(parts.iter().map(|part| self.formula(part))),
+            Formula::Any(parts) => Term::any(parts.iter().map(|part| self.formula(part))),
+            Formula::Forall(ids, body) => self.quantified(true, ids, body),
+            Formula::Exists(ids, body) => self.quantified(false, ids, body),
+        }
+    }
+
+    fn atom(&mut self, atom: &Atom) -> Term {
+        match *atom {
+            Atom::Holds(function) => {
+                let value = self.value(function);
+                self.theory.scope(&self.bound).term(&value)
+            }
+            Atom::Member { value, list } => {
+                let value = self.value(value);
+                let list = self.value(list);
+                let mut scope = self.theory.scope(&self.bound);
+                let sought = scope.term(&value);
+                match scope.script.is_exact(&value.ty) {
+                    true => scope.contains(&list, &sought),
+                    false => scope.opaque("contains", &[list, value], &Ty::Bool),
+                }
+            }
+            Atom::Happened(event) if self.view(event) == View::Past => {
+                self.moment.has_happened(&self.names[&event])
+            }
+            Atom::Happened(_) => Term::new(true),
+            Atom::Observes { class, value, event, is_identical } => {
+                let value = self.value(value);
+                if is_identical || self.theory.script.is_exact(&value.ty) {
+                    let value = self.theory.scope(&self.bound).term(&value);
+                    return self.observes(class, event, &value);
+                }
+                let produced = self.theory.script.variable("produced", &value.ty);
+                let observes = self.observes(class, event, &produced.name);
+                let other = Value::term(&value.ty, produced.name.clone());
+                let equal = self.theory.scope(&self.bound).equal(&other, &value);
+                Term::exists(&[produced], &observes.and(&equal))
+            }
+            Atom::Earlier(first, second) => match (self.view(first), self.view(second)) {
+                (View::Past, View::Past) => self.names[&first].less(&self.names[&second]),
+                (View::Past, _) | (View::InFlight(_), View::Current) => Term::new(true),
+                _ => Term::new(false),
+            },
+            Atom::Together(a, b) => self.location(a).equals(&self.location(b)),
+            Atom::Same(a, b) => match (self.view(a), self.view(b)) {
+                (View::Past, View::Past) => self.names[&a].equals(&self.names[&b]),
+                _ => Term::new(a == b),
+            },
+        }
+    }
+
+    fn observes(&mut self, class: usize, event: LocalId, value: &Term) -> Term {
+        match self.view(event) {
+            View::Past => self.theory.observes(class, &self.names[&event], value),
+            View::InFlight(message) => self.moment.sent(message, &self.location(event), value),
+            View::Current => self.moment.current(class, &self.location(event), value),
+        }
+    }
+
+    fn view(&self, event: LocalId) -> View {
+        self.views.get(&event).copied().unwrap_or(View::Past)
+    }
+
+    fn location(&self, event: LocalId) -> Term {
+        self.names[&self.vocabulary.translation.locations[&event]].clone()
+    }
+
+    /// The type of a parameter of a function.
+    fn parameter(&self, function: usize, at: usize) -> &'a Ty {
+        &self.theory.script.system[self.vocabulary.functions[function]].locals[at].ty
+    }
+
+    /// The result of a function for the variables in scope.
+    fn value(&mut self, function: usize) -> Value<'a> {
+        let params = self.vocabulary.translation.functions[function].params.iter().enumerate();
+        let arg = |(at, id)| Value::term(self.parameter(function, at), self.names[id].clone());
+        let args = params.map(arg).collect();
+        let id = self.vocabulary.functions[function];
+        Evaluation::new(self.theory.scope(&self.bound), None).invoke(id, args)
+    }
+}

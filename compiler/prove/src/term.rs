@@ -1,0 +1,207 @@
+//! Terms of SMT-LIB, as text.
+
+use std::fmt::{self, Display, Write};
+use std::rc::Rc;
+
+use evc_ir::Ty;
+
+/// A term or a sort.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Term(Rc<str>);
+
+/// A variable of a quantifier.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Variable {
+    pub(crate) name: Term,
+    pub(crate) sort: Term,
+    pub(crate) ty: Ty,
+}
+
+impl Display for Term {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.0)
+    }
+}
+
+impl Term {
+    /// A symbol or a literal.
+    pub(crate) fn new(text: impl Display) -> Self {
+        Self(text.to_string().into())
+    }
+
+    pub(crate) fn int(value: i64) -> Self {
+        match value < 0 {
+            true => Self::new(format_args!("(- {})", value.unsigned_abs())),
+            false => Self::new(value),
+        }
+    }
+
+    /// A function with its arguments; without any, the symbol alone.
+    pub(crate) fn apply<'t>(
+        function: impl Display,
+        args: impl IntoIterator<Item = &'t Self>,
+    ) -> Self {
+        let mut text = String::new();
+        for arg in args {
+            write!(text, " {arg}").expect("a string takes any text");
+        }
+        if text.is_empty() {
+            Self::new(function)
+        } else {
+            Self::new(format_args!("({function}{text})"))
+        }
+    }
+
+    /// The length of its text.
+    pub(crate) fn size(&self) -> usize {
+        self.0.len()
+    }
+
+    /// Whether it is a symbol whose arguments, if any, are symbols or variables.
+    pub(crate) fn is_flat(&self) -> bool {
+        self.0.rfind('(').is_none_or(|at| at == 0)
+    }
+
+    pub(crate) fn has_quantifier(&self) -> bool {
+        words(&self.0).any(|word| matches!(word, "forall" | "exists"))
+    }
+
+    pub(crate) fn text(&self) -> &str {
+        &self.0
+    }
+
+    /// Those of some variables that occur in it, in that order.
+    pub(crate) fn occurring(&self, variables: &[Variable]) -> Vec<Variable> {
+        let mut found = Vec::new();
+        for word in words(&self.0) {
+            if let Some(variable) = variables.iter().find(|own| own.name.text() == word)
+                && !found.contains(variable)
+            {
+                found.push(variable.clone());
+            }
+        }
+        found
+    }
+
+    /// The term with values for some variables.
+    pub(crate) fn with(&self, variables: &[Variable], values: &[Self]) -> Self {
+        let pairs = variables.iter().zip(values);
+        let pairs: String = pairs.map(|(own, value)| format!("({} {value})", own.name)).collect();
+        if pairs.is_empty() {
+            self.clone()
+        } else {
+            Self::new(format_args!("(let ({pairs}) {self})"))
+        }
+    }
+
+    /// Whether it is this boolean literal.
+    pub(crate) fn is(&self, truth: bool) -> bool {
+        &*self.0 == if truth { "true" } else { "false" }
+    }
+
+    pub(crate) fn not(&self) -> Self {
+        match (self.is(true), self.is(false)) {
+            (false, false) => Self::apply("not", [self]),
+            (_, is_false) => Self::new(is_false),
+        }
+    }
+
+    pub(crate) fn and(&self, other: &Self) -> Self {
+        Self::all([self.clone(), other.clone()])
+    }
+
+    pub(crate) fn or(&self, other: &Self) -> Self {
+        Self::any([self.clone(), other.clone()])
+    }
+
+    pub(crate) fn implies(&self, other: &Self) -> Self {
+        self.not().or(other)
+    }
+
+    pub(crate) fn equals(&self, other: &Self) -> Self {
+        if self == other { Self::new(true) } else { Self::apply("=", [self, other]) }
+    }
+
+    pub(crate) fn less(&self, other: &Self) -> Self {
+        Self::apply("<", [self, other])
+    }
+
+    pub(crate) fn at_most(&self, other: &Self) -> Self {
+        Self::apply("<=", [self, other])
+    }
+
+    pub(crate) fn plus(&self, other: &Self) -> Self {
+        Self::apply("+", [self, other])
+    }
+
+    /// One of two terms, chosen by this condition.
+    pub(crate) fn choose(&self, yes: &Self, no: &Self) -> Self {
+        match (self.is(true) || yes == no, self.is(false)) {
+            (true, _) => yes.clone(),
+            (_, true) => no.clone(),
+            _ => Self::apply("ite", [self, yes, no]),
+        }
+    }
+
+    pub(crate) fn all(parts: impl IntoIterator<Item = Self>) -> Self {
+        Self::join("and", true, parts)
+    }
+
+    pub(crate) fn any(parts: impl IntoIterator<Item = Self>) -> Self {
+        Self::join("or", false, parts)
+    }
+
+    fn join(connective: &str, neutral: bool, parts: impl IntoIterator<Item = Self>) -> Self {
+        let parts: Vec<Self> = parts.into_iter().filter(|part| !part.is(neutral)).collect();
+        match &parts[..] {
+            _ if parts.iter().any(|part| part.is(!neutral)) => Self::new(!neutral),
+            [] => Self::new(neutral),
+            [only] => only.clone(),
+            _ => Self::apply(connective, &parts),
+        }
+    }
+
+    pub(crate) fn forall(variables: &[Variable], body: &Self) -> Self {
+        Self::quantified("forall", variables, body)
+    }
+
+    /// A universal formula that the solver instantiates when all terms of a trigger occur.
+    pub(crate) fn triggered(variables: &[Variable], trigger: &[&Self], body: &Self) -> Self {
+        if variables.is_empty() {
+            return body.clone();
+        }
+        let trigger: Vec<&str> = trigger.iter().map(|term| term.text()).collect();
+        let body = Self::new(format_args!("(! {body} :pattern ({}))", trigger.join(" ")));
+        Self::forall(variables, &body)
+    }
+
+    pub(crate) fn exists(variables: &[Variable], body: &Self) -> Self {
+        Self::quantified("exists", variables, body)
+    }
+
+    fn quantified(quantifier: &str, variables: &[Variable], body: &Self) -> Self {
+        match variables.is_empty() || body.is(true) || body.is(false) {
+            true => body.clone(),
+            false => Self::new(format_args!("({quantifier} ({}) {body})", binders(variables))),
+        }
+    }
+}
+
+/// The declarations of some variables, as quantifiers and definitions list them.
+pub(crate) fn binders(variables: &[Variable]) -> String {
+    let binders = variables.iter().map(|Variable { name, sort, .. }| format!("({name} {sort})"));
+    binders.collect::<Vec<_>>().join(" ")
+}
+
+/// The names of some variables.
+pub(crate) fn names(variables: &[Variable]) -> impl Iterator<Item = &Term> {
+    variables.iter().map(|own| &own.name)
+}
+
+/// The symbols, variables and literals of a text.
+pub(crate) fn words(text: &str) -> impl Iterator<Item = &str> {
+    text.split(SEPARATORS).filter(|word| !word.is_empty())
+}
+
+/// The characters between words. A dot separates a datatype from its constructors and fields.
+pub(crate) const SEPARATORS: [char; 4] = ['(', ')', ' ', '.'];

@@ -1,0 +1,368 @@
+//! The transition system of a specification, for any number of processes.
+//!
+//! Events are numbered from 0 in the order of the run. The location of each event and the values of
+//! the classes there are fixed for the whole run; a moment says how many events have happened. One
+//! moment is arbitrary. The start and the moments after its steps are definitions, so a symbol that
+//! a step does not change stays the same.
+
+use std::slice::from_ref;
+
+use evc_ir::{Action, Direction, Machine, MessageId, StmtKind, System, Trigger, Ty, visit};
+
+use crate::evaluation::{Evaluation, Process};
+use crate::execution::{Sends, execute};
+use crate::script::Script;
+use crate::term::{Term, Variable};
+use crate::value::{Form, Scope, Value};
+
+/// The symbols for the state of the whole system.
+#[derive(Clone)]
+pub(crate) struct Moment {
+    /// The number of events so far.
+    pub(crate) events: Term,
+    /// Whether a location has had an event.
+    begun: String,
+    /// For each state variable, its value at a location.
+    variables: Vec<String>,
+    /// For each declared message, whether it was sent to a location with a body.
+    pub(crate) sent: Vec<String>,
+    /// For each observed class, whether it has produced a value at a location.
+    pub(crate) observed: Vec<String>,
+    /// For each observed class, whether it has a value at a location while no message is received;
+    /// `None` if it never has.
+    current: Vec<Option<String>>,
+    /// For each observed class, that value, if it always has exactly one.
+    pub(crate) values: Vec<Option<String>>,
+}
+
+impl Moment {
+    pub(crate) fn variable(&self, index: usize, loc: &Term) -> Term {
+        Term::apply(&self.variables[index], [loc])
+    }
+
+    pub(crate) fn sent(&self, message: MessageId, to: &Term, body: &Term) -> Term {
+        Term::apply(&self.sent[message.index()], [to, body])
+    }
+
+    pub(crate) fn has_begun(&self, loc: &Term) -> Term {
+        Term::apply(&self.begun, [loc])
+    }
+
+    /// Whether the event with a number has happened.
+    pub(crate) fn has_happened(&self, event: &Term) -> Term {
+        Term::int(0).at_most(event).and(&event.less(&self.events))
+    }
+
+    /// Whether a class has values while no message is received, as states have.
+    pub(crate) fn is_steady(&self, class: usize) -> bool {
+        self.current[class].is_some()
+    }
+
+    /// Whether a class has a value at a location while no message is received.
+    pub(crate) fn current(&self, class: usize, loc: &Term, value: &Term) -> Term {
+        match &self.current[class] {
+            Some(symbol) => Term::apply(symbol, [loc, value]),
+            None => Term::new(false),
+        }
+    }
+}
+
+/// The receipt of one kind of message by any process.
+pub(crate) struct Step {
+    /// The message; `None` for the boot message.
+    pub(crate) message: Option<MessageId>,
+    pub(crate) loc: Term,
+    pub(crate) body: Option<Term>,
+    /// The condition under which it can happen.
+    pub(crate) guard: Term,
+    /// The location of its event, and the values of the classes there.
+    pub(crate) event: Term,
+    pub(crate) after: Moment,
+}
+
+/// The moments of all runs.
+pub(crate) struct Runs {
+    pub(crate) start: Moment,
+    /// Any moment.
+    pub(crate) before: Moment,
+    /// The steps from that moment.
+    pub(crate) steps: Vec<Step>,
+}
+
+/// A lowered specification with the symbols for its runs.
+pub(crate) struct Theory<'a> {
+    pub(crate) script: Script<'a>,
+    pub(crate) machine: &'a Machine,
+    /// The number of declared messages. The observations of classes are numbered after them.
+    declared: usize,
+}
+
+impl<'a> Theory<'a> {
+    pub(crate) fn new(system: &'a System, declared: usize) -> Self {
+        Self { script: Script::new(system), machine: &system[system.root], declared }
+    }
+
+    pub(crate) fn scope(&mut self, bound: &[Variable]) -> Scope<'_, 'a> {
+        Scope { script: &mut self.script, bound: bound.to_vec() }
+    }
+
+    /// The declared messages.
+    pub(crate) fn messages(&self) -> impl Iterator<Item = MessageId> + use<> {
+        (0..self.declared as u32).map(MessageId)
+    }
+
+    /// The types of the values of the observed classes.
+    pub(crate) fn classes(&self) -> Vec<&'a Ty> {
+        self.script.system.messages[self.declared..].iter().map(|own| &own.ty).collect()
+    }
+
+    fn observation(&self, class: usize) -> MessageId {
+        MessageId((self.declared + class) as u32)
+    }
+
+    /// The location of an event.
+    pub(crate) fn location(&mut self, event: &Term) -> Term {
+        Term::apply(self.script.operation("location", &[&Ty::Int], &Ty::Loc), [event])
+    }
+
+    /// Whether a class produces a value at an event.
+    pub(crate) fn observes(&mut self, class: usize, event: &Term, value: &Term) -> Term {
+        let types = [&Ty::Int, self.classes()[class]];
+        let relation = self.script.operation(&format!("observes {class}"), &types, &Ty::Bool);
+        Term::apply(relation, [event, value])
+    }
+
+    pub(crate) fn runs(&mut self) -> Runs {
+        let before = self.any_moment();
+        let messages = [None].into_iter().chain(self.messages().map(Some));
+        let steps = messages.map(|message| self.step(message, &before)).collect();
+        Runs { start: self.start(), before, steps }
+    }
+
+    fn any_moment(&mut self) -> Moment {
+        let Self { script, machine, declared } = self;
+        let system = script.system;
+        let variables = machine.vars.iter();
+        let variables =
+            variables.map(|own| script.function(&own.name, &[&Ty::Loc], &own.ty)).collect();
+        let relations = system.messages.iter();
+        let mut sent: Vec<String> = relations
+            .map(|own| script.function(&own.name, &[&Ty::Loc, &own.ty], &Ty::Bool))
+            .collect();
+        let observed = sent.split_off(*declared);
+        let events = Term::new(script.function("events", &[], &Ty::Int));
+        script.symbols.axiom(events.text(), Term::int(0).at_most(&events));
+        let begun = script.function("begun", &[&Ty::Loc], &Ty::Bool);
+        let mut moment = Moment {
+            events,
+            begun,
+            variables,
+            sent,
+            observed,
+            current: Vec::new(),
+            values: Vec::new(),
+        };
+        self.add_current(&mut moment);
+        (0..moment.observed.len()).for_each(|class| self.explain_observed(&moment, class));
+        moment
+    }
+
+    /// Adds that a class has produced exactly the values of the past events.
+    fn explain_observed(&mut self, moment: &Moment, class: usize) {
+        let symbol = &moment.observed[class];
+        let value = self.script.variable("value", self.classes()[class]);
+        let event = self.script.variable("event", &Ty::Int);
+        let observes = self.observes(class, &event.name, &value.name);
+        let observed = Term::apply(symbol, [&self.location(&event.name), &value.name]);
+        let fact = moment.has_happened(&event.name).and(&observes).implies(&observed);
+        self.script
+            .symbols
+            .axiom(symbol, Term::triggered(&[event, value.clone()], &[&observes], &fact));
+
+        let variables = [self.script.variable("loc", &Ty::Loc), value];
+        let [loc, value] = &variables;
+        let event = self.script.unknown(&variables, &Ty::Int);
+        let observed = Term::apply(symbol, [&loc.name, &value.name]);
+        let fact = observed.implies(&Term::all([
+            moment.has_happened(&event),
+            self.location(&event).equals(&loc.name),
+            self.observes(class, &event, &value.name),
+        ]));
+        self.script.symbols.axiom(symbol, Term::triggered(&variables, &[&observed], &fact));
+    }
+
+    /// Defines the values that the classes have while no message is received.
+    fn add_current(&mut self, moment: &mut Moment) {
+        let loc = self.script.variable("loc", &Ty::Loc);
+        let idle = self.machine.action(Trigger::Other);
+        let (sends, _) = self.run(moment, from_ref(&loc), &loc.name, idle, None);
+        moment.current.clear();
+        moment.values.clear();
+        for (class, ty) in self.classes().into_iter().enumerate() {
+            let only = sends.only(self.observation(class));
+            moment
+                .values
+                .push(only.map(|only| self.script.define("now", from_ref(&loc), ty, only)));
+            let value = self.script.variable("value", ty);
+            let has = sends.has(self.observation(class), &loc.name, &value.name);
+            let define = || self.script.define("current", &[loc.clone(), value], &Ty::Bool, &has);
+            moment.current.push((!has.is(false)).then(define));
+        }
+    }
+
+    /// Executes an action at a location. Returns its messages and the next state.
+    fn run(
+        &mut self,
+        moment: &Moment,
+        bound: &[Variable],
+        loc: &Term,
+        action: Option<&'a Action>,
+        body: Option<Value<'a>>,
+    ) -> (Sends, Vec<Term>) {
+        let variables = self.machine.vars.iter().enumerate();
+        let before: Vec<Value<'a>> = variables
+            .map(|(index, own)| Value::term(&own.ty, moment.variable(index, loc)))
+            .collect();
+        let is_first = moment.has_begun(loc).not();
+        let process = Process { loc: loc.clone(), is_first, after: before.clone(), before };
+        let mut evaluation = Evaluation::new(self.scope(bound), Some(process));
+        let sends = action.map(|action| execute(&mut evaluation, action, body));
+        let after = evaluation.process().after.clone();
+        (sends.unwrap_or_default(), after.iter().map(|own| evaluation.scope.term(own)).collect())
+    }
+
+    /// The moment at which nothing has happened.
+    fn start(&mut self) -> Moment {
+        let loc = self.script.variable("loc", &Ty::Loc);
+        let mut variables = Vec::new();
+        let mut values = Vec::new();
+        for variable in &self.machine.vars {
+            let process = Process {
+                loc: loc.name.clone(),
+                is_first: Term::new(true),
+                before: values.clone(),
+                after: values.clone(),
+            };
+            let init = variable.init.as_ref().expect("the root machine has no arguments");
+            let term = Evaluation::new(self.scope(from_ref(&loc)), Some(process)).term(init);
+            let symbol = self.script.define("first", from_ref(&loc), &variable.ty, &term);
+            values.push(Value::term(&variable.ty, Term::apply(&symbol, [&loc.name])));
+            variables.push(symbol);
+        }
+        let mut sent = Vec::new();
+        for message in &self.script.system.messages {
+            let params = [loc.clone(), self.script.variable("body", &message.ty)];
+            sent.push(self.script.define("never", &params, &Ty::Bool, &Term::new(false)));
+        }
+        let mut moment = Moment {
+            events: Term::int(0),
+            begun: self.script.define("never", from_ref(&loc), &Ty::Bool, &Term::new(false)),
+            variables,
+            observed: sent.split_off(self.declared),
+            sent,
+            current: Vec::new(),
+            values: Vec::new(),
+        };
+        self.add_current(&mut moment);
+        moment
+    }
+
+    fn step(&mut self, message: Option<MessageId>, before: &Moment) -> Step {
+        let system = self.script.system;
+        let own = Term::new(self.script.operation("own", &[], &Ty::Loc));
+        let body = message.map(|id| self.any_value(&system[id].ty));
+        let action = message.map_or(self.machine.action(Trigger::Other), |id| self.machine.on(id));
+        let (sends, next) = self.run(before, &[], &own, action, body.clone());
+        let body = body.map(|body| self.scope(&[]).term(&body));
+        let guard = match message.zip(body.as_ref()) {
+            Some((id, body)) => self.guard(id, before, &own, body),
+            None => Term::new(true),
+        };
+
+        let loc = self.script.variable("loc", &Ty::Loc);
+        let is_own = loc.name.equals(&own);
+        let mut after = before.clone();
+        after.events = before.events.plus(&Term::int(1));
+        let begun = is_own.or(&before.has_begun(&loc.name));
+        after.begun = self.script.define("begun", from_ref(&loc), &Ty::Bool, &begun);
+        for (index, next) in next.iter().enumerate() {
+            if *next != before.variable(index, &own) {
+                let value = is_own.choose(next, &before.variable(index, &loc.name));
+                let ty = &self.machine.vars[index].ty;
+                after.variables[index] = self.script.define("next", from_ref(&loc), ty, &value);
+            }
+        }
+        for id in self.messages() {
+            let params = [loc.clone(), self.script.variable("body", &system[id].ty)];
+            let mut is_new = sends.has(id, &loc.name, &params[1].name);
+            if let Some(span) = sends.open.filter(|_| may_send(system, id)) {
+                let symbol = self.script.skolem("unknown", &params, &Ty::Bool);
+                self.script.symbols.unexplained(&symbol, span);
+                is_new = is_new.or(&Term::apply(symbol, [&loc.name, &params[1].name]));
+            }
+            after.sent[id.index()] = self.grown(&before.sent[id.index()], &params, &is_new);
+        }
+        let mut event = vec![self.location(&before.events).equals(&own)];
+        for (class, ty) in self.classes().into_iter().enumerate() {
+            let value = self.script.variable("value", ty);
+            let produces = sends.has(self.observation(class), &own, &value.name);
+            let observes = self.observes(class, &before.events, &value.name);
+            event.push(Term::triggered(
+                from_ref(&value),
+                &[&observes],
+                &observes.equals(&produces),
+            ));
+            let params = [loc.clone(), value];
+            after.observed[class] =
+                self.grown(&before.observed[class], &params, &is_own.and(&produces));
+        }
+        self.add_current(&mut after);
+        Step { message, loc: own, body, guard, event: Term::all(event), after }
+    }
+
+    /// An unknown value. A tuple has unknown components, so that it matches the triggers of claims.
+    fn any_value(&mut self, ty: &Ty) -> Value<'a> {
+        let Some(components) = ty.components() else { return self.scope(&[]).unknown(ty) };
+        let form = Form::Tuple(components.iter().map(|ty| self.any_value(ty)).collect());
+        Value { ty: ty.clone(), form }
+    }
+
+    /// Whether a process can receive a message.
+    fn guard(&mut self, id: MessageId, moment: &Moment, loc: &Term, body: &Term) -> Term {
+        match self.script.system[id].direction {
+            Direction::Input => Term::new(true),
+            Direction::Internal | Direction::Output => moment.sent(id, loc, body),
+            Direction::Action => {
+                let offer = self.machine.action(Trigger::Offer);
+                let (offers, _) = self.run(moment, &[], loc, offer, None);
+                offers.has(id, loc, body).or(&Term::new(offers.open.is_some()))
+            }
+        }
+    }
+
+    /// A relation with further tuples.
+    fn grown(&mut self, relation: &str, params: &[Variable; 2], is_new: &Term) -> String {
+        if is_new.is(false) {
+            return relation.to_owned();
+        }
+        let old = Term::apply(relation, [&params[0].name, &params[1].name]);
+        self.script.define("grown", params, &Ty::Bool, &old.or(is_new))
+    }
+}
+
+/// Whether a message may be among those that a step sends without the theory knowing them: a
+/// spawned machine sends it, or some machine sends computed instructions.
+fn may_send(system: &System, id: MessageId) -> bool {
+    let mut may_send = false;
+    for machine in &system.machines {
+        let is_spawned = !std::ptr::eq(machine, &system[system.root]);
+        for action in &machine.actions {
+            visit::each_stmt(&action.body, &mut |stmt| match stmt.kind {
+                StmtKind::Send { message, .. } => may_send |= is_spawned && message == id,
+                StmtKind::Perform(_) => may_send = true,
+                _ => {}
+            });
+        }
+    }
+    may_send
+}

@@ -1,0 +1,351 @@
+//! The claims of the repository that are proved, and false claims that are not.
+
+#[path = "kit/solver.rs"]
+mod kit;
+
+use std::fmt::Write;
+use std::fs;
+
+use evc_driver::{Analysis, Loader};
+use evc_prove::{Findings, Solver, Task, Verdict, prove};
+use expect_test::expect;
+use kit::{root, solver};
+
+/// The properties of one class that need no proof text.
+const LOCAL: [(&str, &str); 7] = [
+    ("tests/specs/bakery", "numbered visits_grow visits_rise"),
+    ("examples/commit/commit", "committed_for_a_reason"),
+    ("examples/leader-ring/leader-ring", "leaders_vote"),
+    ("tests/specs/raft_election", "terms_positive terms_grow votes_stand terms_begin asked"),
+    ("tests/specs/ricart_agrawala", "clock_ahead obliging clocks_grow requests_tick heard"),
+    ("tests/specs/token_ring", "admitted tickets_grow tickets_rise seen"),
+    ("tests/specs/two_phase_commit", "stable"),
+];
+
+/// A specification with the text of its proof, if it has one.
+#[derive(Clone)]
+struct Texts {
+    /// Its path from the root, without the ending.
+    path: String,
+    specification: String,
+    proof: Option<String>,
+}
+
+/// The files of the repository, with another text for one of them.
+impl Loader for Texts {
+    fn load(&self, path: &str) -> Result<String, evc_driver::LoadError> {
+        match path.strip_suffix(".evml") == Some(&self.path) {
+            true => Ok(self.specification.clone()),
+            false => evc_driver::loader::read(&root().join(path)),
+        }
+    }
+}
+
+impl Texts {
+    fn read(path: &str) -> Self {
+        let read = |ending| fs::read_to_string(root().join(format!("{path}.{ending}")));
+        let specification = read("evml").expect("the specification is there");
+        Self { path: path.to_owned(), specification, proof: read("proof").ok() }
+    }
+
+    fn new(specification: &str, proof: Option<&str>) -> Self {
+        let proof = proof.map(str::to_owned);
+        Self { path: "test".to_owned(), specification: specification.to_owned(), proof }
+    }
+
+    /// The texts with a replacement in the specification, or else in the proof.
+    fn with(&self, old: &str, new: &str) -> Self {
+        let mut edited = self.clone();
+        let text = match &mut edited.proof {
+            Some(proof) if !edited.specification.contains(old) => proof,
+            _ => &mut edited.specification,
+        };
+        assert!(text.contains(old), "no text has `{old}`");
+        *text = text.replacen(old, new, 1);
+        edited
+    }
+
+    fn analysis(&self) -> Analysis {
+        let path = format!("{}.evml", self.path);
+        let analysis = match &self.proof {
+            Some(proof) => evc_driver::analyse_with_proof(self, &path, "test.proof", proof),
+            None => evc_driver::analyse(self, &path),
+        };
+        let analysis = analysis.expect("the specification is there");
+        assert!(analysis.is_sound(), "{:#?}", analysis.diagnostics);
+        analysis
+    }
+
+    /// The findings for the claims with some names, or for all.
+    fn prove(&self, names: &str, solver: &mut Solver) -> Findings {
+        let Analysis { hir, sources, file, included, .. } = &self.analysis();
+        let proof = included.last().copied().filter(|_| self.proof.is_some());
+        let selected: Vec<String> = names.split_whitespace().map(str::to_owned).collect();
+        let task = Task { hir, sources, file: *file, proof, selected: &selected };
+        prove(&task, solver).expect("the texts can be lowered")
+    }
+
+    /// A line for each verdict, then those for the assumptions and the impossible steps.
+    fn verdicts(&self, names: &str, solver: &mut Solver) -> String {
+        let Findings { judgements, assumed, impossible } = self.prove(names, solver);
+        let mut text = String::new();
+        for own in judgements {
+            let verdict = match own.verdict {
+                Verdict::Proved => "proved".to_owned(),
+                Verdict::Vacuous => "vacuous".to_owned(),
+                Verdict::NotProved(_) | Verdict::Dependent(_) => "not proved".to_owned(),
+                Verdict::NotEvaluated(refusal) => refusal.reason,
+            };
+            text += &format!("{}: {verdict}\n", own.name);
+        }
+        text.extend(assumed.iter().map(|own| format!("assumed: {own}\n")));
+        text.extend(impossible.iter().map(|own| format!("never: {own}\n")));
+        text
+    }
+
+    fn is_proved(&self, name: &str, solver: &mut Solver) -> bool {
+        let judgements = self.prove(name, solver).judgements;
+        let own = judgements.iter().find(|own| own.name == name).expect("it was selected");
+        matches!(own.verdict, Verdict::Proved)
+    }
+}
+
+#[test]
+fn properties_of_one_class_are_proved_and_their_opposites_are_not() {
+    let Some(solver) = &mut solver() else { return };
+    let mut count = 0;
+    for (path, names) in LOCAL {
+        let texts = Texts { proof: None, ..Texts::read(path) };
+        for name in names.split(' ') {
+            assert!(texts.is_proved(name, solver), "{name} of {path}");
+            let declaration = texts.specification.split_once(&format!(" {name} on ")).unwrap().1;
+            let (head, rest) = declaration.split_once("==").unwrap();
+            let body = rest.split_once(";;").unwrap().0;
+            let opposite = texts.with(
+                &format!(" {name} on {head}=={body}"),
+                &format!(" {name} on {head}== ({body}) => false"),
+            );
+            assert!(!opposite.is_proved(name, solver), "the opposite of {name} of {path}");
+            count += 1;
+        }
+    }
+    assert_eq!(count, 20);
+}
+
+/// Checks that a claim is proved from at most so many lemmas, and not after any of some mistakes.
+fn check(path: &str, name: &str, lemmas_max: usize, mistakes: &[(&str, &str)]) {
+    let Some(solver) = &mut solver() else { return };
+    let texts = Texts::read(path);
+    let findings = texts.prove(name, solver);
+    let all = &findings.judgements;
+    assert!(all.iter().all(|own| matches!(own.verdict, Verdict::Proved)), "{findings:#?}");
+    assert!(all.len() - 1 <= lemmas_max, "{findings:#?}");
+    assert_eq!(findings.impossible, [""; 0]);
+    for (old, new) in mistakes {
+        assert!(!texts.with(old, new).is_proved(name, solver), "with `{new}` for `{old}`");
+    }
+}
+
+#[test]
+fn a_ring_with_epochs_has_one_leader() {
+    let mistakes = [("assume distinct_identifiers one_ring", "assume one_ring")];
+    check("examples/leader-ring/leader-ring", "one_leader", 5, &mistakes);
+}
+
+#[test]
+fn an_election_has_one_leader() {
+    let mistakes = [
+        ("if vote > uid slf then", "if vote <> uid slf then"),
+        ("assume distinct_identifiers one_ring", "assume distinct_identifiers"),
+    ];
+    check("examples/ring-automaton/election", "one_leader", 5, &mistakes);
+}
+
+#[test]
+fn learned_proofs_are_proved_again() {
+    check("examples/ring-automaton/automaton", "one_leader", 4, &[]);
+    check("tests/specs/two_phase_commit", "agreement commit_validity", 16, &[]);
+}
+
+#[test]
+fn a_ticket_admits_once() {
+    check("tests/specs/token_ring", "single_use", 6, &[("ticket > last & wanted", "wanted")]);
+}
+
+#[test]
+fn a_term_has_one_leader() {
+    let mistakes = [("2 * set-size voters >", "2 * set-size voters >=")];
+    check("tests/specs/raft_election", "election_safety", 5, &mistakes);
+}
+
+#[test]
+fn consensus_chooses_one_value() {
+    let mistakes = [("if bag-null chosen", "if true")];
+    check("examples/byzantine-paxos/consensus", "agreement", 2, &mistakes);
+}
+
+#[test]
+fn voting_chooses_one_value() {
+    let mistakes = [("2 * bag-size some >", "2 * bag-size some >=")];
+    check("examples/byzantine-paxos/voting", "agreement", 4, &mistakes);
+}
+
+#[test]
+fn paxos_chooses_one_value() {
+    check("examples/byzantine-paxos/pcon", "agreement", 10, &[]);
+}
+
+#[test]
+fn paxos_with_few_liars_chooses_one_value() {
+    check("examples/byzantine-paxos/byzantine", "agreement", 12, &[]);
+}
+
+/// A counter that tells its value, and an action that is never enabled.
+const COUNTER: &str = r"
+specification counter
+import assert bag-size
+parameter nodes : Loc Bag
+parameter limit : Int
+input add : Int
+internal tell : Int
+action never : Unit
+class Sum = Memory (\slf. 0, \slf. \n. \s. if n > 0 then s + n else s, add'base) ;;
+enable never from (\slf. \s. {() | s < 0}) o Sum ;;
+class Tell = (\slf. \n. \s. tell'broadcast nodes s) o (add'base, Sum) ;;
+(* claims *)
+main Tell @ nodes
+";
+
+fn counter(claims: &str, proof: Option<&str>) -> Texts {
+    Texts::new(&COUNTER.replace("(* claims *)", claims), proof)
+}
+
+#[test]
+fn each_form_of_claim_has_its_verdict() {
+    let Some(solver) = &mut solver() else { return };
+    let claims = r"
+        let natural = forall e : Event. forall n : Int. tell'base observes n @ e => n >= 0 ;;
+        let positive = forall e : Event. forall n : Int. tell'base observes n @ e => n > 0 ;;
+        let at_nodes =
+          forall e : Event. forall n : Int.
+            tell'base observes n @ e => (exists l in nodes : l = location e) ;;
+        let answered =
+          forall e : Event. forall n : Int.
+            add'base observes n @ e => exists f : Event. exists m : Int. tell'base observes m @ f ;;
+        let caused =
+          forall e : Event. forall n : Int.
+            tell'base observes n @ e => exists f : Event. f before e ;;
+        let last = exists e : Event. forall f : Event. not (e before f) ;;
+        guarantee natural positive at_nodes answered caused last
+        invariant bounded on s in Sum == s <= limit ;;
+        convergence equal on a and b in Sum == a = b ;;
+        let absurd = assert (limit < limit) ;;
+        assume absurd
+        invariant excused on s in Sum == s = 7 ;;
+    ";
+    expect![[r#"
+        bounded: not proved
+        equal: it is about the end of a run
+        excused: vacuous
+        natural: proved
+        positive: not proved
+        at_nodes: proved
+        answered: not proved
+        caused: its conclusion needs the causal order: only `l-before` is known
+        last: it says that something exists for all events
+        never: never
+    "#]]
+    .assert_eq(&counter(claims, None).verdicts("", solver));
+}
+
+#[test]
+fn contradictory_assumptions_prove_nothing() {
+    let Some(solver) = &mut solver() else { return };
+    let proof = "let absurd = assert (bag-size nodes < 0) ;; assume absurd";
+    let texts = counter("invariant seven on s in Sum == s = 7 ;;", Some(proof));
+    assert!(matches!(texts.prove("", solver).judgements[0].verdict, Verdict::Vacuous));
+}
+
+#[test]
+fn an_assumption_about_inputs_holds_at_each_step() {
+    let Some(solver) = &mut solver() else { return };
+    let claim = "invariant unchanged on s in Sum == s = 0 ;;";
+    let proof = "let idle = forall e : Event. forall n : Int. add'base observes n @ e => n <= 0 ;;
+                 assume idle";
+    assert!(counter(claim, Some(proof)).is_proved("unchanged", solver));
+    assert!(!counter(claim, Some(&proof.replace("<= 0", "<= 1"))).is_proved("unchanged", solver));
+}
+
+/// Neither lemmas that justify each other nor the equation of a function that never ends may prove
+/// something false.
+#[test]
+fn circles_prove_nothing() {
+    let Some(solver) = &mut solver() else { return };
+    let proof = r"
+        letrec liar (n : Int) = !(liar n) ;;
+        letrec changes l (n : Int) = if n = 0 then value-at Sum l = 0 else changes l (n - 1) ;;
+        let one = forall l : Loc. assert (value-at Sum l = 0) ;;
+        let other = forall l : Loc. assert (value-at Sum l <= 0) ;;
+        let absurd = forall n : Int. liar n /\ !(liar n) ;;
+        let steady = forall l : Loc. assert (changes l 0) ;;
+        guarantee one other absurd steady
+    ";
+    expect![[r#"
+        one: not proved
+        other: not proved
+        absurd: not proved
+        steady: not proved
+        never: never
+    "#]]
+    .assert_eq(&counter("", Some(proof)).verdicts("", solver));
+}
+
+/// The axioms of sizes prove facts about sets, and none of their false neighbours.
+#[test]
+fn sizes_follow_the_pigeonhole_principle() {
+    let Some(solver) = &mut solver() else { return };
+    let mut text = String::new();
+    for claim in [
+        "size p + size q > bag-size nodes => (exists l in nodes : p l & q l)",
+        "size p + size q >= bag-size nodes => (exists l in nodes : p l & q l)",
+        "size p = bag-size nodes => (forall l in nodes : p l)",
+        "size p + 1 = bag-size nodes => (forall l in nodes : p l)",
+        "(forall l in nodes, p l : q l) => size p <= size q",
+        "(forall l in nodes, p l : q l) => size p < size q",
+        "size p > 1 => (exists a in nodes, b in nodes : p a & p b & a <> b)",
+        "size p > 0 => (exists a in nodes, b in nodes : p a & p b & a <> b)",
+    ] {
+        let proof = format!(
+            "parameter p : Loc -> Bool parameter q : Loc -> Bool
+             let size (is : Loc -> Bool) = bag-size {{l | l in nodes, is l}} ;;
+             let fact = {claim} ;; guarantee fact"
+        );
+        writeln!(text, "{} {claim}", counter("", Some(&proof)).is_proved("fact", solver)).unwrap();
+    }
+    expect![[r#"
+        true size p + size q > bag-size nodes => (exists l in nodes : p l & q l)
+        false size p + size q >= bag-size nodes => (exists l in nodes : p l & q l)
+        true size p = bag-size nodes => (forall l in nodes : p l)
+        false size p + 1 = bag-size nodes => (forall l in nodes : p l)
+        true (forall l in nodes, p l : q l) => size p <= size q
+        false (forall l in nodes, p l : q l) => size p < size q
+        true size p > 1 => (exists a in nodes, b in nodes : p a & p b & a <> b)
+        false size p > 0 => (exists a in nodes, b in nodes : p a & p b & a <> b)
+    "#]]
+    .assert_eq(&text);
+}
+
+/// Equal bags may have their elements in different orders.
+#[test]
+fn the_order_of_a_bag_is_no_difference() {
+    let Some(solver) = &mut solver() else { return };
+    let proof = r"
+        import bag-member
+        parameter same : Int Bag Deq
+        let undecided = assert (!(eqof same {1; 2} {2; 1})) ;;
+        let no_member = not (bag-member ::(Int Bag) {1; 2} {{2; 1}}) ;;
+        guarantee undecided no_member
+    ";
+    let verdicts = counter("", Some(proof)).verdicts("", solver);
+    assert!(verdicts.starts_with("undecided: not proved\nno_member: not proved\n"), "{verdicts}");
+}
