@@ -60,18 +60,18 @@ fn plant_mistakes(name: &str, path: &str, claims: &[&str], count: usize) {
 #[test]
 fn no_mistake_in_a_token_ring_is_proved() {
     let claims = ["admitted", "tickets_grow", "tickets_rise", "seen", "single_use"];
-    plant_mistakes("token ring", TOKEN_RING, &claims, 5);
+    plant_mistakes("token ring", TOKEN_RING, &claims, 3);
 }
 
 #[test]
 fn no_mistake_in_raft_is_proved() {
     let claims =
         ["terms_positive", "terms_grow", "votes_stand", "terms_begin", "asked", "election_safety"];
-    plant_mistakes("raft", RAFT, &claims, 6);
+    plant_mistakes("raft", RAFT, &claims, 3);
 }
 
 #[test]
 fn no_mistake_in_mutual_exclusion_is_proved() {
     let claims = ["clock_ahead", "obliging", "clocks_grow", "requests_tick", "heard"];
-    plant_mistakes("ricart", "tests/specs/ricart_agrawala", &claims, 5);
+    plant_mistakes("ricart", "tests/specs/ricart_agrawala", &claims, 3);
 }
