@@ -201,7 +201,12 @@ fn the_examples_of_the_documentation_are_true() {
     }
     assert_eq!(wrong, Vec::<String>::new());
     assert!(examples.len() > 50, "only {} examples are found", examples.len());
-    let variables = ["reduce f k [x; y]", "map-has 1 (map-remove 1 m)", "digest v = digest w"];
+    let variables = [
+        "reduce f k [x; y]",
+        "map-has 1 (map-remove 1 m)",
+        "digest v = digest w",
+        "is-between ring next a a c",
+    ];
     let of_processes = ["signer (sign slf 5)", "content (sign slf 5)"];
     free.retain(|one| !of_processes.contains(one));
     assert_eq!(free, variables);
