@@ -68,7 +68,7 @@ fn analyse_with(
         let file = sources.add(name, text);
         included.files.push(file);
         let fields = Fields::of(included.texts.programs().chain([&program]));
-        proof::parse(&mut sources, file, &fields, &mut diagnostics)
+        proof::parse(&mut sources, file, &program, &fields, &mut diagnostics)
     });
     let programs = std::iter::once(&program).chain(included.texts.programs()).chain(&proof);
     let library = library(first, programs.collect());

@@ -7,16 +7,19 @@ use evc_syntax::ast::{ItemKind, Program};
 /// The declarations that each proof may use, which `evc_prove` gives their meaning.
 const VOCABULARY: &str = include_str!("proof.evml");
 
-/// Parses the vocabulary and a proof. Its records may have these fields, besides its own.
+/// Parses the vocabulary and a proof, which has the operators of its specification. Its records may
+/// have these fields, besides its own.
 pub(crate) fn parse(
     sources: &mut SourceMap,
     file: FileId,
+    specification: &Program,
     fields: &Fields,
     diagnostics: &mut Vec<Diagnostic>,
 ) -> Program {
     let vocabulary = sources.add_library("proof.evml", VOCABULARY);
     let (mut whole, _) = evc_syntax::parse(vocabulary, VOCABULARY);
-    let (proof, found) = evc_syntax::parse_including(fields, file, &sources.source(file).text);
+    let before = [&specification.items[..], &specification.properties].concat();
+    let (proof, found) = evc_syntax::parse_after(&before, fields, file, &sources.source(file).text);
     diagnostics.extend(found);
     let mut misplaced: Vec<_> = proof.main.iter().map(|main| main.span).collect();
     for item in proof.items.into_iter().chain(proof.properties) {

@@ -50,7 +50,7 @@ const fn instantiated(premises: Premises, effort: Effort) -> Attempt {
 pub(crate) const GUESS: [Attempt; 1] = [plain(Premises::Simple, Effort::QUICK)];
 
 /// The attempts for a step of a candidate that is expected to hold.
-pub(crate) const STEP: [Attempt; 10] = [
+pub(crate) const STEP: [Attempt; 11] = [
     plain(Premises::Own, Effort::QUICK),
     plain(Premises::Near, Effort::QUICK),
     plain(Premises::Earlier, Effort::QUICK),
@@ -59,6 +59,7 @@ pub(crate) const STEP: [Attempt; 10] = [
     plain(Premises::Ground, Effort::QUICK),
     plain(Premises::Near, Effort::MODELS),
     plain(Premises::Latest, Effort::LONG),
+    plain(Premises::Earlier, Effort::LONG),
     plain(Premises::All, Effort::MODELS),
     instantiated(Premises::All, Effort::LONG),
 ];

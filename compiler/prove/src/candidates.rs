@@ -9,10 +9,12 @@ use evc_hir::LocalId;
 use evc_ir::{Direction, MessageId, Ty};
 
 use crate::claim::{Atom, Claim, Formula};
+use crate::instances::Key;
 use crate::script::Count;
 use crate::statement::{Statement, View, Vocabulary};
 use crate::term::{Term, Variable, names};
 use crate::theory::{Moment, Runs, Theory};
+use crate::value::{Part, parts};
 
 /// The maximum number of combinations of views of one claim.
 const VIEWS_MAX: usize = 32;
@@ -29,6 +31,8 @@ pub(crate) struct Candidate {
     /// For each step, a true formula that helps the solver to compare cardinalities.
     pub(crate) hints: Vec<Term>,
     pub(crate) origin: Origin,
+    /// The views of the events of its claim, other than the past.
+    pub(crate) views: BTreeMap<LocalId, View>,
     /// Whether it has to hold if a claim does. Otherwise it is a guess.
     pub(crate) is_expected: bool,
     /// Those of its variables that cardinalities depend on; `None` if it has no cardinality.
@@ -99,6 +103,7 @@ impl Generator<'_, '_> {
             after,
             origin,
             hints,
+            views: BTreeMap::new(),
             is_expected,
             counted,
         };
@@ -128,8 +133,9 @@ impl Generator<'_, '_> {
                 .variables
                 .iter()
                 .filter(|id| vocabulary.translation.locations.contains_key(id));
-            self.made.last_mut().expect("it has just been added").is_expected |=
-                events.count() == 1;
+            let added = self.made.last_mut().expect("it has just been added");
+            added.is_expected |= events.count() == 1;
+            added.views.clone_from(views);
         }
     }
 
@@ -171,12 +177,14 @@ impl Generator<'_, '_> {
             self.add(Origin::States, from_ref(&loc), |_, moment| {
                 moment.has_begun(&loc.name).or(&moment.variable(index, &loc.name).equals(&first))
             });
-            for (at, first) in parts(self.theory, &variable.ty, &first, &Ty::Int).iter().enumerate()
+            for (at, first) in
+                parts(&mut self.theory.script, &variable.ty, &first, &Ty::Int).iter().enumerate()
             {
                 let least = if first.guard.is(true) { first.term.clone() } else { Term::int(0) };
                 self.add(Origin::States, from_ref(&loc), |theory, moment| {
                     let whole = moment.variable(index, &loc.name);
-                    let now = parts(theory, &variable.ty, &whole, &Ty::Int).swap_remove(at);
+                    let now =
+                        parts(&mut theory.script, &variable.ty, &whole, &Ty::Int).swap_remove(at);
                     now.guard.implies(&least.at_most(&now.term))
                 });
             }
@@ -185,18 +193,37 @@ impl Generator<'_, '_> {
             let Some(_) = self.runs.before.values[class] else { continue };
             let event = self.theory.script.variable("event", &Ty::Int);
             let earlier = self.theory.script.variable("earlier", ty);
-            let numbers = parts(self.theory, ty, &earlier.name, &Ty::Int).into_iter().enumerate();
+            let numbers =
+                parts(&mut self.theory.script, ty, &earlier.name, &Ty::Int).into_iter().enumerate();
             for (at, then) in numbers.filter(|(_, own)| own.guard.is(true)) {
                 self.add(Origin::States, &[event.clone(), earlier.clone()], |theory, moment| {
                     let observes = theory.observes(class, &event.name, &earlier.name);
                     let state =
                         moment.values[class].as_ref().expect("it is a state at every moment");
                     let whole = Term::apply(state, [&theory.location(&event.name)]);
-                    let now = parts(theory, ty, &whole, &Ty::Int).swap_remove(at);
+                    let now = parts(&mut theory.script, ty, &whole, &Ty::Int).swap_remove(at);
                     moment
                         .has_happened(&event.name)
                         .and(&observes)
                         .implies(&then.term.at_most(&now.term))
+                });
+            }
+        }
+    }
+
+    /// Adds, for each spawned machine and each flag of the root machine, that the flag is set where
+    /// the machine was spawned.
+    pub(crate) fn spawns(&mut self) {
+        let system = self.theory.script.system;
+        let loc = self.theory.script.variable("loc", &Ty::Loc);
+        let flags =
+            self.theory.machine.vars.iter().enumerate().filter(|(_, own)| own.ty == Ty::Bool);
+        for (flag, _) in flags {
+            for id in self.runs.start.instances.keys() {
+                let key = Key::new(&mut self.theory.script, &system[*id]);
+                self.add(Origin::Locations, &key.after(&loc), |_, moment| {
+                    let is_spawned = key.at(&moment.instances[id].spawned, &loc.name);
+                    is_spawned.implies(&moment.variable(flag, &loc.name))
                 });
             }
         }
@@ -243,7 +270,8 @@ impl Generator<'_, '_> {
             for id in self.theory.messages().filter(is_sent) {
                 let body = self.theory.script.variable("body", &system[id].ty);
                 let receiver = Part { guard: Term::new(true), term: loc.name.clone() };
-                let mentioned = parts(self.theory, &system[id].ty, &body.name, &Ty::Loc);
+                let mentioned =
+                    parts(&mut self.theory.script, &system[id].ty, &body.name, &Ty::Loc);
                 for Part { guard, term } in [receiver].iter().chain(&mentioned) {
                     self.add(Origin::Locations, &[loc.clone(), body.clone()], |theory, moment| {
                         moment
@@ -279,31 +307,4 @@ fn hint(free: &[Variable], before: &Count, after: &Count) -> Term {
     }
     let size = after.size.with(&those, &names(&these).cloned().collect::<Vec<_>>());
     Term::triggered(&these, &[&before.size], &Term::int(0).at_most(&size))
-}
-
-/// A part of a value.
-pub(crate) struct Part {
-    /// Whether the value has it.
-    pub(crate) guard: Term,
-    pub(crate) term: Term,
-}
-
-/// The parts of a value that have the `wanted` type, outside of collections.
-pub(crate) fn parts(theory: &mut Theory<'_>, ty: &Ty, whole: &Term, wanted: &Ty) -> Vec<Part> {
-    if ty == wanted {
-        return vec![Part { guard: Term::new(true), term: whole.clone() }];
-    }
-    if ty.element().is_some() {
-        return Vec::new();
-    }
-    let constructors = theory.script.constructors(ty);
-    let mut found = Vec::new();
-    for constructor in &constructors {
-        let test = if constructors.len() == 1 { Term::new(true) } else { constructor.test(whole) };
-        for (at, ty) in constructor.fields.iter().enumerate() {
-            let inner = parts(theory, ty, &constructor.field(at, whole), wanted).into_iter();
-            found.extend(inner.map(|part| Part { guard: test.and(&part.guard), ..part }));
-        }
-    }
-    found
 }

@@ -18,7 +18,7 @@ mod generics;
 mod property;
 mod readings;
 
-pub(crate) use readings::{Reading, Relation};
+pub(crate) use readings::{InstanceAspect, Reading, Relation};
 
 /// The maximum number of parts that a claim has when its definitions are replaced.
 const PARTS_MAX: u32 = 2000;
@@ -209,8 +209,27 @@ impl Translation {
                 bind(&self.hir, pat, resolved(value, scope), &mut inner);
                 self.proposition(body, truth, &inner)
             }
+            ExprKind::Case(..) if let Some(condition) = self.condition(&whole) => {
+                Ok(Formula::Literal(Atom::Holds(self.function(&condition)?), truth))
+            }
             _ => self.application(expr, truth, scope),
         }
+    }
+
+    /// The boolean for a proposition that only chooses among booleans.
+    fn condition(&mut self, expr: &Expr) -> Option<Expr> {
+        let ty = self.hir.types.atom(Con::Bool);
+        let kind = match &expr.kind {
+            _ if self.is(expr.ty, &Con::Bool) => return Some(expr.clone()),
+            ExprKind::Holds(inner) => return self.condition(inner),
+            ExprKind::Bool(value) => ExprKind::Bool(*value),
+            ExprKind::Case(value, arms) => {
+                let arms = arms.iter().map(|(pat, arm)| Some((pat.clone(), self.condition(arm)?)));
+                ExprKind::Case(value.clone(), arms.collect::<Option<_>>()?)
+            }
+            _ => return None,
+        };
+        Some(Expr { kind, ty, span: expr.span })
     }
 
     fn logic(

@@ -89,13 +89,24 @@ impl Sets {
         symbols.axiom(&self.size, Term::triggered(&pair, &[&size, &other_size], &larger));
     }
 
-    /// The set of the elements that satisfy a condition, as a function of some variables.
-    fn comprehension(&self, symbols: &mut Symbols, params: &[Variable], condition: &Term) -> Term {
+    /// The set of the elements that satisfy a condition, as a function of some variables. Its size
+    /// may have another term.
+    fn comprehension(
+        &self,
+        symbols: &mut Symbols,
+        params: &[Variable],
+        condition: &Term,
+        number: Option<&Term>,
+    ) -> Term {
         let variables = [params, from_ref(&self.element)].concat();
         let symbol = symbols.share(&format!("set {} {condition}", binders(&variables)), |own| {
             let symbol = own.function("set", params.iter().map(|own| &own.sort), &self.sort);
             let has = self.has(&Term::apply(&symbol, names(params)), &self.element.name);
             own.axiom(&symbol, Term::triggered(&variables, &[&has], &has.equals(condition)));
+            if let Some(number) = number {
+                let size = self.size(&Term::apply(&symbol, names(params)));
+                own.axiom(&symbol, Term::triggered(params, &[&size], &size.equals(number)));
+            }
             symbol
         });
         Term::apply(symbol, names(params))
@@ -103,11 +114,13 @@ impl Sets {
 }
 
 /// The number of the values of a variable that satisfy a condition. They have to be finitely many.
+/// `number` is another term for it, by which a solver sees at once that two numbers are equal.
 pub(crate) fn count(
     script: &mut Script<'_>,
     bound: &[Variable],
     element: &Variable,
     condition: &Term,
+    number: Option<&Term>,
 ) -> Term {
     let params = condition.occurring(bound);
     let fields = element.ty.components().unwrap_or_default();
@@ -116,7 +129,7 @@ pub(crate) fn count(
     }
     script.has_counted |= element.ty == Ty::Loc;
     let sets = Sets::of(script, element);
-    let size = sets.size(&sets.comprehension(&mut script.symbols, &params, condition));
+    let size = sets.size(&sets.comprehension(&mut script.symbols, &params, condition, number));
     script.counts.push(Count { params, size: size.clone() });
     size
 }
@@ -133,7 +146,7 @@ fn count_by_location(
     let tuple = script.constructors(&element.ty).remove(0);
     let loc = script.variable("loc", &Ty::Loc);
     let is_there = condition.and(&tuple.field(at, &element.name).equals(&loc.name));
-    let locations = count(script, params, &loc, &Term::exists(from_ref(element), &is_there));
+    let locations = count(script, params, &loc, &Term::exists(from_ref(element), &is_there), None);
     let one = script.unknown(params, &element.ty);
     let other = script.unknown(params, &element.ty);
     let collide = Term::all([
@@ -153,6 +166,22 @@ fn count_by_location(
         symbol
     });
     Term::apply(symbol, names(params))
+}
+
+/// The fact that a set is larger than each of its subsets that lacks an element. For all elements,
+/// it would have too many instances.
+pub(crate) fn proper_subsets(script: &mut Script<'_>, ty: &Ty, element: &Term) -> Term {
+    let variable = script.variable("element", ty);
+    let sets = Sets::of(script, &variable);
+    let pair = [sets.variable(&mut script.symbols), sets.variable(&mut script.symbols)];
+    let [part, whole] = &pair;
+    let only_in = |one: &Variable, other: &Variable, element: &Term| {
+        sets.has(&one.name, element).and(&sets.has(&other.name, element).not())
+    };
+    let witness = sets.witness(&mut script.symbols, &pair);
+    let sizes = [&sets.size(&part.name), &sets.size(&whole.name)];
+    let is_larger = only_in(part, whole, &witness).or(&sizes[0].less(sizes[1]));
+    Term::triggered(&pair, &sizes, &only_in(whole, part, element).implies(&is_larger))
 }
 
 /// The size of a parameter that is a bag or list of different locations.

@@ -27,6 +27,13 @@ pub(crate) struct Process<'a> {
     pub(crate) after: Vec<Value<'a>>,
 }
 
+impl<'a> Process<'a> {
+    /// A process with a state, before any update.
+    pub(crate) fn new(loc: &Term, is_first: Term, state: Vec<Value<'a>>) -> Self {
+        Self { loc: loc.clone(), is_first, before: state.clone(), after: state }
+    }
+}
+
 /// An evaluation in progress.
 pub(crate) struct Evaluation<'s, 'a> {
     pub(crate) scope: Scope<'s, 'a>,
@@ -54,6 +61,12 @@ impl<'s, 'a> Evaluation<'s, 'a> {
 
     pub(crate) fn process(&mut self) -> &mut Process<'a> {
         self.process.as_mut().expect("only the code of a machine reads its location and state")
+    }
+
+    /// The state variables with the updates so far.
+    pub(crate) fn next_state(&mut self) -> Vec<Term> {
+        let after = self.process().after.clone();
+        after.iter().map(|own| self.scope.term(own)).collect()
     }
 
     pub(crate) fn term(&mut self, expr: &'a Expr) -> Term {
@@ -242,7 +255,8 @@ impl<'s, 'a> Evaluation<'s, 'a> {
     }
 
     fn binary(&mut self, operator: Binary, a: &'a Expr, b: &'a Expr, ty: &Ty) -> Value<'a> {
-        let a = self.expr(a);
+        let size = if operator == Binary::Add { self.incremented_size(a) } else { None };
+        let a = size.unwrap_or_else(|| self.expr(a));
         let b = self.expr(b);
         let elements = |all| Value { ty: ty.clone(), form: Form::Elements(all) };
         let term = match operator {

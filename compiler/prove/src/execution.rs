@@ -1,12 +1,15 @@
 //! Executes an action of the IR on symbolic values, along all its paths at once.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use evc_base::Span;
-use evc_ir::{Action, Header, MessageId, Stmt, StmtKind, Ty};
+use evc_ir::{Action, Expr, GroupId, Header, MachineId, MessageId, Stmt, StmtKind, Ty, VarId};
 use evc_lower::observe::HEADER;
 
-use crate::evaluation::Evaluation;
-use crate::term::{Term, Variable};
-use crate::value::{Form, Generator, Value};
+use crate::evaluation::{Evaluation, Process};
+use crate::instances::Key;
+use crate::term::{Term, Variable, names};
+use crate::value::{Form, Generator, Scope, Value};
 
 /// Messages that an action sends: one for each value of some variables for which a guard holds.
 struct Send {
@@ -22,11 +25,16 @@ struct Send {
 pub(crate) struct Sends {
     known: Vec<Send>,
     /// The place of a statement that may also send messages that are not known, such as those of
-    /// spawned machines.
+    /// spawned machines that the theory does not follow.
     pub(crate) open: Option<Span>,
 }
 
 impl Sends {
+    pub(crate) fn extend(&mut self, other: Self) {
+        self.known.extend(other.known);
+        self.open = self.open.or(other.open);
+    }
+
     /// The body of the only message of a kind, if it is always sent.
     pub(crate) fn only(&self, message: MessageId) -> Option<&Term> {
         let mut sends = self.known.iter().filter(|send| send.message == message);
@@ -44,27 +52,102 @@ impl Sends {
     }
 }
 
-/// Executes an action for the body of its message, if it has one. The process of the evaluation
-/// gets the next state.
+/// Instances that an action spawns: one for each value of some variables for which a guard holds.
+pub(crate) struct Spawn {
+    pub(crate) variables: Vec<Variable>,
+    pub(crate) guard: Term,
+    pub(crate) machine: MachineId,
+    pub(crate) arguments: Vec<Term>,
+    /// Whether it is known that no values of the variables spawn more than once.
+    pub(crate) is_once: bool,
+}
+
+impl Spawn {
+    /// Whether the values of its variables spawn an instance with the arguments of a key.
+    pub(crate) fn has(&self, key: &Key) -> Term {
+        let equal = self.arguments.iter().zip(names(&key.arguments)).map(|(a, b)| a.equals(b));
+        self.guard.and(&Term::all(equal))
+    }
+}
+
+/// For some spawned machines, the variables for the key of an instance, and the values that all
+/// instances yield.
+pub(crate) type Yields<'a> = BTreeMap<MachineId, (Vec<Variable>, Vec<Generator<'a>>)>;
+
+/// The effects of an action, besides those on its state variables.
+pub(crate) struct Effects<'a> {
+    pub(crate) sends: Sends,
+    pub(crate) spawns: Vec<Spawn>,
+    pub(crate) yields: Vec<Generator<'a>>,
+    pub(crate) halts: Term,
+}
+
+impl Default for Effects<'_> {
+    fn default() -> Self {
+        let halts = Term::new(false);
+        Self { sends: Sends::default(), spawns: Vec::new(), yields: Vec::new(), halts }
+    }
+}
+
+impl Effects<'_> {
+    /// The effects of all instances whose keys meet a condition, from those of one.
+    pub(crate) fn of_each(mut self, key: &[Variable], condition: &Term) -> Self {
+        let sends = self.sends.known.iter_mut().map(|own| (&mut own.variables, &mut own.guard));
+        let spawns = self.spawns.iter_mut().map(|own| (&mut own.variables, &mut own.guard));
+        let yields = self.yields.iter_mut().map(|own| (&mut own.variables, &mut own.guard));
+        for (variables, guard) in sends.chain(spawns).chain(yields) {
+            variables.splice(..0, key.iter().cloned());
+            *guard = condition.and(guard);
+        }
+        self.halts = condition.and(&self.halts);
+        self
+    }
+}
+
+/// Executes an action of a machine for the body of its message, if it has one. The process of the
+/// evaluation gets the next state. Without `yields`, spawned machines may send and yield anything.
 pub(crate) fn execute<'a>(
     evaluation: &mut Evaluation<'_, 'a>,
+    machine: MachineId,
     action: &'a Action,
     body: Option<Value<'a>>,
-) -> Sends {
+    yields: Option<&Yields<'a>>,
+) -> Effects<'a> {
     body.into_iter().for_each(|body| evaluation.bind(&action.pattern, body));
     let guard = action.guard.as_ref().map_or(Term::new(true), |guard| evaluation.term(guard));
-    let outer = evaluation.scope.bound.len();
-    let mut execution = Execution { evaluation, action, outer, sends: Sends::default() };
-    execution.block(&action.body, &guard);
-    execution.sends
+    let mut execution = Execution {
+        outer: evaluation.scope.bound.len(),
+        evaluation,
+        machine,
+        action,
+        yields,
+        is_once: true,
+        turns: 0,
+        updates: Updates::new(),
+        effects: Effects::default(),
+    };
+    let updates = execution.branch(&action.body, &guard);
+    execution.join(&[(guard, updates)], &Updates::new());
+    execution.effects
 }
+
+/// The values that statements have given to state variables.
+type Updates<'a> = BTreeMap<VarId, Value<'a>>;
 
 struct Execution<'e, 's, 'a> {
     evaluation: &'e mut Evaluation<'s, 'a>,
+    machine: MachineId,
     action: &'a Action,
+    yields: Option<&'e Yields<'a>>,
     /// The number of variables that are bound outside of the action.
     outer: usize,
-    sends: Sends,
+    /// Whether the loops around the current statement reach it once for each value of theirs.
+    is_once: bool,
+    /// The number of statements so far that let a group handle the event.
+    turns: i64,
+    /// The updates of the current branch.
+    updates: Updates<'a>,
+    effects: Effects<'a>,
 }
 
 impl<'a> Execution<'_, '_, 'a> {
@@ -73,6 +156,39 @@ impl<'a> Execution<'_, '_, 'a> {
         let scope = &mut self.evaluation.scope;
         let guard = scope.script.named(&scope.bound, &Ty::Bool, guard.clone());
         stmts.iter().for_each(|stmt| self.stmt(stmt, &guard));
+    }
+
+    /// Executes one of several alternatives. Returns its updates instead of making them.
+    fn branch(&mut self, stmts: &'a [Stmt], guard: &Term) -> Updates<'a> {
+        let state = self.evaluation.process().after.clone();
+        let outer = std::mem::take(&mut self.updates);
+        self.block(stmts, guard);
+        self.evaluation.process().after = state;
+        std::mem::replace(&mut self.updates, outer)
+    }
+
+    /// Makes the updates of the first alternative whose test holds, or else the last ones.
+    fn join(&mut self, tested: &[(Term, Updates<'a>)], last: &Updates<'a>) {
+        let all = tested.iter().map(|(_, updates)| updates).chain([last]);
+        for id in all.flat_map(Updates::keys).collect::<BTreeSet<_>>() {
+            let old = self.evaluation.process().after[id.index()].clone();
+            let mut value = last.get(id).unwrap_or(&old).clone();
+            for (test, updates) in tested.iter().rev() {
+                value = self.evaluation.scope.choose(test, updates.get(id).unwrap_or(&old), &value);
+            }
+            self.set(*id, value);
+        }
+    }
+
+    fn set(&mut self, id: VarId, value: Value<'a>) {
+        assert_eq!(self.evaluation.scope.bound.len(), self.outer, "a loop sets no variable");
+        self.evaluation.process().after[id.index()] = value.clone();
+        self.updates.insert(id, value);
+    }
+
+    /// The variables of the loops around the current statement.
+    fn variables(&self) -> Vec<Variable> {
+        self.evaluation.scope.bound[self.outer..].to_vec()
     }
 
     fn stmt(&mut self, stmt: &'a Stmt, guard: &Term) {
@@ -84,35 +200,40 @@ impl<'a> Execution<'_, '_, 'a> {
             }
             StmtKind::If(condition, yes, no) => {
                 let condition = evaluation.term(condition);
-                self.block(yes, &guard.and(&condition));
-                self.block(no, &guard.and(&condition.not()));
+                let yes = self.branch(yes, &guard.and(&condition));
+                let no = self.branch(no, &guard.and(&condition.not()));
+                self.join(&[(condition, yes)], &no);
             }
             StmtKind::Case(value, arms) => {
                 let value = Value::term(&value.ty, evaluation.term(value));
+                let mut tested = Vec::new();
                 for (shape, body) in arms {
                     let types = self.evaluation.arguments(shape, &value.ty);
                     let test = self.evaluation.matches(shape, &value, &types);
-                    self.block(body, &guard.and(&test));
+                    let updates = self.branch(body, &guard.and(&test));
+                    tested.push((test, updates));
                 }
+                let (_, last) = tested.pop().expect("each type has a shape");
+                self.join(&tested, &last);
             }
             StmtKind::For(pat, source, body) => {
                 let source = evaluation.expr(source);
-                for Generator { variables, guard: has, element, .. } in
+                for Generator { variables, guard: has, element, is_once } in
                     evaluation.scope.generators(&source)
                 {
                     let outer = self.evaluation.scope.bound.len();
+                    let was_once = self.is_once;
                     self.evaluation.scope.bound.extend(variables);
+                    self.is_once &= is_once;
                     self.evaluation.bind(pat, element);
                     self.block(body, &guard.and(&has));
                     self.evaluation.scope.bound.truncate(outer);
+                    self.is_once = was_once;
                 }
             }
             StmtKind::Set(id, value) => {
-                assert_eq!(evaluation.scope.bound.len(), self.outer, "a loop sets no variable");
                 let value = evaluation.expr(value);
-                let old = evaluation.process().after[id.index()].clone();
-                let new = evaluation.scope.choose(guard, &value, &old);
-                evaluation.process().after[id.index()] = new;
+                self.set(*id, value);
             }
             StmtKind::Send { to, message, body, .. } => {
                 let to = evaluation.expr(to);
@@ -129,18 +250,89 @@ impl<'a> Execution<'_, '_, 'a> {
                     _ => self.perform(guard, to, message, stmt.span),
                 }
             }
-            // Spawned machines may send and yield anything.
-            StmtKind::Step { into, .. } => {
-                self.sends.open = Some(stmt.span);
+            StmtKind::Step { group, into, .. } => {
+                if self.yields.is_none() {
+                    self.effects.sends.open = Some(stmt.span);
+                }
+                let passed_on = &evaluation.scope.script.system[self.machine].yields;
                 if let Some(id) = into {
-                    let yielded = evaluation.scope.unknown(&self.action[*id].ty);
-                    evaluation.locals.insert(*id, yielded);
+                    let ty = &self.action[*id].ty;
+                    let form = Form::Elements(self.yielded(*group, ty));
+                    self.evaluation.locals.insert(*id, Value { ty: ty.clone(), form });
+                } else if let Some(ty) = passed_on {
+                    let yielded = self.yielded(*group, &Ty::Bag(ty.clone().into()));
+                    let reached =
+                        |own: Generator<'a>| Generator { guard: guard.and(&own.guard), ..own };
+                    self.effects.yields.extend(yielded.into_iter().map(reached));
                 }
             }
-            // A machine that goes on after its end has more runs.
-            StmtKind::Spawn { .. } | StmtKind::Stop => {}
-            StmtKind::Yield(_) => panic!("the root machine yields nothing"),
+            StmtKind::Spawn { machine, args, .. } => self.spawn(guard, *machine, args),
+            StmtKind::Stop => self.effects.halts = self.effects.halts.or(guard),
+            StmtKind::Yield(value) => {
+                let element = evaluation.expr(value);
+                let variables = self.variables();
+                let Self { is_once, .. } = *self;
+                self.effects.yields.push(Generator {
+                    variables,
+                    guard: guard.clone(),
+                    element,
+                    is_once,
+                });
+            }
         }
+    }
+
+    /// The values in a bag that the machines of a group yield at the current statement.
+    ///
+    /// The theory does not know which instance is the parent of another one, nor at which statement
+    /// that takes its turn. It knows that there is only one of each, so no value arrives twice.
+    fn yielded(&mut self, group: GroupId, ty: &Ty) -> Vec<Generator<'a>> {
+        self.turns += 1;
+        let scope = &mut self.evaluation.scope;
+        let parent = scope.bound.clone();
+        let mut all = Vec::new();
+        for child in &scope.script.system[self.machine][group].machines {
+            let Some((key, yields)) = self.yields.and_then(|known| known.get(child)) else {
+                let unknown = scope.unknown(ty);
+                all.extend(scope.generators(&unknown));
+                continue;
+            };
+            let types: Vec<&Ty> = key.iter().map(|own| &own.ty).collect();
+            let mut chosen = |name: String, ty: &Ty| {
+                let name = format!("{name} of machine {}", child.index());
+                Term::apply(scope.script.operation(&name, &types, ty), names(key))
+            };
+            let mut is_mine = vec![
+                chosen("parent".to_owned(), &Ty::Int).equals(&Term::new(self.machine.index())),
+                chosen("turn".to_owned(), &Ty::Int).equals(&Term::int(self.turns)),
+            ];
+            for (at, part) in parent.iter().enumerate() {
+                is_mine.push(chosen(format!("parent key {at}"), &part.ty).equals(&part.name));
+            }
+            let is_mine = Term::all(is_mine);
+            all.extend(
+                yields
+                    .iter()
+                    .map(|own| Generator { guard: is_mine.and(&own.guard), ..own.clone() }),
+            );
+        }
+        all
+    }
+
+    /// Spawns an instance if the placement of its machine holds.
+    fn spawn(&mut self, guard: &Term, machine: MachineId, args: &'a [Expr]) {
+        let values: Vec<Value<'a>> = args.iter().map(|arg| self.evaluation.expr(arg)).collect();
+        let arguments = values.iter().map(|own| self.evaluation.scope.term(own)).collect();
+        let variables = self.variables();
+        let process = Process::new(&self.evaluation.process().loc, Term::new(true), values);
+        let Scope { script, bound } = &mut self.evaluation.scope;
+        // A loop over a parameter may count as one that has each location once.
+        script.has_counted |= variables.iter().any(|own| own.ty == Ty::Loc);
+        let placement = &script.system[machine].placement;
+        let scope = Scope { script, bound: bound.clone() };
+        let guard = guard.and(&Evaluation::new(scope, Some(process)).term(placement));
+        let Self { is_once, .. } = *self;
+        self.effects.spawns.push(Spawn { variables, guard, machine, arguments, is_once });
     }
 
     /// Sends a message whose kind is computed.
@@ -156,15 +348,16 @@ impl<'a> Execution<'_, '_, 'a> {
                     let body = Value::term(&own.ty, constructor.field(0, &whole));
                     self.send(&guard.and(&constructor.test(&whole)), MessageId(id), to, &body);
                 }
-                None => self.sends.open = Some(span),
+                None => self.effects.sends.open = Some(span),
             }
         }
     }
 
     fn send(&mut self, guard: &Term, message: MessageId, to: &Value<'a>, body: &Value<'a>) {
+        let variables = self.variables();
         let scope = &mut self.evaluation.scope;
-        self.sends.known.push(Send {
-            variables: scope.bound[self.outer..].to_vec(),
+        self.effects.sends.known.push(Send {
+            variables,
             guard: guard.clone(),
             message,
             to: scope.term(to),

@@ -11,12 +11,13 @@ use std::slice::from_ref;
 use evc_ir::Ty;
 
 use crate::attempts::{self, Attempt, Premises};
-use crate::candidates::{Candidate, Origin, parts};
+use crate::candidates::{Candidate, Origin};
 use crate::dialogue::{Answer, Effort, Question};
 use crate::process::Solver;
 use crate::symbols::Costly;
 use crate::term::{Term, Variable};
 use crate::theory::{Runs, Theory};
+use crate::value::parts;
 
 /// The maximum number of instances of one premise for the constants of a question.
 const INSTANCES_MAX: usize = 100;
@@ -299,8 +300,9 @@ impl Induction<'_, '_> {
     ) -> Vec<Term> {
         let mut tuples = vec![Vec::new(); usize::from(!chosen.is_empty())];
         for variable in chosen {
-            let found =
-                values.iter().flat_map(|(ty, whole)| parts(self.theory, ty, whole, &variable.ty));
+            let found = values
+                .iter()
+                .flat_map(|(ty, whole)| parts(&mut self.theory.script, ty, whole, &variable.ty));
             let choices: Vec<Term> = found.map(|part| part.term).collect();
             if tuples.len() * choices.len() > INSTANCES_MAX {
                 return Vec::new();

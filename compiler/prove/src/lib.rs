@@ -20,11 +20,12 @@
 //! | guess | a candidate that no claim needs to be true |
 //! | view | the reading of an event of a claim in a candidate: past, in flight, or current |
 //!
-//! Reading order: `problem` and `claim` translate the text; `term`, `symbols`, `script`, `value`
-//! and `counting` are the vocabulary; `evaluation` and `execution` run the IR on unknown values;
-//! `theory` makes moments and steps; `statement` says a claim of a moment; `candidates` proposes
-//! invariants; `induction` keeps an inductive subset, with `attempts` and `dialogue`; and `proof`
-//! makes the verdicts, with `counterexample` and `model`.
+//! Reading order: `problem`, `claim` and `mention` translate the text; `term`, `symbols`, `script`,
+//! `value` and `counting` are the vocabulary; `evaluation` and `execution` run the IR on unknowns;
+//! `theory` makes moments and steps, with `instances` and `reaction` for spawned machines;
+//! `statement` says a claim of a moment; `candidates` proposes invariants; `induction` keeps an
+//! inductive subset, with `attempts` and `dialogue`; and `proof` makes the verdicts, with
+//! `counterexample` and `model`.
 
 #![expect(
     clippy::indexing_slicing,
@@ -41,13 +42,18 @@ mod dialogue;
 mod evaluation;
 mod execution;
 mod induction;
+mod instances;
 mod learn;
+mod mention;
 mod model;
 mod problem;
 mod process;
 mod proof;
+mod reaction;
 mod same;
 mod script;
+#[cfg(test)]
+mod simulated;
 mod statement;
 mod symbols;
 mod term;

@@ -1,11 +1,15 @@
 //! Collects the claims and assumptions of a specification and its proof, and lowers them.
 
+use std::collections::BTreeMap;
+
 use evc_base::{Diagnostic, FileId, SourceMap, Span, codes};
 use evc_hir::{Expr, ExprKind, Hir, IncludeId, Selection};
-use evc_ir::{FunctionId, System};
+use evc_ir::{FunctionId, ParamId, System};
 use evc_lower::observe::{Observation, lower_with_functions};
 
-use crate::claim::{Built, Claim, Formula, Refusal, Translation, refuse};
+use crate::claim::{Built, Claim, Formula, Reading, Refusal, Translation, refuse};
+use crate::mention::Mention;
+use crate::statement::Vocabulary;
 
 /// A specification with the claims to be proved.
 #[derive(Clone, Copy)]
@@ -40,6 +44,8 @@ pub(crate) struct Problem {
     pub(crate) system: System,
     /// The functions of the translation in that system.
     pub(crate) functions: Vec<FunctionId>,
+    /// The parameters of that system that stand for a mention of a spawned machine.
+    mentions: BTreeMap<ParamId, Mention>,
     /// The lemmas in the order of the proof, then the claims of the specification.
     pub(crate) goals: Vec<Goal>,
     /// The negation of the assumptions.
@@ -116,8 +122,35 @@ impl Problem {
         goals.sort_by_key(|(span, goal)| (!goal.is_lemma, goal.is_lemma.then_some(*span)));
         let goals = goals.into_iter().map(|(_, goal)| goal).collect();
         let (system, functions) = lower(&translation, file)?;
-        Ok(Self { translation, system, functions, goals, excuse: Formula::Any(excuses), assumed })
+        let mentions = mentions(&translation, &system)?;
+        let excuse = Formula::Any(excuses);
+        Ok(Self { translation, system, functions, mentions, goals, excuse, assumed })
     }
+
+    pub(crate) fn vocabulary(&self) -> Vocabulary<'_> {
+        let Self { translation, functions, mentions, .. } = self;
+        Vocabulary { translation, functions, mentions }
+    }
+}
+
+/// Finds the spawned machines that a proof mentions.
+fn mentions(
+    translation: &Translation,
+    system: &System,
+) -> Result<BTreeMap<ParamId, Mention>, Vec<Diagnostic>> {
+    let mut mentions = BTreeMap::new();
+    let mut errors = Vec::new();
+    for (param, id) in system.params.iter().zip(0..) {
+        if let Some(Reading::Instance { aspect, machine, span }) =
+            translation.readings.get(&param.name)
+        {
+            match Mention::resolve(system, machine, aspect, &param.ty, *span) {
+                Ok(mention) => _ = mentions.insert(ParamId(id), mention),
+                Err(error) => errors.push(*error),
+            }
+        }
+    }
+    if errors.is_empty() { Ok(mentions) } else { Err(errors) }
 }
 
 /// The diagnostic for a part of a proof that cannot be stated.

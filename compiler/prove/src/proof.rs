@@ -10,7 +10,7 @@ use crate::candidates::{Candidate, Generator, Origin};
 use crate::claim::{Claim, Formula, Reading, Refusal, Relation};
 use crate::counterexample::{Counterexample, Named};
 use crate::dialogue::Effort;
-use crate::induction::{Assumptions, Failure, Induction};
+use crate::induction::{Assumptions, Condition, Failure, Induction};
 use crate::problem::{Goal, Problem, Task};
 use crate::process::Solver;
 use crate::statement::{Statement, Vocabulary};
@@ -84,7 +84,7 @@ impl From<io::Error> for ProveError {
 /// If the specification cannot be lowered, has no such claim, or the solver fails.
 pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveError> {
     let problem = Problem::new(task).map_err(ProveError::NotLowered)?;
-    let Problem { translation, system, functions, goals, .. } = &problem;
+    let Problem { translation, system, goals, .. } = &problem;
     if let Some(name) =
         task.selected.iter().find(|name| goals.iter().all(|goal| goal.name != **name))
     {
@@ -93,7 +93,7 @@ pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveErro
     }
     let is_selected = |goal: &Goal| task.selected.is_empty() || task.selected.contains(&goal.name);
 
-    let vocabulary = Vocabulary { translation, functions };
+    let vocabulary = problem.vocabulary();
     let theory = &mut Theory::new(system, translation.hir.messages.len());
     vocabulary.interpret(theory, None);
     let runs = &theory.runs();
@@ -102,6 +102,7 @@ pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveErro
     let mut generator = Generator { theory, vocabulary, runs, made: Vec::new() };
     generator.states();
     generator.locations();
+    generator.spawns();
     generator.receipts();
     for (index, goal) in goals.iter().enumerate() {
         goal.claim.iter().for_each(|claim| generator.claim(index, claim));
@@ -158,12 +159,12 @@ pub(crate) fn check_states(problem: &Problem, runs: &Runs) -> Result<(), ProveEr
         .collect();
     let mut found = Vec::new();
     for reading in problem.translation.readings.values() {
-        if let Reading::Moment { relation: Relation::Value, class, span } = *reading
-            && moments.iter().any(|moment| moment.values[class].is_none())
+        if let Reading::Moment { relation: Relation::Value, class, span } = reading
+            && moments.iter().any(|moment| moment.values[*class].is_none())
         {
             let message = "expected a state, found a class that does not always have one value";
             found.push(
-                Diagnostic::error(codes::NOT_A_STATE, span, message)
+                Diagnostic::error(codes::NOT_A_STATE, *span, message)
                     .help("use `was-observed` for its past values"),
             );
         }
@@ -191,7 +192,7 @@ pub(crate) fn assumptions(
 
 /// The end of the search for invariants.
 struct Search {
-    /// The claims that were dropped in the last stage, in that order.
+    /// The candidates that were dropped in the last stage, in that order.
     failures: Vec<Failure>,
     has_used_lemmas: bool,
 }
@@ -225,9 +226,7 @@ fn search(
         }
         Origin::States | Origin::Locations => false,
     });
-    let mut failures = induction.extend(&rest, true)?;
-    failures.retain(|own| matches!(candidates[own.candidate].origin, Origin::Claim(_)));
-    Ok(Search { failures, has_used_lemmas: true })
+    Ok(Search { failures: induction.extend(&rest, true)?, has_used_lemmas: true })
 }
 
 /// The verdict on the goal with an index.
@@ -240,11 +239,8 @@ fn verdict(
     failures: &[Failure],
 ) -> io::Result<Verdict> {
     let candidates = induction.candidates;
-    let goal_of = |failure: &Failure| match candidates[failure.candidate].origin {
-        Origin::Claim(goal) => goal,
-        other => panic!("{other:?} is no claim"),
-    };
-    let Some(at) = failures.iter().position(|own| goal_of(own) == index) else {
+    let origin = |failure: &Failure| candidates[failure.candidate].origin;
+    let Some(at) = failures.iter().position(|own| origin(own) == Origin::Claim(index)) else {
         let is_it = |own: &usize| candidates[*own].origin == Origin::Claim(index);
         assert!(
             induction.invariants.iter().any(is_it),
@@ -257,13 +253,19 @@ fn verdict(
         let is_vacuous = induction.is_contradictory(assumed, Effort::QUICK)?;
         return Ok(if is_vacuous { Verdict::Vacuous } else { Verdict::Proved });
     };
-    if let Some(lemma) =
-        failures[..at].iter().map(|own| &goals[goal_of(own)]).find(|own| own.is_lemma)
-    {
-        return Ok(Verdict::Dependent(lemma.name.clone()));
+    for failure in &failures[..at] {
+        if let Origin::Claim(goal) = origin(failure)
+            && goals[goal].is_lemma
+        {
+            return Ok(Verdict::Dependent(goals[goal].name.clone()));
+        }
     }
-    let names = names(induction.theory, vocabulary, claim, &candidates[failures[at].candidate]);
-    Ok(Verdict::NotProved(induction.counterexample(&failures[at], &names)?.into()))
+    // The boot message only shows a state that violates the claim. A view shows how it comes about.
+    let is_boot = |own: &Failure| matches!(own.condition, Condition::Step(step) if induction.runs.steps[step].message.is_none());
+    let view = failures.iter().find(|own| origin(own) == Origin::View(index));
+    let failure = view.filter(|_| is_boot(&failures[at])).unwrap_or(&failures[at]);
+    let names = names(induction.theory, vocabulary, claim, &candidates[failure.candidate]);
+    Ok(Verdict::NotProved(induction.counterexample(failure, &names)?.into()))
 }
 
 /// The variables of a claim as the text calls them.
@@ -273,7 +275,7 @@ fn names(
     claim: &Claim,
     candidate: &Candidate,
 ) -> Vec<Named> {
-    let ids = vocabulary.variables(theory, &claim.variables, &BTreeMap::new());
+    let ids = vocabulary.variables(theory, &claim.variables, &candidate.views);
     let named = ids.iter().zip(&candidate.variables).map(|((id, _), variable)| {
         let name = vocabulary.translation.hir[*id].name.to_string();
         if !vocabulary.translation.locations.contains_key(id) {

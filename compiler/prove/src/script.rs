@@ -81,6 +81,8 @@ pub(crate) struct Script<'a> {
     pub(crate) counts: Vec<Count>,
     /// Whether locations were counted. Then no location may occur twice in a group.
     pub(crate) has_counted: bool,
+    /// The types of the keys of the maps to whose size the current step adds a number.
+    pub(crate) incremented: BTreeSet<Ty>,
 }
 
 impl<'a> Script<'a> {
@@ -100,6 +102,7 @@ impl<'a> Script<'a> {
             groups: BTreeSet::new(),
             counts: Vec::new(),
             has_counted: false,
+            incremented: BTreeSet::new(),
         }
     }
 

@@ -7,6 +7,7 @@ use evc_ir::{FunctionId, MessageId, ParamId, Ty};
 
 use crate::claim::{Atom, Formula, Reading, Relation, Translation};
 use crate::evaluation::Evaluation;
+use crate::mention::Mention;
 use crate::script::Meaning;
 use crate::term::{Term, Variable};
 use crate::theory::{Moment, Theory};
@@ -28,6 +29,7 @@ pub(crate) enum View {
 pub(crate) struct Vocabulary<'v> {
     pub(crate) translation: &'v Translation,
     pub(crate) functions: &'v [FunctionId],
+    pub(crate) mentions: &'v BTreeMap<ParamId, Mention>,
 }
 
 impl Vocabulary<'_> {
@@ -52,6 +54,12 @@ impl Vocabulary<'_> {
                     };
                     let arity = if *relation == Relation::Value { 1 } else { 2 };
                     Meaning { symbol: symbol.clone(), arity, changes: true }
+                }
+                (Some(Reading::Instance { .. }), Some(moment)) => {
+                    let mention = &self.mentions[&ParamId(id)];
+                    let instances = &moment.instances[&mention.machine];
+                    let symbol = mention.symbol(&mut theory.script, instances);
+                    Meaning { symbol, arity: 2, changes: true }
                 }
                 _ => continue,
             };

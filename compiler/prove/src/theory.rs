@@ -5,15 +5,21 @@
 //! moment is arbitrary. The start and the moments after its steps are definitions, so a symbol that
 //! a step does not change stays the same.
 
+use std::collections::BTreeMap;
 use std::slice::from_ref;
 
-use evc_ir::{Action, Direction, Machine, MessageId, StmtKind, System, Trigger, Ty, visit};
+use evc_ir::{
+    Action, Direction, Machine, MachineId, MessageId, StmtKind, System, Trigger, Ty, visit,
+};
 
+use crate::counting::proper_subsets;
 use crate::evaluation::{Evaluation, Process};
-use crate::execution::{Sends, execute};
+use crate::execution::{Effects, Yields, execute};
+use crate::instances::{self, Instances};
+use crate::reaction::{Event, Reactions};
 use crate::script::Script;
 use crate::term::{Term, Variable};
-use crate::value::{Form, Scope, Value};
+use crate::value::{Form, Scope, Value, parts};
 
 /// The symbols for the state of the whole system.
 #[derive(Clone)]
@@ -24,6 +30,8 @@ pub(crate) struct Moment {
     begun: String,
     /// For each state variable, its value at a location.
     variables: Vec<String>,
+    /// The instances of the spawned machines; none if the theory does not follow them.
+    pub(crate) instances: BTreeMap<MachineId, Instances>,
     /// For each declared message, whether it was sent to a location with a body.
     pub(crate) sent: Vec<String>,
     /// For each observed class, whether it has produced a value at a location.
@@ -133,13 +141,14 @@ impl<'a> Theory<'a> {
     }
 
     pub(crate) fn runs(&mut self) -> Runs {
-        let before = self.any_moment();
+        let start = self.start();
+        let before = self.any_moment(&start);
         let messages = [None].into_iter().chain(self.messages().map(Some));
         let steps = messages.map(|message| self.step(message, &before)).collect();
-        Runs { start: self.start(), before, steps }
+        Runs { start, before, steps }
     }
 
-    fn any_moment(&mut self) -> Moment {
+    fn any_moment(&mut self, start: &Moment) -> Moment {
         let Self { script, machine, declared } = self;
         let system = script.system;
         let variables = machine.vars.iter();
@@ -153,10 +162,13 @@ impl<'a> Theory<'a> {
         let events = Term::new(script.function("events", &[], &Ty::Int));
         script.symbols.axiom(events.text(), Term::int(0).at_most(&events));
         let begun = script.function("begun", &[&Ty::Loc], &Ty::Bool);
+        let instances = start.instances.iter();
+        let instances = instances.map(|(id, own)| (*id, own.any_later(script, &system[*id])));
         let mut moment = Moment {
             events,
             begun,
             variables,
+            instances: instances.collect(),
             sent,
             observed,
             current: Vec::new(),
@@ -195,7 +207,7 @@ impl<'a> Theory<'a> {
     fn add_current(&mut self, moment: &mut Moment) {
         let loc = self.script.variable("loc", &Ty::Loc);
         let idle = self.machine.action(Trigger::Other);
-        let (sends, _) = self.run(moment, from_ref(&loc), &loc.name, idle, None);
+        let sends = self.peek(moment, from_ref(&loc), &loc.name, idle).sends;
         moment.current.clear();
         moment.values.clear();
         for (class, ty) in self.classes().into_iter().enumerate() {
@@ -210,25 +222,44 @@ impl<'a> Theory<'a> {
         }
     }
 
-    /// Executes an action at a location. Returns its messages and the next state.
-    fn run(
+    /// An evaluation for the root machine at a location.
+    fn evaluation(
+        &mut self,
+        moment: &Moment,
+        bound: &[Variable],
+        loc: &Term,
+    ) -> Evaluation<'_, 'a> {
+        let variables = self.machine.vars.iter().enumerate();
+        let state = variables.map(|(index, own)| Value::term(&own.ty, moment.variable(index, loc)));
+        let process = Process::new(loc, moment.has_begun(loc).not(), state.collect());
+        Evaluation::new(self.scope(bound), Some(process))
+    }
+
+    /// The effects of an action without a message, which does not happen.
+    fn peek(
         &mut self,
         moment: &Moment,
         bound: &[Variable],
         loc: &Term,
         action: Option<&'a Action>,
-        body: Option<Value<'a>>,
-    ) -> (Sends, Vec<Term>) {
-        let variables = self.machine.vars.iter().enumerate();
-        let before: Vec<Value<'a>> = variables
-            .map(|(index, own)| Value::term(&own.ty, moment.variable(index, loc)))
-            .collect();
-        let is_first = moment.has_begun(loc).not();
-        let process = Process { loc: loc.clone(), is_first, after: before.clone(), before };
-        let mut evaluation = Evaluation::new(self.scope(bound), Some(process));
-        let sends = action.map(|action| execute(&mut evaluation, action, body));
-        let after = evaluation.process().after.clone();
-        (sends.unwrap_or_default(), after.iter().map(|own| evaluation.scope.term(own)).collect())
+    ) -> Effects<'a> {
+        let root = self.script.system.root;
+        let Some(action) = action else { return Effects::default() };
+        execute(&mut self.evaluation(moment, bound, loc), root, action, None, None)
+    }
+
+    /// Lets the root machine handle an event. Returns its effects and its next state.
+    fn handle(
+        &mut self,
+        moment: &Moment,
+        event: &Event<'a>,
+        yields: Option<&Yields<'a>>,
+    ) -> (Effects<'a>, Vec<Term>) {
+        let root = self.script.system.root;
+        let action = event.action(self.machine);
+        let evaluation = &mut self.evaluation(moment, &[], &event.loc);
+        let effects = action.map(|own| execute(evaluation, root, own, event.body.clone(), yields));
+        (effects.unwrap_or_default(), evaluation.next_state())
     }
 
     /// The moment at which nothing has happened.
@@ -237,12 +268,7 @@ impl<'a> Theory<'a> {
         let mut variables = Vec::new();
         let mut values = Vec::new();
         for variable in &self.machine.vars {
-            let process = Process {
-                loc: loc.name.clone(),
-                is_first: Term::new(true),
-                before: values.clone(),
-                after: values.clone(),
-            };
+            let process = Process::new(&loc.name, Term::new(true), values.clone());
             let init = variable.init.as_ref().expect("the root machine has no arguments");
             let term = Evaluation::new(self.scope(from_ref(&loc)), Some(process)).term(init);
             let symbol = self.script.define("first", from_ref(&loc), &variable.ty, &term);
@@ -254,7 +280,13 @@ impl<'a> Theory<'a> {
             let params = [loc.clone(), self.script.variable("body", &message.ty)];
             sent.push(self.script.define("never", &params, &Ty::Bool, &Term::new(false)));
         }
+        let system = self.script.system;
+        let spawned = (0..system.machines.len() as u32).map(MachineId);
+        let spawned = spawned.filter(|id| *id != system.root && instances::are_followed(system));
         let mut moment = Moment {
+            instances: spawned
+                .map(|id| (id, Instances::start(&mut self.script, &system[id])))
+                .collect(),
             events: Term::int(0),
             begun: self.script.define("never", from_ref(&loc), &Ty::Bool, &Term::new(false)),
             variables,
@@ -271,9 +303,13 @@ impl<'a> Theory<'a> {
         let system = self.script.system;
         let own = Term::new(self.script.operation("own", &[], &Ty::Loc));
         let body = message.map(|id| self.any_value(&system[id].ty));
-        let action = message.map_or(self.machine.action(Trigger::Other), |id| self.machine.on(id));
-        let (sends, next) = self.run(before, &[], &own, action, body.clone());
-        let body = body.map(|body| self.scope(&[]).term(&body));
+        self.script.incremented.clear();
+        let event = Event { loc: own.clone(), message, body };
+        let reactions = Reactions::new(&mut self.script, &event, &before.instances);
+        let yields = instances::are_followed(system).then_some(&reactions.yields);
+        let (effects, next) = self.handle(before, &event, yields);
+        let (sends, instances) = reactions.finish(&mut self.script, effects);
+        let body = event.body.map(|body| self.scope(&[]).term(&body));
         let guard = match message.zip(body.as_ref()) {
             Some((id, body)) => self.guard(id, before, &own, body),
             None => Term::new(true),
@@ -281,7 +317,7 @@ impl<'a> Theory<'a> {
 
         let loc = self.script.variable("loc", &Ty::Loc);
         let is_own = loc.name.equals(&own);
-        let mut after = before.clone();
+        let mut after = Moment { instances, ..before.clone() };
         after.events = before.events.plus(&Term::int(1));
         let begun = is_own.or(&before.has_begun(&loc.name));
         after.begun = self.script.define("begun", from_ref(&loc), &Ty::Bool, &begun);
@@ -303,6 +339,14 @@ impl<'a> Theory<'a> {
             after.sent[id.index()] = self.grown(&before.sent[id.index()], &params, &is_new);
         }
         let mut event = vec![self.location(&before.events).equals(&own)];
+        // A size plus one usually stands for a set with a further element from the message.
+        if let Some((id, body)) = message.zip(body.as_ref()) {
+            for ty in std::mem::take(&mut self.script.incremented) {
+                for part in parts(&mut self.script, &system[id].ty, body, &ty) {
+                    event.push(proper_subsets(&mut self.script, &ty, &part.term));
+                }
+            }
+        }
         for (class, ty) in self.classes().into_iter().enumerate() {
             let value = self.script.variable("value", ty);
             let produces = sends.has(self.observation(class), &own, &value.name);
@@ -334,7 +378,7 @@ impl<'a> Theory<'a> {
             Direction::Internal | Direction::Output => moment.sent(id, loc, body),
             Direction::Action => {
                 let offer = self.machine.action(Trigger::Offer);
-                let (offers, _) = self.run(moment, &[], loc, offer, None);
+                let offers = self.peek(moment, &[], loc, offer).sends;
                 offers.has(id, loc, body).or(&Term::new(offers.open.is_some()))
             }
         }

@@ -191,7 +191,7 @@ impl<'a> Scope<'_, 'a> {
         }
         let lengths = generators.iter().map(|own| match &own.variables[..] {
             [] => own.guard.choose(&Term::int(1), &Term::int(0)),
-            [variable, ..] => count(self.script, &self.bound, variable, &own.guard),
+            [variable, ..] => count(self.script, &self.bound, variable, &own.guard, None),
         });
         lengths.reduce(|sum, next| sum.plus(&next)).unwrap_or_else(|| Term::int(0))
     }
@@ -254,4 +254,31 @@ impl<'a> Scope<'_, 'a> {
         };
         Value { ty: yes.ty.clone(), form }
     }
+}
+
+/// A part of a value.
+pub(crate) struct Part {
+    /// Whether the value has it.
+    pub(crate) guard: Term,
+    pub(crate) term: Term,
+}
+
+/// The parts of a value that have the `wanted` type, outside of collections.
+pub(crate) fn parts(script: &mut Script<'_>, ty: &Ty, whole: &Term, wanted: &Ty) -> Vec<Part> {
+    if ty == wanted {
+        return vec![Part { guard: Term::new(true), term: whole.clone() }];
+    }
+    if ty.element().is_some() {
+        return Vec::new();
+    }
+    let constructors = script.constructors(ty);
+    let mut found = Vec::new();
+    for constructor in &constructors {
+        let test = if constructors.len() == 1 { Term::new(true) } else { constructor.test(whole) };
+        for (at, ty) in constructor.fields.iter().enumerate() {
+            let inner = parts(script, ty, &constructor.field(at, whole), wanted).into_iter();
+            found.extend(inner.map(|part| Part { guard: test.and(&part.guard), ..part }));
+        }
+    }
+    found
 }

@@ -5,7 +5,7 @@ mod kit;
 
 use evc_analysis::Analysis;
 use evc_driver::{LoadError, Loader};
-use evc_prove::{ProveError, Solver, Task, Verdict, learn, prove};
+use evc_prove::{Program, ProveError, Solver, Task, Verdict, learn, prove};
 use kit::{root, solver};
 
 const RING: &str = "examples/ring-automaton/automaton.evml";

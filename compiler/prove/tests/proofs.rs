@@ -7,7 +7,7 @@ use std::fmt::Write;
 use std::fs;
 
 use evc_driver::{Analysis, Loader};
-use evc_prove::{Findings, Solver, Task, Verdict, prove};
+use evc_prove::{Findings, Program, Solver, Task, Verdict, prove};
 use expect_test::expect;
 use kit::{root, solver};
 
@@ -200,6 +200,75 @@ fn paxos_with_few_liars_chooses_one_value() {
     check("examples/byzantine-paxos/byzantine", "agreement", 12, &[]);
 }
 
+#[test]
+fn the_spawned_machines_of_paxos_decide_one_value() {
+    check("tests/specs/paxos_synod", "agreement", 25, &[]);
+}
+
+#[test]
+fn a_round_is_reported_once() {
+    let mistakes = [("round + 1, start", "1, start")];
+    check("tests/specs/ping_pong", "reported_once", 3, &mistakes);
+}
+
+/// A worker for each number in `BEGUN`, which reports the first greater number and halts.
+const WORKERS: &str = r"
+specification workers
+import assert from-upto
+input go : Int
+input more : Int
+output done : Int
+class Number = State (\slf. 0, \slf. \n. \s. s + 1, go'base) ;;
+class Worker (id : Int) = Once((\slf. \n. if n > id then {id} else {}) o (more'base || EARLY)) ;;
+class Work = ((\slf. \n. \s. BEGUN) o (go'base, Number)) >>= Worker ;;
+main (\slf. \id. {done'send slf id}) o Work
+";
+
+/// No instance is lost in the theory: neither a second one with the same arguments, nor one that
+/// yields at the event at which it is spawned.
+#[test]
+fn each_spawn_has_its_instance() {
+    let Some(solver) = &mut solver() else { return };
+    let proof = r#"
+        let spawned l (id : Int) = was-spawned "Worker" l id ;;
+        let numbered = forall l : Loc. forall id : Int. spawned l id => id <= value-at Number l ;;
+        let once = forall l : Loc. forall id : Int. assert (!(was-spawned-twice "Worker" l id)) ;;
+        let ended =
+          forall l : Loc. forall id : Int. was-sent done'base l id => has-halted "Worker" l id ;;
+        let waits =
+          forall l : Loc. forall id : Int.
+            was-sent done'base l id => exists n : Int. was-observed more'base l n ;;
+        guarantee numbered once ended waits
+    "#;
+    let mut text = String::new();
+    for (begun, early) in [
+        ("{s}", "Null"),
+        ("{s}", "go'base"),
+        ("{s; s}", "Null"),
+        ("{s | k in [1; 2]}", "Null"),
+        ("{s | k in from-upto 0 n}", "Null"),
+        ("{if n > 0 then s else 0}", "Null"),
+        ("{n}", "Null"),
+    ] {
+        let specification = WORKERS.replace("BEGUN", begun).replace("EARLY", early);
+        let findings = Texts::new(&specification, Some(proof)).prove("", solver);
+        let proved =
+            findings.judgements.iter().filter(|own| matches!(own.verdict, Verdict::Proved));
+        let names: Vec<&str> = proved.map(|own| own.name.as_str()).collect();
+        writeln!(text, "{begun} and {early}: [{}]", names.join(" ")).unwrap();
+    }
+    expect![[r#"
+        {s} and Null: [numbered once ended waits]
+        {s} and go'base: [numbered once ended]
+        {s; s} and Null: [numbered waits]
+        {s | k in [1; 2]} and Null: [numbered waits]
+        {s | k in from-upto 0 n} and Null: [numbered waits]
+        {if n > 0 then s else 0} and Null: [numbered waits]
+        {n} and Null: [waits]
+    "#]]
+    .assert_eq(&text);
+}
+
 /// A counter that tells its value, and an action that is never enabled.
 const COUNTER: &str = r"
 specification counter
@@ -237,6 +306,8 @@ fn each_form_of_claim_has_its_verdict() {
             tell'base observes n @ e => exists f : Event. f before e ;;
         let last = exists e : Event. forall f : Event. not (e before f) ;;
         guarantee natural positive at_nodes answered caused last
+        invariant chosen on s in Sum == case [s] of n . _ => n >= 0 of [] => false ;;
+        invariant wrongly on s in Sum == case [s] of n . _ => n > 0 of [] => true ;;
         invariant bounded on s in Sum == s <= limit ;;
         convergence equal on a and b in Sum == a = b ;;
         let absurd = assert (limit < limit) ;;
@@ -244,6 +315,8 @@ fn each_form_of_claim_has_its_verdict() {
         invariant excused on s in Sum == s = 7 ;;
     ";
     expect![[r#"
+        chosen: proved
+        wrongly: not proved
         bounded: not proved
         equal: it is about the end of a run
         excused: vacuous

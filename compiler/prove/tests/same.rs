@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 
 use evc_driver::{Analysis, Disk, Memory};
 use evc_ir::{Binary, ExprKind, Stmt, StmtKind, System, visit};
-use evc_prove::{Sameness, Solver, same};
+use evc_prove::{Program, Sameness, Solver, same};
 use evc_runtime::rng::Rng;
 use expect_test::expect;
 use kit::{root, solver};

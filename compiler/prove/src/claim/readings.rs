@@ -5,21 +5,36 @@
 
 use evc_hir::ty::{Con, View};
 use evc_hir::{Expr, ExprKind, Param, ParamId};
-use smol_str::format_smolstr;
+use smol_str::{SmolStr, format_smolstr};
 
 use super::{Built, Translation, refuse};
 use evc_base::Span;
 
 /// The meaning of a parameter.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(crate) enum Reading {
     /// It decides equality.
     Decider,
     /// It says something of the observed class with this index, at the current moment.
     Moment { relation: Relation, class: usize, span: Span },
+    /// It says something of an instance of the spawned machine with this name, at that moment.
+    Instance { aspect: InstanceAspect, machine: SmolStr, span: Span },
 }
 
-/// The vocabulary of proofs.
+/// The vocabulary for spawned machines.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum InstanceAspect {
+    /// `was-spawned`.
+    Spawned,
+    /// `was-spawned-twice`.
+    SpawnedTwice,
+    /// `has-halted`.
+    Halted,
+    /// `variable-at`, with the name of the variable.
+    Variable(SmolStr),
+}
+
+/// The vocabulary for classes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Relation {
     /// `was-sent`.
@@ -59,12 +74,12 @@ impl Translation {
     fn replace(&mut self, whole: &mut Expr, is_vocabulary: &dyn Fn(Span) -> bool) -> Built<()> {
         let mut result = Ok(());
         whole.each_mut(&mut |expr| {
-            if let ExprKind::Apply(function, class) = &expr.kind
+            if let ExprKind::Apply(function, subject) = &expr.kind
                 && let ExprKind::Constant(id, _) = function.kind
                 && is_vocabulary(self.hir[id].span)
             {
                 let name = self.hir[id].name.clone();
-                match self.reading(&name, class) {
+                match self.check_types(expr).and_then(|()| self.reading(&name, subject)) {
                     Ok(reading) => {
                         let id = self.parameterise(expr);
                         self.readings.insert(self.hir[id].name.clone(), reading);
@@ -76,13 +91,17 @@ impl Translation {
         result
     }
 
-    fn reading(&mut self, word: &str, class: &Expr) -> Built<Reading> {
-        let relation = match word {
-            "was-sent" => Relation::Sent,
-            "was-observed" => Relation::Observed,
-            "value-at" => Relation::Value,
-            other => panic!("`{other}` is no word of proofs"),
-        };
+    /// The meaning of a word with its first argument.
+    fn reading(&mut self, word: &str, subject: &Expr) -> Built<Reading> {
+        match word {
+            "was-sent" => self.of_class(Relation::Sent, subject),
+            "was-observed" => self.of_class(Relation::Observed, subject),
+            "value-at" => self.of_class(Relation::Value, subject),
+            _ => of_instance(word, subject),
+        }
+    }
+
+    fn of_class(&mut self, relation: Relation, class: &Expr) -> Built<Reading> {
         let span = class.span;
         let class = self.class(class, false, false)?;
         if relation == Relation::Sent && self.classes[class].base().is_none() {
@@ -106,4 +125,23 @@ impl Translation {
         expr.kind = ExprKind::Param(id);
         id
     }
+}
+
+/// The meaning of a word for spawned machines, with the name of one.
+fn of_instance(word: &str, name: &Expr) -> Built<Reading> {
+    let span = name.span;
+    let ExprKind::Str(name) = &name.kind else {
+        return refuse(span, "this name is computed: write it in quotes");
+    };
+    let (machine, aspect) = match (word, name.split_once('.')) {
+        ("was-spawned", _) => (&**name, InstanceAspect::Spawned),
+        ("was-spawned-twice", _) => (&**name, InstanceAspect::SpawnedTwice),
+        ("has-halted", _) => (&**name, InstanceAspect::Halted),
+        ("variable-at", Some((machine, own))) => (machine, InstanceAspect::Variable(own.into())),
+        ("variable-at", None) => {
+            return refuse(span, "`variable-at` needs a name such as \"Machine.variable\"");
+        }
+        (other, _) => panic!("`{other}` is no word of proofs"),
+    };
+    Ok(Reading::Instance { aspect, machine: machine.into(), span })
 }

@@ -17,6 +17,7 @@ pub(super) struct Quantifier {
 
 /// The vocabulary of a type of maps, which are arrays of optional values.
 struct Array {
+    ty: Ty,
     key: Ty,
     /// The constructor of an entry with a value.
     found: Constructor,
@@ -59,9 +60,7 @@ impl<'a> Evaluation<'_, 'a> {
                 Term::apply("store", [whole, key, &map.absent])
             }
             (Primitive::MapSize, Some(map), [whole]) => {
-                let key = self.scope.script.variable("key", &map.key);
-                let is_key = map.found.test(&Term::apply("select", [whole, &key.name]));
-                let size = count(self.scope.script, &self.scope.bound, &key, &is_key);
+                let size = self.size(&map, whole);
                 // This tells the solver that an empty map has no keys, and any other has some.
                 let positive = Term::int(0).less(&size).choose(&size, &Term::int(1));
                 whole.equals(&map.empty).choose(&Term::int(0), &positive)
@@ -95,7 +94,29 @@ impl<'a> Evaluation<'_, 'a> {
         let options = script.constructors(&entry(value));
         let absent = options[1].build([&script.constructors(&Ty::Unit)[0].build([])]);
         let empty = Term::apply(format_args!("(as const {})", script.sort(whole)), [&absent]);
-        Array { key: key.clone(), found: options[0].clone(), absent, empty }
+        Array { ty: whole.clone(), key: key.clone(), found: options[0].clone(), absent, empty }
+    }
+
+    /// The number of the keys of a map.
+    fn size(&mut self, map: &Array, whole: &Term) -> Term {
+        let key = self.scope.script.variable("key", &map.key);
+        let is_key = map.found.test(&Term::apply("select", [whole, &key.name]));
+        let number =
+            Term::apply(self.scope.script.operation("keys", &[&map.ty], &Ty::Int), [whole]);
+        count(self.scope.script, &self.scope.bound, &key, &is_key, Some(&number))
+    }
+
+    /// The value of an expression to which a number is added, if it is the size of a map.
+    pub(super) fn incremented_size(&mut self, expr: &'a Expr) -> Option<Value<'a>> {
+        let ExprKind::Primitive(Primitive::MapSize, args) = &expr.kind else { return None };
+        let whole = &args[0];
+        let Ty::Map(key, value) = &whole.ty else { panic!("only maps have a `map-size`") };
+        self.scope.script.is_exact(key).then(|| {
+            self.scope.script.incremented.insert((**key).clone());
+            let map = self.map(&whole.ty, key, value);
+            let whole = self.term(whole);
+            Value::term(&Ty::Int, self.size(&map, &whole))
+        })
     }
 
     /// The list of the entries of a map.

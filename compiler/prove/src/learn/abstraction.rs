@@ -8,16 +8,16 @@ use evc_ir::{Direction, Ty};
 
 use super::cube::{Cube, Literal};
 use super::predicates::{Kind, Predicate};
-use crate::candidates::{Candidate, Generator, parts};
+use crate::candidates::{Candidate, Generator};
 use crate::claim::Claim;
 use crate::induction::Induction;
 use crate::problem::Problem;
 use crate::process::Solver;
 use crate::proof::{assumptions, check_states};
-use crate::statement::Vocabulary;
 use crate::symbols::Declared;
 use crate::term::{Term, Variable};
 use crate::theory::Theory;
+use crate::value::parts;
 
 /// A moment.
 #[derive(Clone, Copy)]
@@ -120,8 +120,8 @@ impl Abstraction {
         claims: &[String],
         solver: &mut Solver,
     ) -> io::Result<Option<Self>> {
-        let Problem { translation, system, functions, goals, .. } = problem;
-        let vocabulary = Vocabulary { translation, functions };
+        let Problem { translation, system, goals, .. } = problem;
+        let vocabulary = problem.vocabulary();
         let theory = &mut Theory::new(system, translation.hir.messages.len());
         vocabulary.interpret(theory, None);
         let runs = &theory.runs();
@@ -220,7 +220,7 @@ impl Abstraction {
         let types: BTreeSet<&Ty> = self.params.iter().flatten().map(|own| &own.ty).collect();
         let mut found = Vec::new();
         for wanted in types {
-            let parts = parts(theory, ty, whole, wanted).into_iter();
+            let parts = parts(&mut theory.script, ty, whole, wanted).into_iter();
             found.extend(parts.map(|part| Element { ty: wanted.clone(), term: part.term }));
         }
         found

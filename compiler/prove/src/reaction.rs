@@ -1,0 +1,212 @@
+//! The reactions of spawned machines to an event.
+//!
+//! Any subset of the instances at the location may handle the event, each by itself; that includes
+//! the subset which their parents choose. The action of a machine is executed once, for a variable
+//! key. A relation without a definition says which instances are new, so that a machine may spawn
+//! its own kind.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use evc_ir::{Action, Machine, MachineId, MessageId, Trigger, Ty};
+
+use crate::evaluation::{Evaluation, Process};
+use crate::execution::{Effects, Sends, Spawn, Yields, execute};
+use crate::instances::{Instances, Key};
+use crate::script::Script;
+use crate::term::{Term, names};
+use crate::value::{Scope, Value};
+
+/// An event, as all machines at its location see it.
+#[derive(Clone)]
+pub(crate) struct Event<'a> {
+    pub(crate) loc: Term,
+    /// The message; `None` for the boot message.
+    pub(crate) message: Option<MessageId>,
+    pub(crate) body: Option<Value<'a>>,
+}
+
+impl Event<'_> {
+    /// The action with which a machine handles it.
+    pub(crate) fn action<'m>(&self, machine: &'m Machine) -> Option<&'m Action> {
+        self.message.map_or(machine.action(Trigger::Other), |id| machine.on(id))
+    }
+}
+
+/// The reaction of the instances of one machine.
+struct Reaction {
+    key: Key,
+    /// The relation of the keys whose instances handle the event.
+    handles: String,
+    halts: Term,
+    /// The values of the state variables after the arguments, if the instance handles the event.
+    next: Vec<Term>,
+}
+
+/// The reactions of all spawned machines to one event.
+pub(crate) struct Reactions<'r, 'a> {
+    event: &'r Event<'a>,
+    before: &'r BTreeMap<MachineId, Instances>,
+    begun: BTreeSet<MachineId>,
+    done: BTreeMap<MachineId, Reaction>,
+    /// The values that the machines yield, each known once its action has been executed.
+    pub(crate) yields: Yields<'a>,
+    sends: Sends,
+    spawns: Vec<Spawn>,
+}
+
+impl<'r, 'a> Reactions<'r, 'a> {
+    /// Executes the actions of the spawned machines, children before their parents.
+    pub(crate) fn new(
+        script: &mut Script<'a>,
+        event: &'r Event<'a>,
+        before: &'r BTreeMap<MachineId, Instances>,
+    ) -> Self {
+        let mut this = Self {
+            event,
+            before,
+            begun: BTreeSet::new(),
+            done: BTreeMap::new(),
+            yields: Yields::new(),
+            sends: Sends::default(),
+            spawns: Vec::new(),
+        };
+        before.keys().for_each(|id| this.add(script, *id));
+        this
+    }
+
+    fn add(&mut self, script: &mut Script<'a>, id: MachineId) {
+        if !self.begun.insert(id) {
+            return;
+        }
+        let machine = &script.system[id];
+        for child in machine.groups.iter().flat_map(|group| &group.machines) {
+            self.add(script, *child);
+        }
+        let key = Key::new(script, machine);
+        let Some(action) = self.event.action(machine) else {
+            self.yields.insert(id, (key.variables(), Vec::new()));
+            return;
+        };
+        let loc = &self.event.loc;
+        let instances = &self.before[&id];
+        let variables = machine.vars[machine.arguments()..].iter().zip(&instances.variables);
+        let variables = variables.map(|(own, symbol)| Value::term(&own.ty, key.at(symbol, loc)));
+        let state = key.values().into_iter().chain(variables).collect();
+        let process = Process::new(loc, key.at(&instances.spawned, loc).not(), state);
+
+        let bound = key.variables();
+        let handles = script.skolem("handles", &bound, &Ty::Bool);
+        let mut evaluation = Evaluation::new(Scope { script, bound: bound.clone() }, Some(process));
+        let body = self.event.body.clone();
+        let effects = execute(&mut evaluation, id, action, body, Some(&self.yields));
+        let Effects { sends, spawns, yields, halts } =
+            effects.of_each(&bound, &Term::apply(&handles, names(&bound)));
+        let next = evaluation.next_state().split_off(machine.arguments());
+        self.sends.extend(sends);
+        self.spawns.extend(spawns);
+        self.yields.insert(id, (bound, yields));
+        self.done.insert(id, Reaction { key, handles, halts, next });
+    }
+
+    /// Adds the effects of the root machine. Returns all messages, and the instances after the
+    /// event.
+    pub(crate) fn finish(
+        mut self,
+        script: &mut Script<'a>,
+        root: Effects<'a>,
+    ) -> (Sends, BTreeMap<MachineId, Instances>) {
+        self.spawns.extend(root.spawns);
+        let after = self.before.keys().map(|id| (*id, self.after(script, *id))).collect();
+        let mut sends = root.sends;
+        sends.extend(self.sends);
+        (sends, after)
+    }
+
+    /// The instances of a machine after the event.
+    fn after(&self, script: &mut Script<'a>, id: MachineId) -> Instances {
+        let machine = &script.system[id];
+        let own = &self.event.loc;
+        let before = &self.before[&id];
+        let reaction = self.done.get(&id);
+        let key = reaction.map_or_else(|| Key::new(script, machine), |own| own.key.clone());
+        let loc = script.variable("loc", &Ty::Loc);
+        let params = key.after(&loc);
+        let is_own = loc.name.equals(own);
+        let mut after = before.clone();
+
+        let spawns: Vec<&Spawn> = self.spawns.iter().filter(|own| own.machine == id).collect();
+        let mut is_new = Term::new(false);
+        if !spawns.is_empty() {
+            let born = births(script, machine, &spawns, &before.spawned, own);
+            is_new = Term::apply(&born, names(&key.variables()));
+            // An axiom that each spawn has an instance would feed the one that each instance has a
+            // spawn, without end. So the definition says it.
+            let new = Key::new(script, machine);
+            let has_origin = spawns.iter().map(|own| Term::exists(&own.variables, &own.has(&new)));
+            let is_first = new.copy.name.equals(&Term::int(0)).and(&Term::any(has_origin));
+            let is_born = Term::apply(&born, names(&new.variables())).or(&is_first);
+            let is_spawned = new.at(&before.spawned, &loc.name).or(&is_own.and(&is_born));
+            after.spawned = script.define("spawned", &new.after(&loc), &Ty::Bool, &is_spawned);
+        }
+        let Some(Reaction { handles: symbol, halts, next, .. }) = reaction else { return after };
+
+        let handles = Term::apply(symbol, names(&key.variables()));
+        let is_running = key.at(&before.spawned, own).and(&key.at(&before.halted, own).not());
+        let fact = handles.implies(&is_new.or(&is_running));
+        script.symbols.axiom(symbol, Term::triggered(&key.variables(), &[&handles], &fact));
+        if !halts.is(false) {
+            let has_halted = key.at(&before.halted, &loc.name).or(&is_own.and(halts));
+            after.halted = script.define("halted", &params, &Ty::Bool, &has_halted);
+        }
+        let variables = machine.vars[machine.arguments()..].iter().zip(next);
+        for ((variable, next), symbol) in variables.zip(&mut after.variables) {
+            if *next != key.at(symbol, own) {
+                let value = is_own.and(&handles).choose(next, &key.at(symbol, &loc.name));
+                *symbol = script.define("next", &params, &variable.ty, &value);
+            }
+        }
+        after
+    }
+}
+
+/// The relation of the keys of the new instances of a machine at a location.
+///
+/// Each has an origin: a statement, and values for the variables around it. One that is not the
+/// first with its arguments has another origin than the first, or comes at a later event.
+fn births(
+    script: &mut Script<'_>,
+    machine: &Machine,
+    spawns: &[&Spawn],
+    spawned: &str,
+    loc: &Term,
+) -> String {
+    let key = Key::new(script, machine);
+    let params = key.variables();
+    let zero = Term::int(0);
+    let of_key = |symbol: &String| Term::apply(symbol, names(&params));
+    let of_first = |symbol: &String| Term::apply(symbol, names(&key.arguments).chain([&zero]));
+    let born = script.skolem("born", &params, &Ty::Bool);
+    let statement = script.skolem("statement", &params, &Ty::Int);
+    let mut origins = Vec::new();
+    for (spawn, number) in spawns.iter().zip(0..) {
+        let choices = spawn.variables.iter().map(|own| script.skolem("origin", &params, &own.ty));
+        let choices: Vec<String> = choices.collect();
+        let chosen: Vec<Term> = choices.iter().map(of_key).collect();
+        let is_shared =
+            choices.iter().chain([&statement]).map(|own| of_key(own).equals(&of_first(own)));
+        let is_same_spawn = Term::all(is_shared).and(&Term::new(spawn.is_once));
+        origins.push(Term::all([
+            of_key(&statement).equals(&Term::int(number)),
+            spawn.has(&key).with(&spawn.variables, &chosen),
+            Term::any([
+                key.copy.name.equals(&zero),
+                key.copy_at(spawned, loc, &zero),
+                of_first(&born).and(&is_same_spawn.not()),
+            ]),
+        ]));
+    }
+    let is_born = of_key(&born);
+    let fact = is_born.implies(&key.at(spawned, loc).not().and(&Term::any(origins)));
+    script.symbols.axiom(&born, Term::triggered(&params, &[&is_born], &fact));
+    born
+}
