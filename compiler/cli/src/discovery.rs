@@ -140,7 +140,7 @@ fn owner<'f>(config: &Path, specifications: &'f [PathBuf]) -> Option<&'f PathBuf
 }
 
 /// A file itself, or the only specification of a folder.
-fn specification(path: &Path) -> Outcome<PathBuf> {
+pub fn specification(path: &Path) -> Outcome<PathBuf> {
     if !path.is_dir() {
         return Ok(path.to_owned());
     }

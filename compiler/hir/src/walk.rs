@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::Span;
 
+use crate::ty::{GenericId, TyId, Types};
 use crate::{Expr, ExprKind, LocalId, ParamId, Pat, PatKind, Property, With};
 
 /// The pattern of the expressions without subexpressions.
@@ -195,6 +196,33 @@ impl Expr {
         self.children_mut().into_iter().for_each(|child| child.each_mut(visit));
     }
 
+    /// Visits the patterns of this expression, without those of its subexpressions.
+    pub fn each_pattern_mut(&mut self, visit: &mut dyn FnMut(&mut Pat)) {
+        match &mut self.kind {
+            ExprKind::Lambda(pat, _) | ExprKind::Let(pat, ..) | ExprKind::ClassRec(pat, ..) => {
+                pat.each_mut(visit);
+            }
+            ExprKind::Case(_, arms) => arms.iter_mut().for_each(|(pat, _)| pat.each_mut(visit)),
+            _ => {}
+        }
+    }
+
+    /// Replaces generic types by their instances, in all subexpressions and patterns.
+    pub fn instantiate(&mut self, types: &mut Types, by: &BTreeMap<GenericId, TyId>) {
+        let mut replace = |ty: &mut TyId| *ty = types.substitute(*ty, by);
+        self.each_mut(&mut |part| {
+            replace(&mut part.ty);
+            part.each_pattern_mut(&mut |pat| replace(&mut pat.ty));
+            match &mut part.kind {
+                ExprKind::Local(_, instances)
+                | ExprKind::Global(_, instances)
+                | ExprKind::Constant(_, instances) => instances.iter_mut().for_each(&mut replace),
+                ExprKind::Type(ty) => replace(ty),
+                _ => {}
+            }
+        });
+    }
+
     /// The variables that it uses and does not bind.
     pub fn free_variables(&self) -> BTreeSet<LocalId> {
         let mut used = BTreeSet::new();
@@ -254,6 +282,30 @@ impl Property {
 }
 
 impl Pat {
+    /// Visits this pattern and all its parts, parents first.
+    pub fn each_mut(&mut self, visit: &mut dyn FnMut(&mut Self)) {
+        visit(self);
+        match &mut self.kind {
+            PatKind::Tuple(parts) => parts.iter_mut().for_each(|part| part.each_mut(visit)),
+            PatKind::Record(fields) => fields.iter_mut().for_each(|(_, part)| part.each_mut(visit)),
+            PatKind::Inl(inner) | PatKind::Inr(inner) | PatKind::Constructor(_, _, inner) => {
+                inner.each_mut(visit);
+            }
+            PatKind::Cons(head, tail) => {
+                head.each_mut(visit);
+                tail.each_mut(visit);
+            }
+            PatKind::Wild
+            | PatKind::Var(_)
+            | PatKind::Unit
+            | PatKind::Int(_)
+            | PatKind::Bool(_)
+            | PatKind::Str(_)
+            | PatKind::Tok(_)
+            | PatKind::Nil => {}
+        }
+    }
+
     /// Visits the variables of a pattern from left to right.
     pub fn each_variable(&self, visit: &mut dyn FnMut(LocalId)) {
         match &self.kind {

@@ -10,10 +10,11 @@ use evc_ir::{Direction, MessageId, Ty};
 
 use crate::claim::{Atom, Claim, Formula};
 use crate::instances::Key;
+use crate::moment::{Moment, Runs};
 use crate::script::Count;
 use crate::statement::{Statement, View, Vocabulary};
 use crate::term::{Term, Variable, names};
-use crate::theory::{Moment, Runs, Theory};
+use crate::theory::Theory;
 use crate::value::{Part, parts};
 
 /// The maximum number of combinations of views of one claim.

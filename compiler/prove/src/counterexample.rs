@@ -10,8 +10,8 @@ use crate::attempts;
 use crate::dialogue::Answer;
 use crate::induction::{Condition, Failure, Induction};
 use crate::model::Model;
+use crate::moment::Step;
 use crate::term::Term;
-use crate::theory::Step;
 use crate::value::Value;
 
 /// The reason for which an induction fails. No run needs to reach the state before the step.

@@ -6,103 +6,10 @@ use evc_base::Span;
 use evc_ir::{Action, Expr, GroupId, Header, MachineId, MessageId, Stmt, StmtKind, Ty, VarId};
 use evc_lower::observe::HEADER;
 
+use crate::effects::{Effects, Send, Spawn, Yields};
 use crate::evaluation::{Evaluation, Process};
-use crate::instances::Key;
 use crate::term::{Term, Variable, names};
 use crate::value::{Form, Generator, Scope, Value};
-
-/// Messages that an action sends: one for each value of some variables for which a guard holds.
-struct Send {
-    variables: Vec<Variable>,
-    guard: Term,
-    message: MessageId,
-    to: Term,
-    body: Term,
-}
-
-/// The messages that an action sends.
-#[derive(Default)]
-pub(crate) struct Sends {
-    known: Vec<Send>,
-    /// The place of a statement that may also send messages that are not known, such as those of
-    /// spawned machines that the theory does not follow.
-    pub(crate) open: Option<Span>,
-}
-
-impl Sends {
-    pub(crate) fn extend(&mut self, other: Self) {
-        self.known.extend(other.known);
-        self.open = self.open.or(other.open);
-    }
-
-    /// The body of the only message of a kind, if it is always sent.
-    pub(crate) fn only(&self, message: MessageId) -> Option<&Term> {
-        let mut sends = self.known.iter().filter(|send| send.message == message);
-        let first = sends.next().filter(|send| send.variables.is_empty() && send.guard.is(true));
-        first.filter(|_| sends.next().is_none()).map(|send| &send.body)
-    }
-
-    /// Whether a known send has this kind, destination and body.
-    pub(crate) fn has(&self, message: MessageId, to: &Term, body: &Term) -> Term {
-        let sends = self.known.iter().filter(|send| send.message == message);
-        Term::any(sends.map(|send| {
-            let is_it = Term::all([send.guard.clone(), send.to.equals(to), send.body.equals(body)]);
-            Term::exists(&send.variables, &is_it)
-        }))
-    }
-}
-
-/// Instances that an action spawns: one for each value of some variables for which a guard holds.
-pub(crate) struct Spawn {
-    pub(crate) variables: Vec<Variable>,
-    pub(crate) guard: Term,
-    pub(crate) machine: MachineId,
-    pub(crate) arguments: Vec<Term>,
-    /// Whether it is known that no values of the variables spawn more than once.
-    pub(crate) is_once: bool,
-}
-
-impl Spawn {
-    /// Whether the values of its variables spawn an instance with the arguments of a key.
-    pub(crate) fn has(&self, key: &Key) -> Term {
-        let equal = self.arguments.iter().zip(names(&key.arguments)).map(|(a, b)| a.equals(b));
-        self.guard.and(&Term::all(equal))
-    }
-}
-
-/// For some spawned machines, the variables for the key of an instance, and the values that all
-/// instances yield.
-pub(crate) type Yields<'a> = BTreeMap<MachineId, (Vec<Variable>, Vec<Generator<'a>>)>;
-
-/// The effects of an action, besides those on its state variables.
-pub(crate) struct Effects<'a> {
-    pub(crate) sends: Sends,
-    pub(crate) spawns: Vec<Spawn>,
-    pub(crate) yields: Vec<Generator<'a>>,
-    pub(crate) halts: Term,
-}
-
-impl Default for Effects<'_> {
-    fn default() -> Self {
-        let halts = Term::new(false);
-        Self { sends: Sends::default(), spawns: Vec::new(), yields: Vec::new(), halts }
-    }
-}
-
-impl Effects<'_> {
-    /// The effects of all instances whose keys meet a condition, from those of one.
-    pub(crate) fn of_each(mut self, key: &[Variable], condition: &Term) -> Self {
-        let sends = self.sends.known.iter_mut().map(|own| (&mut own.variables, &mut own.guard));
-        let spawns = self.spawns.iter_mut().map(|own| (&mut own.variables, &mut own.guard));
-        let yields = self.yields.iter_mut().map(|own| (&mut own.variables, &mut own.guard));
-        for (variables, guard) in sends.chain(spawns).chain(yields) {
-            variables.splice(..0, key.iter().cloned());
-            *guard = condition.and(guard);
-        }
-        self.halts = condition.and(&self.halts);
-        self
-    }
-}
 
 /// Executes an action of a machine for the body of its message, if it has one. The process of the
 /// evaluation gets the next state. Without `yields`, spawned machines may send and yield anything.

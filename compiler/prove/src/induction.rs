@@ -13,10 +13,11 @@ use evc_ir::Ty;
 use crate::attempts::{self, Attempt, Premises};
 use crate::candidates::{Candidate, Origin};
 use crate::dialogue::{Answer, Effort, Question};
+use crate::moment::Runs;
 use crate::process::Solver;
 use crate::symbols::Costly;
 use crate::term::{Term, Variable};
-use crate::theory::{Runs, Theory};
+use crate::theory::Theory;
 use crate::value::parts;
 
 /// The maximum number of instances of one premise for the constants of a question.

@@ -15,17 +15,18 @@
 //! | claim | a property or guarantee, as a formula whose universal variables stand in front |
 //! | lemma | a claim of the proof, which is the text that continues a specification |
 //! | step | the receipt of one kind of message by any process |
+//! | instance | one of the machines of a kind that were spawned |
 //! | moment | the state at the start, before a step, or after it |
 //! | candidate | a formula about a moment that may be an invariant |
 //! | guess | a candidate that no claim needs to be true |
 //! | view | the reading of an event of a claim in a candidate: past, in flight, or current |
 //!
 //! Reading order: `problem`, `claim` and `mention` translate the text; `term`, `symbols`, `script`,
-//! `value` and `counting` are the vocabulary; `evaluation` and `execution` run the IR on unknowns;
-//! `theory` makes moments and steps, with `instances` and `reaction` for spawned machines;
-//! `statement` says a claim of a moment; `candidates` proposes invariants; `induction` keeps an
-//! inductive subset, with `attempts` and `dialogue`; and `proof` makes the verdicts, with
-//! `counterexample` and `model`.
+//! `value` and `counting` are the vocabulary; `evaluation` and `execution` run the IR on unknown
+//! values, which gives `effects`; `theory` makes each `moment` and step, with `instances` and
+//! `reaction` for spawned machines; `statement` says a claim of a moment; `candidates` proposes
+//! invariants; `induction` keeps an inductive subset, with `attempts` and `dialogue`; and `proof`
+//! makes the verdicts, with `counterexample` and `model`.
 
 #![expect(
     clippy::indexing_slicing,
@@ -39,6 +40,7 @@ mod claim;
 mod counterexample;
 mod counting;
 mod dialogue;
+mod effects;
 mod evaluation;
 mod execution;
 mod induction;
@@ -46,6 +48,7 @@ mod instances;
 mod learn;
 mod mention;
 mod model;
+mod moment;
 mod problem;
 mod process;
 mod proof;

@@ -11,11 +11,12 @@ use crate::claim::{Claim, Formula, Reading, Refusal, Relation};
 use crate::counterexample::{Counterexample, Named};
 use crate::dialogue::Effort;
 use crate::induction::{Assumptions, Condition, Failure, Induction};
+use crate::moment::{Moment, Runs};
 use crate::problem::{Goal, Problem, Task};
 use crate::process::Solver;
 use crate::statement::{Statement, Vocabulary};
 use crate::term::Term;
-use crate::theory::{Moment, Runs, Theory};
+use crate::theory::Theory;
 
 /// The result for one claim.
 #[derive(Clone, Debug)]

@@ -9,8 +9,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::{Action, Machine, MachineId, MessageId, Trigger, Ty};
 
+use crate::effects::{Effects, Sends, Spawn, Yields};
 use crate::evaluation::{Evaluation, Process};
-use crate::execution::{Effects, Sends, Spawn, Yields, execute};
+use crate::execution::execute;
 use crate::instances::{Instances, Key};
 use crate::script::Script;
 use crate::term::{Term, names};

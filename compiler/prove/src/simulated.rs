@@ -18,9 +18,10 @@ use expect_test::expect;
 use self::kit::{root, solver};
 use self::literals::Literals;
 use crate::dialogue::exchange;
+use crate::moment::Runs;
 use crate::symbols::Declared;
 use crate::term::Term;
-use crate::theory::{Runs, Theory};
+use crate::theory::Theory;
 use crate::{Program, Solver};
 
 #[path = "../tests/kit/solver.rs"]

@@ -8,9 +8,10 @@ use evc_ir::{FunctionId, MessageId, ParamId, Ty};
 use crate::claim::{Atom, Formula, Reading, Relation, Translation};
 use crate::evaluation::Evaluation;
 use crate::mention::Mention;
+use crate::moment::Moment;
 use crate::script::Meaning;
 use crate::term::{Term, Variable};
-use crate::theory::{Moment, Theory};
+use crate::theory::Theory;
 use crate::value::Value;
 
 /// The reading of a variable for an event. A claim is about past events. The other views say the

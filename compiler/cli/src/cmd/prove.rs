@@ -21,8 +21,8 @@ const INSTALL: &str = "install a recent z3 with `pip install z3-solver`, and put
 /// Prove the properties of a specification for any number of processes, with an SMT solver
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
-    /// The specification. Its lemmas are in the file beside it that ends in `.proof`, which evc
-    /// writes if it finds them itself
+    /// The specification, or a folder with one. Its lemmas are in the file beside it that ends in
+    /// `.proof`, which evc writes if it finds them itself
     file: String,
     /// Prove only this property or guarantee; repeatable
     #[arg(long, value_name = "NAME")]
@@ -39,6 +39,7 @@ pub struct Arguments {
 /// Compares the automaton with the classes, tries to prove the claims, and prints the verdicts.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let Arguments { file, check, same, config } = arguments;
+    let file = &discovery::specification(Path::new(file))?.display().to_string();
     let analysis = analyse(file, output)?;
     let system = lower(&analysis, output)?;
     let solver = &mut start()?;

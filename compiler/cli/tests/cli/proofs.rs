@@ -181,6 +181,38 @@ fn mistakes_in_a_proof_have_their_places() {
 }
 
 #[test]
+fn wrong_mentions_of_spawned_machines_have_their_places() {
+    if !has_solver() {
+        return;
+    }
+    let files = Files::new("mentions", "tests/specs/ping_pong");
+    files.write(
+        "proof",
+        r#"let a l = was-spawned "Sucess" l 1 ;;
+let b l = was-spawned "Success" l (1, true) ;;
+let c l : Int = variable-at "Success.Heard" l 1 ;;
+let d l : Int = variable-at "Success.Answered" l 1 ;;"#,
+    );
+    let mut text = files.text("prove .", 1);
+    files.write("proof", r#"let e l = variable-at "Success.Answered" l 1 ;;"#);
+    text += &files.text("prove .", 1);
+    expect![[r#""#]].assert_eq(&text);
+}
+
+#[test]
+fn a_property_of_a_state_fails_at_the_step_that_changes_it() {
+    if !has_solver() {
+        return;
+    }
+    let files = Files::new("changing step", "tests/specs/ping_pong");
+    files.edit("evml", "round + 1", "round - 1");
+    files.write("proof", "");
+    fs::remove_file(files.folder.join("p.toml")).unwrap();
+    let text = files.text("prove p.evml --check rounds_grow", 3);
+    assert!(text.contains("● start ()"), "{text}");
+}
+
+#[test]
 fn without_a_solver_it_says_what_to_install() {
     let files = Files::new("no solver", TOKEN_RING);
     let ended = end_of(evc(&["prove", "p.evml"]).current_dir(&files.folder).env("PATH", ""), b"");

@@ -16,7 +16,7 @@ use evc_lower::observe::Function;
 use smol_str::SmolStr;
 
 use crate::claim::{Built, refuse};
-use crate::same::substitution::{Environment, Instantiation};
+use crate::same::substitution::{Environment, instance};
 
 /// The maximum number of classes in a graph.
 const NODES_MAX: usize = 5000;
@@ -170,8 +170,8 @@ impl Builder {
                     return refuse(expr.span, "a class is a part of a value");
                 }
                 let generics = self.hir[*id].scheme.generics.clone();
-                let value = Instantiation::new(&mut self.hir.types, &generics, instances)
-                    .expr(binding.value.clone());
+                let value =
+                    instance(&mut self.hir.types, &generics, instances, binding.value.clone());
                 self.class(&value, &Environment::default(), args)
             }
             ExprKind::Global(id, instances) => self.definition(*id, instances, args, expr.span),
@@ -215,8 +215,7 @@ impl Builder {
         if id.0 as usize >= self.hir.library {
             self.name = def.declared_name().into();
         }
-        let body =
-            Instantiation::new(&mut self.hir.types, &def.scheme.generics, instances).expr(def.body);
+        let body = instance(&mut self.hir.types, &def.scheme.generics, instances, def.body);
         let node = self.class(&body, &Environment::default(), args)?;
         self.name = outer;
         if is_shared {

@@ -1,11 +1,10 @@
 //! Closes expressions of the typed tree: values replace their variables, and types their generic
 //! types.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use evc_hir::ty::{GenericId, TyId, Types, View};
-use evc_hir::{Expr, ExprKind, LocalId, Pat, PatKind};
+use evc_hir::ty::{GenericId, TyId, Types};
+use evc_hir::{Expr, ExprKind, LocalId, Pat};
 
 /// A pattern with its value, a closed expression.
 pub(super) struct Binding {
@@ -57,76 +56,14 @@ impl Environment {
     }
 }
 
-/// The replacement of generic types by their instances.
-pub(super) struct Instantiation<'t> {
-    types: &'t mut Types,
-    instances: BTreeMap<GenericId, TyId>,
-}
-
-impl<'t> Instantiation<'t> {
-    pub(super) fn new(types: &'t mut Types, generics: &[GenericId], instances: &[TyId]) -> Self {
-        assert_eq!(generics.len(), instances.len(), "each generic type has an instance");
-        Self { types, instances: generics.iter().copied().zip(instances.iter().copied()).collect() }
-    }
-
-    pub(super) fn expr(&mut self, mut expr: Expr) -> Expr {
-        if self.instances.is_empty() {
-            return expr;
-        }
-        expr.each_mut(&mut |part| {
-            part.ty = self.ty(part.ty);
-            match &mut part.kind {
-                ExprKind::Local(_, instances)
-                | ExprKind::Global(_, instances)
-                | ExprKind::Constant(_, instances) => {
-                    instances.iter_mut().for_each(|ty| *ty = self.ty(*ty));
-                }
-                ExprKind::Type(ty) => *ty = self.ty(*ty),
-                ExprKind::Lambda(pat, _) | ExprKind::Let(pat, ..) | ExprKind::ClassRec(pat, ..) => {
-                    self.pat(pat);
-                }
-                ExprKind::Case(_, arms) => arms.iter_mut().for_each(|(pat, _)| self.pat(pat)),
-                _ => {}
-            }
-        });
-        expr
-    }
-
-    fn pat(&mut self, pat: &mut Pat) {
-        pat.ty = self.ty(pat.ty);
-        match &mut pat.kind {
-            PatKind::Tuple(parts) => parts.iter_mut().for_each(|part| self.pat(part)),
-            PatKind::Record(fields) => fields.iter_mut().for_each(|(_, part)| self.pat(part)),
-            PatKind::Inl(inner) | PatKind::Inr(inner) | PatKind::Constructor(_, _, inner) => {
-                self.pat(inner);
-            }
-            PatKind::Cons(head, tail) => {
-                self.pat(head);
-                self.pat(tail);
-            }
-            PatKind::Wild
-            | PatKind::Var(_)
-            | PatKind::Unit
-            | PatKind::Int(_)
-            | PatKind::Bool(_)
-            | PatKind::Str(_)
-            | PatKind::Tok(_)
-            | PatKind::Nil => {}
-        }
-    }
-
-    fn ty(&mut self, ty: TyId) -> TyId {
-        match self.types.view(ty) {
-            View::Generic(generic) if let Some(instance) = self.instances.get(&generic) => {
-                *instance
-            }
-            View::Generic(_) | View::Var => ty,
-            View::Con(con, args) => {
-                let con = con.clone();
-                let old = args.to_vec();
-                let new: Vec<TyId> = old.iter().map(|arg| self.ty(*arg)).collect();
-                if new == old { ty } else { self.types.con(con, new) }
-            }
-        }
-    }
+/// An expression with instances for some generic types.
+pub(super) fn instance(
+    types: &mut Types,
+    generics: &[GenericId],
+    instances: &[TyId],
+    mut expr: Expr,
+) -> Expr {
+    assert_eq!(generics.len(), instances.len(), "each generic type has an instance");
+    expr.instantiate(types, &generics.iter().copied().zip(instances.iter().copied()).collect());
+    expr
 }

@@ -1,0 +1,84 @@
+//! The moments of runs, and the steps between them.
+
+use std::collections::BTreeMap;
+
+use evc_ir::{MachineId, MessageId};
+
+use crate::instances::Instances;
+use crate::term::Term;
+
+/// The symbols for the state of the whole system.
+#[derive(Clone)]
+pub(crate) struct Moment {
+    /// The number of events so far.
+    pub(crate) events: Term,
+    /// Whether a location has had an event.
+    pub(crate) begun: String,
+    /// For each state variable, its value at a location.
+    pub(crate) variables: Vec<String>,
+    /// The instances of the spawned machines; none if the theory does not follow them.
+    pub(crate) instances: BTreeMap<MachineId, Instances>,
+    /// For each declared message, whether it was sent to a location with a body.
+    pub(crate) sent: Vec<String>,
+    /// For each observed class, whether it has produced a value at a location.
+    pub(crate) observed: Vec<String>,
+    /// For each observed class, whether it has a value at a location while no message is received;
+    /// `None` if it never has.
+    pub(crate) current: Vec<Option<String>>,
+    /// For each observed class, that value, if it always has exactly one.
+    pub(crate) values: Vec<Option<String>>,
+}
+
+impl Moment {
+    pub(crate) fn variable(&self, index: usize, loc: &Term) -> Term {
+        Term::apply(&self.variables[index], [loc])
+    }
+
+    pub(crate) fn sent(&self, message: MessageId, to: &Term, body: &Term) -> Term {
+        Term::apply(&self.sent[message.index()], [to, body])
+    }
+
+    pub(crate) fn has_begun(&self, loc: &Term) -> Term {
+        Term::apply(&self.begun, [loc])
+    }
+
+    /// Whether the event with a number has happened.
+    pub(crate) fn has_happened(&self, event: &Term) -> Term {
+        Term::int(0).at_most(event).and(&event.less(&self.events))
+    }
+
+    /// Whether a class has values while no message is received, as states have.
+    pub(crate) fn is_steady(&self, class: usize) -> bool {
+        self.current[class].is_some()
+    }
+
+    /// Whether a class has a value at a location while no message is received.
+    pub(crate) fn current(&self, class: usize, loc: &Term, value: &Term) -> Term {
+        match &self.current[class] {
+            Some(symbol) => Term::apply(symbol, [loc, value]),
+            None => Term::new(false),
+        }
+    }
+}
+
+/// The receipt of one kind of message by any process.
+pub(crate) struct Step {
+    /// The message; `None` for the boot message.
+    pub(crate) message: Option<MessageId>,
+    pub(crate) loc: Term,
+    pub(crate) body: Option<Term>,
+    /// The condition under which it can happen.
+    pub(crate) guard: Term,
+    /// The location of its event, and the values of the classes there.
+    pub(crate) event: Term,
+    pub(crate) after: Moment,
+}
+
+/// The moments of all runs.
+pub(crate) struct Runs {
+    pub(crate) start: Moment,
+    /// Any moment.
+    pub(crate) before: Moment,
+    /// The steps from that moment.
+    pub(crate) steps: Vec<Step>,
+}
