@@ -1,6 +1,6 @@
 //! The mentions of spawned machines in a proof. They have the names and types of the IR.
 
-use evc_base::{Diagnostic, Span, codes, listed};
+use evc_base::{Diagnostic, Span, alternatives, codes};
 use evc_ir::{MachineId, System, Ty};
 
 use crate::claim::InstanceAspect;
@@ -50,7 +50,7 @@ impl Mention {
             InstanceAspect::Halted => (Subject::Halted, &Ty::Bool),
             InstanceAspect::Variable(own) => {
                 let known: Vec<&str> = variables.iter().map(|own| own.name.as_str()).collect();
-                let index = position(&format!("variable of `{name}`"), own, &known, span)?;
+                let index = position("variable", own, &known, span)?;
                 (Subject::Variable(index), &variables[index].ty)
             }
         };
@@ -106,14 +106,11 @@ impl Mention {
     }
 }
 
-/// The index of a name among the known ones.
+/// The index of a name among the known ones of a kind.
 fn position(kind: &str, name: &str, known: &[&str], span: Span) -> Result<usize, Box<Diagnostic>> {
     known.iter().position(|own| *own == name).ok_or_else(|| {
-        let help = match known {
-            [] => "there is none".to_owned(),
-            _ => format!("there are {}", listed(known)),
-        };
-        let message = format!("`{name}` is no {kind}");
+        let help = alternatives(name, kind, &format!("{kind}s"), known);
+        let message = format!("unknown {kind} `{name}`");
         Diagnostic::error(codes::UNKNOWN_NAME, span, message).help(help).into()
     })
 }

@@ -196,7 +196,49 @@ let d l : Int = variable-at "Success.Answered" l 1 ;;"#,
     let mut text = files.text("prove .", 1);
     files.write("proof", r#"let e l = variable-at "Success.Answered" l 1 ;;"#);
     text += &files.text("prove .", 1);
-    expect![[r#""#]].assert_eq(&text);
+    expect![[r#"
+        compiled as defined: not evaluated: p.evml:98:16: it spawns machines
+        error[EV0101]: unknown spawned machine `Sucess`
+          ┌─ p.proof:1:23
+          │
+        1 │ let a l = was-spawned "Sucess" l 1 ;;
+          │                       ^^^^^^^^
+          │
+          = help: did you mean `Success`?
+
+        error[EV0201]: expected `Int` for the arguments, found `Int * Bool`
+          ┌─ p.proof:2:23
+          │
+        2 │ let b l = was-spawned "Success" l (1, true) ;;
+          │                       ^^^^^^^^^
+          │
+          = help: `evc dump --phase ir` shows the machine `Success`
+
+        error[EV0101]: unknown variable `Heard`
+          ┌─ p.proof:3:29
+          │
+        3 │ let c l : Int = variable-at "Success.Heard" l 1 ;;
+          │                             ^^^^^^^^^^^^^^^
+          │
+          = help: the only variable is `Answered`
+
+        error[EV0201]: expected `(Loc, Unit) Map` for the value, found `Int`
+          ┌─ p.proof:4:29
+          │
+        4 │ let d l : Int = variable-at "Success.Answered" l 1 ;;
+          │                             ^^^^^^^^^^^^^^^^^^
+          │
+          = help: `evc dump --phase ir` shows the machine `Success`
+
+        compiled as defined: not evaluated: p.evml:98:16: it spawns machines
+        error[EV0090]: a proof cannot use this: this part has a generic type: annotate it
+          ┌─ p.proof:1:11
+          │
+        1 │ let e l = variable-at "Success.Answered" l 1 ;;
+          │           ^^^^^^^^^^^^^^^^^^^^^^^^^^^^^^
+
+    "#]]
+    .assert_eq(&text);
 }
 
 #[test]

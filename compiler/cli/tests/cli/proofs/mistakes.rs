@@ -96,7 +96,7 @@ fn no_mistake_in_leader_ring_is_proved() {
         ),
         ("one_leader", "s.epoch then vote_once", "s.epoch or true then vote_once"),
     ];
-    plant("examples/leader-ring/leader-ring", "five", &mistakes);
+    plant("examples/leader-ring/leader-ring", "three", &mistakes);
 }
 
 #[test]
