@@ -64,20 +64,18 @@ impl Contrast {
         }
         let tree = tree(value, &self.common);
         let mut widths = Vec::new();
-        let mut pruned = tree.without(&BTreeSet::new(), &mut widths);
+        tree.without(&BTreeSet::new(), &mut widths);
         let mut runs: Vec<(usize, usize)> = widths.into_iter().enumerate().collect();
         // Omits the widest runs first. Omitting a run of one column gains nothing.
         runs.retain(|(_, width)| *width > 1);
         runs.sort_by_key(|(_, width)| std::cmp::Reverse(*width));
-        let mut left_out = BTreeSet::new();
-        for (run, _) in runs {
-            if columns(&pruned.text()) <= columns_max {
-                break;
-            }
-            left_out.insert(run);
-            pruned = tree.without(&left_out, &mut Vec::new());
-        }
-        pruned.fitted(columns_max)
+        let pruned = |count: usize| {
+            let left_out = runs.iter().take(count).map(|(run, _)| *run).collect();
+            tree.without(&left_out, &mut Vec::new())
+        };
+        let counts: Vec<usize> = (0..runs.len()).collect();
+        pruned(counts.partition_point(|count| columns(&pruned(*count).text()) > columns_max))
+            .fitted(columns_max)
     }
 }
 
@@ -349,7 +347,8 @@ impl Tree {
             texts.get_mut(at).zip(part).into_iter().for_each(|(own, part)| *own = part);
             return format!("{open}{}{close}", texts.join(separator));
         }
-        for kept in (1..texts.len()).rev() {
+        // Each part or its separator takes a column, except for the empty ends of a text.
+        for kept in (1..texts.len().min(columns_max + 3)).rev() {
             let last = kept / 3;
             let head = texts.iter().take(kept - last).map(String::as_str);
             let tail = texts.iter().skip(texts.len() - last).map(String::as_str);

@@ -76,7 +76,7 @@ impl Remembered {
             let name = if is_taken { &group.name } else { name };
             names.push(Named { name: name.to_string(), fields: Vec::new(), span: None });
         }
-        let conditions = Conditions::of(system, machine);
+        let conditions = Conditions::of(machine);
         let mut own = BTreeMap::new();
         let mut kinds = BTreeMap::new();
         let mut known_kinds = Vec::new();
@@ -170,8 +170,8 @@ struct Conditions {
 }
 
 impl Conditions {
-    fn of(system: &System, machine: &Machine) -> Self {
-        let constants = Constants::of(system, machine);
+    fn of(machine: &Machine) -> Self {
+        let constants = Constants::of(machine);
         let mut conditions = Self { constants, all: Vec::new(), locals: Vec::new() };
         for action in &machine.actions {
             conditions.collect(machine, action);

@@ -7,8 +7,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::{
-    Action, Expr, ExprKind, GroupId, Machine, MachineId, MessageId, Pat, Stmt, StmtKind, System,
-    Unary, VarId, visit,
+    Action, Expr, ExprKind, GroupId, Machine, MachineId, MessageId, Pat, Stmt, StmtKind, Unary,
+    VarId, visit,
 };
 
 /// The known values of conditions.
@@ -114,13 +114,13 @@ pub struct Constants {
 
 impl Constants {
     /// Finds the constant variables of a machine.
-    pub fn of(system: &System, machine: &Machine) -> Self {
+    pub fn of(machine: &Machine) -> Self {
         let behind = machine.actions.iter().map(|action| action.locals.len()).max().unwrap_or(0);
         let init = |id: &VarId| {
             let init = machine.vars.get(id.index())?.init.clone()?;
             Some((*id, shifted(init, behind as u32)))
         };
-        let frames = evc_ir::frames::frames(system, machine);
+        let frames = evc_ir::frames::frames(machine);
         let never = frames.affects.iter().filter(|(_, triggers)| triggers.is_empty());
         Self { values: never.filter_map(|(id, _)| init(id)).collect(), behind }
     }

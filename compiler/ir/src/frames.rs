@@ -5,7 +5,7 @@
 //! not mention a variable leaves it unchanged, because a frame condition says which clauses may
 //! change it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::expr::{Expr, ExprKind, Primitive, Unary};
 use crate::system::{
@@ -78,34 +78,27 @@ pub struct Frames {
 /// Computes the frame conditions of a machine. An instruction that is a value may send any message
 /// that is not an input, so it counts for the messages that are constructed where the instruction
 /// is built.
-pub fn frames(system: &System, machine: &Machine) -> Frames {
-    let triggers = |touches: &dyn Fn(&Stmt) -> bool| -> Vec<Trigger> {
-        let mut found = Vec::new();
-        for action in &machine.actions {
-            let mut touched = false;
-            visit::each_stmt(&action.body, &mut |stmt| touched |= touches(stmt));
-            if touched {
-                found.push(action.trigger);
-            }
-        }
-        found
-    };
+pub fn frames(machine: &Machine) -> Frames {
     let vars = (machine.arguments() as u32..machine.vars.len() as u32).map(VarId);
-    let affects = vars.map(|var| {
-        (var, triggers(&|stmt| matches!(stmt.kind, StmtKind::Set(set, _) if set == var)))
-    });
-    let sends = (0..system.messages.len() as u32).map(MessageId).map(|id| {
-        let makes = |kind: &ExprKind| matches!(kind, ExprKind::Message(own, ..) if *own == id);
-        let sends = |stmt: &Stmt| {
-            matches!(stmt.kind, StmtKind::Send { message, .. } if message == id)
-                || visit::exprs(stmt).into_iter().any(|expr| visit::any(expr, &makes))
-        };
-        (id, triggers(&sends))
-    });
-    Frames {
-        affects: affects.collect(),
-        sends: sends.filter(|(_, triggers)| !triggers.is_empty()).collect(),
+    let mut affects: BTreeMap<VarId, Vec<Trigger>> = vars.map(|var| (var, Vec::new())).collect();
+    let mut sends: BTreeMap<MessageId, Vec<Trigger>> = BTreeMap::new();
+    for action in &machine.actions {
+        let mut set = BTreeSet::new();
+        let mut sent = BTreeSet::new();
+        visit::each_stmt(&action.body, &mut |stmt| match stmt.kind {
+            StmtKind::Set(var, _) => _ = set.insert(var),
+            StmtKind::Send { message, .. } => _ = sent.insert(message),
+            _ => {}
+        });
+        visit::each_expr(&action.body, &mut |part| {
+            if let ExprKind::Message(message, ..) = part.kind {
+                sent.insert(message);
+            }
+        });
+        set.into_iter().for_each(|var| affects.entry(var).or_default().push(action.trigger));
+        sent.into_iter().for_each(|message| sends.entry(message).or_default().push(action.trigger));
     }
+    Frames { affects: affects.into_iter().collect(), sends: sends.into_iter().collect() }
 }
 
 impl Expr {

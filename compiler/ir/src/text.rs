@@ -241,7 +241,7 @@ fn frames_text(system: &System, machine: &Machine, out: &mut String) {
         let names: Vec<_> = triggers.iter().map(|by| trigger(system, *by)).collect();
         names.join(", ")
     };
-    let Frames { affects, sends } = frames::frames(system, machine);
+    let Frames { affects, sends } = frames::frames(machine);
     for (var, triggers) in affects {
         let name = name(&machine[var].name);
         let _ = match triggers.is_empty() {

@@ -245,7 +245,7 @@ fn frames_of(
     own: &tree::Machine,
     machine: &Machine,
 ) -> Vec<Problem> {
-    let computed = frames::frames(system, machine);
+    let computed = frames::frames(machine);
     let is = |own: &tree::Trigger, trigger: &Trigger| match (own, trigger) {
         (tree::Trigger::Receive(name, _), Trigger::Receive(id)) => system[*id].name == name.text,
         (tree::Trigger::Other, Trigger::Other) | (tree::Trigger::Offer, Trigger::Offer) => true,

@@ -72,3 +72,15 @@ fn no_text_is_too_long() {
         }
     }
 }
+
+/// Trying each length, or each number of omitted parts, would take hours here.
+#[test]
+fn very_long_lists_are_shortened_like_short_ones() {
+    let list = |odd: i64| {
+        let element = |at: i64| Value::Int(if at % 2 == 0 { 100 } else { odd });
+        Value::List((0..40_000).map(element).collect())
+    };
+    assert_eq!(super::alone(&list(1), 16), "[100; 1; …; 1]");
+    let (one, other) = super::pair(&list(1), &list(2), 16);
+    assert_eq!([one, other], ["[…; 1; …; …; 1]", "[…; 2; …; …; 2]"]);
+}

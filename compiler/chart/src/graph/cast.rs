@@ -107,7 +107,7 @@ fn listed<'n>(heading: &str, names: impl Iterator<Item = &'n str>) -> Vec<String
 /// determines are the role `None`.
 fn cast(system: &System) -> Vec<(Option<ParamId>, Role)> {
     let root = &system[system.root];
-    let constants = Constants::of(system, root);
+    let constants = Constants::of(root);
     let mut placement = &root.placement;
     // These definitions are evaluated only for their faults.
     while let ExprKind::Let(Pat::Wild, _, body) = &placement.kind {

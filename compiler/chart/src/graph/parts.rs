@@ -81,12 +81,12 @@ pub fn parts<'a>(system: &'a System) -> Vec<Part<'a>> {
         if id != system.root || roles.len() < 2 {
             let title = machine.name.to_string();
             let known = Vec::new();
-            let constants = Constants::of(system, machine);
+            let constants = Constants::of(machine);
             parts.push(Part { machine, id, title, known, constants });
             continue;
         }
         for role in &roles {
-            let constants = Constants::of(system, machine);
+            let constants = Constants::of(machine);
             let known = |other: &&Expr| (constants.inlined(other), std::ptr::eq(*other, *role));
             let known = roles.iter().map(known).collect();
             let title = format!("{} @ {}", machine.name, place(system, role));

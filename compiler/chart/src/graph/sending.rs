@@ -124,7 +124,7 @@ impl<'a> Analysis<'a> {
         Self {
             system,
             machine,
-            constants: Constants::of(system, machine),
+            constants: Constants::of(machine),
             known: known.to_vec(),
             is_later: false,
             locals: BTreeMap::new(),

@@ -95,6 +95,10 @@ impl Columns {
         Some(Self { numbers, lanes })
     }
 
+    fn has_lifeline(&self, x: usize) -> bool {
+        self.lanes.binary_search(&x).is_ok()
+    }
+
     fn of(&self, lane: usize) -> usize {
         self.lanes.get(lane).copied().unwrap_or(self.numbers)
     }
@@ -211,7 +215,7 @@ impl Drawing<'_> {
         let mut line = Line::default().with(self.palette.unsure);
         let end = self.columns.lanes.last().copied().unwrap_or(self.columns.numbers);
         for x in self.columns.numbers..=end {
-            line.set(x, if sign == '═' || self.columns.lanes.contains(&x) { sign } else { ' ' });
+            line.set(x, if sign == '═' || self.columns.has_lifeline(x) { sign } else { ' ' });
         }
         self.write_at(&format!(" {words}"), self.columns.numbers + 2, &mut line);
         line.write(out);
@@ -318,7 +322,7 @@ impl Drawing<'_> {
         let left = from.min(to) + 1;
         let right = from.max(to);
         for x in left..right {
-            let crossed = self.columns.lanes.contains(&x) && body == '─';
+            let crossed = self.columns.has_lifeline(x) && body == '─';
             line.set(x, if crossed { '┼' } else { body });
         }
         if let Some(start) = start {

@@ -190,7 +190,8 @@ struct List<'l> {
 impl<'l> List<'l> {
     /// The list that begins in the first line.
     fn of(lines: &'l [String]) -> Option<Self> {
-        let (first, rest) = lines.split_first()?;
+        // Nothing fits into a line at that depth, and each level would search all deeper ones.
+        let (first, rest) = lines.split_first().filter(|(first, _)| indent(first) < WIDTH)?;
         let (close, blank) = match first.chars().last()? {
             '(' => (')', ""),
             '[' => (']', ""),

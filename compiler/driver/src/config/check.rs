@@ -346,7 +346,10 @@ impl Checker {
         let in_forms: BTreeMap<SmolStr, SmolStr> = forms.locations.iter().map(as_form).collect();
         locations.extend(in_forms.keys().cloned());
         let context = ExprContext { locations, params: given.to_vec() };
-        let (outer, found) = evc_sema::analyse_expr(self.hir(), &context, &expr, expected);
+        let hir = std::mem::take(&mut self.configuration.hir);
+        let (outer, found) = evc_sema::analyse_expr(hir, &context, &expr, expected);
+        let OuterExpr { hir, locations, mut expr } = outer;
+        self.configuration.hir = hir;
         if is_read {
             self.report(&forms.read, found, &forms.locations);
         }
@@ -356,8 +359,6 @@ impl Checker {
             let names = self.configuration.places.names();
             naming::explain(file, &forms.read, names, has_locations, found);
         }
-        let OuterExpr { hir, locations, mut expr } = outer;
-        self.configuration.hir = hir;
         expr.relocate(&|span| match span.file == file {
             true => forms.read.place(span.start as usize, span.end as usize),
             false => span,

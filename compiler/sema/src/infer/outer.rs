@@ -38,7 +38,7 @@ pub struct OuterExpr {
 /// Analyses an expression that must have a given type of `hir`. The definitions of the
 /// specification are not in scope, and its parameters only as far as `context` lists them.
 pub fn analyse_expr(
-    hir: &Hir,
+    hir: Hir,
     context: &ExprContext,
     expr: &ast::Expr,
     expected: TyId,
@@ -56,7 +56,7 @@ pub fn analyse_expr(
     }
     // A parameter hides a location of the same name, as in the evaluation of the value.
     for param in &context.params {
-        infer.scope.bind(hir[*param].name.clone(), Entry::Param(*param));
+        infer.scope.bind(infer.hir[*param].name.clone(), Entry::Param(*param));
     }
     let expr = infer.check(expr, expected, &None);
     infer.settle_comparisons();
@@ -74,7 +74,7 @@ pub fn give_type(hir: &mut Hir, parameter: TypeDefId, ty: TyId) {
 /// types and abstract types of `hir`, and [given](give_type) type parameters. The result is `hir`
 /// with the type added; it has no variables unless there are errors.
 pub fn analyse_type(hir: &Hir, ty: &ast::Type) -> (Hir, TyId, Vec<Diagnostic>) {
-    let mut infer = Infer::outside(hir);
+    let mut infer = Infer::outside(hir.clone());
     infer.declare_types();
     let ty = infer.with_variables(&[], |infer| infer.ty(ty)).1;
     (infer.hir, ty, infer.diagnostics)
@@ -82,14 +82,14 @@ pub fn analyse_type(hir: &Hir, ty: &ast::Type) -> (Hir, TyId, Vec<Diagnostic>) {
 
 impl Infer {
     /// The state for texts from outside.
-    fn outside(hir: &Hir) -> Self {
-        let mut infer = Self { hir: hir.clone(), outer: true, ..Self::default() };
+    fn outside(hir: Hir) -> Self {
+        let mut infer = Self { outer: true, ..Self::default() };
         prelude::populate(&mut infer.scope);
         for record in hir.types.named_records() {
             let View::Con(Con::Record(fields), _) = hir.types.view(record.ty) else { continue };
             infer.unit.records.push(Written::known(fields.clone(), record.ty));
         }
-        infer
+        Self { hir, ..infer }
     }
 
     /// Adds the library definitions in the tree to the scope: a configuration has no imports.

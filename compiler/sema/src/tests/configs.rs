@@ -22,7 +22,7 @@ fn outer(text: &str, params: &[u32]) -> (OuterExpr, Vec<Diagnostic>) {
         locations: ["n1", "node2"].map(SmolStr::new_static).into(),
         params: params.iter().map(|index| ParamId(*index)).collect(),
     };
-    analyse_expr(&hir, &context, &expr, hir.params[0].ty)
+    analyse_expr(hir.clone(), &context, &expr, hir.params[0].ty)
 }
 
 #[track_caller]
@@ -152,7 +152,7 @@ fn check_given(ty: &str, parameter: &str, text: &str, expect: Expect) {
     let (expr, found) = parse_expr(FILE, text, 0);
     assert_eq!(found, []);
     let expected = hir.params.iter().find(|param| param.name == parameter).unwrap().ty;
-    expect.assert_eq(&render(text, &analyse_expr(&hir, &context, &expr, expected).1));
+    expect.assert_eq(&render(text, &analyse_expr(hir, &context, &expr, expected).1));
 }
 
 #[test]

@@ -1,5 +1,7 @@
 //! Prints the results of a run.
 
+use std::cell::LazyCell;
+
 use evc_chart::sequence::{self, Chart, Scene, Violated};
 use evc_ir::System;
 use evc_runtime::Loc;
@@ -36,7 +38,7 @@ impl Finished<'_> {
     pub fn show(&self) -> Outcome {
         let arguments = self.simulation.arguments;
         let violated = self.verdicts.and_then(Verdicts::violated);
-        let chart = chart(self.simulation, self.run, violated.as_ref());
+        let chart = LazyCell::new(|| chart(self.simulation, self.run, violated.as_ref()));
         if let Some(path) = &arguments.chart {
             let file = ChartFile::of(path)?;
             write(path, &file.draw(&arguments.part(&chart, file.events_max())))?;
