@@ -12,6 +12,7 @@ pub mod explain;
 pub mod fmt;
 pub mod generated;
 pub mod graph;
+pub mod join;
 pub mod keys;
 pub mod log;
 pub mod lsp;

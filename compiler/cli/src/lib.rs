@@ -18,6 +18,7 @@ mod interruption;
 mod liars;
 mod output;
 mod package;
+mod part;
 mod predecessor;
 mod script;
 mod terminal;
@@ -46,6 +47,7 @@ enum Command {
     Check(cmd::check::Arguments),
     Sim(cmd::sim::Arguments),
     Verify(cmd::verify::Arguments),
+    Join(cmd::join::Arguments),
     Prove(cmd::prove::Arguments),
     Conform(cmd::conform::Arguments),
     Drive(cmd::drive::Arguments),
@@ -99,6 +101,7 @@ fn run() -> ExitCode {
         Command::Check(arguments) => cmd::check::run(&arguments, &output),
         Command::Sim(arguments) => cmd::sim::run(&arguments, &output),
         Command::Verify(arguments) => cmd::verify::run(&arguments, &output),
+        Command::Join(arguments) => cmd::join::run(&arguments),
         Command::Prove(arguments) => cmd::prove::run(&arguments, &output),
         Command::Conform(arguments) => cmd::conform::run(&arguments, &output),
         Command::Drive(arguments) => cmd::drive::run(&arguments, &output),

@@ -56,6 +56,9 @@ mod mappings;
 mod outputs;
 #[path = "cli/pages.rs"]
 mod pages;
+#[cfg(unix)]
+#[path = "cli/parts.rs"]
+mod parts;
 #[cfg(feature = "slow")]
 #[path = "cli/pbft.rs"]
 mod pbft;

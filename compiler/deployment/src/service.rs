@@ -1,12 +1,15 @@
 //! Files with which a service manager starts the nodes of a configuration, watches them, and starts
 //! them again.
 //!
-//! They run the programs that `evc build` makes, with their states on disk.
+//! They run the programs that `evc build` makes, with their states on disk. [`Jobs`] run the parts
+//! of a search instead.
 
+mod jobs;
 mod kubernetes;
 mod secret;
 mod systemd;
 
+pub use jobs::Jobs;
 pub use kubernetes::Pods;
 pub use secret::shell_word;
 pub use systemd::{HiddenSocket, Units};

@@ -1,9 +1,10 @@
 //! `evc service`
 
 mod placement;
+mod search;
 
 use std::io::Write;
-use std::num::NonZeroUsize;
+use std::num::{NonZeroU32, NonZeroUsize};
 use std::path::PathBuf;
 
 use clap::ValueEnum;
@@ -24,11 +25,13 @@ use placement::Placed;
 enum Manager {
     /// A unit for each node.
     Systemd,
-    /// A stateful set, with its configuration.
+    /// A stateful set, with its configuration; for a search, an Indexed Job.
     Kubernetes,
+    /// An array job, only for a search.
+    Slurm,
 }
 
-/// Write the files with which systemd or Kubernetes runs the nodes
+/// Write the files with which systemd or Kubernetes runs the nodes, or a cluster runs a search
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
     /// The specification
@@ -39,7 +42,7 @@ pub struct Arguments {
     /// The service manager that runs the nodes
     #[arg(long = "for", value_enum, value_name = "MANAGER", default_value = "systemd")]
     manager: Manager,
-    /// The container image with the program of `evc build`, for Kubernetes
+    /// The container image with the program of `evc build`, or with `evc` for a search; for Kubernetes
     #[arg(long, value_name = "IMAGE", required_if_eq("manager", "kubernetes"))]
     image: Option<String>,
     /// Run variants of the program, so that at most F nodes have the same one
@@ -54,6 +57,19 @@ pub struct Arguments {
     /// Replace existing files
     #[arg(long)]
     force: bool,
+    /// Run the search after `--` in so many parts, instead of the nodes
+    #[arg(
+        long,
+        value_name = "N",
+        requires = "search",
+        required_if_eq("manager", "slurm"),
+        conflicts_with = "max_alike"
+    )]
+    parts: Option<NonZeroU32>,
+    /// The search, without specification and configuration: `sim --runs 10000`, or
+    /// `verify --search swarm --time 600`
+    #[arg(last = true, requires = "parts")]
+    search: Vec<String>,
 }
 
 /// Writes the files for a configuration that fits the specification.
@@ -63,6 +79,19 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         return Err(input("the configuration has no node to run: all locations are external"));
     }
     let name = &*label(&deployment.name());
+    if let Some(parts) = arguments.parts {
+        let Arguments { config, search: words, image, .. } = arguments;
+        let search = search::Search::new(&deployment, config, words, parts)?;
+        let file = match (arguments.manager, image) {
+            (Manager::Slurm, _) => search.for_slurm(),
+            (Manager::Kubernetes, Some(image)) => search.for_kubernetes(image)?,
+            _ => {
+                return Err(environment("systemd runs no parts of a search")
+                    .help("add `--for kubernetes` or `--for slurm`"));
+            }
+        };
+        return write(vec![file], arguments);
+    }
     let program = &*package::name(&arguments.file, &deployment.name());
     let placed = placed(arguments, &deployment)?;
     let programs: Vec<_> = placed.iter().map(|own| own.variant.program(program)).collect();
@@ -82,6 +111,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
                     .map_err(environment)?;
             }
         }
+        Manager::Slurm => unreachable!("clap requires parts for Slurm"),
     }
     if arguments.max_alike.is_some() {
         let builds = builds(&arguments.file, &deployment, &placed);

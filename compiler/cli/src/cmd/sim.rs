@@ -28,6 +28,7 @@ mod simulation;
 pub mod verdicts;
 
 pub use arguments::Arguments;
+pub use many::Survey;
 pub use simulation::Run;
 
 use arguments::Engine;
@@ -104,10 +105,14 @@ fn survey(
     let survey = many::survey(simulation, system, runs)?;
     print(&survey.text())?;
     remark(&survey.notes());
-    match survey.worst() {
-        None => Ok(()),
-        Some(seed) => run(&Arguments { seed, runs: None, ..simulation.arguments.clone() }, output),
+    if let Some(part) = simulation.arguments.part {
+        part.report(simulation.deployment, &survey)?;
     }
+    let Some(worst) = survey.worst else { return Ok(()) };
+    run(
+        &Arguments { seed: worst.seed, runs: None, part: None, ..simulation.arguments.clone() },
+        output,
+    )
 }
 
 /// Prints notes about the run to standard error, one per line.

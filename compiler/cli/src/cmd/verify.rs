@@ -20,6 +20,7 @@ use crate::discovery::{self, Pair};
 use crate::failure::{Failure, Outcome, environment};
 use crate::failure_options::FailureOptions;
 use crate::output::{Output, print};
+use crate::part::Part;
 
 mod agreement;
 mod claims;
@@ -33,10 +34,12 @@ mod memory;
 mod output;
 mod progress;
 mod reach;
+mod tally;
 mod upgrade;
 
 use limits::{Forced, Limits};
 use progress::Watch;
+pub use tally::Tally;
 
 /// An engine that steps the processes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -128,6 +131,15 @@ pub struct Arguments {
     /// The seed of a random search
     #[arg(long, value_name = "N", default_value_t = 0)]
     seed: u64,
+    /// Be part I of N of a random search, counted from 0: add I to the seed, and print a line for
+    /// `evc join`
+    #[arg(
+        long,
+        value_name = "I/N",
+        requires = "config",
+        conflicts_with_all = ["agree", "reach", "explore", "from"]
+    )]
+    part: Option<Part>,
     /// Disable all reductions and visit every state
     #[arg(long)]
     plain: bool,
@@ -249,6 +261,7 @@ enum Promises {
 
 /// Verifies the requested specifications, and prints the results.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
+    arguments.check_part()?;
     let mut worst = Ok(());
     let tasks = discovery::to_verify(&arguments.path, arguments.config.as_deref())?;
     for (at, Pair { specification: file, configuration: config }) in tasks.iter().enumerate() {
@@ -349,18 +362,41 @@ impl Arguments {
         let said = said.or_else(|| deployment.configuration.verify.byzantine.clone());
         let liars = said.map_or(Ok(vec![Vec::new()]), |said| deployment.liars_of(&said))?;
         let mut worst = Ok(());
+        let tally = &mut Tally::default();
         for liars in liars {
             let outcome = match liars.is_empty() {
-                true => claims::verify(deployment, watch, self, goal, output),
-                false => claims::verify(&deployment.with_liars(&liars), watch, self, goal, output),
+                true => claims::verify(deployment, watch, self, goal, tally, output),
+                false => {
+                    claims::verify(&deployment.with_liars(&liars), watch, self, goal, tally, output)
+                }
             };
             match outcome {
                 Ok(()) => {}
                 Err(Failure::Incomplete) => worst = outcome,
+                Err(Failure::Reported) if tally.worst.is_some() => {
+                    worst = outcome;
+                    break;
+                }
                 Err(_) => return outcome,
             }
         }
+        tally.is_complete = worst.is_ok();
+        self.part.map_or(Ok(()), |part| part.report(deployment, tally))?;
         worst
+    }
+
+    /// Checks that the parts of a search differ.
+    pub fn check_part(&self) -> Outcome {
+        if self.part.is_some() && matches!(self.search, Search::Breadth) {
+            return Err(environment("a breadth-first search has no parts")
+                .help("add `--search swarm` or `--search random`"));
+        }
+        Ok(())
+    }
+
+    /// The seed of a random search.
+    fn seed(&self) -> u64 {
+        self.seed.wrapping_add(self.part.map_or(0, |part| part.index.into()))
     }
 
     /// The failures of messages and nodes that the configuration allows. Options override it.
@@ -467,9 +503,9 @@ impl Arguments {
             },
             route: match self.search {
                 Search::Breadth => None,
-                Search::Depth => Some((Strategy::Depth, self.seed)),
-                Search::Random => Some((Strategy::Random, self.seed)),
-                Search::Swarm => Some((Strategy::Swarm, self.seed)),
+                Search::Depth => Some((Strategy::Depth, self.seed())),
+                Search::Random => Some((Strategy::Random, self.seed())),
+                Search::Swarm => Some((Strategy::Swarm, self.seed())),
             },
             drop,
             stops,

@@ -10,6 +10,7 @@ use evc_runtime::sim::Delay;
 use crate::chart_file::ChartFile;
 use crate::failure::{Outcome, environment};
 use crate::failure_options::FailureOptions;
+use crate::part::Part;
 
 /// The default limit for the steps of a run, because some runs are infinite.
 pub const STEPS_MAX: u64 = 100_000;
@@ -61,6 +62,9 @@ pub struct Arguments {
     #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..),
         conflicts_with_all = ["json", "replay", "interactive"])]
     pub runs: Option<u64>,
+    /// Make only the runs of part I of N, counted from 0, and print a line for `evc join`
+    #[arg(long, value_name = "I/N", requires = "runs", conflicts_with = "attack")]
+    pub part: Option<Part>,
     /// Which message is delivered next
     #[arg(long, value_enum, default_value = "timed")]
     pub schedule: Order,

@@ -5,14 +5,16 @@ use std::sync::Mutex;
 use evc_deployment::machines;
 use evc_ir::System;
 use evc_reference::Verdict;
+use serde::{Deserialize, Serialize};
 
 use super::seeds::{self, Seeds};
 use super::simulation::{Run, Simulation};
 use super::verdicts::Claims;
 use crate::failure::{Outcome, input};
+use crate::part::{Counterexample, shorter};
 
 /// The verdicts on a claim: how many runs gave each of them.
-#[derive(Clone, Copy, Default)]
+#[derive(Clone, Copy, Default, Deserialize, Serialize)]
 struct Count {
     held: u64,
     violated: u64,
@@ -21,7 +23,7 @@ struct Count {
 }
 
 /// The results of all runs so far.
-#[derive(Default)]
+#[derive(Default, Deserialize, Serialize)]
 pub struct Survey {
     runs: u64,
     events: u64,
@@ -31,8 +33,8 @@ pub struct Survey {
     cut: u64,
     names: Vec<String>,
     counts: Vec<Count>,
-    /// The length in events and the seed of the shortest run with a violation.
-    worst: Option<(u64, u64)>,
+    /// The shortest run with a violation.
+    pub worst: Option<Counterexample>,
 }
 
 impl Survey {
@@ -52,15 +54,33 @@ impl Survey {
             };
             *count += 1;
         }
-        if verdicts.iter().any(|verdict| matches!(verdict, Verdict::Violated(_))) {
-            let own = (summary.events, seed);
-            self.worst = Some(self.worst.map_or(own, |worst| worst.min(own)));
+        let events = summary.events;
+        let is_shorter =
+            self.worst.as_ref().is_none_or(|own| (events, seed) < (own.events, own.seed));
+        if is_shorter && verdicts.iter().any(|verdict| matches!(verdict, Verdict::Violated(_))) {
+            self.worst = Some(Counterexample { events, seed, trace: run.trace.to_json_lines() });
         }
     }
 
-    /// The seed of the shortest run with a violation.
-    pub fn worst(&self) -> Option<u64> {
-        self.worst.map(|(_, seed)| seed)
+    /// Adds the results of other runs of the same simulation.
+    pub fn join(&mut self, other: Self) {
+        let Self { runs, events, faulty, cut, names, counts, worst } = other;
+        self.runs += runs;
+        self.events += events;
+        self.faulty += faulty;
+        self.cut += cut;
+        // A part without runs has no names.
+        if self.names.is_empty() {
+            self.counts = vec![Count::default(); names.len()];
+            self.names = names;
+        }
+        for (own, other) in self.counts.iter_mut().zip(counts) {
+            own.held += other.held;
+            own.violated += other.violated;
+            own.vacuous += other.vacuous;
+            own.not_evaluated += other.not_evaluated;
+        }
+        self.worst = shorter(self.worst.take(), worst);
     }
 
     /// Notes on the claims of which no run has shown anything, one per line.
@@ -96,7 +116,7 @@ impl Survey {
             let said: Vec<_> = said.map(|(count, what)| format!("{what} in {count}")).collect();
             text.push_str(&format!("{name}: {}\n", said.join(", ")));
         }
-        if let Some((events, seed)) = self.worst {
+        if let Some(Counterexample { events, seed, .. }) = &self.worst {
             text.push_str(&format!(
                 "the shortest run with a violation has {events} events: --seed {seed}\n"
             ));
@@ -105,10 +125,13 @@ impl Survey {
     }
 }
 
-/// Simulates `runs` runs on all processors. The first seed is that of the arguments.
+/// Simulates `runs` runs, or the requested part of them, on all processors. The first seed of all is
+/// that of the arguments.
 pub fn survey(simulation: &Simulation<'_>, system: &System, runs: u64) -> Outcome<Survey> {
     let survey = Mutex::new(Survey::default());
-    seeds::share(simulation.seed, runs, &|seeds| work(simulation, system, seeds, &survey))?;
+    let own = simulation.arguments.part.map_or(0..runs, |part| part.share(runs));
+    let first = simulation.seed.wrapping_add(own.start);
+    seeds::share(first, own.end - own.start, &|seeds| work(simulation, system, seeds, &survey))?;
     Ok(survey.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner))
 }
 

@@ -9,6 +9,7 @@ use evc_verify::{Engines, Findings, Unhandled, VerifyError};
 use super::explore::explore;
 use super::output::Printer;
 use super::progress::Watch;
+use super::tally::Tally;
 use super::{Arguments, Engine, reach};
 use crate::cmd::generated;
 use crate::cmd::sim::verdicts::claims;
@@ -17,12 +18,13 @@ use crate::failure::{Failure, Outcome, input};
 use crate::interruption;
 use crate::output::{Output, print};
 
-/// Searches for violations, and prints the results.
+/// Searches for violations, prints the results, and adds them to a tally.
 pub fn verify(
     deployment: &Deployment,
     watch: &Watch,
     arguments: &Arguments,
     goal: Option<Claim>,
+    tally: &mut Tally,
     output: &Output,
 ) -> Outcome {
     let reference = reference(deployment)?;
@@ -46,6 +48,7 @@ pub fn verify(
         output,
     };
     let outcome = printer.print(&findings);
+    tally.add(&findings, arguments.seed());
     match arguments.explore {
         Some(port) => {
             interruption::end_on_signal();

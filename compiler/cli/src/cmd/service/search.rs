@@ -1,0 +1,115 @@
+//! Prepares a search for a cluster.
+
+use std::num::NonZeroU32;
+use std::path::{Path, PathBuf};
+
+use clap::Parser;
+use evc_deployment::Deployment;
+use evc_deployment::service::{File, Jobs, label};
+
+use crate::cmd::{sim, verify};
+use crate::failure::{Outcome, environment};
+
+/// The greatest number of bytes in a ConfigMap.
+const TEXTS_MAX: usize = 1 << 20;
+
+/// The commands that have parts.
+#[derive(Parser)]
+#[command(name = "evc", no_binary_name = true)]
+enum Command {
+    Sim(Box<sim::Arguments>),
+    Verify(Box<verify::Arguments>),
+}
+
+/// A search whose options have been checked.
+pub struct Search<'s> {
+    name: String,
+    parts: NonZeroU32,
+    /// The command and its options.
+    words: &'s [String],
+    /// The files that it reads: the specification, the configuration, and those that are included.
+    files: Vec<PathBuf>,
+    /// Whether it also reads a network file.
+    has_network: bool,
+}
+
+impl<'s> Search<'s> {
+    /// Checks a command, so that its mistakes do not show only on the cluster.
+    pub fn new(
+        deployment: &Deployment,
+        config: &Path,
+        words: &'s [String],
+        parts: NonZeroU32,
+    ) -> Outcome<Self> {
+        let mut files: Vec<PathBuf> = deployment.analysis.files().map(PathBuf::from).collect();
+        files.insert(1, config.to_owned());
+        let name = format!("{}-search", label(&deployment.name()));
+        let mut search = Self { name, parts, words, files, has_network: false };
+        let line = search.arguments(&search.files).into_iter().chain([format!("--part=0/{parts}")]);
+        let command = Command::try_parse_from(line).map_err(|error| {
+            let text = error.to_string();
+            let reason = text.split("\n\n").next().unwrap_or(&text).trim_start_matches("error: ");
+            let reason: Vec<&str> = reason.split_whitespace().collect();
+            environment(format!("the search cannot run in parts: {}", reason.join(" ")))
+                .help("write `-- sim --runs 10000` or `-- verify --search swarm --time 600`")
+        })?;
+        match command {
+            Command::Sim(arguments) => search.has_network = arguments.network.is_some(),
+            Command::Verify(arguments) => arguments.check_part()?,
+        }
+        Ok(search)
+    }
+
+    /// The arguments of `evc`, if the files have these paths.
+    fn arguments(&self, paths: &[PathBuf]) -> Vec<String> {
+        let ([command, options @ ..], [specification, config, ..]) = (self.words, paths) else {
+            panic!("a search has a command, a specification and a configuration");
+        };
+        let config = format!("--config={}", config.display());
+        [&[command.clone(), specification.display().to_string(), config], options].concat()
+    }
+
+    /// The array job.
+    pub fn for_slurm(&self) -> File {
+        let arguments = &self.arguments(&self.files);
+        Jobs { name: &self.name, parts: self.parts, arguments }.for_slurm()
+    }
+
+    /// The Indexed Job, which carries the files with it.
+    pub fn for_kubernetes(&self, image: &str) -> Outcome<File> {
+        if self.has_network {
+            return Err(environment("the pods have no network file")
+                .help("describe the network with `--delay`, `--drop-rate` and `--dup-rate`"));
+        }
+        let paths = relative(&self.files)?;
+        let mut texts = Vec::new();
+        for (file, path) in self.files.iter().zip(&paths) {
+            let text = evc_driver::loader::read(file).map_err(environment)?;
+            texts.push(File { name: path.display().to_string(), text });
+        }
+        if texts.iter().map(|own| own.text.len()).sum::<usize>() > TEXTS_MAX {
+            return Err(environment("the texts have more than the 1 MiB that a ConfigMap holds"));
+        }
+        let arguments = &self.arguments(&paths);
+        Ok(Jobs { name: &self.name, parts: self.parts, arguments }.for_kubernetes(image, &texts))
+    }
+}
+
+/// The paths of some files from the innermost folder that has them all. So includes still work.
+fn relative(files: &[PathBuf]) -> Outcome<Vec<PathBuf>> {
+    let whole = |file: &PathBuf| {
+        let failed = |error| environment(format!("cannot find `{}`: {error}", file.display()));
+        file.canonicalize().map_err(failed)
+    };
+    let paths: Vec<PathBuf> = files.iter().map(whole).collect::<Outcome<_>>()?;
+    let first = paths.first().expect("a search has a specification");
+    let mut folders = first.ancestors().skip(1);
+    let Some(folder) = folders.find(|own| paths.iter().all(|path| path.starts_with(own))) else {
+        return Err(environment(
+            "the specification and its configuration have no folder in common",
+        ));
+    };
+    let inside =
+        |path: &PathBuf| path.strip_prefix(folder).expect("it is in that folder").to_owned();
+    Ok(paths.iter().map(inside).collect())
+}

@@ -1,0 +1,114 @@
+//! The parts of a search that runs on several machines, and the reports that `evc join` reads.
+
+use std::ops::Range;
+use std::str::FromStr;
+
+use evc_deployment::Deployment;
+use serde::{Deserialize, Serialize};
+
+use crate::failure::Outcome;
+use crate::output::print;
+
+/// The text with which the line of a report begins.
+pub const REPORT_START: &str = r#"{"evc-part":"#;
+
+/// The version of the format of reports.
+pub const FORMAT: u32 = 1;
+
+/// One of the parts of a search.
+#[derive(Clone, Copy, Debug, Deserialize, Serialize)]
+pub struct Part {
+    /// Its number, from 0.
+    pub index: u32,
+    /// The number of all parts.
+    pub count: u32,
+}
+
+impl FromStr for Part {
+    type Err = &'static str;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let read = |(index, count): (&str, &str)| {
+            Some(Self { index: index.parse().ok()?, count: count.parse().ok()? })
+        };
+        let part = text.split_once('/').and_then(read).filter(|own| own.index < own.count);
+        part.ok_or("expected the number of a part, from 0, and that of all parts, as in `0/8`")
+    }
+}
+
+impl Part {
+    /// Its share of the numbers below a total. The shares differ in size by at most one.
+    pub fn share(self, total: u64) -> Range<u64> {
+        let bound =
+            |index: u32| (u128::from(total) * u128::from(index) / u128::from(self.count)) as u64;
+        bound(self.index)..bound(self.index + 1)
+    }
+
+    /// Prints the line with the results of this part.
+    pub fn report(self, deployment: &Deployment, results: &impl Serialize) -> Outcome {
+        let report = Report { format: FORMAT, part: self, search: Search::of(deployment), results };
+        print(&(serde_json::to_string(&report).expect("a report has only texts as keys") + "\n"))
+    }
+}
+
+/// The results of a part.
+#[derive(Deserialize, Serialize)]
+pub struct Report<T> {
+    /// The version of its format. It comes first, so that a line of a log shows what it is.
+    #[serde(rename = "evc-part")]
+    pub format: u32,
+    /// The part.
+    pub part: Part,
+    /// The search that it belongs to.
+    pub search: Search,
+    /// What it has found.
+    pub results: T,
+}
+
+/// What all parts of a search have in common.
+#[derive(PartialEq, Eq, Deserialize, Serialize)]
+pub struct Search {
+    /// The arguments of `evc`, without `--part`.
+    pub arguments: Vec<String>,
+    /// The digest of the version of evc, the specification and the configuration.
+    pub texts: String,
+}
+
+impl Search {
+    fn of(deployment: &Deployment) -> Self {
+        let mut given = std::env::args_os().skip(1).map(|own| own.to_string_lossy().into_owned());
+        let mut arguments = Vec::new();
+        while let Some(argument) = given.next() {
+            if argument == "--part" {
+                given.next();
+            } else if !argument.starts_with("--part=") {
+                arguments.push(argument);
+            }
+        }
+        let analysis = &deployment.analysis;
+        let files = [&analysis.file].into_iter().chain(&analysis.included);
+        let texts = files.map(|file| &*analysis.sources.source(*file).text);
+        let configuration = deployment.configuration.to_toml();
+        let digest = evc_base::digest(texts.chain([&configuration, env!("CARGO_PKG_VERSION")]));
+        Self { arguments, texts: format!("{digest:032x}") }
+    }
+}
+
+/// A run that violates a property. The shorter of two is the smaller one.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
+pub struct Counterexample {
+    /// The number of its events.
+    pub events: u64,
+    /// The seed with which it was found.
+    pub seed: u64,
+    /// Its trace, as JSON Lines.
+    pub trace: String,
+}
+
+/// The shorter of two counterexamples, if there are any.
+pub fn shorter(
+    one: Option<Counterexample>,
+    other: Option<Counterexample>,
+) -> Option<Counterexample> {
+    one.into_iter().chain(other).min()
+}

@@ -1,0 +1,115 @@
+//! Jobs that run the parts of a search on several machines.
+
+use std::num::NonZeroU32;
+
+use super::{File, shell_word};
+
+/// The folder in which a pod has the texts.
+const FOLDER: &str = "/search";
+
+/// A search in parts.
+pub struct Jobs<'a> {
+    /// The name of the job.
+    pub name: &'a str,
+    /// The number of parts.
+    pub parts: NonZeroU32,
+    /// The arguments of `evc` for the whole search.
+    pub arguments: &'a [String],
+}
+
+impl Jobs<'_> {
+    /// The lines of a shell script that runs the part whose number a variable has. A verdict is no
+    /// failure of the job, so that the part is not run again.
+    fn script(&self, variable: &str) -> String {
+        let arguments: Vec<String> = self.arguments.iter().map(|own| shell_word(own)).collect();
+        format!(
+            "evc {} --part \"${variable}/{}\"\ncase $? in 0 | 1 | 3) ;; *) exit 1 ;; esac\n",
+            arguments.join(" "),
+            self.parts
+        )
+    }
+
+    /// An array job for Slurm. It reads the texts where they are.
+    pub fn for_slurm(&self) -> File {
+        let name = self.name;
+        let last = self.parts.get() - 1;
+        let text = format!(
+            "#!/bin/sh\n\
+             #SBATCH --job-name={name}\n\
+             #SBATCH --array=0-{last}\n\
+             #SBATCH --output={name}-%a.out\n\
+             # Afterwards: evc join {name}-*.out\n\
+             {}",
+            self.script("SLURM_ARRAY_TASK_ID")
+        );
+        File { name: format!("{name}.sbatch"), text }
+    }
+
+    /// An Indexed Job for Kubernetes, with the texts that it reads. Their names are relative paths.
+    pub fn for_kubernetes(&self, image: &str, texts: &[File]) -> File {
+        let Self { name, parts, .. } = self;
+        let mut data = String::new();
+        let mut items = String::new();
+        for (number, file) in texts.iter().enumerate() {
+            data += &format!("  text-{number}: {}\n", quoted(&file.text));
+            items += &format!("              - key: text-{number}\n");
+            items += &format!("                path: {}\n", quoted(&file.name));
+        }
+        let image = quoted(image);
+        // Kubernetes replaces `$(NAME)` in a command, and `$$` by `$`.
+        let script = quoted(&self.script("JOB_COMPLETION_INDEX").replace('$', "$$"));
+        let text = format!(
+            "# Afterwards: kubectl logs --selector job-name={name} --tail=-1 | evc join -
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: {name}
+data:
+{data}---
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: {name}
+spec:
+  completionMode: Indexed
+  completions: {parts}
+  parallelism: {parts}
+  template:
+    spec:
+      restartPolicy: Never
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: part
+          image: {image}
+          workingDir: {FOLDER}
+          command:
+            - /bin/sh
+            - -c
+            - {script}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - name: texts
+              mountPath: {FOLDER}
+      volumes:
+        - name: texts
+          configMap:
+            name: {name}
+            items:
+{items}"
+        );
+        File { name: format!("{name}.yaml"), text }
+    }
+}
+
+/// A text as a scalar of YAML, which reads the strings of JSON.
+fn quoted(text: &str) -> String {
+    serde_json::Value::from(text).to_string()
+}
