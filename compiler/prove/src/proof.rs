@@ -262,7 +262,10 @@ fn verdict(
         }
     }
     // The boot message only shows a state that violates the claim. A view shows how it comes about.
-    let is_boot = |own: &Failure| matches!(own.condition, Condition::Step(step) if induction.runs.steps[step].message.is_none());
+    let is_boot = |own: &Failure| match own.condition {
+        Condition::Step(step) => induction.runs.steps[step].message.is_none(),
+        Condition::Start | Condition::Consequence => false,
+    };
     let view = failures.iter().find(|own| origin(own) == Origin::View(index));
     let failure = view.filter(|_| is_boot(&failures[at])).unwrap_or(&failures[at]);
     let names = names(induction.theory, vocabulary, claim, &candidates[failure.candidate]);

@@ -1,7 +1,8 @@
 //! Tests the theory against the interpreter, on the steps of random runs.
 //!
-//! The theory has to allow the next state and the messages of each step. Where it knows all values,
-//! it also has to exclude any other messages.
+//! The theory has to allow the next state and the messages of each step. The tests also count the
+//! steps for which the solver cannot exclude other messages: the theory only bounds the size of a
+//! set, knows few folds, and is not told the state of spawned machines.
 
 use std::collections::BTreeSet;
 use std::fmt::Write;
@@ -212,10 +213,18 @@ fn two_phase_commit_sends_what_the_theory_says() {
 }
 
 #[test]
-fn all_specifications_with_proved_claims_have_only_steps_of_the_theory() {
+fn byzantine_paxos_has_only_steps_of_the_theory() {
+    let Some(solver) = &mut solver() else { return };
+    expect![[r#"
+        examples/byzantine-paxos/byzantine: 796 different steps, 558 not determined
+    "#]]
+    .assert_eq(&compare("examples/byzantine-paxos/byzantine", "byzantine", 1000, solver));
+}
+
+#[test]
+fn the_other_specifications_with_proofs_have_only_steps_of_the_theory() {
     let Some(solver) = &mut solver() else { return };
     let paths = [
-        ("examples/byzantine-paxos/byzantine", "byzantine"),
         ("examples/byzantine-paxos/consensus", "consensus"),
         ("examples/byzantine-paxos/pcon", "pcon"),
         ("examples/byzantine-paxos/voting", "voting"),
@@ -225,12 +234,12 @@ fn all_specifications_with_proved_claims_have_only_steps_of_the_theory() {
         ("examples/ring-automaton/election", "election"),
         ("tests/specs/bakery", "bakery"),
         ("tests/specs/paxos_synod", "paxos_synod"),
+        ("tests/specs/ping_pong", "ping_pong"),
         ("tests/specs/raft_election", "raft_election"),
         ("tests/specs/ricart_agrawala", "ricart_agrawala"),
         ("tests/specs/token_ring", "token_ring"),
     ];
     expect![[r#"
-        examples/byzantine-paxos/byzantine: 796 different steps, 558 not determined
         examples/byzantine-paxos/consensus: 11 different steps, 0 not determined
         examples/byzantine-paxos/pcon: 695 different steps, 0 not determined
         examples/byzantine-paxos/voting: 870 different steps, 0 not determined
@@ -240,6 +249,7 @@ fn all_specifications_with_proved_claims_have_only_steps_of_the_theory() {
         examples/ring-automaton/election: 31 different steps, 0 not determined
         tests/specs/bakery: 304 different steps, 127 not determined
         tests/specs/paxos_synod: 254 different steps, 91 not determined
+        tests/specs/ping_pong: 89 different steps, 38 not determined
         tests/specs/raft_election: 750 different steps, 47 not determined
         tests/specs/ricart_agrawala: 253 different steps, 0 not determined
         tests/specs/token_ring: 115 different steps, 0 not determined

@@ -42,7 +42,7 @@ pub struct Arguments {
     /// The service manager that runs the nodes
     #[arg(long = "for", value_enum, value_name = "MANAGER", default_value = "systemd")]
     manager: Manager,
-    /// The container image with the program of `evc build`, or with `evc` for a search; for Kubernetes
+    /// The container image for Kubernetes: with the program of `evc build`, or `evc` for a search
     #[arg(long, value_name = "IMAGE", required_if_eq("manager", "kubernetes"))]
     image: Option<String>,
     /// Run variants of the program, so that at most F nodes have the same one

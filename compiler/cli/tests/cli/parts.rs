@@ -85,12 +85,13 @@ impl Project {
 fn the_parts_of_a_simulation_add_up_to_the_whole() {
     let project = Project::new("simulation", REGISTER);
     for (runs, parts) in [(20, &["2/3", "0/3", "1/3", "0/3"][..]), (2, &["0/3", "1/3", "2/3"])] {
-        let line = format!("sim FILES --seed 7 --runs {runs}");
+        let line = format!("sim FILES --schedule random --seed 7 --runs {runs}");
         let whole = project.run(&line, "");
         let joined = project.run("join -", &project.parts(&line, parts));
         let sum = joined.out.strip_prefix("3 of 3 parts\n").unwrap();
         assert!(sum.starts_with(&format!("{runs} runs")) && whole.out.starts_with(sum), "{sum}");
         assert_eq!(joined.status, whole.status);
+        assert!(runs < 20 || sum.contains("the shortest run with a violation"), "{sum}");
     }
 }
 
@@ -98,13 +99,23 @@ fn the_parts_of_a_simulation_add_up_to_the_whole() {
 fn the_shortest_counterexample_can_be_replayed() {
     let project = Project::new("counterexample", REGISTER);
     let mut text = String::new();
-    for line in ["sim FILES --runs 20", "verify FILES --search swarm"] {
+    for line in ["sim FILES --schedule random --runs 20", "verify FILES --search swarm"] {
         text += &project.told("join - --trace run.jsonl", &project.parts(line, &["0/2", "1/2"]));
         let replayed = project.run("sim FILES --replay run.jsonl", "");
         assert!(replayed.out.contains("ordering grows: violated"), "{}", replayed.out);
         fs::remove_file(project.0.join("run.jsonl")).unwrap();
     }
-    expect![[r#""#]].assert_eq(&text);
+    expect![[r#"
+        2 of 2 parts
+        20 runs, 80 events
+        ordering grows: violated in 13, held in 7
+        the shortest run with a violation has 4 events: --seed 0
+        status 1
+        2 of 2 parts
+        11 states; parts may have visited the same ones
+        the shortest run with a violation has 4 events: --seed 0
+        status 1
+    "#]].assert_eq(&text);
 }
 
 #[test]
@@ -119,7 +130,26 @@ fn without_a_violation_the_status_says_what_is_covered() {
     ] {
         text += &project.told("join -", &project.parts(line, parts));
     }
-    expect![[r#""#]].assert_eq(&text);
+    expect![[r#"
+        2 of 2 parts
+        6 runs, 24 events
+        ordering grows: held in 6
+        status 0
+        1 of 3 parts
+        2 runs, 8 events
+        ordering grows: held in 2
+        missing parts: 0, 2
+        status 3
+        2 of 2 parts
+        14 states; parts may have visited the same ones
+        one part has covered all states: its output has the verdict
+        status 0
+        2 of 2 parts
+        6 states; parts may have visited the same ones
+        incomplete: no part has found a violation, or covered all states
+        status 3
+    "#]]
+    .assert_eq(&text);
 }
 
 #[test]
@@ -141,15 +171,52 @@ fn only_the_whole_reports_of_one_search_are_joined() {
     ] {
         text += &project.told(line, "");
     }
-    expect![[r#""#]].assert_eq(&text);
+    expect![[r#"
+        error: -:6: expected a part of the search at -:3, found another search
+          help: all parts need the same options, texts and version of evc
+        status 1
+        error: -:6: expected a part of the search at -:3, found another search
+          help: all parts need the same options, texts and version of evc
+        status 1
+        error: -:3: expected the report of a part, found a damaged one
+          help: run that part again, with this version of evc
+        status 1
+        error: no part has reported its results in these files
+          help: name the output of `evc sim --part` or `evc verify --part`
+        status 1
+        error: invalid value '2/2' for '--part <I/N>': expected the number of a part, from 0, and that of all parts, as in `0/8`
+
+        For more information, try '--help'.
+        status 2
+        error: a breadth-first search has no parts
+          help: add `--search swarm` or `--search random`
+        status 2
+        error: the search cannot run in parts: the following required arguments were not provided: --runs <N>
+          help: write `-- sim --runs 10000` or `-- verify --search swarm --time 600`
+        status 2
+        error: a breadth-first search has no parts
+          help: add `--search swarm` or `--search random`
+        status 2
+        error: systemd runs no parts of a search
+          help: add `--for kubernetes` or `--for slurm`
+        status 2
+    "#]].assert_eq(&text);
 }
 
 #[test]
 fn the_tasks_of_an_array_job_make_the_whole_search() {
     let project = Project::new("slurm", REGISTER);
-    project.run("service FILES --for slurm --parts 3 -- sim --runs 20", "");
+    project.run("service FILES --for slurm --parts 3 -- sim --schedule random --runs 20", "");
     let script = project.read("register-search.sbatch");
-    expect![[r#""#]].assert_eq(&script);
+    expect![[r##"
+        #!/bin/sh
+        #SBATCH --job-name=register-search
+        #SBATCH --array=0-2
+        #SBATCH --output=register-search-%a.out
+        # Afterwards: evc join register-search-*.out
+        evc sim 'it'\''s/r.evml' --config=r.toml --schedule random --runs 20 --part "$SLURM_ARRAY_TASK_ID/3"
+        case $? in 0 | 1 | 3) ;; *) exit 1 ;; esac
+    "##]].assert_eq(&script);
     let joined = project.run("join -", &project.tasks(&script, "SLURM_ARRAY_TASK_ID", 3));
     assert!(joined.out.starts_with("3 of 3 parts\n20 runs"), "{}", joined.out);
     assert_eq!(joined.status, Some(1));

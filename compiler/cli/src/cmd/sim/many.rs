@@ -125,8 +125,8 @@ impl Survey {
     }
 }
 
-/// Simulates `runs` runs, or the requested part of them, on all processors. The first seed of all is
-/// that of the arguments.
+/// Simulates `runs` runs, or the requested part of them, on all processors. The first seed of all
+/// is that of the arguments.
 pub fn survey(simulation: &Simulation<'_>, system: &System, runs: u64) -> Outcome<Survey> {
     let survey = Mutex::new(Survey::default());
     let own = simulation.arguments.part.map_or(0..runs, |part| part.share(runs));

@@ -10,8 +10,8 @@ use crate::solver::has_solver;
 const WITH_LEMMAS: [&str; 5] =
     ["commit_validity", "full", "one_leader", "reported_once", "single_use"];
 
-/// Checks each mistake: a claim that is proved without it, the first place with a text, and the wrong
-/// text. The simulator or the model checker has to find a run that violates the claim.
+/// Checks some mistakes. Each has a claim, a text, and the wrong text for its first occurrence. The
+/// simulator or the model checker has to find a run that violates the claim.
 fn plant(path: &str, config: &str, mistakes: &[(&str, &str, &str)]) {
     if !has_solver() {
         return;
@@ -30,11 +30,9 @@ fn plant(path: &str, config: &str, mistakes: &[(&str, &str, &str)]) {
 
         let finds = |line: &str, report: String| files.run(line).out.contains(&report);
         let sim = "sim p.evml --config runs.txt --runs 10 --steps 80 --dup-rate 0.3";
+        let verify = "verify p.evml --config runs.txt --max-states 3000";
         let is_violated = finds(sim, format!(" {claim}: violated"))
-            || finds(
-                "verify p.evml --config runs.txt --max-states 3000",
-                format!("`{claim}`; no run"),
-            );
+            || finds(verify, format!("`{claim}`; no run"));
         assert!(is_violated, "no run violates `{claim}` with `{wrong}`");
         let verdict = files.text(&format!("prove p.evml --check {claim}"), 3);
         assert!(verdict.contains(&format!(" {claim}: not proved")), "`{wrong}`: {verdict}");
@@ -86,7 +84,6 @@ fn no_mistake_in_leader_ring_is_proved() {
         ("leaders_vote", ":= false},", ":= true},"),
         ("leaders_vote", ":= false}", ":= true}"),
         ("leaders_vote", ":= true;", ":= false;"),
-        ("one_leader", ":= 0;", ":= 1;"),
         ("one_leader", "e1 = location", "e1 <> location"),
         ("one_leader", "s.epoch, vote = uid slf,", "s.epoch, vote <> uid slf,"),
         (
@@ -97,6 +94,7 @@ fn no_mistake_in_leader_ring_is_proved() {
         ("one_leader", "s.epoch then vote_once", "s.epoch or true then vote_once"),
     ];
     plant("examples/leader-ring/leader-ring", "three", &mistakes);
+    plant("examples/leader-ring/leader-ring", "five", &[("one_leader", ":= 0;", ":= 1;")]);
 }
 
 #[test]
