@@ -115,7 +115,8 @@ fn the_shortest_counterexample_can_be_replayed() {
         11 states; parts may have visited the same ones
         the shortest run with a violation has 4 events: --seed 0
         status 1
-    "#]].assert_eq(&text);
+    "#]]
+    .assert_eq(&text);
 }
 
 #[test]
