@@ -2,13 +2,17 @@
 
 use evc_base::{Diagnostic, FileId, SourceMap, codes};
 use evc_syntax::Fields;
-use evc_syntax::ast::{ItemKind, Program};
+use evc_syntax::ast::{ItemKind, Pattern, PatternKind, Program};
+use evc_syntax::parts::Part;
 
 /// The declarations that each proof may use, which `evc_prove` gives their meaning.
 const VOCABULARY: &str = include_str!("proof.evml");
 
-/// Parses the vocabulary and a proof, which has the operators of its specification. Its records may
-/// have these fields, besides its own.
+/// The words of the vocabulary that give way to a declaration of the same name. Texts that are
+/// older than these words may have one.
+const WEAK_WORDS: [&str; 4] = ["was-spawned", "was-spawned-twice", "has-halted", "variable-at"];
+
+/// Parses the vocabulary and a proof. Its records may have these fields, besides its own.
 pub(crate) fn parse(
     sources: &mut SourceMap,
     file: FileId,
@@ -18,8 +22,12 @@ pub(crate) fn parse(
 ) -> Program {
     let vocabulary = sources.add_library("proof.evml", VOCABULARY);
     let (mut whole, _) = evc_syntax::parse(vocabulary, VOCABULARY);
-    let before = [&specification.items[..], &specification.properties].concat();
-    let (proof, found) = evc_syntax::parse_after(&before, fields, file, &sources.source(file).text);
+    let (proof, found) = evc_syntax::parse_including(fields, file, &sources.source(file).text);
+    for word in WEAK_WORDS {
+        if specification.parts().chain(proof.parts()).any(|part| declares(part, word)) {
+            whole.items.retain(|item| !declares(Part::Item(item), word));
+        }
+    }
     diagnostics.extend(found);
     let mut misplaced: Vec<_> = proof.main.iter().map(|main| main.span).collect();
     for item in proof.items.into_iter().chain(proof.properties) {
@@ -41,4 +49,20 @@ pub(crate) fn parse(
         .help("move it to the specification: a proof does not change what runs")
     }));
     whole
+}
+
+/// Whether a part of a text declares a name, outside of expressions.
+fn declares(part: Part<'_>, word: &str) -> bool {
+    match part {
+        Part::Name(name) | Part::Pattern(Pattern { kind: PatternKind::Var(name), .. }) => {
+            name.text == word
+        }
+        Part::Binding(binding) => declares(Part::Pattern(&binding.target), word),
+        Part::Expr(_) => false,
+        _ => {
+            let mut found = false;
+            part.each_child(&mut |child| found |= declares(child, word));
+            found
+        }
+    }
 }

@@ -331,6 +331,18 @@ fn each_form_of_claim_has_its_verdict() {
     .assert_eq(&counter(claims, None).verdicts("", solver));
 }
 
+/// A proof applies an operator of its specification like any function, and a declared name keeps
+/// its meaning although it is a word for spawned machines.
+#[test]
+fn a_proof_has_the_names_that_its_texts_declare() {
+    let Some(solver) = &mut solver() else { return };
+    let declarations = "let infix 4 below (a : Int) b = a < b ;; let has-halted n = n below 0 ;;";
+    let proof = "let was-spawned n = below n 0 or has-halted n ;;
+                 let natural = forall l : Loc. assert (!(was-spawned (value-at Sum l))) ;;
+                 guarantee natural";
+    assert!(counter(declarations, Some(proof)).is_proved("natural", solver));
+}
+
 #[test]
 fn contradictory_assumptions_prove_nothing() {
     let Some(solver) = &mut solver() else { return };

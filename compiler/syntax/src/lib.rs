@@ -34,8 +34,8 @@ mod traps;
 pub use dump::{dump_ast, dump_tokens};
 pub use lexer::tokens;
 pub use parser::{
-    Entry, is_unfinished, parse, parse_after, parse_entries, parse_expr, parse_expr_within,
-    parse_including, parse_type,
+    Entry, is_unfinished, parse, parse_entries, parse_expr, parse_expr_within, parse_including,
+    parse_type,
 };
 pub use printer::{Fragments, format, format_including, print};
 pub use reading::{Fields, tight_cons};

@@ -35,16 +35,6 @@ pub fn parse(file: FileId, text: &str) -> (Program, Vec<Diagnostic>) {
 
 /// Like [`parse`], for a text whose includes declare fields.
 pub fn parse_including(included: &Fields, file: FileId, text: &str) -> (Program, Vec<Diagnostic>) {
-    parse_after(&[], included, file, text)
-}
-
-/// Like [`parse_including`], for a text that continues some declarations and has their operators.
-pub fn parse_after(
-    before: &[Item],
-    included: &Fields,
-    file: FileId,
-    text: &str,
-) -> (Program, Vec<Diagnostic>) {
     let parse = |reading: Reading<'_>| {
         let mut session = match Session::open(Kind::Program, reading, file, text, 0) {
             Ok(session) => session,
@@ -53,7 +43,7 @@ pub fn parse_after(
         session.program();
         let Builder { parts, mut diagnostics, .. } = session.builder;
         let mut program = assemble(parts, &mut diagnostics);
-        fixity::group_program(before, &mut program, &mut diagnostics);
+        fixity::group_program(&[], &mut program, &mut diagnostics);
         sort(&mut diagnostics);
         (program, diagnostics)
     };
