@@ -48,6 +48,6 @@ macro_rules! compared {
 }
 
 twins! {
-    absent boot carried choices conditions counter entered functions given idle lints literals loops
-    machines named names offered quiet types undone updates values
+    absent boot carried choices conditions counter entered functions given idle keyed lints literals
+    loops machines named names offered quiet types undone updates values
 }

@@ -31,6 +31,7 @@ impl<M> Effects<M> {
     }
 
     /// Sends `msg` to `to` at once.
+    #[inline(always)]
     pub fn send(&mut self, to: Loc, msg: M) {
         self.sends.push(Send { delay_ms: 0, to, msg });
     }
@@ -45,16 +46,16 @@ impl<M> Effects<M> {
     /// nodes.iter().for_each(|node| each.send(*node, "hello".to_owned()));
     /// assert_eq!(all, each);
     /// ```
+    #[inline(always)]
     pub fn broadcast(&mut self, to: &[Loc], msg: M)
     where
         M: Clone,
     {
-        let copies = std::iter::repeat_n(msg, to.len());
-        self.sends.extend(to.iter().zip(copies).map(|(to, msg)| Send {
-            delay_ms: 0,
-            to: *to,
-            msg,
-        }));
+        let Some((last, others)) = to.split_last() else { return };
+        for to in others {
+            self.send(*to, msg.clone());
+        }
+        self.send(*last, msg);
     }
 
     /// Sends `msg` to `to` after `delay_ms` milliseconds.
@@ -74,8 +75,11 @@ impl<M> Effects<M> {
     }
 
     /// Adds the effects of another step.
+    #[inline]
     pub fn append(&mut self, mut others: Self) {
-        self.sends.append(&mut others.sends);
+        if !others.sends.is_empty() {
+            self.sends.append(&mut others.sends);
+        }
     }
 
     /// The messages to send, in order.

@@ -60,11 +60,17 @@ impl<T: Clone> Function<T, Function<T, bool>> {
     ///
     /// # Errors
     /// As [`Function::call_at`].
+    #[inline(always)]
     pub fn decide(&self, a: &T, b: &T, site: Site) -> Result<bool, Fault> {
         match self.equality {
             Some(equal) => Ok(equal(a, b)),
-            None => self.call_at(a.clone(), site)?.call_at(b.clone(), site),
+            None => self.call_with_both(a, b, site),
         }
+    }
+
+    #[inline(never)]
+    fn call_with_both(&self, a: &T, b: &T, site: Site) -> Result<bool, Fault> {
+        self.call_at(a.clone(), site)?.call_at(b.clone(), site)
     }
 }
 

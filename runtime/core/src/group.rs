@@ -3,7 +3,8 @@
 //! They handle events in the order in which they were spawned. An event changes all machines or,
 //! after a fault, none. So if something can still fault after a machine has changed, which its code
 //! says, its old state is kept. Machines with a key are found by it, so that a message for one of
-//! many does not involve the others.
+//! many does not involve the others. If nothing can fault behind that one, the event ends for it at
+//! once.
 
 use std::cmp::Ordering;
 use std::fmt::Debug;
@@ -107,12 +108,14 @@ struct Living<M: Spawned<K>, K: Key> {
     first_new: usize,
     /// The first machine that has not yet been asked to handle the current event.
     first_left: usize,
-    /// The machines that have handled the current event.
+    /// The older machines that have handled the current event.
     handled: Vec<usize>,
     /// The old states of some of them.
     before: Vec<(usize, M)>,
     /// How many have halted in the current event.
     halted: usize,
+    /// Whether the end of the current event has changes to commit or roll back, or gaps to close.
+    is_open: bool,
 }
 
 impl<M: Spawned<K>, K: Key> Group<M, K> {
@@ -128,6 +131,7 @@ impl<M: Spawned<K>, K: Key> Group<M, K> {
             living.index.add(key, living.machines.next());
         }
         living.machines.push(machine);
+        living.is_open = true;
     }
 
     /// Whether no machine is running.
@@ -139,17 +143,33 @@ impl<M: Spawned<K>, K: Key> Group<M, K> {
     ///
     /// # Errors
     /// The first fault.
+    // Generated code knows which message it has, so inlining leaves one of these cases.
+    #[inline(always)]
     pub fn step(&mut self, msg: &M::Msg, out: &mut M::Out) -> Result<(), Fault> {
-        self.0.as_mut().map_or(Ok(()), |living| living.step(msg, out))
+        let Some(living) = &mut self.0 else { return Ok(()) };
+        match M::concerned(msg) {
+            concerned if living.is_open => living.step(concerned, msg, out),
+            Concerned::None => {
+                living.first_left = living.first_new;
+                Ok(())
+            }
+            Concerned::Key(key, risk @ (Risk::None | Risk::Group)) => {
+                living.step_keyed(key, risk, msg, out)
+            }
+            concerned => living.step(concerned, msg, out),
+        }
     }
 
     /// Ends an event: commits the changes if `kept` and removes halted machines, or rolls back
     /// after a fault.
+    #[inline(always)]
     pub fn end(&mut self, kept: bool) {
-        match &mut self.0 {
-            Some(living) if kept => living.keep(),
-            Some(living) => living.undo(),
-            None => {}
+        let Some(living) = &mut self.0 else { return };
+        living.first_left = 0;
+        match kept {
+            _ if !living.is_open => {}
+            true => living.keep(),
+            false => living.undo(),
         }
     }
 
@@ -200,14 +220,59 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
             handled: Vec::new(),
             before: Vec::new(),
             halted: 0,
+            is_open: false,
         }
     }
 
-    fn step(&mut self, msg: &M::Msg, out: &mut M::Out) -> Result<(), Fault> {
+    /// Lets the machines with a key handle a message, where no machine is new and only machines of
+    /// the group can fault. If there is only one, no rollback can follow.
+    #[inline(always)]
+    fn step_keyed(
+        &mut self,
+        key: K,
+        risk: Risk,
+        msg: &M::Msg,
+        out: &mut M::Out,
+    ) -> Result<(), Fault> {
+        let only = match *self.index.of(&key) {
+            [] => None,
+            [only] => (self.first_left <= only).then_some(only),
+            _ => return self.step(Concerned::Key(key, risk), msg, out),
+        };
+        self.first_left = self.first_new;
+        let Some(place) = only else { return Ok(()) };
+        let machine = self.machines.get_mut(place).expect("the index has only running machines");
+        let done = machine.handle(msg, out);
+        if done.is_ok() && machine.halted() {
+            self.remove(&key, place);
+        } else {
+            machine.end(done.is_ok());
+        }
+        done
+    }
+
+    /// Removes a machine for which the current event has ended.
+    #[inline(never)]
+    fn remove(&mut self, key: &K, place: usize) {
+        self.index.remove(key, place);
+        self.machines.delete(place);
+        if self.machines.is_sparse() {
+            self.is_open = true;
+        }
+    }
+
+    #[inline(never)]
+    fn step(
+        &mut self,
+        concerned: Concerned<K>,
+        msg: &M::Msg,
+        out: &mut M::Out,
+    ) -> Result<(), Fault> {
+        self.is_open = true;
         let from = std::mem::replace(&mut self.first_left, self.machines.next());
         let mut old: &[usize] = &[];
         let Self { machines, index, handled, before, halted, first_new, .. } = self;
-        let (first, risk) = match M::concerned(msg) {
+        let (first, risk) = match concerned {
             // A new machine needs no old state.
             Concerned::None => (from.max(*first_new), Risk::None),
             Concerned::Any(risk) => (from, risk),
@@ -224,10 +289,10 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
             Risk::Group => old.len() + (machines.next() - first) > 1,
         };
         let mut handle = |place: usize, machine: &mut M| {
-            handled.push(place);
             // After a fault, new machines are removed.
-            if keeps && place < *first_new {
-                before.push((place, machine.clone()));
+            if place < *first_new {
+                handled.push(place);
+                before.extend(keeps.then(|| (place, machine.clone())));
             }
             machine.handle(msg, out)?;
             *halted += usize::from(machine.halted());
@@ -242,20 +307,15 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
         machines.range_mut(first).try_for_each(|(place, machine)| handle(place, machine))
     }
 
+    #[inline(never)]
     fn keep(&mut self) {
-        if self.handled.is_empty() && self.first_new == self.machines.next() {
-            self.first_left = 0;
-            return;
-        }
         self.before.clear();
         // The event is also over for machines that were spawned too late to handle it.
         for place in self.first_new..self.machines.next() {
             self.end_for(place);
         }
         while let Some(place) = self.handled.pop() {
-            if place < self.first_new {
-                self.end_for(place);
-            }
+            self.end_for(place);
         }
         if self.machines.close() {
             self.index.clear();
@@ -271,15 +331,17 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
     fn end_for(&mut self, place: usize) {
         match self.machines.get_mut(place) {
             Some(machine) if machine.halted() => {
-                if let Some(key) = self.machines.remove(place).and_then(|machine| machine.key()) {
+                if let Some(key) = machine.key() {
                     self.index.remove(&key, place);
                 }
+                self.machines.delete(place);
             }
             Some(machine) => machine.end(true),
             None => {}
         }
     }
 
+    #[cold]
     fn undo(&mut self) {
         while let Some(place) = self.handled.pop() {
             if let Some(machine) = self.machines.get_mut(place) {
@@ -300,7 +362,9 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
     }
 
     fn end(&mut self) {
-        (self.first_new, self.first_left, self.halted) = (self.machines.next(), 0, 0);
+        self.first_new = self.machines.next();
+        self.halted = 0;
+        self.is_open = false;
     }
 }
 

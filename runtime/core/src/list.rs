@@ -34,6 +34,7 @@ pub fn nth<T: Clone>(index: i64, list: &[T]) -> Sum<T, ()> {
 ///
 /// # Errors
 /// The fault of the condition.
+#[inline]
 pub fn count<T>(
     list: &[T],
     mut holds: impl FnMut(&T) -> Result<bool, Fault>,
@@ -51,7 +52,7 @@ pub fn backward<T: Clone>(list: &[T]) -> impl Iterator<Item = (T, Vec<T>)> {
 pub type Decider<T> = Function<T, Function<T, bool>>;
 
 fn by<T: Clone>(decider: &Decider<T>, site: Site) -> impl Fn(&T, &T) -> Result<bool, Fault> {
-    move |a, b| decider.call_at(a.clone(), site)?.call_at(b.clone(), site)
+    move |a, b| decider.decide(a, b, site)
 }
 
 /// Whether two lists are equal, by a decider of their elements.

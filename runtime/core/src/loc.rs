@@ -16,6 +16,8 @@ struct Entry {
     name: Box<str>,
     /// Hash of the name, so that hashing a location is the same in every run.
     digest: u64,
+    /// The first eight bytes of the name, as a number with their order.
+    prefix: u64,
 }
 
 /// A location. Copying is cheap; order and hash are those of the name.
@@ -42,8 +44,10 @@ impl Loc {
         if let Some(loc) = names.get(name) {
             return *loc;
         }
+        let padded = name.bytes().chain(std::iter::repeat(0)).take(8);
+        let prefix = padded.fold(0, |prefix, byte| prefix << 8 | u64::from(byte));
         let entry: &'static Entry =
-            Box::leak(Box::new(Entry { name: name.into(), digest: digest(name) }));
+            Box::leak(Box::new(Entry { name: name.into(), digest: digest(name), prefix }));
         names.insert(&entry.name, Self(entry));
         Self(entry)
     }
@@ -74,12 +78,16 @@ impl PartialEq for Loc {
 impl Eq for Loc {}
 
 impl Ord for Loc {
+    #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
-        if self == other { Ordering::Equal } else { self.0.name.cmp(&other.0.name) }
+        let by_name =
+            || if self == other { Ordering::Equal } else { self.name().cmp(other.name()) };
+        self.0.prefix.cmp(&other.0.prefix).then_with(by_name)
     }
 }
 
 impl PartialOrd for Loc {
+    #[inline]
     fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
         Some(self.cmp(other))
     }
@@ -100,5 +108,20 @@ impl fmt::Display for Loc {
 impl fmt::Debug for Loc {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0.name)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Loc;
+
+    #[test]
+    fn locations_have_the_order_of_their_names() {
+        let names = ["", "a", "a\0", "a1", "b", "replica-", "replica-10", "replica-2", "z", "é"];
+        for a in names {
+            for b in names {
+                assert_eq!(Loc::new(a).cmp(&Loc::new(b)), a.cmp(b), "{a:?} and {b:?}");
+            }
+        }
     }
 }

@@ -88,6 +88,7 @@ impl Value {
     }
 
     /// The components of a tuple, or the values of a record.
+    #[inline]
     pub fn components(&self) -> Option<&[Value]> {
         match self {
             Self::Tuple(components) => Some(components),

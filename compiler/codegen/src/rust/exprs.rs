@@ -455,6 +455,11 @@ impl<'a> Scope<'a> {
                 {
                     return tight(constant);
                 }
+                if let (ExprKind::When(id), ExprKind::SelfLoc) = (&a.kind, &b.kind)
+                    && let Some(membership) = self.membership(*id)
+                {
+                    return tight(membership);
+                }
                 let alone = literals::is_open(b);
                 let bag = self.typed(a, Level::Postfix, alone);
                 let element = self.at(b, Level::Postfix);

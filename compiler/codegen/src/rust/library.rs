@@ -1,5 +1,6 @@
 //! Generates applications of the library functions that engines implement.
 
+use evc_base::Span;
 use evc_ir::{Expr, ExprKind, Pat, Primitive, Ty, visit};
 use proc_macro2::TokenStream;
 use quote::{format_ident, quote};
@@ -50,6 +51,7 @@ impl Scope<'_> {
             }
             (Primitive::MapEntries, [map]) => tight(self.entries(map)),
             (Primitive::SameLists | Primitive::SameBags, [decider, a, b]) => {
+                let decider = applied_parameter(decider, expr.span).unwrap_or(decider);
                 let decider = self.looked_at(decider);
                 let a = self.looked_at(a);
                 let b = self.looked_at(b);
@@ -156,4 +158,16 @@ impl Scope<'_> {
             _ => quote!(map::entries(&#map)),
         }
     }
+}
+
+/// The parameter `d` of a decider `\x. \y. d x y`, if its faults have the given place either way.
+fn applied_parameter(decider: &Expr, place: Span) -> Option<&Expr> {
+    let ExprKind::Lambda(Pat::Local(x), inner) = &decider.kind else { return None };
+    let ExprKind::Lambda(Pat::Local(y), body) = &inner.kind else { return None };
+    let ExprKind::Call(first, b) = &body.kind else { return None };
+    let ExprKind::Call(parameter, a) = &first.kind else { return None };
+    let is_plain = matches!(parameter.kind, ExprKind::Param(_))
+        && a.kind == ExprKind::Local(*x)
+        && b.kind == ExprKind::Local(*y);
+    (is_plain && body.span == place && first.span == place).then_some(parameter)
 }

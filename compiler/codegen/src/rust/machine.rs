@@ -73,6 +73,7 @@ impl MachineContext<'_> {
                 }
                 _ => quote!(#name: bool,),
             });
+        let memberships = self.memberships().into_iter().map(|(_, name)| quote!(#name: bool,));
         let halted = self.stops().then(|| quote!(halted: bool,));
         let begun = self.reads_first().then(|| quote!(begun: bool,));
         let complex = self
@@ -98,6 +99,7 @@ impl MachineContext<'_> {
                 loc: Loc,
                 params: Fixed<Params>,
                 #(#constants)*
+                #(#memberships)*
                 #halted
                 #begun
                 #(#fields,)*
@@ -144,8 +146,9 @@ impl MachineContext<'_> {
             Some((ty.map(|ty| quote!(: #ty)), init))
         });
         let values = self.names.vars.iter().zip(values);
+        let memberships = self.memberships();
         // If an initial value reads another variable, all are defined as locals first.
-        let named = self.reads_earlier();
+        let named = self.reads_earlier() || !memberships.is_empty();
         let (defined, fields): (Vec<_>, Vec<_>) = values
             .map(|(name, init)| match init {
                 Some((ty, init)) if named => (quote!(let #name #ty = #init;), quote!(#name)),
@@ -163,11 +166,15 @@ impl MachineContext<'_> {
                 _ => quote!(#name: params.#param.contains(&loc),),
             }
         });
+        let memberships = memberships.into_iter().map(|(id, name)| {
+            let var = self.names.vars.get(id.index());
+            quote!(#name: #var.contains(&loc),)
+        });
         let made = quote! {
             #ty {
                 loc,
                 params: params.clone(),
-                #(#constants)* #halted #begun #(#fields,)* #(#groups,)*
+                #(#constants)* #(#memberships)* #halted #begun #(#fields,)* #(#groups,)*
             }
         };
         (quote!(#guard #(#defined)*), made)

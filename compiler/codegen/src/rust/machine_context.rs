@@ -147,6 +147,30 @@ impl<'a> MachineContext<'a> {
         applied.into_iter().filter_map(|id| Some((id, names.get(id.index())?))).collect()
     }
 
+    /// The variables that never change and are searched for the machine's location. The installed
+    /// machine does that once.
+    pub fn memberships(self) -> Vec<(VarId, &'a Ident)> {
+        let mut searched = BTreeSet::new();
+        let mut changed = BTreeSet::new();
+        for action in self.machine.actions.iter().filter(|_| self.is_root()) {
+            visit::each_expr(&action.body, &mut |part| {
+                if let ExprKind::Binary(Binary::Contains, bag, element) = &part.kind
+                    && let (ExprKind::When(id), ExprKind::SelfLoc) = (&bag.kind, &element.kind)
+                {
+                    searched.insert(*id);
+                }
+            });
+            visit::each_stmt(&action.body, &mut |stmt| {
+                if let StmtKind::Set(id, _) = stmt.kind {
+                    changed.insert(id);
+                }
+            });
+        }
+        // A part may take another value from an older version.
+        let fixed = searched.difference(&changed).filter(|id| self.machine[**id].parts.is_empty());
+        fixed.filter_map(|id| Some((*id, self.names.memberships.get(id.index())?))).collect()
+    }
+
     /// Whether the machine may halt.
     pub fn stops(self) -> bool {
         self.machine.actions.iter().any(|action| stops(&action.body))

@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use evc_ir::{Machine, Param, StateVar, System, Ty, TypeKind};
 use proc_macro2::{Ident, Span};
 use quote::format_ident;
+use syn::ext::IdentExt;
 
 use super::imports;
 
@@ -157,6 +158,8 @@ pub struct MachineNames {
     /// For each parameter, a field for its result at the machine's location: the value of its
     /// function, or whether it contains the location.
     pub constants: Vec<Ident>,
+    /// For each state variable, a field for whether it contains the machine's location.
+    pub memberships: Vec<Ident>,
 }
 
 impl Names {
@@ -181,6 +184,8 @@ impl Names {
                 members.snake(&format!("{what}_{}", param.name))
             };
             names.constants = system.params.iter().map(constant).collect();
+            let membership = |var: &Ident| members.snake(&format!("in_{}", var.unraw()));
+            names.memberships = names.vars.iter().map(membership).collect();
             names
         };
         // Name the state of a node first, so that its name does not depend on the specification,
@@ -277,6 +282,7 @@ impl MachineNames {
                 })
                 .collect(),
             constants: Vec::new(),
+            memberships: Vec::new(),
         }
     }
 }

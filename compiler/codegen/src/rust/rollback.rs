@@ -114,7 +114,7 @@ impl MachineContext<'_> {
             let is_old = |part: &Expr| part.kind == ExprKind::When(var);
             let change = values.iter().map(|value| Change::of(value, &is_old));
             let change = change.fold(Change::None, Change::or);
-            let kept = self.kept_at(action, quote!(self.#name), types::is_copy(ty), change)?;
+            let kept = self.kept_at(action, quote!(self.#name), types::is_copy(ty), change);
             return Some(kept.into_iter().collect());
         }
         let mut all = Vec::new();
@@ -127,39 +127,37 @@ impl MachineContext<'_> {
                 _ => Change::Any,
             });
             let change = change.fold(Change::None, Change::or);
-            all.extend(self.kept_at(
-                action,
-                quote!(self.#name.#field),
-                types::is_copy(ty),
-                change,
-            )?);
+            all.extend(self.kept_at(action, quote!(self.#name.#field), types::is_copy(ty), change));
         }
         Some(all)
     }
 
-    /// The saved part of a place; the inner `None` if it does not change, the outer one if it has
-    /// to be copied.
+    /// The saved part of a place; `None` if it does not change.
     fn kept_at(
         self,
         action: &Action,
         place: TokenStream,
         is_copy: bool,
         change: Change,
-    ) -> Option<Option<Kept>> {
+    ) -> Option<Kept> {
         let (before, restore) = match change {
-            Change::None => return Some(None),
+            Change::None => return None,
             _ if is_copy => (place.clone(), None),
-            Change::Entry(key) => {
-                let Pat::Tuple(pats) = &action.pattern else { return None };
-                let part = pats.iter().position(|pat| *pat == Pat::Local(key))?;
-                let Trigger::Receive(message) = action.trigger else { return None };
-                let key = self.part_of_message(&self.context.system[message].ty, part);
+            Change::Entry(key) if let Some(key) = self.local_of_message(action, key) => {
                 (quote!(#place.get(#key).cloned()), Some((quote!(map::restore), Some(key))))
             }
             Change::Front => (quote!(#place.len()), Some((quote!(list::restore), None))),
-            Change::Any => return None,
+            Change::Entry(_) | Change::Any => (quote!(#place.clone()), None),
         };
-        Some(Some(Kept { place, before, restore }))
+        Some(Kept { place, before, restore })
+    }
+
+    /// A reference to the part of a borrowed message that an action binds to a local.
+    fn local_of_message(self, action: &Action, local: LocalId) -> Option<TokenStream> {
+        let Pat::Tuple(pats) = &action.pattern else { return None };
+        let part = pats.iter().position(|pat| *pat == Pat::Local(local))?;
+        let Trigger::Receive(message) = action.trigger else { return None };
+        Some(self.part_of_message(&self.context.system[message].ty, part))
     }
 
     /// A reference to a part of a borrowed message with a body of that type.

@@ -310,6 +310,13 @@ impl<'a> Scope<'a> {
         Some(quote!(self.#name))
     }
 
+    /// Whether a variable contains the machine's location, if that is precomputed.
+    pub fn membership(&self, id: VarId) -> Option<TokenStream> {
+        let own = self.own.filter(|_| self.view.get() == View::Method)?;
+        let (_, name) = own.memberships().into_iter().find(|(var, _)| *var == id)?;
+        Some(quote!(self.#name))
+    }
+
     /// The location.
     pub fn loc(&self) -> TokenStream {
         match self.view.get() {

@@ -133,6 +133,12 @@ impl Scope<'_> {
                 quote!(#first #target.insert(0, #new);)
             }
             ExprKind::Binary(Binary::Append, list, more) if is_old(list) && !reads_old(more) => {
+                if let ExprKind::List(parts) = &more.kind
+                    && let [only] = &parts[..]
+                {
+                    let only = self.value(only);
+                    return Some(quote!(#target.push(#only);));
+                }
                 let more = self.source(more);
                 quote!(#target.extend(#more);)
             }

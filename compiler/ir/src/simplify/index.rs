@@ -16,7 +16,8 @@
 //! and an expression over the message on which all its other effects depend, if nothing before them
 //! can fault.
 
-use crate::expr::{Binary, Expr, ExprKind, Pat};
+use super::conditions::negated;
+use crate::expr::{Binary, Expr, ExprKind, Pat, Unary};
 use crate::system::{
     Action, GroupId, Local, LocalId, Machine, MachineId, Stmt, StmtKind, System, Trigger, VarId,
 };
@@ -228,6 +229,9 @@ impl Scope<'_> {
     fn equated(&self, condition: &Expr, local: &Expr) -> Option<VarId> {
         match &condition.kind {
             ExprKind::And(a, b) => self.equated(a, local).or_else(|| self.equated(b, local)),
+            _ if let Some(parts) = neither(condition) => {
+                parts.iter().find_map(|part| self.equated(part, local))
+            }
             ExprKind::Binary(Binary::Equal, a, b) if a.is_same(local) => self.argument(b),
             ExprKind::Binary(Binary::Equal, a, b) if b.is_same(local) => self.argument(a),
             _ => None,
@@ -270,6 +274,9 @@ impl Scope<'_> {
     fn condition(&self, condition: &Expr, found: &mut Vec<Key>) -> bool {
         match &condition.kind {
             ExprKind::And(a, b) => self.condition(a, found) && self.condition(b, found),
+            _ if let Some([a, b]) = neither(condition) => {
+                self.condition(&a, found) && self.condition(&b, found)
+            }
             ExprKind::Binary(Binary::Equal, a, b) => {
                 if condition.may_fault() {
                     return false;
@@ -336,6 +343,13 @@ impl Scope<'_> {
         });
         expr
     }
+}
+
+/// The two conjuncts of a negated disjunction.
+fn neither(condition: &Expr) -> Option<[Expr; 2]> {
+    let ExprKind::Unary(Unary::Not, inner) = &condition.kind else { return None };
+    let ExprKind::Or(a, b) = &inner.kind else { return None };
+    Some([negated(a), negated(b)])
 }
 
 /// The keys that are in both lists.

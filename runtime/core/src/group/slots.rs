@@ -1,5 +1,6 @@
 //! Storage for the machines of a group, with an index by key.
 
+use std::collections::VecDeque;
 use std::collections::hash_map::Entry;
 use std::hash::{BuildHasherDefault, Hash, Hasher};
 
@@ -9,10 +10,12 @@ mod tests;
 /// An ordered collection whose items are accessed by position.
 ///
 /// Positions are assigned in increasing order. A removed item leaves a gap, and positions change
-/// only when [`Slots::close`] closes the gaps.
+/// only when [`Slots::close`] closes the gaps. The oldest items usually go first, and leave no gap.
 #[derive(Clone, Debug)]
 pub struct Slots<T> {
-    items: Vec<Option<T>>,
+    /// The position of the first slot.
+    first: usize,
+    items: VecDeque<Option<T>>,
     gaps: usize,
 }
 
@@ -22,7 +25,7 @@ const FEW: usize = 32;
 impl<T> Slots<T> {
     /// Nothing yet.
     pub const fn new() -> Self {
-        Self { items: Vec::new(), gaps: 0 }
+        Self { first: 0, items: VecDeque::new(), gaps: 0 }
     }
 
     /// The number of items.
@@ -37,17 +40,19 @@ impl<T> Slots<T> {
 
     /// The position of the next item.
     pub fn next(&self) -> usize {
-        self.items.len()
+        self.first + self.items.len()
     }
 
     /// Adds an item at the [next](Self::next) position.
+    #[inline]
     pub fn push(&mut self, item: T) {
-        self.items.push(Some(item));
+        self.items.push_back(Some(item));
     }
 
-    /// The entry at a place.
+    /// The item at a position.
+    #[inline]
     pub fn get_mut(&mut self, place: usize) -> Option<&mut T> {
-        self.items.get_mut(place)?.as_mut()
+        self.items.get_mut(place.wrapping_sub(self.first))?.as_mut()
     }
 
     /// Puts an item back at a position, replacing the one that is there.
@@ -57,39 +62,58 @@ impl<T> Slots<T> {
         }
     }
 
-    /// Removes the item at a position.
-    pub fn remove(&mut self, place: usize) -> Option<T> {
-        let item = self.items.get_mut(place)?.take();
-        self.gaps += usize::from(item.is_some());
-        item
+    /// Drops the item at a position.
+    #[inline]
+    pub fn delete(&mut self, place: usize) {
+        let Some(slot) = self.items.get_mut(place.wrapping_sub(self.first)) else { return };
+        self.gaps += usize::from(slot.is_some());
+        *slot = None;
+        while let Some(None) = self.items.front() {
+            self.items.pop_front();
+            self.first += 1;
+            self.gaps -= 1;
+        }
+    }
+
+    /// The index in `items` of the first slot from a position on.
+    fn index_from(&self, place: usize) -> usize {
+        place.saturating_sub(self.first).min(self.items.len())
     }
 
     /// Removes the items from a position on; their positions are reused.
     pub fn truncate(&mut self, from: usize) -> impl Iterator<Item = T> {
-        let end = self.items.split_off(from.min(self.items.len()));
+        let end = self.items.split_off(self.index_from(from));
         self.gaps -= end.iter().filter(|item| item.is_none()).count();
         end.into_iter().flatten()
     }
 
-    /// All things, in order.
+    /// All items, in order.
     pub fn iter(&self) -> impl Iterator<Item = &T> {
         self.items.iter().flatten()
     }
 
     /// The items from a position on, each with its position.
     pub fn range_mut(&mut self, from: usize) -> impl Iterator<Item = (usize, &mut T)> {
-        let items = self.items.iter_mut().enumerate().skip(from);
+        let start = self.index_from(from);
+        let items = (self.first + start..).zip(self.items.range_mut(start..));
         items.filter_map(|(place, item)| Some((place, item.as_mut()?)))
     }
 
-    /// Closes the gaps if most positions are gaps; returns whether positions have changed.
+    /// Whether most positions are gaps.
+    pub fn is_sparse(&self) -> bool {
+        self.items.len() > FEW && self.gaps > self.items.len() / 2
+    }
+
+    /// Closes the gaps if most positions are gaps, and numbers the items from 0; returns whether it
+    /// has done so.
     pub fn close(&mut self) -> bool {
-        let sparse = self.items.len() > FEW && self.gaps > self.items.len() / 2;
-        if sparse {
+        let is_sparse = self.is_sparse();
+        if is_sparse {
             self.items.retain(Option::is_some);
+            self.first = 0;
             self.gaps = 0;
         }
-        sparse
+        is_sparse
     }
 }
 
@@ -117,6 +141,7 @@ type Table<K> = std::collections::HashMap<K, Places, BuildHasherDefault<Mixer>>;
 struct Mixer(u64);
 
 impl Hasher for Mixer {
+    #[inline]
     fn write(&mut self, bytes: &[u8]) {
         for chunk in bytes.chunks(8) {
             let number = chunk.iter().fold(0, |number, byte| number << 8 | u64::from(*byte));
@@ -124,11 +149,18 @@ impl Hasher for Mixer {
         }
     }
 
+    #[inline]
     fn write_u64(&mut self, number: u64) {
         // The golden ratio, as in Knuth's multiplicative hashing.
         self.0 = (self.0.rotate_left(5) ^ number).wrapping_mul(0x9e37_79b9_7f4a_7c15);
     }
 
+    #[inline]
+    fn write_i64(&mut self, number: i64) {
+        self.write_u64(number as u64);
+    }
+
+    #[inline]
     fn finish(&self) -> u64 {
         // The table uses the lowest bits, but the highest are the best.
         self.0.rotate_left(26)
@@ -166,17 +198,16 @@ impl<K: Eq + Hash> Index<K> {
 
     /// Removes the position of an item.
     pub fn remove(&mut self, key: &K, place: usize) {
-        let Some(places) = self.places.get_mut(key) else { return };
-        if let Places::Several(all) = places {
+        if let Some((key, Places::Several(mut all))) = self.places.remove_entry(key) {
             all.retain(|other| *other != place);
             if !all.is_empty() {
-                return;
+                self.places.insert(key, Places::Several(all));
             }
         }
-        self.places.remove(key);
     }
 
     /// The positions of the items with a key, in order.
+    #[inline]
     pub fn of(&self, key: &K) -> &[usize] {
         match self.places.get(key) {
             None => &[],

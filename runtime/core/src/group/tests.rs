@@ -1,3 +1,5 @@
+use proptest::prelude::*;
+
 use super::{Concerned, Group, Risk, Spawned};
 use crate::fault::{Fault, FaultKind, Site};
 use crate::shown::Shown;
@@ -158,4 +160,47 @@ fn an_event_at_which_machines_are_stepped_twice_is_undone_as_one() {
     assert_eq!(out, [(2, 1), (4, 1)]);
     group.end(false);
     assert_eq!(group, self::group());
+}
+
+#[test]
+fn the_only_machine_with_a_key_handles_an_event_once_and_before_new_ones() {
+    let mut group = group();
+    let mut out = Vec::new();
+    let msg = (Concerned::Key(2, Risk::None), 1);
+    for _ in 0..2 {
+        group.step(&msg, &mut out).unwrap();
+        group.step(&msg, &mut out).unwrap();
+        group.spawn(Adder { name: 4, sum: 0, halted: false, begun: false });
+        group.step(&msg, &mut out).unwrap();
+        group.end(true);
+    }
+    assert_eq!(out, [(2, 1), (4, 1), (2, 2), (4, 1)]);
+}
+
+proptest! {
+    /// Whatever can fault behind them, the same machines handle the same events in the same order.
+    #[test]
+    fn the_short_way_is_the_long_one(
+        events in prop::collection::vec((0..80_i64, 0..3_u8), 0..400),
+    ) {
+        let [short, long] = [Risk::None, Risk::Any].map(|risk| {
+            let mut group = Group::new();
+            let mut out = Vec::new();
+            for name in 0..80 {
+                group.spawn(Adder { name, sum: 0, halted: false, begun: false });
+            }
+            group.end(true);
+            for &(name, kind) in &events {
+                if kind == 0 {
+                    group.spawn(Adder { name, sum: 0, halted: false, begun: false });
+                }
+                let number = if kind == 1 { 100 } else { 1 };
+                group.step(&(Concerned::Key(name, risk), number), &mut out).unwrap();
+                out.push((-1, i64::from(group.is_childless())));
+                group.end(true);
+            }
+            (group, out)
+        });
+        prop_assert_eq!(short, long);
+    }
 }

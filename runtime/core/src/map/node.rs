@@ -1,9 +1,14 @@
 //! The nodes of a map's tree.
 
+use std::cmp::Ordering;
 use std::sync::Arc;
 
-/// How many entries a leaf has at most, and how many children a branch.
-pub const FULL: usize = 32;
+/// How many entries a leaf has at most, and how many children a branch. A change of a shared map
+/// copies one node of each level, so larger nodes would cost more than their fewer levels save.
+pub const FULL: usize = 16;
+
+/// Up to how many entries a linear search is faster than a binary one.
+pub const SHORT: usize = 8;
 
 /// A node. All leaves are equally deep.
 #[derive(Debug)]
@@ -31,26 +36,52 @@ impl<K: Clone, V: Clone> Clone for Node<K, V> {
     }
 }
 
-/// A copy with room for a full node.
-pub fn copied<T: Clone>(items: &[T]) -> Vec<T> {
-    let mut copy = Vec::with_capacity(FULL);
+/// A copy with room for a full node, or for one more item if there are few.
+fn copied<T: Clone>(items: &[T]) -> Vec<T> {
+    let mut copy = Vec::with_capacity(if items.len() < SHORT { items.len() + 1 } else { FULL });
     copy.extend_from_slice(items);
     copy
 }
 
+/// A value that is changed next: a copy of it if others share it. Unlike [`Arc::make_mut`], this
+/// needs no call if they do not.
+#[inline(always)]
+pub fn unshared<T: Clone>(value: &mut Arc<T>) -> &mut T {
+    #[cold]
+    #[inline(never)]
+    fn copy<T: Clone>(value: &mut Arc<T>) {
+        *value = Arc::new(T::clone(value));
+    }
+    if Arc::strong_count(value) > 1 {
+        copy(value);
+    }
+    Arc::get_mut(value).expect("maps have no weak references")
+}
+
+/// The position of a key in a leaf, or where it would be inserted.
+#[inline]
+fn search<K: Ord, V>(entries: &[(K, V)], key: &K) -> Result<usize, usize> {
+    let Some(((last, _), others)) = entries.split_last() else { return Err(0) };
+    match last.cmp(key) {
+        Ordering::Less => Err(entries.len()),
+        Ordering::Equal => Ok(others.len()),
+        Ordering::Greater => others.binary_search_by(|(own, _)| own.cmp(key)),
+    }
+}
+
 /// The value of a key in a leaf.
-pub fn value<'e, K: Ord, V>(entries: &'e [(K, V)], key: &K) -> Option<&'e V> {
-    let place = entries.binary_search_by(|(own, _)| own.cmp(key)).ok()?;
+fn value<'e, K: Ord, V>(entries: &'e [(K, V)], key: &K) -> Option<&'e V> {
+    let place = search(entries, key).ok()?;
     entries.get(place).map(|(_, value)| value)
 }
 
 /// Sets the value of a key in a leaf; returns the old value and the node that was split off.
-pub fn insert<K: Ord + Clone, V>(
+fn insert<K: Ord + Clone, V>(
     entries: &mut Vec<(K, V)>,
     key: K,
     value: V,
 ) -> (Option<V>, Split<K, V>) {
-    let place = match entries.binary_search_by(|(own, _)| own.cmp(&key)) {
+    let place = match search(entries, &key) {
         Ok(place) => {
             let own = entries.get_mut(place);
             return (own.map(|(_, own)| std::mem::replace(own, value)), None);
@@ -62,8 +93,8 @@ pub fn insert<K: Ord + Clone, V>(
 }
 
 /// Removes a key of a leaf.
-pub fn remove<K: Ord, V>(entries: &mut Vec<(K, V)>, key: &K) -> Option<V> {
-    let place = entries.binary_search_by(|(own, _)| own.cmp(key)).ok()?;
+fn remove<K: Ord, V>(entries: &mut Vec<(K, V)>, key: &K) -> Option<V> {
+    let place = search(entries, key).ok()?;
     Some(entries.remove(place).1)
 }
 
@@ -99,10 +130,10 @@ impl<K, V> Node<K, V> {
         Self::Branch(children)
     }
 
-    /// Replaces a branch with one child by that child.
-    pub fn take_only(&mut self) -> Option<Arc<Self>> {
+    /// The child of a branch that has no other.
+    pub fn only_child(&self) -> Option<Arc<Self>> {
         match self {
-            Self::Branch(children) if children.len() == 1 => children.pop().map(|(_, only)| only),
+            Self::Branch(children) if let [(_, only)] = &children[..] => Some(Arc::clone(only)),
             _ => None,
         }
     }
@@ -117,12 +148,17 @@ impl<K, V> Node<K, V> {
 
 /// Which child of a branch has a key, if any.
 fn child_of<K: Ord, T>(children: &[(K, T)], key: &K) -> usize {
-    let rest = children.get(1..).unwrap_or_default();
-    rest.partition_point(|(bound, _)| bound <= key)
+    match children {
+        // Protocols work on their greatest keys.
+        [rest @ .., (last, _)] if rest.is_empty() || last <= key => rest.len(),
+        [_, middle @ .., _] => middle.partition_point(|(bound, _)| bound <= key),
+        _ => unreachable!("a branch has children"),
+    }
 }
 
 impl<K: Ord, V> Node<K, V> {
     /// The value of a key.
+    #[inline(never)]
     pub fn get(&self, key: &K) -> Option<&V> {
         let mut node = self;
         loop {
@@ -143,12 +179,19 @@ impl<K: Ord + Clone, V: Clone> Node<K, V> {
         };
         let place = child_of(children, &key);
         let Some((_, child)) = children.get_mut(place) else { return (None, None) };
-        let (before, split) = Arc::make_mut(child).insert(key, value);
-        let split = split.and_then(|(bound, node)| {
-            let (bound, rest) = added(children, place + 1, (bound, Arc::new(node)))?;
-            Some((bound, Self::Branch(rest)))
-        });
-        (before, split)
+        let (before, split) = unshared(child).insert(key, value);
+        (before, adopt(children, place + 1, split))
+    }
+
+    /// Adds a leaf behind all others; returns the node that was split off.
+    pub fn append(&mut self, entries: Vec<(K, V)>) -> Split<K, V> {
+        let Self::Branch(children) = self else {
+            return Some((entries.first()?.0.clone(), Self::Leaf(entries)));
+        };
+        let (_, last) = children.last_mut().expect("a branch has children");
+        let split = unshared(last).append(entries);
+        let end = children.len();
+        adopt(children, end, split)
     }
 
     /// Removes a key; the value it had.
@@ -159,13 +202,26 @@ impl<K: Ord + Clone, V: Clone> Node<K, V> {
         };
         let place = child_of(children, key);
         let (_, child) = children.get_mut(place)?;
-        let removed = Arc::make_mut(child).remove(key);
-        if child.len() < FULL / 4 {
+        let removed = unshared(child).remove(key);
+        if child.len() == 0 {
+            children.remove(place);
+        } else if child.len() < FULL / 4 {
             join(children, place);
             join(children, place.saturating_sub(1));
         }
         removed
     }
+}
+
+/// Adds a node that was split off a child to a branch, and splits the branch if it is too large.
+fn adopt<K: Clone, V>(
+    children: &mut Vec<(K, Arc<Node<K, V>>)>,
+    place: usize,
+    split: Split<K, V>,
+) -> Split<K, V> {
+    let (bound, node) = split?;
+    let (bound, rest) = added(children, place, (bound, Arc::new(node)))?;
+    Some((bound, Node::Branch(rest)))
 }
 
 /// Merges a child with the next one if both fit into one node.
@@ -176,7 +232,7 @@ fn join<K: Clone, V: Clone>(children: &mut Vec<(K, Arc<Node<K, V>>)>, place: usi
     }
     let (bound, right) = children.remove(place + 1);
     let Some((_, left)) = children.get_mut(place) else { return };
-    match (Arc::make_mut(left), Arc::unwrap_or_clone(right)) {
+    match (unshared(left), Arc::unwrap_or_clone(right)) {
         (Node::Leaf(left), Node::Leaf(right)) => left.extend(right),
         (Node::Branch(left), Node::Branch(mut right)) => {
             // The key that separated the two now separates their first children.

@@ -2,12 +2,12 @@ use std::collections::BTreeMap;
 
 use proptest::prelude::*;
 
-use super::node::FULL;
+use super::node::{FULL, Node};
 use super::*;
 
 /// Whether a node at a depth above the leaves is in order, with keys from one bound to the other.
-fn is_sound(node: &Node<u16, u16>, from: Option<u16>, to: Option<u16>, depth: usize) -> bool {
-    let within = |key: u16| from.is_none_or(|from| from <= key) && to.is_none_or(|to| key < to);
+fn is_sound(node: &Node<i64, u16>, from: Option<i64>, to: Option<i64>, depth: usize) -> bool {
+    let within = |key: i64| from.is_none_or(|from| from <= key) && to.is_none_or(|to| key < to);
     match node {
         Node::Leaf(entries) => {
             depth == 0
@@ -26,37 +26,53 @@ fn is_sound(node: &Node<u16, u16>, from: Option<u16>, to: Option<u16>, depth: us
     }
 }
 
-fn depth(node: &Node<u16, u16>) -> usize {
+fn depth(node: &Node<i64, u16>) -> usize {
     match node {
         Node::Leaf(_) => 0,
         Node::Branch(children) => children.first().map_or(0, |(_, child)| 1 + depth(child)),
     }
 }
 
-fn is_ordered(map: &Map<u16, u16>) -> bool {
-    match &map.root {
-        Root::Few(entries) => entries
-            .as_ref()
-            .is_none_or(|entries| entries.len() <= FULL && entries.is_sorted_by(|a, b| a.0 < b.0)),
-        Root::Many(root) => {
-            let single = matches!(&**root, Node::Branch(children) if children.len() < 2);
-            !single && is_sound(root, None, None, depth(root))
-        }
+fn is_ordered(map: &Map<i64, u16>) -> bool {
+    let (tree, end) = match &map.root {
+        Root::Tree(tree) => (tree, None),
+        Root::Window(window) => (&window.older, Some(window.first)),
+    };
+    match tree.0.as_deref() {
+        None => true,
+        Some(Node::Leaf(entries)) if entries.is_empty() => true,
+        Some(Node::Branch(children)) if children.len() < 2 => false,
+        Some(root) => is_sound(root, None, end, depth(root)),
     }
 }
 
-/// Keys that come in order, in no order, and again.
-fn changes() -> impl Strategy<Value = Vec<(u16, Option<u16>)>> {
-    let change = (0..600_u16, any::<Option<u16>>());
-    let some = prop::collection::vec(change, 0..600);
-    (0..600_u16, any::<bool>(), some).prop_map(|(count, falls, rest)| {
-        let key = |key| if falls { count - key } else { key };
-        (0..count).map(|own| (key(own), Some(own))).chain(rest).collect()
+const fn has_window<K, V>(map: &Map<K, V>) -> bool {
+    matches!(map.root, Root::Window(_))
+}
+
+/// Keys that come in order, in no order, and again. They are consecutive or have gaps, and lie
+/// around 0 or at either end of the integers.
+fn changes() -> impl Strategy<Value = Vec<(i64, Option<u16>)>> {
+    let some = prop::collection::vec((0..700_i64, any::<Option<u16>>()), 0..600);
+    let gap = prop::sample::select(&[1, 1, 1, 3, 1 << 40][..]);
+    (0..600_i64, 0..4, 0..3, gap, some).prop_map(|(count, order, end, gap, rest)| {
+        let key = |number: i64| match end {
+            0 => i64::MIN + number * gap,
+            1 => (number - 300) * gap,
+            _ => i64::MAX - (699 - number) * gap,
+        };
+        let first = (0..count).flat_map(|own| match order {
+            0 => vec![(count - own, Some(own as u16))],
+            // A queue.
+            1 => vec![(own, Some(own as u16)), ((own - 50).max(0), None)],
+            _ => vec![(own, Some(own as u16))],
+        });
+        first.chain(rest).map(|(number, value)| (key(number), value)).collect()
     })
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(32))]
+    #![proptest_config(ProptestConfig::with_cases(64))]
 
     /// It is the map of the standard library, however it was changed, and what was cloned from
     /// it before a change is what it was.
@@ -64,32 +80,52 @@ proptest! {
     fn is_a_map(changes in changes()) {
         let mut map = Map::EMPTY;
         let mut model = BTreeMap::new();
-        for (key, value) in changes {
-            let before = map.clone();
-            let expected = model.clone();
+        for &(key, value) in &changes {
+            let is_shared = value.is_none_or(|value| value % 16 == 0);
+            let before = is_shared.then(|| (map.clone(), model.clone()));
             match value {
                 Some(value) => prop_assert_eq!(map.insert(key, value), model.insert(key, value)),
                 None => prop_assert_eq!(map.remove(&key), model.remove(&key)),
             }
             prop_assert!(is_ordered(&map));
-            if value.is_none_or(|value| value % 16 == 0) {
+            if let Some((before, expected)) = before {
                 prop_assert!(before.iter().eq(&expected));
             }
         }
         prop_assert!(map.iter().eq(&model));
         prop_assert_eq!(map.len(), model.len());
         prop_assert!(map.clone().into_iter().eq(model.clone()));
-        let is_kept = |key: &u16, value: &mut u16| !key.wrapping_add(*value).is_multiple_of(3);
+        let is_kept = |key: &i64, value: &mut u16| (key ^ i64::from(*value)) % 3 != 0;
         let mut fewer = map.clone();
         fewer.retain(|key, value| is_kept(key, &mut value.clone()));
         let mut expected = model.clone();
         expected.retain(is_kept);
         prop_assert!(is_ordered(&fewer) && fewer.iter().eq(&expected));
-        prop_assert_eq!(&map, &model.iter().map(|(key, value)| (*key, *value)).collect());
-        for key in 0..=600 {
+        // Inserted from the greatest key down, the same entries have another form.
+        prop_assert_eq!(&map, &model.iter().rev().map(|(key, value)| (*key, *value)).collect());
+        let near = changes.iter().flat_map(|(key, _)| [*key, key.wrapping_add(128), !key]);
+        for key in near {
             prop_assert_eq!(map.get(&key), model.get(&key));
         }
     }
+}
+
+#[test]
+fn only_many_integers_close_to_each_other_get_a_window() {
+    let of = |keys: std::ops::Range<i64>, gap: i64| keys.map(|key| (key * gap, ())).collect();
+    assert!(has_window::<i64, ()>(&of(0..100, 1)));
+    assert!(!has_window::<i64, ()>(&of(0..32, 1)));
+    assert!(!has_window::<i64, ()>(&of(0..100, 1000)));
+    assert!(!has_window(&(0..100_u16).map(|key| (key, ())).collect()));
+}
+
+#[test]
+fn a_key_far_from_a_window_takes_no_memory_for_those_between() {
+    let mut map: Map<i64, u16> = (0..100).map(|key| (key, 1)).collect();
+    map.extend([(i64::MAX, 2), (i64::MIN, 3), (1 << 40, 4)]);
+    assert!(is_ordered(&map));
+    let keys = [i64::MIN].into_iter().chain(0..100).chain([1 << 40, i64::MAX]);
+    assert!(map.iter().map(|(key, _)| *key).eq(keys));
 }
 
 #[test]

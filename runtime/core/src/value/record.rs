@@ -32,6 +32,23 @@ impl Fields {
         assert_eq!(all.len(), self.0.len() + 1, "a record has one value for each field");
         Value::Record(Record(all))
     }
+
+    /// Like [`Self::with`], and faster for few values.
+    ///
+    /// # Panics
+    /// If there is not one value for each field.
+    #[inline(always)]
+    pub fn with_array<const N: usize>(&self, values: [Value; N]) -> Value {
+        assert_eq!(N, self.0.len(), "a record has one value for each field");
+        let mut all = values.into_iter().chain([Value::List(self.0.clone())]);
+        let next = |_| all.next().expect("there are as many");
+        Value::Record(Record(match N {
+            2 => Arc::new(std::array::from_fn::<_, 3, _>(next)),
+            3 => Arc::new(std::array::from_fn::<_, 4, _>(next)),
+            4 => Arc::new(std::array::from_fn::<_, 5, _>(next)),
+            _ => all.collect(),
+        }))
+    }
 }
 
 /// A value for each of some [`Fields`]. Records with the same fields are ordered like tuples.
@@ -43,6 +60,7 @@ pub struct Record(Arc<[Value]>);
 
 impl Record {
     /// The values, in the order of the fields.
+    #[inline]
     pub fn values(&self) -> &[Value] {
         let (_, values) = self.0.split_last().expect("a record ends in its names");
         values

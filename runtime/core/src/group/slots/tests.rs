@@ -4,13 +4,14 @@ use super::{Index, Slots};
 fn gaps_are_closed_when_most_places_are_gaps() {
     let mut slots = Slots::new();
     (0..40).for_each(|number| slots.push(number));
-    assert_eq!((0..20).filter_map(|place| slots.remove(place)).count(), 20);
+    (1..=20).for_each(|place| slots.delete(place));
     assert!(!slots.close(), "half of them are there");
-    assert_eq!((slots.remove(20), slots.remove(20)), (Some(20), None));
+    slots.delete(21);
+    slots.delete(21);
     assert_eq!((slots.len(), slots.next()), (19, 40));
     assert!(slots.close());
     assert_eq!((slots.len(), slots.next()), (19, 19));
-    assert!(slots.iter().copied().eq(21..40));
+    assert!(slots.iter().copied().eq([0].into_iter().chain(22..40)));
     assert_eq!(slots.truncate(17).collect::<Vec<_>>(), [38, 39]);
     assert_eq!(slots.range_mut(15).map(|(place, item)| (place, *item)).last(), Some((16, 37)));
 }
@@ -29,4 +30,16 @@ fn places_are_found_by_key() {
     assert_eq!(index.of(&1), [0; 0]);
     index.add(1, 9);
     assert_eq!(index.of(&1), [9]);
+}
+
+#[test]
+fn the_oldest_items_leave_no_gaps() {
+    let mut slots = Slots::new();
+    (0..40).for_each(|number| slots.push(number));
+    (0..30).rev().for_each(|place| slots.delete(place));
+    assert!(!slots.close());
+    assert_eq!((slots.get_mut(29).copied(), slots.get_mut(30).copied()), (None, Some(30)));
+    assert_eq!(slots.range_mut(0).map(|(place, item)| (place, *item)).next(), Some((30, 30)));
+    assert_eq!(slots.truncate(38).collect::<Vec<_>>(), [38, 39]);
+    assert_eq!((slots.len(), slots.next()), (8, 38));
 }

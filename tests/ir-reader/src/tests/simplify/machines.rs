@@ -284,6 +284,38 @@ fn index_the_equalities_that_all_effects_depend_on() {
 }
 
 #[test]
+fn index_an_equality_in_a_negated_disjunction() {
+    let system = child(
+        r"
+            on ask (a, b)
+              if !(a <> key or b = other_key or b <= 0)
+                send out 1 to self
+        ",
+    );
+    check_pass(
+        INDEX,
+        system,
+        &expect![[r#"
+        machine main where true
+          group children of child
+
+          on ask (a, b)
+            spawn child (a, b, {}) in children
+            step children
+
+          on sum _
+            step children
+
+        machine child (key : Int, other_key : Int, bag : Int Bag) where true
+
+          on ask (a, b) only if key = a
+            if !(a <> key or b = other_key or b <= 0)
+              send out 1 to self
+    "#]],
+    );
+}
+
+#[test]
 fn index_no_key_where_something_happens_anyway_or_may_fault() {
     let bodies = [
         "    if a = key\n      send out 1 to self\n    send out 2 to self",

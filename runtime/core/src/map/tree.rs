@@ -1,0 +1,116 @@
+//! A B-tree with its entries in the leaves, as in Bayer and McCreight, "Organization and
+//! maintenance of large ordered indexes" (1972). Its nodes are shared as in Driscoll et al.,
+//! "Making data structures persistent" (1989).
+
+use std::sync::Arc;
+
+use super::node::{self, FULL, Node, Split, unshared};
+
+/// The root of a tree, if it ever had entries. A leaf at the root may be empty.
+#[derive(Debug)]
+pub struct Tree<K, V>(pub Option<Arc<Node<K, V>>>);
+
+impl<K, V> Clone for Tree<K, V> {
+    fn clone(&self) -> Self {
+        Self(self.0.clone())
+    }
+}
+
+impl<K, V> Tree<K, V> {
+    pub const EMPTY: Self = Self(None);
+
+    /// Whether two trees have the same root.
+    pub fn is_shared_with(&self, other: &Self) -> bool {
+        self.0.as_ref().map(Arc::as_ptr) == other.0.as_ref().map(Arc::as_ptr)
+    }
+
+    /// The entries of the last leaf.
+    pub fn last_leaf(&self) -> &[(K, V)] {
+        let mut next = self.0.as_deref();
+        loop {
+            match next {
+                None => return &[],
+                Some(Node::Leaf(entries)) => return entries,
+                Some(Node::Branch(children)) => next = children.last().map(|(_, last)| &**last),
+            }
+        }
+    }
+}
+
+impl<K: Ord, V> Tree<K, V> {
+    /// The value of a key.
+    #[inline]
+    pub fn get(&self, key: &K) -> Option<&V> {
+        match self.0.as_deref()? {
+            Node::Leaf(entries) if entries.len() <= node::SHORT => {
+                entries.iter().find(|(own, _)| own == key).map(|(_, value)| value)
+            }
+            root => root.get(key),
+        }
+    }
+}
+
+impl<K: Ord + Clone, V: Clone> Tree<K, V> {
+    /// Sets the value of a key and returns the old one.
+    #[inline(never)]
+    pub fn insert(&mut self, key: K, value: V) -> Option<V> {
+        let Some(root) = &mut self.0 else {
+            let mut entries = Vec::with_capacity(4);
+            entries.push((key, value));
+            self.0 = Some(Arc::new(Node::Leaf(entries)));
+            return None;
+        };
+        match unshared(root) {
+            // Most keys are inserted behind all others.
+            Node::Leaf(entries)
+                if entries.len() < FULL && entries.last().is_none_or(|(last, _)| *last < key) =>
+            {
+                entries.push((key, value));
+                None
+            }
+            _ => insert_anywhere(root, key, value),
+        }
+    }
+
+    /// Adds the entries of a leaf, whose keys are greater than all others.
+    pub fn append(&mut self, entries: Vec<(K, V)>) {
+        let is_empty = self.last_leaf().is_empty();
+        match &mut self.0 {
+            Some(root) if entries.len() > FULL / 2 && !is_empty => {
+                let split = unshared(root).append(entries);
+                grow(root, split);
+            }
+            _ => entries.into_iter().for_each(|(key, value)| drop(self.insert(key, value))),
+        }
+    }
+
+    /// Removes a key and returns its value.
+    #[inline(never)]
+    pub fn remove(&mut self, key: &K) -> Option<V> {
+        let root = self.0.as_mut()?;
+        let removed = unshared(root).remove(key);
+        while let Some(only) = root.only_child() {
+            *root = only;
+        }
+        removed
+    }
+}
+
+#[inline(never)]
+fn insert_anywhere<K: Ord + Clone, V: Clone>(
+    root: &mut Arc<Node<K, V>>,
+    key: K,
+    value: V,
+) -> Option<V> {
+    let (before, split) = unshared(root).insert(key, value);
+    grow(root, split);
+    before
+}
+
+/// Puts a new root above the old one and the node that was split off it.
+#[inline]
+fn grow<K: Clone, V>(root: &mut Arc<Node<K, V>>, split: Split<K, V>) {
+    if let Some((bound, right)) = split {
+        *root = Arc::new(Node::above(Arc::clone(root), bound, right));
+    }
+}
