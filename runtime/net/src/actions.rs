@@ -69,15 +69,20 @@ impl<M: Clone + Ord> Actions<M> {
     ///
     /// # Errors
     /// If the process faults. There are no actions then.
+    #[inline]
     pub fn ask<P: Process<Msg = M>>(&mut self, process: &P) -> Result<(), Fault> {
         let offered = process.offer(&mut self.fx);
         if offered.is_err() {
             self.fx.clear();
         }
-        if self.fx.sends().is_empty() {
-            self.offered.clear();
-            return offered;
+        if !(self.fx.sends().is_empty() && self.offered.is_empty()) {
+            self.replace_offers();
         }
+        offered
+    }
+
+    #[inline(never)]
+    fn replace_offers(&mut self) {
         let now = Instant::now();
         let mut before = std::mem::take(&mut self.offered);
         for offer in self.fx.drain() {
@@ -88,7 +93,6 @@ impl<M: Clone + Ord> Actions<M> {
                 self.offered.insert(offer.msg, Offer { place, since, due });
             }
         }
-        Ok(())
     }
 
     /// Notes that a message of another location was received.
@@ -105,8 +109,9 @@ impl<M: Clone + Ord> Actions<M> {
     /// Takes one of the actions that may happen now, with its place among those that the process
     /// offers.
     pub fn take(&mut self) -> Option<(usize, M)> {
+        let next = self.next_due()?;
         let now = Instant::now();
-        if self.next_due()? > now {
+        if next > now {
             return None;
         }
         let mut due = self.offered.iter().filter(|(_, offer)| offer.due <= now);

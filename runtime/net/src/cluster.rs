@@ -22,6 +22,7 @@ use crate::companion::Companion;
 use crate::config::{Config, ConfigError, Place};
 use crate::connection::LocalDialer;
 use crate::counters::Counters;
+use crate::destination::{Destination, Destinations, Shortcut};
 use crate::embedded::{EmbeddedClient, Reach, Sender};
 use crate::gateway::{self, Gateways};
 use crate::handshake::{self, AcceptPolicy, Hello, MessageId, RestartGuard};
@@ -31,7 +32,7 @@ use crate::journal::{Asked, DataError, Predecessor};
 use crate::link::{Link, Route, Speaker};
 use crate::listener::Listener;
 use crate::metrics::{self, Gauges};
-use crate::node::{Destination, Node};
+use crate::node::Node;
 use crate::observe::{Observer, Watch};
 use crate::recorder::Recorder;
 use crate::security::Security;
@@ -262,7 +263,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             defers_verification: schema.has_signed_values() && !keeps_all,
         };
         let routes = routes(config, &self.addresses, hello, &security, &speaker, &start);
+        let signs = schema.has_signed_values() || !config.signers.is_empty();
+        let is_plain = !signs && options.data.is_none() && options.trace.is_none();
         let node = Node {
+            is_plain,
             watch,
             process: start.process,
             schema: Arc::clone(schema),
@@ -270,7 +274,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             signers: schema.has_signed_values().then_some(signers),
             copier: ProcessCopier::default(),
             inbox,
-            destinations: BTreeMap::new(),
+            destinations: Destinations::new(),
             links: JoinSet::new(),
             stopper: self.stopper.clone(),
             stopping: self.stopper.stopping(),
@@ -429,6 +433,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let mut places = BTreeMap::new();
         let mut gauges = Vec::new();
         let local_dialers = self.local_dialers();
+        let plain = self.nodes.iter().filter(|prepared| prepared.node.is_plain);
+        let neighbours: BTreeMap<Loc, _> =
+            plain.map(|own| (own.node.watch.at, own.listener.inbox.neighbour())).collect();
         for Prepared { mut node, listener, routes, first, .. } in self.nodes {
             let loc = node.watch.at;
             let mut queues = Vec::new();
@@ -439,9 +446,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
                 node.links.spawn(work);
                 queues.push((to, link.waiting()));
                 let own = node.companion.as_ref().filter(|(asked, _)| asked.at == to);
-                let local = own.map(|(_, slot)| slot.local());
-                let local = local.or_else(|| self.clients.get(&to).cloned());
-                node.destinations.insert(to, Destination { link, local, external });
+                let client = own.map(|(_, slot)| slot.local());
+                let client = client.or_else(|| self.clients.get(&to).cloned());
+                let neighbour = neighbours.get(&to).cloned().map(Shortcut::Node);
+                let shortcut = client.map(Shortcut::Client).or(neighbour);
+                node.destinations.insert(to, Destination { link, shortcut, external });
             }
             let counters = Arc::clone(&node.watch.counters);
             let inbox = listener.waiting();

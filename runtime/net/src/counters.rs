@@ -158,23 +158,22 @@ impl Counters {
     }
 
     /// Counts a message that the node receives.
+    #[inline]
     pub(crate) fn event<'h>(&self, header: impl FnOnce() -> &'h Header) {
         self.events.fetch_add(1, Ordering::Relaxed);
         self.count_header(header, 1, 0);
     }
 
     /// Counts a message that the node wants sent.
+    #[inline]
     pub(crate) fn sending<'h>(&self, header: impl FnOnce() -> &'h Header) {
         self.count_header(header, 0, 1);
     }
 
+    #[inline]
     fn count_header<'h>(&self, header: impl FnOnce() -> &'h Header, events: u64, sends: u64) {
-        let Some(headers) = &self.headers else { return };
-        let mut headers = locked(headers);
-        let header = header();
-        match headers.get_mut(header) {
-            Some(counts) => *counts = (counts.0 + events, counts.1 + sends),
-            None => drop(headers.insert(header.clone(), (events, sends))),
+        if let Some(headers) = &self.headers {
+            add_to_header(&mut locked(headers), header(), events, sends);
         }
     }
 
@@ -182,6 +181,7 @@ impl Counters {
         self.connections.store(connections, Ordering::Relaxed);
     }
 
+    #[inline]
     pub(crate) fn sent(&self, messages: usize) {
         self.sends.fetch_add(messages as u64, Ordering::Relaxed);
     }
@@ -203,6 +203,13 @@ impl Counters {
             if goes_on { LINE_INTERVAL_MAX.min(2 * entry.interval) } else { LINE_INTERVAL };
         entry.logged = Some(now);
         Some(std::mem::take(&mut entry.suppressed))
+    }
+}
+
+fn add_to_header(all: &mut BTreeMap<Header, (u64, u64)>, header: &Header, events: u64, sends: u64) {
+    match all.get_mut(header) {
+        Some(counts) => *counts = (counts.0 + events, counts.1 + sends),
+        None => drop(all.insert(header.clone(), (events, sends))),
     }
 }
 

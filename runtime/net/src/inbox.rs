@@ -7,6 +7,9 @@
 //! elements of their lists, which may have no bytes. A decoded message takes many times the memory
 //! of its encoding. So a connection waits for room before it decodes, and a message counts until
 //! the node has handled it.
+//!
+//! Nodes of the same program hand their messages over, which need no decoding. Each of them has its
+//! own limits, so that neither they nor connections can keep the others out.
 
 #[cfg(test)]
 mod tests;
@@ -16,15 +19,21 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use evc_runtime::Loc;
 use tokio::sync::Notify;
+use tokio::task::yield_now;
 
 use crate::handshake::MessageId;
 use crate::metrics::Gauge;
+use crate::queue::{Loss, QUEUE_BYTES_MAX};
 use crate::signing::values::Claim;
 use crate::unverified::Unverified;
 
 /// How many messages may wait for one node before it stops reading. It takes them all at once, and
 /// the same number may arrive while it handles them.
 pub const INBOX_MAX: usize = 1024;
+
+/// How many messages of one node may wait for another node of its program. Two nodes that send more
+/// to each other in one event lose some, so this is far more than a link's queue holds.
+pub(crate) const HANDED_OVER_MAX: usize = 32 * INBOX_MAX;
 
 /// The total size of the messages for one node from which it stops reading.
 pub(crate) const SIZE_MAX: usize = 1 << 20;
@@ -53,13 +62,17 @@ struct Waiting<M> {
     size: usize,
     /// The size of all messages that are decoded but not handled.
     reserved: usize,
+    /// How many of the deliveries are from nodes of this program.
+    handed_over: usize,
+    /// How often the node has taken the deliveries.
+    refills: u64,
     /// Whether one of the two ends is closed.
     closed: bool,
 }
 
 impl<M> Waiting<M> {
     fn is_full(&self) -> bool {
-        self.deliveries.len() >= INBOX_MAX || self.reserved >= SIZE_MAX
+        self.deliveries.len() - self.handed_over >= INBOX_MAX || self.reserved >= SIZE_MAX
     }
 }
 
@@ -78,7 +91,9 @@ impl<M> Shared<M> {
 
 /// Creates an inbox and the sender for it.
 pub(crate) fn inbox<M>() -> (Slot<M>, Inbox<M>) {
-    let waiting = Waiting { deliveries: VecDeque::new(), size: 0, reserved: 0, closed: false };
+    let deliveries = VecDeque::new();
+    let waiting =
+        Waiting { deliveries, size: 0, reserved: 0, handed_over: 0, refills: 0, closed: false };
     let shared = Arc::new(Shared {
         waiting: Mutex::new(waiting),
         news: Notify::new(),
@@ -149,9 +164,14 @@ impl<M> Slot<M> {
 }
 
 impl<M> Slot<M> {
-    /// Delivers messages from nodes of the same program.
+    /// The sender for nodes of the same program, if this is the inbox of a client.
     pub fn local(&self) -> LocalClient<M> {
         LocalClient(Arc::clone(&self.0))
+    }
+
+    /// The sender for one node of the same program, if this is the inbox of a node.
+    pub fn neighbour(&self) -> Neighbour<M> {
+        Neighbour { shared: Arc::clone(&self.0), refills: 0, messages: 0, bytes: 0 }
     }
 }
 
@@ -195,6 +215,79 @@ impl<M> Clone for LocalClient<M> {
     }
 }
 
+/// The sender with which a node hands messages over to another node of its program.
+pub(crate) struct Neighbour<M> {
+    shared: Arc<Shared<M>>,
+    /// How often the receiver had taken its deliveries at the last message.
+    refills: u64,
+    /// How many messages were handed over since it last did, and the length of their encodings.
+    messages: usize,
+    bytes: usize,
+}
+
+/// Why a message is not handed over.
+pub(crate) enum Refusal<M> {
+    /// Too many messages of the sender wait already, or too long ones.
+    Full(M),
+    /// The receiver has stopped.
+    Closed,
+}
+
+impl<M> Neighbour<M> {
+    /// Delivers a message whose encoding has so many bytes.
+    #[inline]
+    pub fn push(&mut self, from: (Loc, MessageId), msg: M, bytes: usize) -> Result<(), Refusal<M>> {
+        let mut waiting = self.shared.lock();
+        if waiting.closed {
+            return Err(Refusal::Closed);
+        }
+        if self.refills != waiting.refills {
+            self.refills = waiting.refills;
+            self.messages = 0;
+            self.bytes = 0;
+        } else if self.messages >= HANDED_OVER_MAX || self.bytes + bytes > QUEUE_BYTES_MAX {
+            return Err(Refusal::Full(msg));
+        }
+        self.messages += 1;
+        self.bytes += bytes;
+        waiting.handed_over += 1;
+        let is_first = waiting.deliveries.is_empty();
+        waiting.deliveries.push_back(Delivery { from: Some(from), msg, unverified: None });
+        drop(waiting);
+        if is_first {
+            self.shared.news.notify_one();
+        }
+        Ok(())
+    }
+
+    /// Delivers a message. While there is no room, other tasks run, at most for so many turns: the
+    /// receiver may be waiting for the sender.
+    pub async fn send(
+        &mut self,
+        from: (Loc, MessageId),
+        msg: M,
+        bytes: usize,
+        turns: u32,
+    ) -> Result<(), Loss> {
+        let mut waiting = msg;
+        for _ in 0..turns {
+            yield_now().await;
+            match self.push(from, waiting, bytes) {
+                Ok(()) => return Ok(()),
+                Err(Refusal::Full(msg)) => waiting = msg,
+                Err(Refusal::Closed) => return Err(Loss::Stopped),
+            }
+        }
+        Err(Loss::QueueFull)
+    }
+}
+
+impl<M> Clone for Neighbour<M> {
+    fn clone(&self) -> Self {
+        Self { shared: Arc::clone(&self.shared), refills: 0, messages: 0, bytes: 0 }
+    }
+}
+
 /// The receiving end of an inbox.
 pub(crate) struct Inbox<M> {
     shared: Arc<Shared<M>>,
@@ -206,6 +299,7 @@ pub(crate) struct Inbox<M> {
 
 impl<M> Inbox<M> {
     /// The next message, if there is one. Leaves out those that follow a refused one.
+    #[inline]
     pub fn take(&mut self) -> Option<Delivery<M>> {
         loop {
             if self.taken.is_empty() {
@@ -219,10 +313,13 @@ impl<M> Inbox<M> {
     }
 
     /// Frees the room of the messages that the node has handled, and takes those that wait.
+    #[inline(never)]
     fn refill(&mut self) {
         let mut waiting = self.shared.lock();
         let was_full = waiting.is_full();
         waiting.reserved -= self.taken_size;
+        waiting.handed_over = 0;
+        waiting.refills += 1;
         self.taken_size = std::mem::take(&mut waiting.size);
         std::mem::swap(&mut waiting.deliveries, &mut self.taken);
         if self.taken.is_empty() {

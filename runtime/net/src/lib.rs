@@ -49,6 +49,7 @@ pub mod config;
 mod connection;
 mod connection_order;
 pub mod counters;
+mod destination;
 mod dialect;
 pub mod embedded;
 mod files;

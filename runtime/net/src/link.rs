@@ -5,8 +5,9 @@
 //! first, then after twice as long each time, up to a second, and as soon as the peer has another
 //! address. To another node it does so also without a message, so that the log tells when the peer
 //! is back. A connection also counts as cut when the peer is [silent](PEER_TIMEOUT) for too long.
-//! Between two nodes of one program, the connection is in memory. Messages that are sent while a
-//! connection is busy are written together; a link never delays a write to collect more.
+//! Between two nodes of one program, the connection is in memory, and carries messages only if
+//! there are logs, traces or signatures. Messages that are sent while a connection or the program
+//! is busy are written together; a link never delays a write to collect more.
 //!
 //! Guarantees:
 //! - a message arrives at most once;

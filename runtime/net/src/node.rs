@@ -23,37 +23,37 @@ use evc_runtime::{Effects, Fault, Header, Loc, Process, Record, Schema};
 use evc_store::StoreError;
 use tokio::task::{JoinSet, yield_now};
 use tokio::time::{Instant, timeout_at};
-use tracing::{trace, trace_span, warn};
+use tracing::{Level, trace, trace_span, warn};
 
 use crate::actions::Actions;
+use crate::destination::{Destination, Destinations, Shortcut};
 use crate::frame;
 use crate::handshake::MessageId;
-use crate::inbox::{Delivery, Inbox, LocalClient, Slot};
+use crate::inbox::{Delivery, HANDED_OVER_MAX, Inbox, Refusal, Slot};
 use crate::journal::entry::Entry;
 use crate::journal::past::{Past, Timer};
 use crate::journal::{Asked, Held, Journal};
-use crate::link::{FLUSH_TIME_MAX, Link};
+use crate::link::FLUSH_TIME_MAX;
 use crate::observe::{Loss, Watch};
 use crate::recorder::Recorder;
-use crate::signing::{SignatureError, Signer, Signers};
+use crate::signing::{Signer, Signers};
 use crate::stop::{Stopper, Stopping};
 use crate::timers::{Delayed, Queues};
 use crate::unverified::{ProcessCopier, Unverified};
 
-/// After this number of consecutive events, a node lets other tasks of the program run.
+/// After this number of consecutive events, a node takes an action and writes its log.
 const EVENTS_IN_A_ROW: u32 = 64;
+
+/// After this number, a node without log or signatures lets other tasks of the program run; other
+/// nodes do so after [`EVENTS_IN_A_ROW`]. Links write then, so a longer turn saves system calls.
+const EVENTS_IN_A_TURN: u32 = 4 * EVENTS_IN_A_ROW;
+
+/// How often other tasks may run before a message for a node of this program is lost. In so many
+/// turns, the receiver handles all that it has taken from its inbox.
+const TURNS_WHEN_FULL: u32 = 4 * HANDED_OVER_MAX as u32 / EVENTS_IN_A_TURN;
 
 /// The length from which the queue of a node's messages to itself slows down its inbox.
 pub(crate) const OWN_MAX: usize = 1024;
-
-/// Where messages to another location go.
-pub(crate) struct Destination<M> {
-    pub link: Link,
-    /// The direct connection to a client in this program.
-    pub local: Option<LocalClient<M>>,
-    /// Whether messages to it are outputs.
-    pub external: bool,
-}
 
 /// One node.
 pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
@@ -67,7 +67,7 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub signers: Option<Arc<Signers>>,
     pub copier: ProcessCopier,
     pub inbox: Inbox<P::Msg>,
-    pub destinations: BTreeMap<Loc, Destination<P::Msg>>,
+    pub destinations: Destinations<P::Msg>,
     /// The tasks of the links, which run until queued messages are written.
     pub links: JoinSet<()>,
     pub stopper: Stopper,
@@ -76,6 +76,8 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub message_id: MessageId,
     /// How many events there have been.
     pub events: u64,
+    /// Whether it has no log, trace or signatures.
+    pub is_plain: bool,
     /// The output after which the run stops.
     pub until: Option<Header>,
     /// Whether that output is being sent.
@@ -140,12 +142,18 @@ enum Step {
     Faulted(Fault),
 }
 
-/// The result of sending a message.
-enum Posted {
-    /// It is queued, or reported as lost.
-    Done,
-    /// The queue is full.
-    Full,
+/// A message whose queue is full.
+struct Blocked<M> {
+    to: Loc,
+    sent: Sent,
+    /// The message, if it is handed over. Its encoding is in [`Node::frame`].
+    msg: Option<M>,
+}
+
+/// The sends of an event, from the first one that is blocked.
+struct Backlog<M> {
+    first: Blocked<M>,
+    rest: Vec<(Sent, Send<M>)>,
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
@@ -163,13 +171,16 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         {
             self.queues.own_first = 1;
             let input = self.waiting().expect("the message waits");
-            self.handle(input, &mut fx).await;
+            let backlog = self.handle(input, &mut fx);
+            self.send_backlog(backlog).await;
         }
         for msg in first {
-            self.handle(Input::new(Cause::Message(None), msg), &mut fx).await;
+            let backlog = self.handle(Input::new(Cause::Message(None), msg), &mut fx);
+            self.send_backlog(backlog).await;
         }
         while let Some(input) = self.next().await {
-            self.handle(input, &mut fx).await;
+            let backlog = self.handle_in_a_row(input, &mut fx);
+            self.send_backlog(backlog).await;
         }
         let has_folder = self.journal.is_some();
         let storing = self.stopper.storing();
@@ -264,8 +275,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     async fn release_one(&mut self, held: Held<P::Msg>) {
         match held {
             Held::Message(to, msg, sent) => {
-                if let Posted::Full = self.post(to, msg, sent) {
-                    self.retry_full_queue(to, sent).await;
+                if let Err(blocked) = self.post(to, msg, sent) {
+                    self.retry(*blocked).await;
                 }
             }
             Held::Client(ask) => ask(),
@@ -273,13 +284,24 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     }
 
     /// Sends a message as soon as the node will not forget why.
-    async fn send(&mut self, to: Loc, msg: P::Msg, sent: Sent) {
+    #[inline(always)]
+    fn send(&mut self, to: Loc, msg: P::Msg, sent: Sent) -> Result<(), Box<Blocked<P::Msg>>> {
         match &mut self.journal {
             Some(journal) if to != self.watch.at => journal.hold(to, msg, sent),
-            _ => {
-                if let Posted::Full = self.post(to, msg, sent) {
-                    self.retry_full_queue(to, sent).await;
-                }
+            _ => return self.post(to, msg, sent),
+        }
+        Ok(())
+    }
+
+    /// Sends the messages of an event that have met a full queue, or were behind such a message.
+    async fn send_backlog(&mut self, backlog: Option<Backlog<P::Msg>>) {
+        let Some(Backlog { first, rest }) = backlog else { return };
+        self.retry(first).await;
+        for (sent, Send { delay_ms, to, msg }) in rest {
+            if delay_ms > 0 {
+                self.queues.delay(delay_ms, to, msg, sent);
+            } else if let Err(blocked) = self.send(to, msg, sent) {
+                self.retry(*blocked).await;
             }
         }
     }
@@ -288,8 +310,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     async fn next(&mut self) -> Option<Input<P::Msg>> {
         self.queues.events_in_a_row += 1;
         let mut is_busy = false;
-        if self.queues.events_in_a_row >= EVENTS_IN_A_ROW {
-            self.queues.events_in_a_row = 0;
+        if self.queues.events_in_a_row.is_multiple_of(EVENTS_IN_A_ROW) {
             is_busy = true;
             if let Some(journal) = &mut self.journal {
                 if journal.has_ended() {
@@ -297,7 +318,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 }
                 journal.flush();
             }
-            yield_now().await;
+            if !self.is_plain || self.queues.events_in_a_row >= EVENTS_IN_A_TURN {
+                self.queues.events_in_a_row = 0;
+                yield_now().await;
+            }
         }
         let mut has_yielded = false;
         loop {
@@ -357,6 +381,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     }
 
     /// A message that can be handled now: alternates between the node's own messages and others.
+    #[inline(always)]
     fn waiting(&mut self) -> Option<Input<P::Msg>> {
         let Queues { own, own_first, .. } = &mut self.queues;
         if (*own_first == 0 || own.is_empty())
@@ -372,7 +397,57 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         Some(Input::new(Cause::Message(from), msg))
     }
 
-    async fn handle(&mut self, input: Input<P::Msg>, fx: &mut Effects<P::Msg>) {
+    /// Handles an input. A plain node then handles waiting messages, until [`Self::next`] has
+    /// something else to do.
+    fn handle_in_a_row(
+        &mut self,
+        first: Input<P::Msg>,
+        fx: &mut Effects<P::Msg>,
+    ) -> Option<Backlog<P::Msg>> {
+        let mut input = first;
+        loop {
+            let backlog = self.handle(input, fx);
+            let events = self.queues.events_in_a_row + 1;
+            if backlog.is_some()
+                || !self.is_plain
+                || events.is_multiple_of(EVENTS_IN_A_ROW)
+                || self.stopping.is_set()
+                || self.queues.next_due().is_some_and(|due| due <= Instant::now())
+            {
+                return backlog;
+            }
+            input = self.waiting()?;
+            self.queues.events_in_a_row = events;
+        }
+    }
+
+    /// Handles an input, and sends what it can without waiting.
+    #[inline(always)]
+    fn handle(
+        &mut self,
+        input: Input<P::Msg>,
+        fx: &mut Effects<P::Msg>,
+    ) -> Option<Backlog<P::Msg>> {
+        match self.is_plain {
+            true => drop(self.step(input, fx)),
+            false => self.step_in_full(input, fx),
+        }
+        let event = self.events;
+        self.events += 1;
+        let mut sends = fx.drain().enumerate().map(|(send, own)| (Sent { event, send }, own));
+        while let Some((sent, Send { delay_ms, to, msg })) = sends.next() {
+            if delay_ms > 0 {
+                self.queues.delay(delay_ms, to, msg, sent);
+            } else if let Err(first) = self.send(to, msg, sent) {
+                return Some(Backlog { first: *first, rest: sends.collect() });
+            }
+        }
+        None
+    }
+
+    /// A step with its log, trace and signatures.
+    #[inline(never)]
+    fn step_in_full(&mut self, input: Input<P::Msg>, fx: &mut Effects<P::Msg>) {
         if let Some(journal) = &mut self.journal {
             journal.note(&*self.schema, &entry(self.watch.at, input.cause, &input.msg));
         }
@@ -381,16 +456,6 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             None => drop(self.step(input, fx)),
         }
         self.sign_together(fx);
-        let event = self.events;
-        self.events += 1;
-        for (send, Send { delay_ms, to, msg }) in fx.drain().enumerate() {
-            let sent = Sent { event, send };
-            if delay_ms > 0 {
-                self.queues.delay(delay_ms, to, msg, sent);
-            } else {
-                self.send(to, msg, sent).await;
-            }
-        }
     }
 
     /// Asks the process which actions may happen now. After a fault, there are none.
@@ -416,10 +481,12 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         let Some(process) = self.process.as_mut().filter(|process| !process.halted()) else {
             return Step::Halted;
         };
-        let header = self.schema.header(&msg);
-        trace!("{}: {header} {}", self.watch.at, self.schema.body(&msg));
-        let span = trace_span!("step", node = %self.watch.at, header = %header);
-        let stepped = span.in_scope(|| match (&unverified, &self.signers) {
+        let span = tracing::enabled!(Level::TRACE).then(|| {
+            let header = self.schema.header(&msg);
+            trace!("{}: {header} {}", self.watch.at, self.schema.body(&msg));
+            trace_span!("step", node = %self.watch.at, header = %header).entered()
+        });
+        let stepped = match (&unverified, &self.signers) {
             (Some(unverified), Some(signers)) => unverified.step(
                 signers,
                 self.inbox.unverified_claims(),
@@ -429,7 +496,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 fx,
             ),
             _ => Some(process.step(msg, fx)),
-        });
+        };
+        drop(span);
         let Some(stepped) = stepped else { return Step::Refused };
         if matches!(cause, Cause::Message(Some((from, _))) if from != self.watch.at) {
             self.actions.interrupted();
@@ -486,7 +554,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     }
 
     fn send_record(&self, send: &Send<P::Msg>) -> SendRecord {
-        let destination = self.destinations.get(&send.to);
+        let destination = self.destinations.get(send.to);
         SendRecord {
             to: send.to,
             delay_ms: send.delay_ms,
@@ -506,11 +574,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         };
         match from {
             None => Origin::Start,
-            Some((from, _))
-                if self.destinations.get(&from).is_some_and(|destination| destination.external) =>
-            {
-                Origin::Client(from)
-            }
+            Some((from, _)) if self.destinations.is_external(from) => Origin::Client(from),
             Some((from, MessageId { run, number })) => Origin::Node { from, run, number },
         }
     }
@@ -527,12 +591,14 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             if let Some(recorder) = &self.watch.recorder {
                 recorder.departed(self.watch.at, sent);
             }
-            self.send(to, msg, sent).await;
+            if let Err(blocked) = self.send(to, msg, sent) {
+                self.retry(*blocked).await;
+            }
         }
     }
 
-    /// Sends a message if its link has space. Otherwise its frame remains in `self.frame`.
-    fn post(&mut self, to: Loc, msg: P::Msg, sent: Sent) -> Posted {
+    /// Sends a message if its queue has space, or reports it as lost.
+    fn post(&mut self, to: Loc, msg: P::Msg, sent: Sent) -> Result<(), Box<Blocked<P::Msg>>> {
         self.watch.counters.sending(|| self.schema.header(&msg));
         let authentic = self.schema.authentic(&msg);
         let msg = if authentic && self.signer.is_none() {
@@ -544,11 +610,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         if to == self.watch.at {
             self.watch.counters.sent(1);
             self.queues.own.push_back(msg);
-            return Posted::Done;
+            return Ok(());
         }
-        let Some(destination) = self.destinations.get(&to) else {
+        let Some(destination) = self.destinations.get_mut(to) else {
             self.lost(to, &Loss::NoPlace, sent);
-            return Posted::Done;
+            return Ok(());
         };
         if destination.external {
             self.watch.flush_trace();
@@ -558,28 +624,53 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             }
             self.last = self.until.as_ref() == Some(header);
         }
-        if let Err(error) = self.sign_values(&msg) {
-            self.lost(to, &Loss::Signature(error), sent);
-            self.stop_if_last();
-            return Posted::Done;
-        }
-        if let Some(local) = &destination.local {
-            self.hand_over(local, to, msg, sent);
-            self.stop_if_last();
-            return Posted::Done;
-        }
-        let encode = |out: &mut Vec<u8>| self.schema.encode(&msg, out);
-        let written = match self.signer.as_ref().filter(|_| authentic) {
-            Some(signer) => frame::write(&mut self.frame, |out| signer.seal(to, out, encode)),
-            None => frame::write(&mut self.frame, encode),
+        let signer = self.signer.as_deref();
+        let signed = self.signers.as_ref().map_or(Ok(()), |signers| {
+            signers.prove(&*self.schema, &msg, || signer.ok_or(signers.nobody()))
+        });
+        // Only logs and traces need the number of a message, and they have no shortcuts to nodes.
+        let from = (self.watch.at, self.message_id);
+        let posted = match (signed, &mut destination.shortcut) {
+            (Err(error), _) => Err(Loss::Signature(error)),
+            (Ok(()), Some(Shortcut::Client(client))) => {
+                let delivery = Delivery { from: Some(from), msg, unverified: None };
+                let is_delivered = client.push(delivery);
+                is_delivered.then(|| self.watch.counters.sent(1)).ok_or(Loss::Stopped)
+            }
+            (Ok(()), shortcut) => {
+                let encode = |out: &mut Vec<u8>| self.schema.encode(&msg, out);
+                let written = match signer.filter(|_| authentic) {
+                    Some(signer) => {
+                        frame::write(&mut self.frame, |out| signer.seal(to, out, encode))
+                    }
+                    None => frame::write(&mut self.frame, encode),
+                };
+                match (written, shortcut) {
+                    (Err(error), _) => Err(Loss::TooLong(error)),
+                    // The frame only measures the message, so that the limits are those of links.
+                    (Ok(()), Some(Shortcut::Node(node))) => {
+                        match node.push(from, msg, self.frame.len()) {
+                            Ok(()) => {
+                                self.watch.counters.sent(1);
+                                Ok(())
+                            }
+                            Err(Refusal::Closed) => Err(Loss::Stopped),
+                            Err(Refusal::Full(msg)) => {
+                                return Err(Blocked { to, sent, msg: Some(msg) }.into());
+                            }
+                        }
+                    }
+                    (Ok(()), _) => destination.link.push(&self.frame),
+                }
+            }
         };
-        match written.map_err(Loss::TooLong).and_then(|()| destination.link.push(&self.frame)) {
-            Err(Loss::QueueFull) => return Posted::Full,
-            Err(loss) => self.lost(to, &loss, sent),
+        match posted {
             Ok(()) => {}
+            Err(Loss::QueueFull) => return Err(Blocked { to, sent, msg: None }.into()),
+            Err(loss) => self.lost(to, &loss, sent),
         }
         self.stop_if_last();
-        Posted::Done
+        Ok(())
     }
 
     /// Signs several new values in what the process sends with one signature.
@@ -592,31 +683,18 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    /// Signs the values in a message that the process has signed.
-    fn sign_values(&self, msg: &P::Msg) -> Result<(), SignatureError> {
-        let Some(signers) = &self.signers else { return Ok(()) };
-        signers.prove(&*self.schema, msg, || self.signer.as_deref().ok_or(signers.nobody()))
-    }
-
-    /// Gives a message to a client in this program.
-    fn hand_over(&self, local: &LocalClient<P::Msg>, to: Loc, msg: P::Msg, sent: Sent) {
-        // Clients do not record traces, so the number does not matter.
-        if local.push(Delivery {
-            from: Some((self.watch.at, self.message_id)),
-            msg,
-            unverified: None,
-        }) {
-            self.watch.counters.sent(1);
-        } else {
-            self.lost(to, &Loss::Stopped, sent);
-        }
-    }
-
-    /// Sends the frame whose link was full.
-    async fn retry_full_queue(&mut self, to: Loc, sent: Sent) {
-        if let Some(destination) = self.destinations.get(&to)
-            && let Err(loss) = destination.link.send(&self.frame).await
-        {
+    /// Sends a message whose queue was full, after other tasks have run.
+    async fn retry(&mut self, Blocked { to, sent, msg }: Blocked<P::Msg>) {
+        let from = (self.watch.at, self.message_id);
+        let destination = self.destinations.get_mut(to).expect("a queue has a destination");
+        let posted = match (destination, msg) {
+            (Destination { shortcut: Some(Shortcut::Node(node)), .. }, Some(msg)) => {
+                let handed = node.send(from, msg, self.frame.len(), TURNS_WHEN_FULL).await;
+                handed.map(|()| self.watch.counters.sent(1))
+            }
+            (Destination { link, .. }, _) => link.send(&self.frame).await,
+        };
+        if let Err(loss) = posted {
             self.lost(to, &loss, sent);
         }
         self.stop_if_last();

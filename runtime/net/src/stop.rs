@@ -68,6 +68,7 @@ pub(crate) struct Stopping {
 
 impl Stopping {
     /// Whether the run was stopped.
+    #[inline]
     pub fn is_set(&self) -> bool {
         self.is_thrown.load(Ordering::Acquire)
     }

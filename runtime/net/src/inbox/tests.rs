@@ -1,8 +1,11 @@
 //! Inboxes and their senders.
 
+use evc_runtime::Loc;
 use tokio::task::yield_now;
 
-use super::{Delivery, INBOX_MAX, SIZE_MAX, Slot, inbox};
+use super::{Delivery, HANDED_OVER_MAX, INBOX_MAX, Refusal, SIZE_MAX, Slot, inbox};
+use crate::handshake::MessageId;
+use crate::queue::{Loss, QUEUE_BYTES_MAX};
 use crate::tests::kit::within;
 
 /// Delivers messages with this total size as soon as there is room.
@@ -80,4 +83,25 @@ async fn a_node_that_ends_releases_the_senders() {
     inbox.close();
     within(delivering).await.unwrap();
     assert_eq!(std::iter::from_fn(|| inbox.take()).count(), INBOX_MAX);
+}
+
+#[tokio::test]
+async fn each_node_of_the_program_has_its_own_limits() {
+    let (slot, mut inbox) = inbox();
+    let from = (Loc::new("a"), MessageId::begin());
+    let max = HANDED_OVER_MAX;
+    let mut first = slot.neighbour();
+    let mut second = first.clone();
+    assert!((0..max).all(|number| first.push(from, number, 1).is_ok()));
+    assert!(matches!(first.push(from, 7, 1), Err(Refusal::Full(7))));
+    assert!(matches!(first.send(from, 7, 1, 3).await, Err(Loss::QueueFull)));
+    assert!(second.push(from, max, QUEUE_BYTES_MAX).is_ok());
+    assert!(matches!(second.push(from, 7, 1), Err(Refusal::Full(7))));
+    assert!(within(deliver(&slot, max + 1..max + 2, 0)).await, "connections have room");
+    assert_eq!(inbox.take().unwrap().msg, 0);
+    assert!(first.push(from, max + 2, 1).is_ok(), "the receiver has taken the others");
+    let rest = std::iter::from_fn(|| inbox.take()).map(|delivery| delivery.msg);
+    assert!(rest.eq(1..max + 3));
+    drop(inbox);
+    assert!(matches!(first.push(from, 0, 1), Err(Refusal::Closed)));
 }

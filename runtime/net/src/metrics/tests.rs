@@ -55,10 +55,23 @@ async fn a_run_is_counted_by_header_and_cause() {
         "evc_lost_total{node=\"a\",to=\"nowhere\",cause=\"no such location\"} 1",
         "evc_queued_messages{node=\"a\",to=\"b\"} 0",
         "evc_inbox_messages{node=\"b\"} 0",
-        "evc_connections{node=\"b\"} 1",
+        // A node of the same program needs none.
+        "evc_connections{node=\"b\"} 0",
     ] {
         assert!(body.lines().any(|other| other == line), "{line} is not in\n{body}");
     }
+    nodes.stop().await;
+}
+
+#[tokio::test]
+async fn a_connection_is_counted_while_it_is_open() {
+    let config = config();
+    let (nodes, address) = start(&config).await;
+    let until = async |line: &str| while !ask(&address, GET).await.contains(line) {};
+    let connection = TcpStream::connect(kit::address(&config, "b")).await.unwrap();
+    within(until("evc_connections{node=\"b\"} 1\n")).await;
+    drop(connection);
+    within(until("evc_connections{node=\"b\"} 0\n")).await;
     nodes.stop().await;
 }
 

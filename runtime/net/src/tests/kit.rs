@@ -161,6 +161,11 @@ impl Process for Player {
                 fx.send_after(n as u64 + 40, client, msg("done", n + 40));
                 fx.send_after(n as u64, client, msg("done", n));
             }
+            // Sends `-n` messages to the other node, and asks it for an answer behind them.
+            "burst" if n < 0 => {
+                (n..0).for_each(|_| fx.send(b, msg("done", 0)));
+                fx.send(b, msg("ping", 0));
+            }
             "burst" => (1..=n).for_each(|i| fx.send(client, msg("done", i))),
             "flood" => (0..n).for_each(|_| fx.send(client, msg("long", LONG as i64))),
             // `oath` has an effect only if it is signed, wherever it is received.

@@ -1,0 +1,66 @@
+//! The ways from a node to the other locations.
+
+use evc_runtime::Loc;
+
+use crate::inbox::{LocalClient, Neighbour};
+use crate::link::Link;
+
+/// Where messages to another location go.
+pub(crate) struct Destination<M> {
+    /// The link. It shakes hands with a node of this program also if it carries no messages.
+    pub link: Link,
+    pub shortcut: Option<Shortcut<M>>,
+    /// Whether messages to it are outputs.
+    pub external: bool,
+}
+
+/// A way within the program, on which messages are not decoded.
+pub(crate) enum Shortcut<M> {
+    Client(LocalClient<M>),
+    Node(Neighbour<M>),
+}
+
+/// The destinations of a node.
+pub(crate) struct Destinations<M> {
+    /// Their locations, in order.
+    locations: Vec<Loc>,
+    all: Vec<Destination<M>>,
+}
+
+/// Up to how many locations a linear search is faster than a binary one.
+const FEW: usize = 16;
+
+impl<M> Destinations<M> {
+    pub const fn new() -> Self {
+        Self { locations: Vec::new(), all: Vec::new() }
+    }
+
+    /// Adds the destination of a location that has none.
+    pub fn insert(&mut self, to: Loc, destination: Destination<M>) {
+        let at = self.locations.partition_point(|own| *own < to);
+        self.locations.insert(at, to);
+        self.all.insert(at, destination);
+    }
+
+    #[inline]
+    fn position(&self, to: Loc) -> Option<usize> {
+        match self.locations.len() {
+            0..=FEW => self.locations.iter().position(|own| *own == to),
+            _ => self.locations.binary_search(&to).ok(),
+        }
+    }
+
+    pub fn get(&self, to: Loc) -> Option<&Destination<M>> {
+        self.all.get(self.position(to)?)
+    }
+
+    #[inline]
+    pub fn get_mut(&mut self, to: Loc) -> Option<&mut Destination<M>> {
+        self.position(to).and_then(|at| self.all.get_mut(at))
+    }
+
+    /// Whether messages to a location are outputs.
+    pub fn is_external(&self, to: Loc) -> bool {
+        self.get(to).is_some_and(|destination| destination.external)
+    }
+}
