@@ -10,13 +10,14 @@ mod fold;
 mod function;
 mod library;
 mod number;
+mod operand;
 mod plan;
 
 use std::sync::Arc;
 
 use evc_base::{SourceMap, Span};
 use evc_ir::recursion::Recursion;
-use evc_ir::{Stmt, StmtKind};
+use evc_ir::{Expr, ExprKind, Pat, Stmt, StmtKind, visit};
 use evc_runtime::dynamic::Message;
 use evc_runtime::{Fault, FaultKind, Site, Value};
 
@@ -82,6 +83,12 @@ impl<'a> Compiler<'a> {
         match &stmt.kind {
             StmtKind::Let(pat, value) => {
                 let pat = pat.clone();
+                if let ExprKind::When(id) = value.kind {
+                    return Box::new(move |frame| {
+                        frame.bind(&pat, frame.var(id));
+                        Ok(())
+                    });
+                }
                 let value = self.expr(value);
                 Box::new(move |frame| {
                     let value = value(frame)?;
@@ -92,6 +99,11 @@ impl<'a> Compiler<'a> {
             StmtKind::If(condition, yes, no) => {
                 let condition = self.test(condition);
                 let yes = self.block(yes);
+                if no.is_empty() {
+                    return Box::new(
+                        move |frame| if condition(frame)? { yes(frame) } else { Ok(()) },
+                    );
+                }
                 let no = self.block(no);
                 Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
             }
@@ -101,6 +113,9 @@ impl<'a> Compiler<'a> {
             }
             StmtKind::For(pat, bag, block) => {
                 let pat = pat.clone();
+                if let Some(broadcast) = self.broadcast(&pat, bag, block, stmt.span) {
+                    return broadcast;
+                }
                 let bag = self.expr(bag);
                 let block = self.block(block);
                 let ill_typed = self.fault(FaultKind::IllTyped, stmt.span);
@@ -140,11 +155,43 @@ impl<'a> Compiler<'a> {
         }
     }
 
+    /// A loop that sends the same message to each location of a list or bag. It builds the message
+    /// once.
+    fn broadcast(&self, pat: &Pat, bag: &Expr, block: &[Stmt], span: Span) -> Option<Code<()>> {
+        let ([stmt], Pat::Local(each)) = (block, pat) else { return None };
+        let StmtKind::Send { delay: None, to, message, body, signed } = &stmt.kind else {
+            return None;
+        };
+        let is_each = |kind: &ExprKind| *kind == ExprKind::Local(*each);
+        if !is_each(&to.kind) || visit::any(body, &is_each) {
+            return None;
+        }
+        let bag = self.operand(bag);
+        let body = self.expr(body);
+        let index = Some(message.0);
+        let authentic = *signed;
+        let ill_typed = self.fault(FaultKind::IllTyped, span);
+        Some(Box::new(move |frame| {
+            let mut built = None;
+            for to in elements(bag.value(frame)?, &ill_typed)?.iter() {
+                let to = expr::loc(to)?;
+                let body = match &built {
+                    Some(body) => body,
+                    None => built.insert(body(frame)?),
+                };
+                if let Out::Sends(fx) = &mut frame.out {
+                    fx.send(to, Message { index, body: body.clone(), authentic });
+                }
+            }
+            Ok(())
+        }))
+    }
+
     fn sending(&self, stmt: &Stmt) -> Code<()> {
         match &stmt.kind {
             StmtKind::Send { delay, to, message, body, signed } => {
                 let delay = delay.as_ref().map(|delay| (self.int(delay), self.site(delay.span)));
-                let to = self.expr(to);
+                let to = self.operand(to);
                 let body = self.expr(body);
                 let index = Some(message.0);
                 let authentic = *signed;
@@ -153,7 +200,7 @@ impl<'a> Compiler<'a> {
                         Some((delay, site)) => milliseconds(delay(frame)?, site)?,
                         None => 0,
                     };
-                    let to = expr::loc(&to(frame)?)?;
+                    let to = to.inspect(frame, |_, to| expr::loc(to))?;
                     let msg = Message { index, body: body(frame)?, authentic };
                     if let Out::Sends(fx) = &mut frame.out {
                         fx.send_after(delay_ms, to, msg);

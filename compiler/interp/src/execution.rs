@@ -9,8 +9,7 @@ pub(crate) mod instance;
 pub(crate) mod layout;
 pub(crate) mod open;
 pub(crate) mod plan;
-
-use std::cell::RefCell;
+mod scratch;
 
 use evc_ir::{GroupId, LocalId, Pat, VarId};
 use evc_runtime::dynamic::Message;
@@ -19,6 +18,7 @@ use evc_runtime::{Effects, Fault, Fixed, Loc, Value};
 use calls::Calls;
 use compiled::Compiled;
 use instance::group::Group;
+pub(crate) use scratch::{Pool, Scratch};
 
 /// Compiled code.
 pub(crate) type Code<T> = Box<dyn Fn(&mut Frame<'_>) -> Result<T, Fault> + Send + Sync>;
@@ -71,70 +71,13 @@ impl Out<'_> {
     }
 }
 
-/// Buffers that are reused, so that a step need not allocate them.
-#[derive(Debug, Default)]
-pub(crate) struct Scratch {
-    locals: Vec<Value>,
-    /// The locals that may hold something. Most events bind few of them.
-    held: Vec<LocalId>,
-    pub after: Vec<Option<Value>>,
-    /// The locals that hold a fault instead of a value.
-    faulty: Vec<(LocalId, Fault)>,
-}
-
-impl Scratch {
-    pub fn set_local(&mut self, id: LocalId, value: Value) {
-        if let Some(slot) = self.locals.get_mut(id.index()) {
-            if matches!(slot, Value::Unit) && !matches!(value, Value::Unit) {
-                self.held.push(id);
-            }
-            *slot = value;
-        }
-    }
-
-    fn clear(&mut self) {
-        for id in self.held.drain(..) {
-            if let Some(slot) = self.locals.get_mut(id.index()) {
-                *slot = Value::Unit;
-            }
-        }
-        self.after.clear();
-        self.faulty.clear();
-    }
-}
-
-/// Buffers that are not in use.
-#[derive(Debug, Default)]
-pub(crate) struct Pool(Vec<Scratch>);
-
-thread_local! {
-    /// The pools that are not in use: one for each level of nested calls.
-    static SPARE: RefCell<Vec<Pool>> = const { RefCell::new(Vec::new()) };
-}
-
-impl Pool {
-    /// Does something with buffers of this thread.
-    pub fn with<T>(act: impl FnOnce(&mut Self) -> T) -> T {
-        let mut pool = SPARE.with_borrow_mut(Vec::pop).unwrap_or_default();
-        let result = act(&mut pool);
-        SPARE.with_borrow_mut(|spare| spare.push(pool));
-        result
-    }
-
-    /// Takes a buffer for the given numbers of locals and variables.
-    pub fn take(&mut self, locals: usize, vars: usize) -> Scratch {
-        let mut scratch = self.0.pop().unwrap_or_default();
-        if scratch.locals.len() < locals {
-            scratch.locals.resize(locals, Value::Unit);
-        }
-        scratch.after.resize(vars, None);
-        scratch
-    }
-
-    /// Returns a buffer.
-    pub fn give(&mut self, mut scratch: Scratch) {
-        scratch.clear();
-        self.0.push(scratch);
+/// A clone of a value, without a call for the most frequent kinds.
+#[inline(always)]
+pub(crate) fn copy(value: &Value) -> Value {
+    match value {
+        Value::Int(number) => Value::Int(*number),
+        Value::Loc(loc) => Value::Loc(*loc),
+        other => other.clone(),
     }
 }
 
@@ -169,8 +112,9 @@ impl<'a> Frame<'a> {
     }
 
     /// The value of a local, which the verifier guarantees to be bound.
+    #[inline(always)]
     pub fn local(&self, id: LocalId) -> &Value {
-        self.scratch.locals.get(id.index()).expect("a frame has room for every local")
+        self.scratch.local(id)
     }
 
     pub fn after(&self, id: VarId) -> &Value {
@@ -178,7 +122,7 @@ impl<'a> Frame<'a> {
         after.unwrap_or_else(|| self.var(id))
     }
 
-    pub fn var(&self, id: VarId) -> &Value {
+    pub fn var(&self, id: VarId) -> &'a Value {
         self.when.get(id.index()).expect("a frame has every state variable")
     }
 
@@ -186,6 +130,7 @@ impl<'a> Frame<'a> {
         self.groups.get_mut(id.index()).expect("verified IR names groups of its machine")
     }
 
+    #[inline(always)]
     pub fn let_local(&mut self, id: LocalId, value: Value) {
         self.scratch.set_local(id, value);
     }
@@ -207,21 +152,28 @@ impl<'a> Frame<'a> {
         }
     }
 
+    #[inline]
     pub fn bind(&mut self, pat: &Pat, value: &Value) {
         match pat {
             Pat::Wild => {}
-            Pat::Local(id) => self.let_local(*id, value.clone()),
-            Pat::Tuple(parts) => {
-                if let Some(values) = value.components() {
-                    for (part, value) in parts.iter().zip(values.iter()) {
-                        self.bind(part, value);
-                    }
-                }
+            Pat::Local(id) => self.let_local(*id, copy(value)),
+            Pat::Tuple(parts) => self.bind_components(parts, value),
+        }
+    }
+
+    /// Binds the components of a tuple or record. An open value has none, and binds nothing.
+    fn bind_components(&mut self, parts: &[Pat], value: &Value) {
+        for (part, value) in parts.iter().zip(value.components().unwrap_or_default()) {
+            match part {
+                Pat::Wild => {}
+                Pat::Local(id) => self.let_local(*id, copy(value)),
+                Pat::Tuple(parts) => self.bind_components(parts, value),
             }
         }
     }
 
     /// Like [`Self::bind`], for a value that is not needed any more.
+    #[inline]
     pub fn bind_owned(&mut self, pat: &Pat, value: Value) {
         match pat {
             Pat::Local(id) => self.let_local(*id, value),

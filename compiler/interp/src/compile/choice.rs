@@ -6,6 +6,7 @@ use evc_ir::{Expr, Pat, Shape};
 use evc_runtime::{FaultKind, Value};
 
 use super::{Code, Compiler};
+use crate::execution::copy;
 use crate::execution::open::unusable;
 
 /// The compiled arms of a match, with their patterns.
@@ -44,8 +45,23 @@ impl<T> Arms<T> {
 impl Compiler<'_> {
     /// Compiles a match on the shape of a value.
     pub(super) fn choice<T: 'static>(&self, value: &Expr, arms: Vec<(&Shape, Code<T>)>) -> Code<T> {
-        let code = self.expr(value);
         let arms = Arms::new(arms);
+        if let Some(find) = self.lookup(value) {
+            let Arms::Sum((pat, found), (unit, missing)) = arms else {
+                panic!("verified IR matches the result of a lookup as a sum")
+            };
+            return Box::new(move |frame| match find.inspect(frame, |value| value.map(copy))? {
+                Some(value) => {
+                    frame.bind_owned(&pat, value);
+                    found(frame)
+                }
+                None => {
+                    frame.bind_owned(&unit, Value::Unit);
+                    missing(frame)
+                }
+            });
+        }
+        let code = self.expr(value);
         let ill_typed = self.fault(FaultKind::IllTyped, value.span);
         Box::new(move |frame| {
             let value = code(frame)?;

@@ -1,16 +1,19 @@
 //! Compiles expressions.
 
 use std::cmp::Ordering;
+use std::mem::ManuallyDrop;
 use std::sync::Arc;
 
 use evc_ir::{Binary, Expr, ExprKind, Reason, Ty, Unary};
 use evc_runtime::record::Fields;
 use evc_runtime::{Fault, FaultKind, Loc, Tok, Value};
 
+use super::operand::{Operand, Place};
 use super::{Code, Compiler};
-use crate::execution::{Frame, open};
+use crate::execution::{copy, open};
 
 /// The integer in a value. The verifier guarantees that it is one.
+#[inline(always)]
 pub(super) fn int(value: &Value) -> Result<i64, Fault> {
     match value {
         Value::Int(value) => Ok(*value),
@@ -19,6 +22,7 @@ pub(super) fn int(value: &Value) -> Result<i64, Fault> {
 }
 
 /// The location in a value. The verifier guarantees that it is one.
+#[inline(always)]
 pub(super) fn loc(value: &Value) -> Result<Loc, Fault> {
     match value {
         Value::Loc(loc) => Ok(*loc),
@@ -58,9 +62,8 @@ impl Compiler<'_> {
         }
         match &expr.kind {
             ExprKind::SelfLoc => Box::new(|frame| Ok(Value::Loc(frame.loc))),
-            ExprKind::Local(_) | ExprKind::Param(_) | ExprKind::When(_) | ExprKind::After(_) => {
-                let place = Place::of(expr);
-                Box::new(move |frame| Ok(place.read(frame).clone()))
+            _ if let Some(place) = Place::of(expr) => {
+                Box::new(move |frame| Ok(copy(place.read(frame))))
             }
             ExprKind::Lazy(id) => {
                 let id = *id;
@@ -120,33 +123,48 @@ impl Compiler<'_> {
         }
     }
 
+    /// An expression as an operand.
+    pub(super) fn operand(&self, expr: &Expr) -> Operand {
+        Place::of(expr).map_or_else(|| Operand::Computed(self.expr(expr)), Operand::Place)
+    }
+
     /// A tuple, or a record with these fields.
     fn product(&self, fields: Option<Fields>, parts: &[Expr]) -> Code<Value> {
-        let parts: Vec<_> = parts.iter().map(|part| self.expr(part)).collect();
+        let parts: Vec<_> = parts.iter().map(|part| self.operand(part)).collect();
         Box::new(move |frame| {
-            let mut values = Vec::with_capacity(parts.len());
-            for part in &parts {
-                values.push(part(frame)?);
-            }
-            Ok(match &fields {
-                Some(fields) => fields.with(values),
-                None => Value::Tuple(values.into()),
+            // The components of most products are collected on the stack.
+            let fields = fields.as_ref();
+            Ok(match &parts[..] {
+                [a, b] => small_product(fields, [a.value(frame)?, b.value(frame)?]),
+                [a, b, c] => {
+                    small_product(fields, [a.value(frame)?, b.value(frame)?, c.value(frame)?])
+                }
+                [a, b, c, d] => {
+                    let all = [a.value(frame)?, b.value(frame)?, c.value(frame)?, d.value(frame)?];
+                    small_product(fields, all)
+                }
+                _ => {
+                    let mut values = Vec::with_capacity(parts.len());
+                    for part in &parts {
+                        values.push(part.value(frame)?);
+                    }
+                    Value::product(fields, values)
+                }
             })
         })
     }
 
     /// The field of a record at a place.
     fn field(&self, record: &Expr, at: usize) -> Code<Value> {
-        let field = move |record: &Value| match record.components().and_then(|own| own.get(at)) {
-            Some(field) => Ok(field.clone()),
-            None => Err(open::instead_of("a record", record)),
-        };
-        if let ExprKind::Local(_) | ExprKind::When(_) | ExprKind::After(_) = record.kind {
-            let place = Place::of(record);
-            return Box::new(move |frame| field(place.read(frame)));
-        }
-        let record = self.expr(record);
-        Box::new(move |frame| field(&record(frame)?))
+        let record = self.operand(record);
+        Box::new(move |frame| {
+            record.inspect(frame, |_, record| {
+                match record.components().and_then(|own| own.get(at)) {
+                    Some(field) => Ok(copy(field)),
+                    None => Err(open::instead_of("a record", record)),
+                }
+            })
+        })
     }
 
     fn message(&self, index: usize, body: &Expr, authentic: bool) -> Code<Value> {
@@ -215,6 +233,12 @@ impl Compiler<'_> {
                 let id = *id;
                 Box::new(move |frame| Ok(frame.group(id).is_childless()))
             }
+            // Few events are the first, so this conjunct is tested before the others.
+            ExprKind::And(a, b) if b.needs_first() && !a.may_fault() => {
+                let a = self.test(a);
+                let b = self.test(b);
+                Box::new(move |frame| Ok(frame.event.first && a(frame)? && b(frame)?))
+            }
             ExprKind::And(a, b) => {
                 let a = self.test(a);
                 let b = self.test(b);
@@ -235,6 +259,9 @@ impl Compiler<'_> {
                 let operand = self.test(operand);
                 Box::new(move |frame| Ok(!operand(frame)?))
             }
+            ExprKind::Unary(Unary::IsLeft, operand) if let Some(find) = self.lookup(operand) => {
+                Box::new(move |frame| find.inspect(frame, |found| found.is_some()))
+            }
             ExprKind::Unary(Unary::IsLeft, operand) => {
                 let operand = self.expr(operand);
                 Box::new(move |frame| match operand(frame)? {
@@ -244,10 +271,12 @@ impl Compiler<'_> {
                 })
             }
             ExprKind::Unary(Unary::IsEmpty, operand) => {
-                let operand = self.expr(operand);
-                Box::new(move |frame| match operand(frame)? {
-                    Value::List(elements) | Value::Bag(elements) => Ok(elements.is_empty()),
-                    other => Err(open::instead_of("a list or bag", &other)),
+                let operand = self.operand(operand);
+                Box::new(move |frame| {
+                    operand.inspect(frame, |_, value| match value {
+                        Value::List(elements) | Value::Bag(elements) => Ok(elements.is_empty()),
+                        other => Err(open::instead_of("a list or bag", other)),
+                    })
                 })
             }
             ExprKind::Case(value, arms) => {
@@ -256,8 +285,8 @@ impl Compiler<'_> {
             }
             ExprKind::Binary(op, a, b) => self.comparison(*op, expr, a, b),
             _ => {
-                let value = self.expr(expr);
-                Box::new(move |frame| truth(&value(frame)?))
+                let value = self.operand(expr);
+                Box::new(move |frame| value.inspect(frame, |_, value| truth(value)))
             }
         }
     }
@@ -280,44 +309,77 @@ impl Compiler<'_> {
             | Binary::Cons
             | Binary::Append => panic!("verified IR tests no number and no list"),
         };
-        let a = self.int(a);
-        let b = self.int(b);
-        Box::new(move |frame| Ok(accepts(a(frame)?.cmp(&b(frame)?))))
+        let accepted = [Ordering::Less, Ordering::Equal, Ordering::Greater].map(accepts);
+        let a = self.number(a);
+        let b = self.number(b);
+        Box::new(move |frame| {
+            let [less, equal, greater] = accepted;
+            Ok(match a.value(frame)?.cmp(&b.value(frame)?) {
+                Ordering::Less => less,
+                Ordering::Equal => equal,
+                Ordering::Greater => greater,
+            })
+        })
     }
 
     fn equality(&self, expr: &Expr, a: &Expr, b: &Expr, wanted: bool) -> Code<bool> {
-        let a = self.expr(a);
-        let b = self.expr(b);
+        let a = self.operand(a);
+        let b = self.operand(b);
         let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
-        Box::new(move |frame| Ok(equal(&a(frame)?, &b(frame)?, &ill_typed)? == wanted))
+        Box::new(move |frame| {
+            a.inspect_with(&b, frame, |_, a, b| Ok(equal(a, b, &ill_typed)? == wanted))
+        })
     }
 
     fn contains(&self, expr: &Expr, bag: &Expr, element: &Expr) -> Code<bool> {
-        let bag = self.expr(bag);
-        let element = self.expr(element);
+        let bag = self.operand(bag);
         let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
+        if element.kind == ExprKind::SelfLoc {
+            return Box::new(move |frame| {
+                bag.inspect(frame, |frame, bag| {
+                    has_element(bag, &ManuallyDrop::new(Value::Loc(frame.loc)), &ill_typed)
+                })
+            });
+        }
+        let element = self.operand(element);
         Box::new(move |frame| {
-            let bag = bag(frame)?;
-            let element = element(frame)?;
-            let Value::Bag(elements) = &bag else { return Err(open::unusable(&bag, &ill_typed)) };
-            for other in elements.iter() {
-                if equal(other, &element, &ill_typed)? {
-                    return Ok(true);
-                }
-            }
-            Ok(false)
+            bag.inspect_with(&element, frame, |_, bag, own| has_element(bag, own, &ill_typed))
         })
     }
 }
 
+#[inline(always)]
+fn has_element(bag: &Value, element: &Value, ill_typed: &Fault) -> Result<bool, Fault> {
+    let Value::Bag(elements) = bag else { return Err(open::unusable(bag, ill_typed)) };
+    for other in elements.iter() {
+        if equal(other, element, ill_typed)? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// A tuple, or a record with these fields.
+#[inline(always)]
+fn small_product<const N: usize>(fields: Option<&Fields>, values: [Value; N]) -> Value {
+    match fields {
+        Some(fields) => fields.with_array(values),
+        None => Value::Tuple(Arc::new(values)),
+    }
+}
+
+#[inline]
 fn equal(a: &Value, b: &Value, ill_typed: &Fault) -> Result<bool, Fault> {
+    if let (Value::Loc(a), Value::Loc(b)) = (a, b) {
+        return Ok(a == b);
+    }
     a.equals(b).ok_or_else(|| {
         if open::wants(a) { ill_typed.clone() } else { open::unusable(b, ill_typed) }
     })
 }
 
 fn constant(value: Value) -> Code<Value> {
-    Box::new(move |_| Ok(value.clone()))
+    Box::new(move |_| Ok(copy(&value)))
 }
 
 /// Whether an expression computes an integer from integers.
@@ -330,37 +392,4 @@ fn is_arithmetic(kind: &ExprKind) -> bool {
                 ..
             )
     )
-}
-
-/// A place that holds a value.
-#[derive(Clone, Copy)]
-pub(super) enum Place {
-    Local(evc_ir::LocalId),
-    Param(evc_ir::ParamId),
-    When(evc_ir::VarId),
-    After(evc_ir::VarId),
-}
-
-impl Place {
-    pub fn of(expr: &Expr) -> Self {
-        match expr.kind {
-            ExprKind::Local(id) => Self::Local(id),
-            ExprKind::Param(id) => Self::Param(id),
-            ExprKind::When(id) => Self::When(id),
-            ExprKind::After(id) => Self::After(id),
-            _ => panic!("only variables and parameters are places"),
-        }
-    }
-
-    pub fn read<'a>(self, frame: &'a Frame<'_>) -> &'a Value {
-        match self {
-            Self::Local(id) => frame.local(id),
-            Self::Param(id) => {
-                let params = frame.event.params();
-                params.get(id.index()).expect("every parameter has a value")
-            }
-            Self::When(id) => frame.var(id),
-            Self::After(id) => frame.after(id),
-        }
-    }
 }

@@ -7,6 +7,7 @@ use evc_runtime::depth::{beneath, within, within_value};
 use evc_runtime::dynamic::Message;
 use evc_runtime::{Fault, FaultKind, Value};
 
+use super::operand::Operand;
 use super::{Code, Compiler};
 use crate::execution::compiled::Function;
 use crate::execution::open::{contents, unusable, wants};
@@ -20,11 +21,11 @@ impl Compiler<'_> {
 
     /// The application of a function of the system.
     pub(super) fn invoke(&self, expr: &Expr, id: FunctionId, args: &[Expr]) -> Code<Value> {
-        let args: Vec<_> = args.iter().map(|arg| self.expr(arg)).collect();
+        let args: Vec<_> = args.iter().map(|arg| self.operand(arg)).collect();
         let counts = self.recursion.counts(id);
         let too_deep = self.fault(FaultKind::TooDeep, expr.span);
         let invoked = Invoked { id, counts, too_deep };
-        let args = match <[Code<Value>; 1]>::try_from(args) {
+        let args = match <[Operand; 1]>::try_from(args) {
             Ok([arg]) if !counts => return invoked.with_one(arg),
             Ok(arg) => arg.into(),
             Err(args) => args,
@@ -32,7 +33,7 @@ impl Compiler<'_> {
         Box::new(move |frame| {
             let mut scratch = invoked.scratch(frame);
             for (index, arg) in args.iter().enumerate() {
-                scratch.set_local(LocalId(index as u32), arg(frame)?);
+                scratch.set_local(LocalId(index as u32), arg.value(frame)?);
             }
             invoked.run(frame, scratch)
         })
@@ -121,9 +122,9 @@ struct Invoked {
 
 impl Invoked {
     /// Its application to one argument, whose result may be remembered.
-    fn with_one(self, arg: Code<Value>) -> Code<Value> {
+    fn with_one(self, arg: Operand) -> Code<Value> {
         Box::new(move |frame| {
-            let arg = arg(frame)?;
+            let arg = arg.value(frame)?;
             let calls = frame.event.calls;
             let own = (self.id, frame.loc);
             if let Some(known) = calls.and_then(|calls| calls.result(own, &arg)) {

@@ -1,14 +1,50 @@
 //! The library functions that engines implement.
 
-use evc_ir::{Expr, Primitive, Ty};
+use evc_ir::{Expr, ExprKind, Primitive, Ty};
 use evc_runtime::{Digest, Fault, FaultKind, Function, Map, Signed, Value, list};
 
+use super::operand::Operand;
 use super::{Code, Compiler};
 use crate::execution::Frame;
 use crate::execution::open::{entries_of, unusable, wants};
 
+/// An application of `map-find`. Its users need no sum for the result.
+pub(super) struct Lookup {
+    key: Operand,
+    map: Operand,
+    ill_typed: Fault,
+}
+
+impl Lookup {
+    /// Calls a function with the value of the key, if it has one.
+    #[inline(always)]
+    pub fn inspect<T>(
+        &self,
+        frame: &mut Frame<'_>,
+        look: impl FnOnce(Option<&Value>) -> T,
+    ) -> Result<T, Fault> {
+        self.key.inspect_with(&self.map, frame, |frame, key, map| {
+            let Value::Map(entries) = map else { return Err(unusable(map, &self.ill_typed)) };
+            seen(frame, key, &self.ill_typed)?;
+            keys_seen(frame, entries, &self.ill_typed)?;
+            Ok(look(entries.get(key)))
+        })
+    }
+}
+
 impl Compiler<'_> {
+    /// An expression as a lookup, if it is one.
+    pub(super) fn lookup(&self, expr: &Expr) -> Option<Lookup> {
+        let ExprKind::Primitive(Primitive::MapFind, args) = &expr.kind else { return None };
+        let [key, map] = &args[..] else { panic!("verified IR looks for a key in a map") };
+        let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
+        Some(Lookup { key: self.operand(key), map: self.operand(map), ill_typed })
+    }
+
     pub(super) fn primitive(&self, expr: &Expr, own: Primitive, args: &[Expr]) -> Code<Value> {
+        if let Some(find) = self.lookup(expr) {
+            return Box::new(move |frame| find.inspect(frame, |value| found(value.cloned())));
+        }
         let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
         let mut codes = args.iter().map(|arg| self.expr(arg));
         let mut next = || codes.next().unwrap_or_else(|| Box::new(|_| Ok(Value::Unit)));
@@ -78,14 +114,7 @@ fn of_maps(expr: &Expr, own: Primitive, args: [Code<Value>; 3], ill_typed: Fault
             let empty = Value::Map(Map::EMPTY);
             Box::new(move |_| Ok(empty.clone()))
         }
-        Primitive::MapFind => Box::new(move |frame| match (a(frame)?, b(frame)?) {
-            (key, Value::Map(entries)) => {
-                seen(frame, &key, &ill_typed)?;
-                keys_seen(frame, &entries, &ill_typed)?;
-                Ok(found(entries.get(&key).cloned()))
-            }
-            (_, map) => Err(unusable(&map, &ill_typed)),
-        }),
+        Primitive::MapFind => unreachable!("it is compiled as a lookup"),
         Primitive::MapPut => Box::new(move |frame| match (a(frame)?, b(frame)?, c(frame)?) {
             (key, value, Value::Map(mut entries)) => {
                 seen(frame, &key, &ill_typed)?;

@@ -9,17 +9,21 @@ use std::hash::{Hash, Hasher};
 
 use evc_runtime::group::{Index, Slots};
 use evc_runtime::{Fault, Loc, Value};
+use smallvec::SmallVec;
 
 use crate::execution::compiled::{Action, GroupKind};
 use crate::execution::instance::Instance;
 use crate::execution::{Code, Event, Frame, Out, Pool};
+
+/// The values of the arguments by which a machine is found.
+type Key = SmallVec<[Value; 2]>;
 
 /// The machines of a kind, indexed by some of their arguments.
 #[derive(Clone, Debug)]
 struct Keyed {
     kind: usize,
     args: Vec<usize>,
-    index: Index<Vec<Value>>,
+    index: Index<Key>,
 }
 
 /// The running machines of a group.
@@ -71,12 +75,6 @@ impl Group {
         }
     }
 
-    fn forget(&mut self, child: &Instance, place: usize) {
-        for keyed in self.keyed.iter_mut().filter(|keyed| keyed.kind == child.kind) {
-            keyed.index.remove(&key(child, &keyed.args), place);
-        }
-    }
-
     /// Lets the machines handle an event, oldest first, except those that have already done so.
     ///
     /// # Errors
@@ -90,6 +88,9 @@ impl Group {
         pool: &mut Pool,
     ) -> Result<(), Fault> {
         let from = std::mem::replace(&mut self.first_left, self.children.next());
+        if self.children.is_empty() {
+            return Ok(());
+        }
         let concerned = self.concerned(kind, loc, event, from, pool)?;
         let Self { children, touched, first_new, stopped, .. } = self;
         let mut handle = |place: usize, child: &mut Instance| {
@@ -103,8 +104,8 @@ impl Group {
         };
         match concerned {
             None => children.range_mut(from).try_for_each(|(place, child)| handle(place, child)),
-            Some(places) => places.into_iter().try_for_each(|place| {
-                children.get_mut(place).map_or(Ok(()), |child| handle(place, child))
+            Some(places) => places.iter().try_for_each(|place| {
+                children.get_mut(*place).map_or(Ok(()), |child| handle(*place, child))
             }),
         }
     }
@@ -117,33 +118,42 @@ impl Group {
         event: Event<'_>,
         from: usize,
         pool: &mut Pool,
-    ) -> Result<Option<Vec<usize>>, Fault> {
-        let mut found = Vec::new();
+    ) -> Result<Option<SmallVec<[usize; 2]>>, Fault> {
+        let mut found = SmallVec::new();
         for own in &kind.kinds {
             let action = event.compiled.kind(*own).on(event.message);
             let Some(action) = action.filter(|action| !action.only_begins) else { continue };
             let Some((args, values)) = &action.key else { return Ok(None) };
-            let wanted = |keyed: &&Keyed| keyed.kind == *own && keyed.args == *args;
+            let wanted = |keyed: &&Keyed| keyed.kind == *own && keyed.args.iter().eq(args);
             let Some(keyed) = self.keyed.iter().find(wanted) else { return Ok(None) };
             let key = self::values(action, values, loc, event, pool)?;
-            let places = keyed.index.of(&key).iter().copied();
-            found.extend(places.filter(|place| *place >= from));
+            let places = keyed.index.of(&key).iter();
+            places.filter(|place| **place >= from).for_each(|place| found.push(*place));
         }
         // New machines may have an effect at their first event, whatever their keys are.
-        found.extend(self.first_new.max(from)..self.children.next());
-        found.sort_unstable();
-        found.dedup();
+        (self.first_new.max(from)..self.children.next()).for_each(|place| found.push(place));
+        if found.len() > 1 {
+            found.sort_unstable();
+            found.dedup();
+        }
         Ok(Some(found))
     }
 
     /// Commits an event that has not faulted anywhere, and removes machines that have halted.
+    #[inline]
     pub fn keep(&mut self) {
-        for place in std::mem::take(&mut self.touched) {
+        if !self.touched.is_empty() {
+            self.keep_touched();
+        }
+        self.end();
+    }
+
+    fn keep_touched(&mut self) {
+        while let Some(place) = self.touched.pop() {
             match self.children.get_mut(place) {
                 Some(child) if child.stopped => {
-                    if let Some(child) = self.children.remove(place) {
-                        self.forget(&child, place);
-                    }
+                    forget(&mut self.keyed, child, place);
+                    self.children.delete(place);
                 }
                 Some(child) => child.keep(),
                 None => {}
@@ -155,7 +165,6 @@ impl Group {
             children.iter().enumerate().for_each(|(place, child)| self.file(child, place));
             self.children = children;
         }
-        self.end();
     }
 
     /// Rolls an event back.
@@ -167,7 +176,7 @@ impl Group {
         }
         let first = self.first_new;
         let new: Vec<_> = self.children.truncate(first).collect();
-        (first..).zip(&new).for_each(|(place, child)| self.forget(child, place));
+        (first..).zip(&new).for_each(|(place, child)| forget(&mut self.keyed, child, place));
         self.end();
     }
 
@@ -176,8 +185,15 @@ impl Group {
     }
 }
 
+/// Removes a machine from the indexes.
+fn forget(keyed: &mut [Keyed], child: &Instance, place: usize) {
+    for keyed in keyed.iter_mut().filter(|keyed| keyed.kind == child.kind) {
+        keyed.index.remove(&key(child, &keyed.args), place);
+    }
+}
+
 /// The values of some of a machine's arguments.
-fn key(child: &Instance, args: &[usize]) -> Vec<Value> {
+fn key(child: &Instance, args: &[usize]) -> Key {
     args.iter().filter_map(|arg| child.vars.get(*arg).cloned()).collect()
 }
 
@@ -188,14 +204,17 @@ fn values(
     loc: Loc,
     event: Event<'_>,
     pool: &mut Pool,
-) -> Result<Vec<Value>, Fault> {
+) -> Result<Key, Fault> {
     let scratch = pool.take(action.locals, 0);
     let mut frame = Frame::closed(event, loc, &[], scratch, pool);
     frame.bind(&action.pattern, &event.message.body);
-    let key = values.iter().map(|value| value(&mut frame)).collect();
+    let mut key = Key::new();
+    for value in values {
+        key.push(value(&mut frame)?);
+    }
     let scratch = frame.scratch;
     pool.give(scratch);
-    key
+    Ok(key)
 }
 
 impl PartialEq for Group {
