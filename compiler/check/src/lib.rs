@@ -54,6 +54,7 @@
 //! - `space/steps`: each local transition is computed once. `space/actions` computes the actions of
 //!   a process without messages on all threads instead, since these rarely recur.
 //! - `search/visited`, `search/workers`: the visited set, in parts that threads fill without locks.
+//! - `search/spill`: visited states on disk, with their index in memory.
 //! - `observer`: observer automata.
 //! - `reduce/reachability`: thread-modular over-approximation (C. Flanagan, S. Qadeer, 2003).
 //! - `reduce/precedence`: events that must precede others, by data flow analysis (G. Kildall,
@@ -125,6 +126,7 @@ pub use search::alone::{Endless, alone};
 pub use search::breadth_first::refinement::refine;
 pub use search::breadth_first::{Options, Orders, Reduction, explore, watch};
 pub use search::minimize::shorten;
+pub use search::spill::{Disk, File};
 pub use search::strategies::{Strategy, explore_with};
 pub use state::{Output, State};
 pub use system::{Choice, Colouring, System, Taken};

@@ -67,6 +67,8 @@ pub enum Limit {
     Depth(u32),
     /// The search needs more than this many bytes, according to its estimate.
     Memory(u64),
+    /// The visited states cannot be written to disk, for this reason.
+    Disk(std::io::ErrorKind),
     /// The search takes more seconds than this.
     Time(u64),
     /// The progress callback asked to stop.
@@ -144,6 +146,7 @@ impl fmt::Display for Limit {
             Self::Depth(1) => f.write_str("some states are more than 1 step away"),
             Self::Depth(max) => write!(f, "some states are more than {max} steps away"),
             Self::Memory(max) => write!(f, "the search needs more than {max} bytes of memory"),
+            Self::Disk(why) => write!(f, "the visited states cannot be written to disk: {why}"),
             Self::Time(1) => f.write_str("the search needs more than a second"),
             Self::Time(max) => write!(f, "the search needs more than {max} seconds"),
             Self::Endless => f.write_str("liveness properties were only checked on runs that end"),

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use evc_check::{Faults, Keeping, Lies, Network, Options, Stops, Strategy};
+use evc_check::{Disk, Faults, Keeping, Lies, Network, Options, Stops, Strategy};
 use evc_interp::Message;
 
 /// The environment that a search explores, and its limits.
@@ -20,6 +20,8 @@ pub struct Bounds {
     pub local_max: Option<u64>,
     /// The maximum memory.
     pub memory_max_bytes: u64,
+    /// Where visited states go when memory ends.
+    pub disk: Option<Arc<dyn Disk>>,
     /// The number of threads.
     pub threads: usize,
     /// How steps that fault are judged.
@@ -51,7 +53,14 @@ impl Bounds {
     /// The options for `evc_check`.
     pub fn options(&self) -> Options {
         let Self { states_max, depth_max, memory_max_bytes, threads, faults, .. } = *self;
-        Options { states_max, depth_max, memory_max_bytes, threads, faults }
+        Options {
+            states_max,
+            depth_max,
+            memory_max_bytes,
+            disk: self.disk.clone(),
+            threads,
+            faults,
+        }
     }
 }
 

@@ -236,7 +236,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.ample.iter_mut().for_each(|ample| ample.begin());
         let Some(symmetry) = symmetry else { return };
         let mut initial = PackedState::default();
-        self.collapsed.unfold(self.visited.row(self.first), &mut initial);
+        self.collapsed.unfold(&self.visited.row(self.first), &mut initial);
         symmetry.orbits.begin(&initial);
         while !symmetry.learn(&mut self.cache, &mut self.collapsed, self.watcher) {
             symmetry.orbits.begin(&initial);
@@ -381,6 +381,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                 return self.stop_at_depth(max);
             }
             while self.done < self.level.len() {
+                self.make_room()?;
                 self.watch(depth)?;
                 self.explore(depth)?;
             }
@@ -398,6 +399,23 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
             self.level.extend((*from..*to).map(|number| visited::id(shard, number)));
         }
         self.level.extend(self.visited.deepen());
+    }
+
+    /// Moves visited states to disk if memory is about to end: those of earlier depths, which are
+    /// rarely read again, or all if that would free little.
+    fn make_room(&mut self) -> ControlFlow<End> {
+        let Some(disk) = &self.options.disk else { return ControlFlow::Continue(()) };
+        let max = self.options.memory_max_bytes;
+        if self.visited.bytes_with(BATCH as u64) + self.other_bytes() < max - max / 8 {
+            return ControlFlow::Continue(());
+        }
+        let old = self.bounds.0;
+        let ends =
+            if self.visited.bytes_before(&old) > max / 8 { old } else { self.visited.sizes() };
+        match self.visited.spill(&ends, &**disk) {
+            Ok(()) => ControlFlow::Continue(()),
+            Err(error) => ControlFlow::Break(End::Limit(Limit::Disk(error.kind()))),
+        }
     }
 
     /// Reports the progress from time to time, and ends the search if the observer asks to.
@@ -478,7 +496,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         if !self.collapsed.has_leaps() {
             return ControlFlow::Continue(());
         }
-        let rows = sources.iter().map(|source| self.visited.row(*source));
+        let rows: Vec<_> = sources.iter().map(|source| self.visited.row(*source)).collect();
+        let rows = rows.iter().map(|row| &**row);
         let components: Vec<_> = self.collapsed.leaping(rows, &self.cache).into_iter().collect();
         for part in components.chunks(LEAPS) {
             let actions = Actions { cache: self.cache.interned(), collapsed: &self.collapsed };
@@ -508,7 +527,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let ample = self.ample.as_mut().filter(|_| !(depth + 1).is_multiple_of(POSTPONED_MAX))?;
         let enough = |source: &StateId| {
             let row = self.visited.row(*source);
-            ample.enough(&mut self.cache, &self.collapsed, row, &mut *self.watcher)
+            ample.enough(&mut self.cache, &self.collapsed, &row, &mut *self.watcher)
         };
         Some(sources.iter().map(enough).collect())
     }
@@ -674,7 +693,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let mut packed = PackedState::default();
         for (shard, (from, to)) in sizes.iter().zip(&self.visited.sizes()).enumerate() {
             for at in (*from..*to).map(|number| visited::id(shard, number)) {
-                self.collapsed.unfold(self.visited.row(at), &mut packed);
+                self.collapsed.unfold(&self.visited.row(at), &mut packed);
                 let state = self.cache.state(&packed);
                 let broken = self.invariants.iter().find(|invariant| !(invariant.holds)(&state));
                 if let Some(broken) = broken {
@@ -698,7 +717,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     }
 
     fn has_choice(&self, id: StateId) -> bool {
-        self.collapsed.has_choice(&self.cache, self.visited.row(id))
+        self.collapsed.has_choice(&self.cache, &self.visited.row(id))
     }
 
     /// The coverage, including the states that were visited but not explored.

@@ -1,10 +1,13 @@
 //! The limits of a search.
 
+use std::sync::Arc;
+
 use crate::model::Network;
 use crate::property::Faults;
+use crate::search::spill::Disk;
 
 /// The limits of a search, and how it treats faults.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug)]
 pub struct Options {
     /// The maximum number of visited states. The tables cannot hold more than about four billion.
     pub states_max: Option<u64>,
@@ -13,6 +16,9 @@ pub struct Options {
     /// The maximum memory, in bytes. The use is estimated: what processes and messages own counts
     /// as the bytes that they write when hashed.
     pub memory_max_bytes: u64,
+    /// Where a breadth-first search puts visited states when memory ends; without it, the search
+    /// ends then.
+    pub disk: Option<Arc<dyn Disk>>,
     /// The number of threads. The result does not depend on it.
     pub threads: usize,
     /// How steps that fault are judged.
@@ -26,6 +32,7 @@ impl Options {
         states_max: None,
         depth_max: None,
         memory_max_bytes: 1 << 30,
+        disk: None,
         threads: 1,
         faults: Faults::Allowed,
     };

@@ -40,7 +40,7 @@ impl<P: Process> Path<'_, '_, P> {
         let steps = ids.iter().zip(ids.iter().skip(1));
         let events = steps.map(|(from, to)| self.events(*from, *to)).collect::<Option<Vec<_>>>()?;
         let events = events.concat();
-        let mut row = self.place(self.visited.row(self.first)).to_vec();
+        let mut row = self.place(&self.visited.row(self.first)).to_vec();
         let mut choices = Vec::with_capacity(ids.len());
         for event in self.ordered(events, &row) {
             let after = self.after(&row, event)?;
@@ -70,8 +70,8 @@ impl<P: Process> Path<'_, '_, P> {
 
     /// The events that lead from one state to another.
     fn events(&self, from: StateId, to: StateId) -> Option<Vec<EventId>> {
-        let from = self.visited.row(from);
-        let to = self.visited.row(to);
+        let from = &*self.visited.row(from);
+        let to = &*self.visited.row(to);
         let stage = |row: &[u32]| row[row.len() - 1];
         let has_seen = |event: EventId| {
             let leads = |witness_search: &WitnessSearch| {

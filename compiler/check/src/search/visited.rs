@@ -9,6 +9,10 @@
 //! can add states at the same time. Each shard receives its states in the same order for any number
 //! of threads, so the result is the same.
 
+use std::borrow::Cow;
+use std::io;
+
+use crate::search::spill::{Disk, Spilled};
 use crate::space::hash_index::{self, HashIndex, hash};
 use crate::space::state_table::StateTable;
 
@@ -33,8 +37,11 @@ pub(crate) const CAPACITY: u64 = hash_index::CAPACITY as u64 * SHARDS as u64 / 8
 /// One part of the visited states.
 pub(crate) struct Shard {
     width: usize,
+    /// The oldest states, if memory has ended.
+    spilled: Spilled,
+    /// The rows of the other states.
     rows: Vec<u32>,
-    /// For each state, the state from which it was first reached.
+    /// For each of these, the state from which it was first reached.
     parents: Vec<StateId>,
     slots: HashIndex,
     /// The marks of each state, `words` words each.
@@ -64,6 +71,19 @@ pub(crate) struct Reached<'a> {
     pub(crate) marks: &'a [u64],
 }
 
+/// Whether two rows of one length are equal. They are short, and here nearly always equal, so most
+/// are compared as two pieces that may overlap, without a loop.
+#[inline(always)]
+fn are_equal(one: &[u32], other: &[u32]) -> bool {
+    match one.len() {
+        4..=8 => {
+            (one.first_chunk::<4>() == other.first_chunk())
+                & (one.last_chunk::<4>() == other.last_chunk())
+        }
+        _ => one.iter().zip(other).fold(0, |differences, (a, b)| differences | (a ^ b)) == 0,
+    }
+}
+
 /// Reserves room for `more` elements, but grows by a quarter rather than doubling.
 fn reserve<T>(all: &mut Vec<T>, more: usize) {
     if all.len() + more > all.capacity() {
@@ -75,6 +95,7 @@ impl Shard {
     fn new(width: usize, words: usize) -> Self {
         Self {
             width,
+            spilled: Spilled::new(width),
             rows: Vec::new(),
             parents: Vec::new(),
             slots: HashIndex::new(),
@@ -88,36 +109,97 @@ impl Shard {
         }
     }
 
-    fn row(&self, number: u32) -> &[u32] {
-        row(&self.rows, self.width, number)
+    /// The number of states.
+    fn len(&self) -> u32 {
+        (self.spilled.len() + self.parents.len()) as u32
     }
 
+    /// The position of a state among those in memory; `None` if it is on disk.
+    fn in_memory(&self, number: u32) -> Option<usize> {
+        (number as usize).checked_sub(self.spilled.len())
+    }
+
+    #[inline]
+    fn row(&self, number: u32) -> Cow<'_, [u32]> {
+        match self.in_memory(number) {
+            Some(at) => Cow::Borrowed(&self.rows[at * self.width..][..self.width]),
+            None => Cow::Owned(self.spilled.row(number as usize)),
+        }
+    }
+
+    /// Calls a function with the row of each state, in order.
+    fn each_row(&self, mut visit: impl FnMut(&[u32])) {
+        self.spilled.each_row(&mut visit);
+        self.rows.chunks_exact(self.width).for_each(visit);
+    }
+
+    #[inline(always)]
     fn find(&self, hash: u64, row: &[u32]) -> Option<u32> {
         assert_eq!(row.len(), self.width, "all states have as many places");
-        // Compares without early exit: rows are short, and here they are nearly always equal.
-        let differs = |(own, other): (&u32, &u32)| own ^ other;
-        let is_it =
-            |number| self.row(number).iter().zip(row).map(differs).fold(0, |a, b| a | b) == 0;
-        self.slots.find(hash, is_it)
+        self.slots.find(hash, |number| match self.in_memory(number) {
+            Some(at) => are_equal(&self.rows[at * self.width..][..self.width], row),
+            None => self.spilled.has_row(number as usize, row, hash),
+        })
     }
 
-    /// Reads what adding a state will read, to prefetch it into the processor's cache.
-    pub(crate) fn touch(&self, hash: u64) -> u32 {
-        let number = self.slots.touch(hash) & hash_index::CAPACITY;
-        // A free slot names no row, and then there is nothing to prefetch.
-        self.rows.get(number as usize * self.width).copied().unwrap_or(0)
+    /// Reads the slot that adding a state will read first, to prefetch it into the processor's
+    /// cache.
+    #[inline(always)]
+    pub(crate) fn touch_slot(&self, hash: u64) -> u32 {
+        self.slots.touch(hash)
+    }
+
+    /// Does the same with the row to which it will probably be compared.
+    #[inline(always)]
+    pub(crate) fn touch_row(&self, hash: u64) -> u32 {
+        // Without a match, any row will do: a branch would keep the reads from overlapping.
+        let at = (self.slots.guess(hash) as usize).saturating_sub(self.spilled.len());
+        let last = self.rows.len().saturating_sub(1);
+        let number = |at: usize| self.rows.get(at.min(last)).map_or(0, |number| *number);
+        number(at * self.width) ^ number(at * self.width + self.width - 1)
+    }
+
+    /// Moves the states before a number to disk.
+    fn spill(&mut self, end: u32, disk: &dyn Disk) -> io::Result<()> {
+        let Some(count @ 1..) = self.in_memory(end) else { return Ok(()) };
+        let (rows, other_rows) = self.rows.split_at(count * self.width);
+        let (parents, other_parents) = self.parents.split_at(count);
+        self.spilled.append(disk, rows, parents)?;
+        self.rows = other_rows.to_vec();
+        self.parents = other_parents.to_vec();
+        Ok(())
+    }
+
+    /// Enlarges the hash index. The rows are read in order, which is faster than in that of the
+    /// index, in memory as on disk.
+    #[cold]
+    fn enlarge(&mut self) {
+        let mut slots = std::mem::replace(&mut self.slots, HashIndex::new()).emptied_and_enlarged();
+        let mut number = 0;
+        self.each_row(|row| {
+            slots.insert_into_room(hash(row), number);
+            number += 1;
+        });
+        self.slots = slots;
     }
 
     /// Adds a state, or adds marks to it if it was visited. Returns whether it is new.
+    #[inline(always)]
     pub(crate) fn add(&mut self, reached: Reached<'_>) -> bool {
-        let Reached { row, hash, from, marks } = reached;
-        if let Some(number) = self.find(hash, row) {
-            if self.words > 0 {
-                self.mark(number, marks);
-            }
-            return false;
+        let known = self.find(reached.hash, reached.row);
+        match known {
+            Some(number) if self.words > 0 => self.mark(number, reached.marks),
+            Some(_) => {}
+            None => self.add_new(reached),
         }
-        let number = self.parents.len() as u32;
+        known.is_none()
+    }
+
+    fn add_new(&mut self, Reached { row, hash, from, marks }: Reached<'_>) {
+        if self.slots.is_full() {
+            self.enlarge();
+        }
+        self.slots.insert_into_room(hash, self.len());
         reserve(&mut self.rows, self.width);
         self.rows.extend_from_slice(row);
         reserve(&mut self.parents, 1);
@@ -127,10 +209,6 @@ impl Shard {
             self.marks.extend_from_slice(marks);
             self.waits.push(true);
         }
-        let rows = &self.rows;
-        let width = self.width;
-        self.slots.insert(hash, number, |number| hash_index::hash(self::row(rows, width, number)));
-        true
     }
 
     /// Adds marks to a state. New marks may require that it is explored again.
@@ -161,7 +239,7 @@ impl Shard {
         for (number, marks) in states.iter().zip(marks.chunks(self.words.max(1))) {
             self.mark(*number, marks);
         }
-        self.level = self.parents.len() as u32;
+        self.level = self.len();
         std::mem::take(&mut self.again)
     }
 
@@ -170,13 +248,8 @@ impl Shard {
         let numbers = self.rows.len() + self.parents.len() + self.again.len();
         let marks = (self.marks.len() + self.late.1.len()) * size_of::<u64>();
         let marks = marks + self.waits.len() + self.reduced.len();
-        (numbers * size_of::<u32>() + marks) as u64 + self.slots.bytes()
+        (numbers * size_of::<u32>() + marks) as u64 + self.slots.bytes() + self.spilled.bytes()
     }
-}
-
-fn row(rows: &[u32], width: usize, number: u32) -> &[u32] {
-    let start = number as usize * width;
-    &rows[start..start + width]
 }
 
 /// The shard of a state.
@@ -199,17 +272,19 @@ impl Visited {
 
     /// The number of states.
     pub(crate) fn len(&self) -> u64 {
-        self.shards.iter().map(|shard| shard.parents.len() as u64).sum()
+        self.shards.iter().map(|shard| u64::from(shard.len())).sum()
     }
 
     /// The number of states that differ in the first `width` numbers of their rows.
     pub(crate) fn distinct(&self, width: usize) -> u64 {
-        let rows = || self.shards.iter().flat_map(|shard| shard.rows.chunks_exact(self.width));
         let count = |part| {
             let mut found = StateTable::new(width);
-            let is_in = |row: &&[u32]| shard_of(hash(row)) % COUNTED_PARTS == part;
-            for row in rows().map(|row| &row[..width]).filter(is_in) {
-                found.number(row);
+            for shard in &self.shards {
+                shard.each_row(|row| {
+                    if shard_of(hash(&row[..width])) % COUNTED_PARTS == part {
+                        found.number(&row[..width]);
+                    }
+                });
             }
             found.len()
         };
@@ -226,7 +301,7 @@ impl Visited {
     pub(crate) fn sizes(&self) -> [u32; SHARDS] {
         let mut sizes = [0; SHARDS];
         let all = sizes.iter_mut().zip(&self.shards);
-        all.for_each(|(size, shard)| *size = shard.parents.len() as u32);
+        all.for_each(|(size, shard)| *size = shard.len());
         sizes
     }
 
@@ -243,7 +318,8 @@ impl Visited {
     }
 
     /// The row of a state.
-    pub(crate) fn row(&self, id: StateId) -> &[u32] {
+    #[inline]
+    pub(crate) fn row(&self, id: StateId) -> Cow<'_, [u32]> {
         let (shard, number) = place(id);
         self.shards[shard].row(number)
     }
@@ -251,7 +327,9 @@ impl Visited {
     /// The state from which a state was first reached; the initial state is its own parent.
     pub(crate) fn parent(&self, id: StateId) -> StateId {
         let (shard, number) = place(id);
-        self.shards[shard].parents[number as usize]
+        let shard = &self.shards[shard];
+        let on_disk = || shard.spilled.parent(number as usize);
+        shard.in_memory(number).map_or_else(on_disk, |at| shard.parents[at])
     }
 
     /// The marks of a state.
@@ -272,9 +350,7 @@ impl Visited {
     pub(crate) fn reduce(&mut self, id: StateId) {
         let (shard, number) = place(id);
         let shard = &mut self.shards[shard];
-        if shard.reduced.len() < shard.parents.len() {
-            shard.reduced.resize(shard.parents.len(), false);
-        }
+        shard.reduced.resize(shard.len() as usize, false);
         shard.reduced[number as usize] = true;
     }
 
@@ -292,6 +368,17 @@ impl Visited {
             own.deepen().into_iter().map(move |number| id(shard, number))
         };
         all.flat_map(again).collect()
+    }
+
+    /// Moves states to disk: in each shard, those before a number.
+    pub(crate) fn spill(&mut self, ends: &[u32; SHARDS], disk: &dyn Disk) -> io::Result<()> {
+        self.shards.iter_mut().zip(ends).try_for_each(|(shard, end)| shard.spill(*end, disk))
+    }
+
+    /// The memory that [`Self::spill`] would free, in bytes.
+    pub(crate) fn bytes_before(&self, ends: &[u32; SHARDS]) -> u64 {
+        let states = self.shards.iter().zip(ends).filter_map(|(shard, end)| shard.in_memory(*end));
+        (states.sum::<usize>() * (self.width + 1) * size_of::<u32>()) as u64
     }
 
     /// The memory it takes, in bytes.

@@ -90,6 +90,8 @@ pub(crate) struct SuccessorBatch {
     pub(crate) wrong: Option<(StateId, EventId, Wrong)>,
     /// A buffer for a row, or for stages.
     room: Vec<u32>,
+    /// A buffer for the marks after an event.
+    followed: Vec<u64>,
 }
 
 impl SuccessorBatch {
@@ -121,6 +123,7 @@ impl SuccessorBatch {
     }
 
     /// A successor by its index.
+    #[inline]
     pub(crate) fn reached(&self, at: usize, field: (usize, usize)) -> Reached<'_> {
         let (width, words) = field;
         Reached {
@@ -139,7 +142,7 @@ impl SuccessorBatch {
         field: ExpansionContext<'_>,
         only: Option<&[Chosen]>,
     ) -> Vec<Missing> {
-        let row = field.visited.row(source);
+        let row = &*field.visited.row(source);
         let width = row.len();
         let start = self.len();
         match field.transactions {
@@ -182,10 +185,10 @@ impl SuccessorBatch {
     /// Passes the marks of a state on to its successors, which begin at `start`, up to a violation.
     /// Counts the transitions and their faults.
     fn mark(&mut self, source: StateId, start: usize, field: ExpansionContext<'_>) -> Tally {
-        let width = field.visited.row(source).len();
+        let (width, _) = field.visited.size();
         let mut tally = Tally::default();
         let own = field.visited.marks(source);
-        let mut marks = own.to_vec();
+        let mut marks = std::mem::take(&mut self.followed);
         for at in start..self.found.events.len() {
             let number = self.found.events[at];
             let event = field.collapsed.event(number);
@@ -196,7 +199,8 @@ impl SuccessorBatch {
             }
             let sights = field.collapsed.sights(event);
             if !sights.is_empty() {
-                marks.copy_from_slice(own);
+                marks.clear();
+                marks.extend_from_slice(own);
                 for sight in sights {
                     let alarm = field.rules.alarms(*sight, &marks).next();
                     let wrong = alarm.map(|alarm| (source, number, Wrong::BadTransition(alarm)));
@@ -212,6 +216,7 @@ impl SuccessorBatch {
             let marks = if sights.is_empty() { own } else { &marks };
             self.reach(at * width..at * width + width, source, marks, field);
         }
+        self.followed = marks;
         tally
     }
 
@@ -230,6 +235,7 @@ impl SuccessorBatch {
     }
 
     /// Records a successor, or its representative if symmetry reduction is used.
+    #[inline(always)]
     fn reach(
         &mut self,
         row: Range<usize>,
@@ -242,6 +248,7 @@ impl SuccessorBatch {
         let automorphism = field.orbits.and_then(settle);
         match field.orbits.zip(automorphism) {
             Some((orbits, automorphism)) => orbits.mark(automorphism, marks, &mut self.marks),
+            None if marks.is_empty() => {}
             None => self.marks.extend_from_slice(marks),
         }
         self.hashes.push(hash(row));
@@ -380,20 +387,28 @@ fn add_part(
     successor_batches: &[SuccessorBatch],
     size: (usize, usize),
 ) {
+    // One shard after the other, so that its index and its newest rows stay in the cache.
+    let mut by_shard = vec![Vec::new(); shards.len()];
     for successor_batch in successor_batches {
-        let own = successor_batch.hashes.iter().enumerate().filter_map(|(at, hash)| {
-            let shard = shard_of(*hash).checked_sub(first)?;
-            (shard < shards.len()).then_some((shard, at))
-        });
-        let own: Vec<_> = own.collect();
-        for together in own.chunks(TOGETHER) {
-            let mut touched = 0;
-            for (shard, at) in together {
-                touched ^= shards[*shard].touch(successor_batch.hashes[*at]);
+        by_shard.iter_mut().for_each(Vec::clear);
+        for (at, hash) in successor_batch.hashes.iter().enumerate() {
+            if let Some(own) = by_shard.get_mut(shard_of(*hash).wrapping_sub(first)) {
+                own.push(at as u32);
             }
-            black_box(touched);
-            for (shard, at) in together {
-                shards[*shard].add(successor_batch.reached(*at, size));
+        }
+        for (shard, own) in shards.iter_mut().zip(&by_shard) {
+            for together in own.chunks(TOGETHER) {
+                let hashes = together.iter().map(|at| successor_batch.hashes[*at as usize]);
+                let rows = &successor_batch.found.rows;
+                let (width, _) = size;
+                let ends =
+                    |at: &u32| rows[*at as usize * width] ^ rows[*at as usize * width + width - 1];
+                black_box(hashes.clone().fold(0, |all, hash| all ^ shard.touch_slot(hash)));
+                black_box(together.iter().fold(0, |all, at| all ^ ends(at)));
+                black_box(hashes.fold(0, |all, hash| all ^ shard.touch_row(hash)));
+                for at in together {
+                    shard.add(successor_batch.reached(*at as usize, size));
+                }
             }
         }
     }

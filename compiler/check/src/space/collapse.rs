@@ -309,6 +309,7 @@ impl CollapsedStates {
     }
 
     /// Appends the state after a local transition that can happen in a state.
+    #[inline(always)]
     fn reach(&self, column: ColumnId, step: LocalTransition, row: &[u32], found: &mut Successors) {
         let start = found.rows.len();
         found.rows.extend_from_slice(row);
@@ -331,6 +332,7 @@ impl CollapsedStates {
         additions.iter().try_for_each(|(column, what)| self.put(row, *column, *what))
     }
 
+    #[inline(always)]
     fn put(&self, row: &mut [u32], column: ColumnId, what: Addition) -> Result<(), Missing> {
         let place = component(row, column);
         let added = self.columns[column].added(place, what);

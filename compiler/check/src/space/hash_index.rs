@@ -4,6 +4,8 @@
 //! number of a row and six are part of its hash, which avoids most needless comparisons. Rows are
 //! always compared in full, so hash collisions cannot merge two of them.
 
+use std::hint::select_unpredictable;
+
 #[cfg(test)]
 mod tests;
 
@@ -18,6 +20,9 @@ const FREE: u32 = u32::MAX;
 
 const FIRST_SLOTS: usize = 16;
 
+/// How many slots a guess reads.
+const GUESSED: usize = 4;
+
 /// An open-addressed table of row numbers.
 pub(crate) struct HashIndex {
     all: Vec<u32>,
@@ -31,6 +36,7 @@ impl HashIndex {
     }
 
     /// The number of the row with that hash for which `is_it` returns true.
+    #[inline(always)]
     pub(crate) fn find(&self, hash: u64, is_it: impl Fn(u32) -> bool) -> Option<u32> {
         let tag = tag(hash);
         let mut slot = self.first(hash);
@@ -53,12 +59,19 @@ impl HashIndex {
         self.all[self.first(hash)]
     }
 
+    /// The number of the row that probably has a hash, from its first slots; 0 if none has.
+    #[inline(always)]
+    pub(crate) fn guess(&self, hash: u64) -> u32 {
+        let tagged = tag(hash) << NUMBER_BITS;
+        let start = self.first(hash).min(self.all.len() - GUESSED);
+        let slots = &self.all[start..start + GUESSED];
+        let numbers = slots.iter().map(|entry| entry ^ tagged);
+        numbers.fold(0, |found, number| found | select_unpredictable(number < CAPACITY, number, 0))
+    }
+
     /// Adds a row that is not in the index. `hash_of` returns the hashes of the rows that are.
     pub(crate) fn insert(&mut self, hash: u64, number: u32, hash_of: impl Fn(u32) -> u64) {
-        assert!(number < CAPACITY, "there is room for the row");
-        self.count += 1;
-        // In a fuller table, searches take many steps.
-        if self.count * 4 > self.all.len() * 3 {
+        if self.is_full() {
             let larger = vec![FREE; self.all.len() / 2 * 3];
             for entry in std::mem::replace(&mut self.all, larger) {
                 if entry != FREE {
@@ -66,7 +79,27 @@ impl HashIndex {
                 }
             }
         }
+        self.insert_into_room(hash, number);
+    }
+
+    /// Whether one more row would make searches take many steps.
+    pub(crate) fn is_full(&self) -> bool {
+        (self.count + 1) * 4 > self.all.len() * 3
+    }
+
+    /// Adds a row that is not in the index, which is not full.
+    #[inline]
+    pub(crate) fn insert_into_room(&mut self, hash: u64, number: u32) {
+        assert!(number < CAPACITY && !self.is_full(), "there is room for the row");
+        self.count += 1;
         self.place(hash, tag(hash) << NUMBER_BITS | number);
+    }
+
+    /// An empty index of the next size.
+    pub(crate) fn emptied_and_enlarged(self) -> Self {
+        let slots = self.all.len() / 2 * 3;
+        drop(self);
+        Self { all: vec![FREE; slots], count: 0 }
     }
 
     /// The memory it takes, in bytes.

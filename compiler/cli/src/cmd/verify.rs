@@ -27,6 +27,7 @@ mod claims;
 #[cfg(test)]
 mod comparison;
 mod covered;
+mod disk;
 mod emitted;
 mod explore;
 mod limits;
@@ -115,6 +116,9 @@ pub struct Arguments {
     /// the free memory if that is less]
     #[arg(long, value_name = "MIB")]
     memory: Option<u64>,
+    /// When memory ends, move visited states to temporary files in this folder and go on
+    #[arg(long, value_name = "DIR")]
+    disk: Option<PathBuf>,
     /// Stop the search after this many seconds
     #[arg(long, value_name = "SECONDS")]
     time: Option<u64>,
@@ -487,6 +491,7 @@ impl Arguments {
             depth_max: count(self.depth, said, "depth"),
             local_max: self.local.or_else(|| said.get("local")),
             memory_max_bytes,
+            disk: self.disk.as_deref().map(disk::open).transpose()?,
             faults: if self.allow_faults || self.reach.is_some() {
                 Faults::Allowed
             } else {

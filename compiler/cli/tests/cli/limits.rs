@@ -99,6 +99,26 @@ fn more_local_transitions_prove_more() {
     .assert_eq(&verify(&folder, ROUND, &[1], &["--local", "2000"]).out);
 }
 
+/// Verifies the election in a ring of five, without reductions.
+fn five(more: &[&str]) -> Ended {
+    let options = ["--config", "examples/leader-ring/five.toml", "--plain", "--dup", "0"];
+    run(&[&["verify", SPEC], &options[..], more].concat())
+}
+
+#[test]
+fn a_search_goes_on_with_a_disk() {
+    let folder = folder("limits-disk");
+    let disk = folder.to_str().expect("a path is text");
+    let expected = five(&[]);
+    assert_eq!(expected.status, Some(0), "{}{}", expected.out, expected.err);
+    assert_eq!(five(&["--memory", "1"]).status, Some(3));
+    assert_eq!(five(&["--memory", "1", "--disk", disk]).out, expected.out);
+    assert_eq!(std::fs::read_dir(&folder).expect("it exists").count(), 0, "no file is left");
+    let refused = five(&["--disk", "nowhere"]);
+    assert_eq!(refused.status, Some(2));
+    assert!(refused.err.contains("cannot create a file in `nowhere`"), "{}", refused.err);
+}
+
 /// A step that needs more memory or time than is available.
 const ENDLESS: &str = "specification endless
 import length

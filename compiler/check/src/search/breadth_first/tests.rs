@@ -1,4 +1,5 @@
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use evc_runtime::Loc;
 
@@ -7,10 +8,11 @@ use crate::flight::{DeliveryConstraint, Flight};
 use crate::ids::NodeId;
 use crate::model::{Model, Network, Outputs};
 use crate::property::Faults;
+use crate::search::spill::{Disk, File};
 use crate::state::{Output, State};
 use crate::system::Choice;
 use crate::tests::fixtures::{
-    Elector, Passer, Say, Token, client, count, freely, overflow, pair, ring,
+    Elector, Passer, Say, Teller, Token, client, count, freely, overflow, pair, ring, tellers,
 };
 
 fn run<P: Process<Msg: Sync> + Sync>(
@@ -241,6 +243,43 @@ fn a_limit_of_memory_ends_the_search() {
     assert!(report.coverage.states > 100 && report.coverage.states < bytes / 24);
 }
 
+/// Files in memory, each of which holds so many bytes.
+#[derive(Debug)]
+struct Small(usize);
+
+impl Disk for Small {
+    fn create(&self) -> std::io::Result<Box<dyn File>> {
+        Ok(Box::new(std::io::Cursor::new(vec![0; self.0].into_boxed_slice())))
+    }
+}
+
+#[test]
+fn a_search_goes_on_with_a_disk_and_has_the_same_result() {
+    let model = tellers(&[4, 4, 2], &[], Network::RELIABLE);
+    let is_busy = Invariant::new("busy", |state: &State<Teller>| {
+        state.in_flight().count() > 0 || state.processes().any(|(loc, _)| state.boots(loc))
+    });
+    let limited = Options { memory_max_bytes: 500_000, threads: 2, ..Options::SAFE };
+    let with_disk = |bytes| Options { disk: Some(Arc::new(Small(bytes))), ..limited.clone() };
+    for invariants in [&[][..], &[is_busy]] {
+        let expected = run(&model, invariants, &Options::SAFE);
+        assert_eq!(invariants.is_empty(), expected.verdict == Verdict::Verified);
+        let verdict = |options: &Options| run(&model, invariants, options).verdict;
+        assert_eq!(verdict(&limited), Verdict::Incomplete(Limit::Memory(500_000)));
+        let found = run(&model, invariants, &with_disk(1 << 16));
+        match (&found.verdict, &expected.verdict) {
+            // Smaller batches reach states in another order.
+            (Verdict::Violated(found), Verdict::Violated(expected)) => {
+                assert_eq!(found.choices.len(), expected.choices.len());
+                assert_eq!(replay(&model, &found.choices).0.in_flight().count(), 0);
+            }
+            _ => assert_eq!(found, expected),
+        }
+        let full = Limit::Disk(std::io::ErrorKind::WriteZero);
+        assert_eq!(verdict(&with_disk(100)), Verdict::Incomplete(full));
+    }
+}
+
 #[test]
 fn whoever_watches_can_stop() {
     let system = System::new(pair(None, &[(0, 99), (1, 99)], Network::RELIABLE)).unwrap();
@@ -342,7 +381,7 @@ fn states_left_out_are_images_of_those_visited() {
         let mut room = Vec::new();
         for (shard, size) in search.visited.sizes().into_iter().enumerate() {
             for id in (0..size).map(|number| visited::id(shard, number)) {
-                let row = search.visited.row(id);
+                let row = &*search.visited.row(id);
                 let mut least = row.to_vec();
                 assert_eq!(
                     orbits.images.settle(&mut least, &mut room),

@@ -15,7 +15,7 @@ fn states_are_found_across_growth() {
     assert_eq!(visited.len(), 20_000);
     for number in 0..20_000 {
         let id = visited.find(&row(number)).unwrap();
-        assert_eq!((visited.row(id), visited.parent(id)), (&row(number)[..], number));
+        assert_eq!((&*visited.row(id), visited.parent(id)), (&row(number)[..], number));
     }
     assert_eq!(visited.find(&row(20_000)), None);
 }
@@ -59,4 +59,36 @@ fn a_state_takes_four_bytes_a_place_and_a_few_more() {
     });
     let bytes = visited.bytes() / visited.len();
     assert!((24 + 5..24 + 9).contains(&bytes), "{bytes}");
+}
+
+#[derive(Debug)]
+struct InMemory;
+
+impl Disk for InMemory {
+    fn create(&self) -> io::Result<Box<dyn crate::search::spill::File>> {
+        Ok(Box::new(io::Cursor::new(Vec::new())))
+    }
+}
+
+#[test]
+fn states_on_disk_are_found_and_compared_in_full() {
+    let mut visited = Visited::new(3, 0);
+    let row = |number: u32| [number, number / 7, 5];
+    for number in 0..20_000 {
+        assert!(visited.add(reached(&row(number), number, &[])));
+        assert!(!visited.add(reached(&row(number / 2), 0, &[])), "it was there");
+        if number % 3_000 == 2_999 {
+            let ends = visited.sizes().map(|size| size - 1);
+            visited.spill(&ends, &InMemory).unwrap();
+            assert_eq!(visited.bytes_before(&ends), 0);
+        }
+    }
+    assert!(visited.bytes() < 12 * 20_000, "{}", visited.bytes());
+    assert_eq!((visited.len(), visited.distinct(2)), (20_000, 20_000));
+    for number in 0..20_000 {
+        let id = visited.find(&row(number)).unwrap();
+        assert_eq!((&*visited.row(id), visited.parent(id)), (&row(number)[..], number));
+    }
+    let same_hash = Reached { row: &[9, 9, 9], hash: hash(&row(0)), from: 0, marks: &[] };
+    assert!(visited.add(same_hash));
 }

@@ -1,0 +1,33 @@
+//! The folder of `--disk`, to which a search moves visited states.
+
+use std::io;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use evc_check::{Disk, File};
+
+use crate::failure::{Outcome, environment};
+
+/// A folder for files without names, which vanish however the program ends.
+#[derive(Debug)]
+struct Folder(PathBuf);
+
+impl Disk for Folder {
+    fn create(&self) -> io::Result<Box<dyn File>> {
+        Ok(Box::new(tempfile::tempfile_in(&self.0)?))
+    }
+}
+
+/// The disk in a folder. It is tried now, not when memory ends after hours.
+pub fn open(path: &Path) -> Outcome<Arc<dyn Disk>> {
+    let folder = Folder(path.to_owned());
+    match folder.create() {
+        Ok(_) => Ok(Arc::new(folder)),
+        Err(error) => Err(environment(format!(
+            "cannot create a file in `{}`: {}",
+            path.display(),
+            error.kind()
+        ))
+        .help("give `--disk` a folder that exists and is writable")),
+    }
+}
