@@ -32,7 +32,8 @@ pub fn to_verify(path: &Path, named: Option<&Path>) -> Outcome<Vec<Pair>> {
     }
     let specifications = files(folder(path), "evml")?;
     if path.is_dir() && specifications.len() > 1 {
-        let pair = |config: PathBuf| match owner(&config, &specifications) {
+        let main = named_like(path, &specifications);
+        let pair = |config: PathBuf| match owner(&config, &specifications).or(main) {
             Some(own) => Ok(Pair::new(own, config)),
             None => Err(environment(format!(
                 "`{}` belongs to none of the specifications beside it: begin its name with that of \
@@ -139,7 +140,13 @@ fn owner<'f>(config: &Path, specifications: &'f [PathBuf]) -> Option<&'f PathBuf
     several.filter(begins).max_by_key(|file| file.as_os_str().len())
 }
 
-/// A file itself, or the only specification of a folder.
+/// The specification that has the name of its folder.
+fn named_like<'f>(folder: &Path, specifications: &'f [PathBuf]) -> Option<&'f PathBuf> {
+    let folder = folder.canonicalize().ok()?;
+    specifications.iter().find(|file| file.file_stem() == folder.file_name())
+}
+
+/// A file itself, or the specification of a folder: its only one, or that with its name.
 pub fn specification(path: &Path) -> Outcome<PathBuf> {
     if !path.is_dir() {
         return Ok(path.to_owned());
@@ -147,6 +154,7 @@ pub fn specification(path: &Path) -> Outcome<PathBuf> {
     match &files(path, "evml")?[..] {
         [only] => Ok(only.clone()),
         [] => Err(environment(format!("there is no specification in `{}`", path.display()))),
+        several if let Some(main) = named_like(path, several) => Ok(main.clone()),
         _ => Err(environment(format!(
             "there are several specifications in `{}`: name one of them",
             path.display()

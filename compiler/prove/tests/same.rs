@@ -178,6 +178,7 @@ fn the_specifications_of_the_repository() {
         examples/jobs/jobs.evml: equal
         examples/kv/kv.evml: not checked: it spawns machines
         examples/leader-ring/leader-ring.evml: equal
+        examples/paxos/batching.evml: not checked: it spawns machines
         examples/paxos/paxos.evml: not checked: it spawns machines
         examples/pbft/atomic-object.evml: equal
         examples/pbft/correctness.evml: not checked: a step is too large
