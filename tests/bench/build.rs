@@ -6,6 +6,7 @@ fn main() {
     evc_build::compile("../../examples/ping-pong/ping-pong.evml");
     evc_build::compile("../../examples/aneris/aneris.evml");
     evc_build::compile("../../examples/paxos/paxos.evml");
+    evc_build::compile("../../examples/paxos/batching.evml");
     evc_build::compile("../../examples/two-thirds/two-thirds.evml");
     evc_build::compile("../../examples/pbft/pbft.evml");
     evc_build::compile("../oracle/synod.evml");

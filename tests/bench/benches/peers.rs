@@ -2,7 +2,7 @@
 //!
 //! All are driven alike: one thread, one queue, no network, no disk, commands of eight bytes. Each
 //! server is handed one message and sends at once what comes of it, so that every command has
-//! messages of its own. The libraries can also put many commands into one message, which is another
+//! messages of its own. All can also put many commands into one message, which is another
 //! measurement: `batched`. All decide the same commands in the same order, which is asserted before
 //! anything is printed.
 //!
@@ -12,6 +12,8 @@ use std::time::Duration;
 
 use evc_bench::{fastest_in_turn, table};
 
+#[path = "protocols/batching.rs"]
+mod batching;
 #[path = "peers/omni.rs"]
 mod omni;
 #[path = "peers/ours.rs"]
@@ -80,6 +82,8 @@ fn main() {
         if outstanding > 1 {
             let size = outstanding as usize;
             let omni = move || run(omni::Omni::new(size), outstanding);
+            let ours = move || run(batching::Batching::start(), outstanding);
+            tasks.push(("our Paxos, batched", Box::new(ours)));
             tasks.push(("omnipaxos, batched", Box::new(omni)));
             tasks.push(("raft, batched", Box::new(|| run(raft_rs::Raft::new(true), outstanding))));
         }

@@ -2,23 +2,17 @@
 //!
 //! All are driven by one queue on one thread, 2/3-consensus and Paxos with 64 commands outstanding,
 //! and exchange the same messages. Short runs are compared before anything is measured.
-//!
-//! Besides times, which a busy machine disturbs, there are counts, which it does not: instructions
-//! and allocations, from valgrind, by the difference between a long run and a short one. They are
-//! compared with those in `counts.txt`: more than a few percent above is an error. With
-//! `EVC_COUNTS=write` they are written there.
 
-use std::process::ExitCode;
 use std::time::Duration;
 
 use evc_bench::{fastest_in_turn, table};
 
 #[path = "simulator/by_hand.rs"]
 mod by_hand;
-#[path = "protocols/counts.rs"]
-mod counts;
 #[path = "protocols/flat.rs"]
 mod flat;
+#[path = "protocols/memory.rs"]
+mod memory;
 #[path = "protocols/paxos.rs"]
 mod paxos;
 #[path = "protocols/queue.rs"]
@@ -46,15 +40,15 @@ const COMMANDS: i64 = 2_000;
 /// How many are in the runs that are compared.
 const COMPARED: i64 = 200;
 
-fn main() -> ExitCode {
+fn main() {
     let protocols: [(&str, Box<dyn Run>); 4] = [
         ("ping-pong", Box::new(PingPong::new())),
         ("ring of 7", Box::new(Ring::new())),
         ("2/3", Box::new(TwoThirds::new())),
         ("Paxos", Box::new(Paxos::new())),
     ];
-    if counts::is_counted(&protocols) {
-        return ExitCode::SUCCESS;
+    if memory::is_weighed(&protocols) {
+        return;
     }
     let mut rows = Vec::new();
     for (protocol, run) in &protocols {
@@ -62,7 +56,6 @@ fn main() -> ExitCode {
     }
     println!("{}", table(["a decision", "fastest", "ratio"], &rows));
     println!("{}", flat::report(&protocols));
-    counts::report(&protocols)
 }
 
 /// The time of a decision in each engine, beside that of the yardstick, which is the first.

@@ -10,7 +10,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use evc_bench::{processor_time, table, time};
+use evc_bench::{fastest_in_turn, processor_time, table, time};
 use evc_check::{Limit, Model, Network, Options, Outputs, Report, System, Verdict, explore};
 use evc_driver::Disk;
 use evc_interp::Program;
@@ -72,7 +72,34 @@ fn main() {
     ];
     println!("{}", table(["different states", "per CPU second", "ratio"], &rows.concat()));
     println!("{}", table(["ring of 7", "bytes a state", "ratio"], &weights()));
+    println!("{}", table(["ring of 7", "fastest", "speed-up"], &on_threads()));
     println!("{}", table(["`evc verify`", "once", "ratio"], &savings()));
+}
+
+/// How long the large ring takes on one thread, and on two.
+fn on_threads() -> Vec<[String; 3]> {
+    let configuration = ring_by_hand::configuration(LARGE_RING);
+    let example = &Example::open("examples/leader-ring/leader-ring.evml", &configuration);
+    let schema = &example.program.schema();
+    let mut searches = [1, 2].map(|threads| {
+        let options = Options { threads, ..Options::SAFE };
+        move || {
+            drop(example.explore_some(
+                schema,
+                |loc| example.program.at(loc),
+                Network::RELIABLE,
+                &options,
+            ))
+        }
+    });
+    let mut searches = searches.each_mut().map(|search| search as &mut dyn FnMut());
+    let times = fastest_in_turn(&mut searches);
+    let alone = times.first().expect("there are two").as_secs_f64();
+    let row = |(name, time): (&str, &Duration)| {
+        let time = time.as_secs_f64();
+        [name.to_owned(), format!("{time:.2} s"), format!("{:.2}", alone / time)]
+    };
+    ["one thread", "two threads"].into_iter().zip(&times).map(row).collect()
 }
 
 /// How long verdicts take with all reductions and without any. Paxos has more states than one waits
@@ -144,18 +171,18 @@ impl Example {
         schema: &S,
         at: impl Fn(Loc) -> Result<Option<P>, Fault>,
     ) -> u64 {
-        let (verdict, states) = self.explore_some(schema, at, Network::RELIABLE, None);
+        let (verdict, states) = self.explore_some(schema, at, Network::RELIABLE, &Options::SAFE);
         assert_eq!(verdict, Verdict::Verified);
         states
     }
 
-    /// The same with another network, up to so many states.
+    /// The same with another network and other options.
     fn explore_some<P: Process<Msg: Sync> + Sync, S: Schema<Msg = P::Msg>>(
         &self,
         schema: &S,
         at: impl Fn(Loc) -> Result<Option<P>, Fault>,
         network: Network,
-        states_max: Option<u64>,
+        options: &Options,
     ) -> (Verdict<P::Msg>, u64) {
         let model = Model {
             nodes: self.config.internal().map(|loc| (loc, at(loc).expect("placed"))).collect(),
@@ -165,8 +192,7 @@ impl Example {
             outputs: Outputs::Forgotten,
         };
         let system = System::new(model).expect("the model makes sense");
-        let options = Options { states_max, ..Options::SAFE };
-        let report = explore(&system, &[], &options, &mut |_| ControlFlow::Continue(()));
+        let report = explore(&system, &[], options, &mut |_| ControlFlow::Continue(()));
         let Report { verdict, coverage } = report.expect("processes do the same again");
         (verdict, coverage.states)
     }
@@ -180,7 +206,8 @@ impl Example {
         let network = Network { duplicate: 1, ..Network::RELIABLE };
         let max = 10_000_000;
         let at = |loc| self.program.at(loc);
-        let (verdict, states) = self.explore_some(&self.program.schema(), at, network, Some(max));
+        let options = Options { states_max: Some(max), ..Options::SAFE };
+        let (verdict, states) = self.explore_some(&self.program.schema(), at, network, &options);
         assert_eq!((verdict, states), (Verdict::Incomplete(Limit::States(max)), max));
         states
     }

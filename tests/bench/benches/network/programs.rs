@@ -15,9 +15,19 @@ impl Nodes {
     /// Starts nodes of that kind at `locs`, the names of locations of the configuration.
     pub fn start(kind: &str, config: &str, locs: &[&str]) -> Self {
         let own = std::env::current_exe().expect("a program knows where it is");
-        let mut command = Command::new(own);
+        Self::start_with(Command::new(own), kind, config, locs)
+    }
+
+    /// Does the same with a command that runs this program.
+    pub fn start_with(mut command: Command, kind: &str, config: &str, locs: &[&str]) -> Self {
         command.args([ROLE, kind, config]).args(locs).stdin(Stdio::piped());
         Self(command.spawn().expect("this program can be started again"))
+    }
+
+    /// Lets it end by itself, and waits for that.
+    #[allow(dead_code, reason = "only one of the programs needs it")]
+    pub fn finish(mut self) {
+        assert!(self.0.wait().expect("it was started").success(), "the nodes end without an error");
     }
 
     /// Its number in the system.

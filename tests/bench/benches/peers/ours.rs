@@ -3,6 +3,7 @@
 use evc_runtime::{Loc, Process, Schema};
 
 use crate::Cluster;
+use crate::batching::Batching;
 use crate::queue::Queue;
 use crate::systems::{Paxos, System};
 
@@ -37,5 +38,15 @@ impl<P: Process<Msg = Msg>> Cluster for Ours<P> {
             self.last = slot;
             decided.push(cmd);
         }
+    }
+}
+
+impl Cluster for Batching {
+    fn propose(&mut self, cmd: i64) {
+        self.submit(cmd);
+    }
+
+    fn learn(&mut self, decided: &mut Vec<i64>) {
+        self.learn(decided);
     }
 }

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use evc_bench::table;
 
-use crate::counts::{self, Protocols};
+use crate::memory::{self, Protocols};
 
 /// After how many decisions the cost is measured.
 const AFTER: [usize; 2] = [1_000, 100_000];
@@ -49,8 +49,8 @@ fn memory(protocol: &str) -> Vec<[String; 3]> {
     let few = AFTER[0] as f64;
     let half = AFTER[1] as f64 / 2.0;
     let all = AFTER[1];
-    let early = counts::memory(&run, AFTER[0] * 2);
-    let Some(((start, _), (middle, end))) = early.zip(counts::memory(&run, all)) else {
+    let early = memory::taken(&run, AFTER[0] * 2);
+    let Some(((start, _), (middle, end))) = early.zip(memory::taken(&run, all)) else {
         return Vec::new();
     };
     let [first, second] = [(middle - start) / (half - few), (end - middle) / half];

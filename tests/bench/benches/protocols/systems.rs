@@ -148,6 +148,11 @@ impl Paxos {
         Self { example, params: Fixed::new(params) }
     }
 
+    /// The process at a location as generated Rust.
+    pub fn node(&self, own: Loc) -> spec::paxos::Node<i64> {
+        spec::paxos::at(&self.params, own).expect("no fault").expect("placed there")
+    }
+
     fn cluster(&self, own: Loc) -> paxos::Cluster {
         let params = &self.params;
         paxos::Cluster {
@@ -187,7 +192,7 @@ impl System for Paxos {
     }
 
     fn generated(&self, own: Loc) -> impl Process<Msg = Self::Msg> {
-        spec::paxos::at(&self.params, own).expect("no fault").expect("placed there")
+        self.node(own)
     }
 }
 
