@@ -105,7 +105,8 @@ impl Files {
         let has_states =
             matches!(self.chart.as_deref().map(ChartFile::of), Some(Ok(ChartFile::Html)));
         let (trace, journal) = explanation.trace(model, has_states.then(|| session.remembered()));
-        Run { trace, network: Network::PERFECT, journal, is_cut: true, notes: String::new() }
+        let network = Network::PERFECT;
+        Run { trace, spool: None, network, journal, is_cut: true, notes: String::new() }
     }
 
     /// Writes the files. A picture of a long run shows its end.

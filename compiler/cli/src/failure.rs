@@ -71,11 +71,19 @@ pub fn status(error: impl Display, exit_code: u8) -> Failure {
 
 /// Writes a file, and creates its folder if necessary.
 pub fn write(path: &std::path::Path, text: &(impl AsRef<[u8]> + ?Sized)) -> Outcome {
+    write_with(path, |out| out.write_all(text.as_ref()))
+}
+
+/// Like [`write()`], for contents that a function writes piece by piece.
+pub fn write_with(
+    path: &std::path::Path,
+    write: impl FnOnce(&mut dyn Write) -> std::io::Result<()>,
+) -> Outcome {
     let failed = |error| environment(format!("cannot write `{}`: {error}", path.display()));
     if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
         std::fs::create_dir_all(folder).map_err(failed)?;
     }
-    std::fs::write(path, text).map_err(failed)
+    std::fs::File::create(path).and_then(|mut file| write(&mut file)).map_err(failed)
 }
 
 /// Prints a failure to standard error, with its hint.

@@ -61,8 +61,13 @@ impl Output {
 
 /// Prints a result to standard output. A closed output is not an error.
 pub fn print(text: &(impl AsRef<[u8]> + ?Sized)) -> Outcome {
-    let mut out = std::io::stdout();
-    match out.write_all(text.as_ref()).and_then(|()| out.flush()) {
+    print_with(|out| out.write_all(text.as_ref()))
+}
+
+/// Like [`print()`], for a result that a function writes piece by piece.
+pub fn print_with(write: impl FnOnce(&mut dyn Write) -> std::io::Result<()>) -> Outcome {
+    let mut out = std::io::stdout().lock();
+    match write(&mut out).and_then(|()| out.flush()) {
         Err(error) if error.kind() != std::io::ErrorKind::BrokenPipe => {
             Err(environment(format!("cannot write to standard output: {error}")))
         }

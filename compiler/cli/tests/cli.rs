@@ -32,6 +32,8 @@ mod driving;
 mod endless;
 #[path = "cli/environments.rs"]
 mod environments;
+#[path = "cli/excerpts.rs"]
+mod excerpts;
 #[path = "cli/explorer.rs"]
 mod explorer;
 #[path = "cli/findings.rs"]

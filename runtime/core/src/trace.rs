@@ -90,7 +90,7 @@ mod read;
 mod tests;
 mod write;
 
-pub use read::{Line, TraceError, Written};
+pub use read::{Entry, Head, Line, Parser, TraceError, Written};
 pub use write::{write_incident, write_record, write_summary};
 
 /// The newest version of the format.
@@ -386,12 +386,18 @@ impl Trace {
         self.summary
     }
 
-    /// The trace as JSON Lines.
-    pub fn to_json_lines(&self) -> String {
+    /// The JSON Lines before the steps: the version, and the posted messages.
+    pub fn preamble(&self) -> String {
         let mut out = String::new();
         let acts = |record: &Record| record.action.is_some() || record.offer_fault.is_some();
         let has_actions = self.records.iter().any(acts);
         write::write_head(&self.liars, &self.posted, has_actions, self.is_cut, &mut out);
+        out
+    }
+
+    /// The trace as JSON Lines.
+    pub fn to_json_lines(&self) -> String {
+        let mut out = self.preamble();
         let mut incidents = self.incidents.iter().peekable();
         for record in &self.records {
             while let Some(incident) = incidents.next_if(|incident| incident.step < record.step) {

@@ -32,7 +32,7 @@ pub(super) fn chart(trace: &Trace, scene: &Scene<'_>, is_brief: bool) -> Chart {
         }
     }
     let (starts, events) = builder.journal(trace, scene);
-    let count = trace.records().len();
+    let count = trace.records().last().map_or(0, |last| last.event + 1);
     let seed = scene.seed.map_or(String::new(), |seed| format!(", seed {seed}"));
     let plural = if count == 1 { "" } else { "s" };
     Chart {

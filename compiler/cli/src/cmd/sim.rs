@@ -8,7 +8,7 @@ use evc_ir::System;
 
 use crate::deployment::{analyse, deploy, lower, runnable};
 use crate::discovery::{self, Pair};
-use crate::failure::{Outcome, environment, write};
+use crate::failure::{Outcome, environment, write_with};
 use crate::output::{Output, print};
 
 mod adversary;
@@ -21,6 +21,7 @@ mod injection;
 mod interactive;
 mod many;
 mod network;
+mod recording;
 mod replay;
 mod seeds;
 mod shown;
@@ -32,6 +33,8 @@ pub use many::Survey;
 pub use simulation::Run;
 
 use arguments::Engine;
+use recording::Needs;
+use replay::Recorded;
 use shown::Finished;
 use simulation::Simulation;
 use verdicts::Claims;
@@ -46,10 +49,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let system = lowered(&analysis, arguments.engine, output)?;
     let mut deployment = deploy(analysis, &configuration, output)?;
     deployment.allow(arguments.failures.failures())?;
-    let recorded = replay::text(&arguments.replay, &deployment.config)?;
-    let script = recorded.as_ref().map(replay::Recorded::script).transpose()?;
-    let liars = match &script {
-        Some(script) => script.liars.clone(),
+    let recorded = Recorded::open(&arguments.replay, &deployment.config, arguments.interactive)?;
+    let liars = match &recorded {
+        Some(recorded) => recorded.head.liars.clone(),
         None => adversary::liars(arguments, &deployment)?,
     };
     let deployment = if liars.is_empty() { deployment } else { deployment.with_liars(&liars) };
@@ -58,10 +60,11 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         deployment: &deployment,
         environment: environment::read(arguments, &deployment, output)?,
         scheme: adversary::Scheme::new(arguments, &deployment)?,
-        script,
+        script: recorded.as_ref(),
         deliveries: None,
         seed: arguments.seed,
         keeps_states: arguments.shows_states(),
+        needs: Needs::STEPS,
     };
     if let Some(claim) = &arguments.attack {
         return attack::run(&simulation, system.as_ref(), claim, output);
@@ -70,17 +73,29 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         return survey(&simulation, system.as_ref(), runs, output);
     }
     let claims = Claims::of(&deployment, &arguments.check, arguments.no_claims)?;
+    let simulation = Simulation { needs: needs(arguments, claims.is_some()), ..simulation };
     let run = engine::run(&simulation, system.as_ref(), output)?;
     remark(recorded.as_ref().map_or("", |recorded| &recorded.notes));
     remark(&run.notes);
     if let Some(path) = &arguments.trace {
-        write(path, &run.trace.to_json_lines())?;
+        write_with(path, |out| run.write_trace(out))?;
     }
     let verdicts = claims.map(|claims| claims.judge(&run)).transpose()?;
     let system = system.as_ref();
     let verdicts = verdicts.as_ref();
     Finished { simulation: &simulation, system, run: &run, verdicts }.show()?;
     verdicts.map_or(Ok(()), verdicts::Verdicts::outcome)
+}
+
+/// The parts of a single run that are needed after its end.
+fn needs(arguments: &Arguments, has_claims: bool) -> Needs {
+    let needs_all = has_claims || arguments.chart.is_some() || arguments.engine == Engine::All;
+    let events = match (arguments.chart_from, arguments.chart_to) {
+        _ if needs_all => Needs::STEPS.events,
+        (None, None) => 0..=0,
+        (from, to) => from.unwrap_or(0)..=to.unwrap_or(u64::MAX),
+    };
+    Needs { text: arguments.json || arguments.trace.is_some(), events }
 }
 
 /// Lowers the specification. The definition can also run specifications that cannot be lowered.

@@ -278,7 +278,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         self.following = false;
         self.copies.clear();
         let step = chosen.map_err(|refusal| diverges(Made::Refused(refusal)))?;
-        let mut text = String::new();
+        let mut text = String::with_capacity(line.text.len());
         match &step {
             Step::Event(record) => write_record(&record.of_version(line.version), &mut text),
             Step::Incident(incident) => write_incident(incident, &mut text),
@@ -303,13 +303,22 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
                 Step::Incident(incident) => incidents.push(incident),
             }
         }
-        let mut text = String::new();
-        write_summary(self.summary(), &mut text);
-        if !json::same(&text, written.summary) {
-            let recorded = written.summary.to_owned();
-            return Err(Box::new(Divergence { line: None, recorded, made: Made::Line(text) }));
-        }
+        self.confirm(written.summary)?;
         let trace = Trace::new(records, self.summary()).with_incidents(incidents);
         Ok(trace.with_posted(written.posted.clone()).with_cut(written.is_cut))
+    }
+
+    /// Compares the totals with the last line of a trace.
+    ///
+    /// # Errors
+    /// If they differ.
+    pub fn confirm(&self, summary: &str) -> Result<(), Box<Divergence>> {
+        let mut text = String::new();
+        write_summary(self.summary(), &mut text);
+        if json::same(&text, summary) {
+            return Ok(());
+        }
+        let recorded = summary.to_owned();
+        Err(Box::new(Divergence { line: None, recorded, made: Made::Line(text) }))
     }
 }

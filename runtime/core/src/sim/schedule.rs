@@ -211,6 +211,16 @@ impl<M> InFlight<M> {
     /// The ticket of the message of that number, if it is in flight.
     pub(super) fn find(&mut self, id: u64) -> Option<Ticket> {
         let slots = &self.slots;
+        // A replay takes every message out of order, so nothing else drops their tickets. The
+        // random schedule keeps them, because its choices depend on their number.
+        let is_valid = |ticket: &Ticket| matches!(slots.get(ticket.slot), Some(Some(flight)) if flight.id == ticket.id);
+        match &mut self.order {
+            Order::Timed(due) if due.len() > 2 * slots.len() => {
+                due.retain(|Reverse((_, ticket))| is_valid(ticket));
+            }
+            Order::Fifo(tickets) if tickets.len() > 2 * slots.len() => tickets.retain(is_valid),
+            _ => {}
+        }
         let index = self.index.get_or_insert_with(|| {
             let numbered = slots.iter().enumerate();
             numbered.filter_map(|(slot, flight)| Some((flight.as_ref()?.id, slot))).collect()

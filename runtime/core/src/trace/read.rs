@@ -117,61 +117,121 @@ impl<'t> Written<'t> {
     /// # Errors
     /// If it is not a trace, or an incomplete one, or has an unknown version.
     pub fn read(text: &'t str) -> Result<Self, TraceError> {
-        let numbered = text.lines().enumerate().map(|(index, line)| (index + 1, line));
-        let mut all = numbered.filter(|(_, line)| !line.trim().is_empty());
-        let first = all.next().map_or("", |(_, line)| line);
-        let version = version(first)?;
-        let liars = liars(first)?;
-        let head = Json::parse(first).map_err(|_| TraceError::NoTrace)?;
-        let is_cut = head.get("trace").and_then(|head| head.get("cut")) == Some(&Json::Bool(true));
+        let mut parser = Parser::default();
         let mut posted = Vec::new();
         let mut lines = Vec::new();
-        let mut summary = None;
-        for (number, text) in all {
-            let json = Json::parse(text).map_err(|error| TraceError::Json(number, error))?;
-            if summary.is_some() {
-                match json.get("claim") {
-                    Some(_) => continue,
-                    None => return Err(TraceError::Behind(number)),
-                }
-            }
-            if json.get("summary").is_some() {
-                summary = Some(text);
-            } else if json.get("posted").is_some() && lines.is_empty() {
-                posted.push(message(number, &json)?);
-            } else {
-                lines.push(line(number, version, text, &json)?);
+        let mut summary = "";
+        for text in text.lines() {
+            match parser.parse(text)? {
+                Some(Entry::Posted(message)) => posted.push(message),
+                Some(Entry::Step(line)) => lines.push(line),
+                Some(Entry::Summary(text)) => summary = text,
+                None => {}
             }
         }
-        Ok(Self { liars, posted, lines, summary: summary.ok_or(TraceError::Cut)?, is_cut })
+        let Head { liars, is_cut, .. } = parser.finish()?;
+        Ok(Self { liars, posted, lines, summary, is_cut })
     }
 }
 
-/// The version of the trace of that first line, if it can be read.
-fn version(first: &str) -> Result<u64, TraceError> {
-    let json = Json::parse(first).map_err(|_| TraceError::NoTrace)?;
+/// The contents of the first line of a trace.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Head {
+    /// The version of the format.
+    pub version: u64,
+    /// The locations that are liars.
+    pub liars: Vec<Loc>,
+    /// Whether a limit has ended the run.
+    pub is_cut: bool,
+}
+
+/// A line of a trace after the first one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Entry<'t> {
+    /// A message that was posted besides those of the configuration.
+    Posted(Posted),
+    /// A step.
+    Step(Line<'t>),
+    /// The line with the totals.
+    Summary(&'t str),
+}
+
+/// A parser that takes one line at a time, for traces that do not fit into memory.
+#[derive(Clone, Debug, Default)]
+pub struct Parser {
+    head: Option<Head>,
+    /// The number of lines so far.
+    lines: usize,
+    has_steps: bool,
+    has_summary: bool,
+}
+
+impl Parser {
+    /// Parses the next line; `None` for the head, an empty line, or the verdict on a claim.
+    ///
+    /// # Errors
+    /// If a trace cannot go on with this line.
+    pub fn parse<'t>(&mut self, text: &'t str) -> Result<Option<Entry<'t>>, TraceError> {
+        self.lines += 1;
+        let number = self.lines;
+        if text.trim().is_empty() {
+            return Ok(None);
+        }
+        let Some(Head { version, .. }) = self.head else {
+            self.head = Some(head(text)?);
+            return Ok(None);
+        };
+        let json = Json::parse(text).map_err(|error| TraceError::Json(number, error))?;
+        if self.has_summary {
+            return json.get("claim").map(|_| None).ok_or(TraceError::Behind(number));
+        }
+        Ok(Some(if json.get("summary").is_some() {
+            self.has_summary = true;
+            Entry::Summary(text)
+        } else if json.get("posted").is_some() && !self.has_steps {
+            Entry::Posted(message(number, &json)?)
+        } else {
+            self.has_steps = true;
+            Entry::Step(line(number, version, text, &json)?)
+        }))
+    }
+
+    /// The head, once its line is parsed.
+    pub fn head(&self) -> Option<&Head> {
+        self.head.as_ref()
+    }
+
+    /// Ends the text, and returns its head.
+    ///
+    /// # Errors
+    /// If the trace is incomplete.
+    pub fn finish(self) -> Result<Head, TraceError> {
+        let head = self.head.ok_or(TraceError::NoTrace)?;
+        if self.has_summary { Ok(head) } else { Err(TraceError::Cut) }
+    }
+}
+
+/// Parses the first line.
+fn head(text: &str) -> Result<Head, TraceError> {
+    let json = Json::parse(text).map_err(|_| TraceError::NoTrace)?;
     let Some(head) = json.get("trace") else {
         let old = json.get("summary").or(json.get("event")).is_some();
         return Err(if old { TraceError::Old } else { TraceError::NoTrace });
     };
-    match head.get("version").and_then(Json::as_u64) {
-        Some(version @ OLDEST_VERSION..=VERSION) => Ok(version),
-        Some(version) => Err(TraceError::Version(version)),
-        None => Err(TraceError::NoTrace),
-    }
-}
-
-/// The liars in the first line.
-fn liars(first: &str) -> Result<Vec<Loc>, TraceError> {
-    let json = Json::parse(first).map_err(|_| TraceError::NoTrace)?;
-    let Some(Json::Array(liars)) = json.get("trace").and_then(|head| head.get("liars")) else {
-        return Ok(Vec::new());
+    let version = match head.get("version").and_then(Json::as_u64) {
+        Some(version @ OLDEST_VERSION..=VERSION) => version,
+        Some(version) => return Err(TraceError::Version(version)),
+        None => return Err(TraceError::NoTrace),
     };
     let liar = |liar: &Json| {
         let name = liar.as_str().ok_or(TraceError::NoTrace)?;
         Loc::lookup(name).ok_or_else(|| TraceError::Location(1, name.to_owned()))
     };
-    liars.iter().map(liar).collect()
+    let liars = match head.get("liars") {
+        Some(Json::Array(liars)) => liars.iter().map(liar).collect::<Result<_, _>>()?,
+        _ => Vec::new(),
+    };
+    Ok(Head { version, liars, is_cut: head.get("cut") == Some(&Json::Bool(true)) })
 }
 
 /// A posted message.

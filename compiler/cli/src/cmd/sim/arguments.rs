@@ -123,8 +123,8 @@ pub struct Arguments {
     /// guarantees are always checked. If one is violated, the exit status is 1
     #[arg(long, value_name = "NAME")]
     pub check: Vec<String>,
-    /// Do not check properties and guarantees, which can take long for long runs. Propositions
-    /// named with `--check` are still checked
+    /// Do not check properties and guarantees, which take time and memory in long runs.
+    /// Propositions named with `--check` are still checked
     #[arg(long)]
     pub no_claims: bool,
     /// Print the trace as JSON Lines instead of a chart

@@ -12,11 +12,11 @@ use super::verdicts::Verdicts;
 use super::{engine, network};
 use crate::chart_file::ChartFile;
 use crate::failure::{Outcome, write};
-use crate::output::print;
+use crate::output::{print, print_with};
 use crate::terminal;
 
 /// The default limit for the events of a chart on a terminal.
-const PRINTED_EVENTS_MAX: u64 = 200;
+pub const PRINTED_EVENTS_MAX: u64 = 200;
 
 /// The greatest number of events for which each step of a violating run is described.
 const STEPS_EVENTS_MAX: usize = 40;
@@ -44,7 +44,7 @@ impl Finished<'_> {
             write(path, &file.draw(&arguments.part(&chart, file.events_max())))?;
         }
         if arguments.json {
-            print(&self.run.trace.to_json_lines())?;
+            print_with(|out| self.run.write_trace(out))?;
             return self.verdicts.map_or(Ok(()), |verdicts| print(&verdicts.json()));
         }
         // In an interactive run, the user has already seen each step.

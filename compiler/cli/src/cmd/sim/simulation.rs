@@ -1,6 +1,6 @@
 //! Runs the processes of any engine in the environment that the options describe.
 
-use std::io::IsTerminal;
+use std::io::{self, IsTerminal, Write};
 use std::path::Path;
 use std::sync::Arc;
 
@@ -16,6 +16,8 @@ use super::arguments::{Arguments, Order, STEPS_MAX};
 use super::injection::Injector;
 use super::interactive::Table;
 use super::network::Environment;
+use super::recording::{Needs, Recording, Spool};
+use super::replay::Recorded;
 use super::{crash, replay};
 use crate::failure::{Failure, Outcome, input, write};
 use crate::script::Script;
@@ -32,19 +34,23 @@ pub struct Simulation<'a> {
     /// The behaviour of liars, if there are any.
     pub scheme: Option<Arc<Scheme>>,
     /// The trace to replay, if there is one.
-    pub script: Option<Written<'a>>,
+    pub script: Option<&'a Recorded>,
     /// The steps that an attacker has chosen, if there is one.
     pub deliveries: Option<&'a [Delivery]>,
     /// The seed of all random choices.
     pub seed: u64,
     /// Whether to record the states of processes.
     pub keeps_states: bool,
+    /// The parts of the run that are needed after its end.
+    pub needs: Needs,
 }
 
 /// A finished run.
 pub struct Run {
-    /// The trace of the run.
+    /// The trace of the run, or the excerpt that [`Simulation::needs`] asks for.
     pub trace: Trace,
+    /// The lines of all steps, if the run is long and its text is needed.
+    pub spool: Option<Spool>,
     /// The network, for the partitions in charts.
     pub network: Network,
     /// Times and states, if they were recorded.
@@ -53,6 +59,16 @@ pub struct Run {
     pub is_cut: bool,
     /// Notes for the user, one per line.
     pub notes: String,
+}
+
+impl Run {
+    /// Writes the trace as JSON Lines.
+    pub fn write_trace(&self, out: &mut dyn Write) -> io::Result<()> {
+        match &self.spool {
+            Some(spool) => spool.copy(&self.trace, out),
+            None => out.write_all(self.trace.to_json_lines().as_bytes()),
+        }
+    }
 }
 
 /// A world before its first step, with what its seed has chosen.
@@ -89,10 +105,10 @@ impl Simulation<'_> {
         if self.arguments.interactive {
             return self.play(start);
         }
-        match (&self.script, self.deliveries) {
+        match (self.script, self.deliveries) {
             (Some(script), _) => self.replay(start.world, script),
             (None, Some(deliveries)) => self.deliver(start, deliveries),
-            (None, None) => Ok(self.finish(start, adversary)),
+            (None, None) => self.finish(start, adversary),
         }
     }
 
@@ -158,25 +174,40 @@ impl Simulation<'_> {
             write(path, text)
         };
         let remembered = self.deployment.remembered();
-        let table = Table::new(world.clone(), posted, self.script.as_ref(), &save, remembered);
+        let script = self.script.map(Recorded::whole).transpose()?;
+        let table = Table::new(world.clone(), posted, script.as_ref(), &save, remembered);
         let (ended, trace) = table.play(Script::new(lines.lock()), out.lock(), prompt)?;
         let text = trace.to_json_lines();
         let played = Written::read(&text).map_err(input)?;
         let journal = self.retell(world, &played)?;
-        Ok(Run { trace, network, journal, is_cut: false, notes: crash::in_vain(&ended) })
+        let notes = crash::in_vain(&ended);
+        Ok(Run { trace, spool: None, network, journal, is_cut: false, notes })
     }
 
     /// Replays a recorded run.
-    fn replay<P: Process, S: Schema<Msg = P::Msg> + Clone>(
+    fn replay<P: Process, S: Schema<Msg = P::Msg>>(
         &self,
-        world: World<P, S>,
-        script: &Written<'_>,
+        mut world: World<P, S>,
+        script: &Recorded,
     ) -> Outcome<Run> {
-        let trace = world.clone().replay(script).map_err(diverged)?;
-        let trace = trace.with_liars(script.liars.clone());
-        let journal = self.retell(world, script)?;
-        let is_cut = script.is_cut;
-        Ok(Run { trace, network: Network::PERFECT, journal, is_cut, notes: String::new() })
+        let mut recording = Recording::new(self.needs.clone());
+        let mut recorder = self.recorder(&world);
+        let summary = script.each_step(|line| {
+            let step = world.follow(line).map_err(diverged)?;
+            recorder.iter_mut().for_each(|recorder| recorder.enter(&step, &world));
+            recording.push(step, &world)
+        })?;
+        world.confirm(&summary).map_err(diverged)?;
+        let (trace, spool) = recording.finish(&world)?;
+        let trace = trace.with_liars(script.head.liars.clone()).with_posted(script.posted.clone());
+        Ok(Run {
+            trace: trace.with_cut(script.head.is_cut),
+            spool,
+            network: Network::PERFECT,
+            journal: recorder.map(|recorder| recorder.journal),
+            is_cut: script.head.is_cut,
+            notes: String::new(),
+        })
     }
 
     /// Takes the steps of an attacker.
@@ -200,6 +231,7 @@ impl Simulation<'_> {
         let is_cut = self.has_to_go_on(&world);
         Ok(Run {
             trace: Trace::new(records, world.summary()).with_posted(posted).with_cut(is_cut),
+            spool: None,
             network: Network::PERFECT,
             journal: recorder.map(|recorder| recorder.journal),
             is_cut,
@@ -212,9 +244,8 @@ impl Simulation<'_> {
         &self,
         Start { mut world, network, posted, mut injector }: Start<P, S>,
         mut adversary: Option<Adversary<P>>,
-    ) -> Run {
-        let mut records = Vec::new();
-        let mut incidents = Vec::new();
+    ) -> Outcome<Run> {
+        let mut recording = Recording::new(self.needs.clone());
         let mut recorder = self.recorder(&world);
         let is_late = |world: &mut World<P, S>| {
             let next_ms = |world: &mut World<P, S>| world.next_ms().unwrap_or(world.now_ms());
@@ -228,12 +259,9 @@ impl Simulation<'_> {
             })
         {
             recorder.iter_mut().for_each(|recorder| recorder.enter(&step, &world));
-            match step {
-                Step::Event(record) => records.push(*record),
-                Step::Incident(incident) => incidents.push(incident),
-            }
+            recording.push(step, &world)?;
         }
-        let trace = Trace::new(records, world.summary()).with_incidents(incidents);
+        let (trace, spool) = recording.finish(&world)?;
         let trace = trace.with_liars(self.deployment.liars.clone()).with_posted(posted);
         let is_cut = injector.is_restarting() || self.has_to_go_on(&world);
         let mut notes = crash::in_vain(&world);
@@ -241,7 +269,7 @@ impl Simulation<'_> {
             notes.push_str(&format!("stopped after {STEPS_MAX} steps: `--steps` allows more\n"));
         }
         let journal = recorder.map(|recorder| recorder.journal);
-        Run { trace, network, journal, is_cut, notes }
+        Ok(Run { trace, spool, network, journal, is_cut, notes })
     }
 
     /// Whether a run is not complete: a message is in flight, or a fair action can happen.
