@@ -635,7 +635,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         let size = self.visited.size();
         let mut taken = 0;
         let all = self.successor_batches.iter().flat_map(|successor_batch| {
-            (0..successor_batch.len()).map(move |at| successor_batch.reached(at, size))
+            (0..successor_batch.len()).map(move |at| successor_batch.states(size).reached(at))
         });
         let fits = all.into_iter().all(|reached| {
             taken += 1;

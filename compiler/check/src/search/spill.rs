@@ -35,9 +35,9 @@ pub(crate) struct Spilled {
     fingerprints: Vec<u16>,
 }
 
-/// Bits of a hash that neither the choice of a shard nor the hash index uses.
+/// Bits of a hash that neither the choice of a shard nor a large hash index uses.
 fn fingerprint(hash: u64) -> u16 {
-    (hash >> 16) as u16
+    (hash >> 6) as u16
 }
 
 impl Spilled {

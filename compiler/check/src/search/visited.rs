@@ -10,10 +10,11 @@
 //! of threads, so the result is the same.
 
 use std::borrow::Cow;
+use std::hint::black_box;
 use std::io;
 
 use crate::search::spill::{Disk, Spilled};
-use crate::space::hash_index::{self, HashIndex, hash};
+use crate::space::hash_index::{self, HashIndex, Vacancy, hash};
 use crate::space::state_table::StateTable;
 
 #[cfg(test)]
@@ -24,6 +25,9 @@ pub(crate) const SHARDS: usize = 64;
 
 /// The number of bits of a state's number that select its shard.
 const SHARD_BITS: u32 = SHARDS.ilog2();
+
+/// The number of states that are looked up together.
+const TOGETHER: usize = 128;
 
 /// In how many parts states are counted.
 const COUNTED_PARTS: usize = 8;
@@ -71,6 +75,42 @@ pub(crate) struct Reached<'a> {
     pub(crate) marks: &'a [u64],
 }
 
+/// States that were reached, with the parts of [`Reached`] side by side.
+#[derive(Clone, Copy)]
+pub(crate) struct Batch<'a> {
+    /// The length of a row.
+    pub(crate) width: usize,
+    /// The number of words of a state's marks.
+    pub(crate) words: usize,
+    pub(crate) rows: &'a [u32],
+    pub(crate) hashes: &'a [u64],
+    pub(crate) from: &'a [StateId],
+    pub(crate) marks: &'a [u64],
+}
+
+impl<'a> Batch<'a> {
+    /// A state by its index.
+    #[inline(always)]
+    pub(crate) fn reached(self, index: usize) -> Reached<'a> {
+        Reached {
+            row: self.row(index),
+            hash: self.hashes[index],
+            from: self.from[index],
+            marks: self.marks(index),
+        }
+    }
+
+    #[inline(always)]
+    fn row(self, index: usize) -> &'a [u32] {
+        &self.rows[index * self.width..][..self.width]
+    }
+
+    #[inline(always)]
+    fn marks(self, index: usize) -> &'a [u64] {
+        &self.marks[index * self.words..][..self.words]
+    }
+}
+
 /// Whether two rows of one length are equal. They are short, and here nearly always equal, so most
 /// are compared as two pieces that may overlap, without a loop.
 #[inline(always)]
@@ -82,6 +122,14 @@ fn are_equal(one: &[u32], other: &[u32]) -> bool {
         }
         _ => one.iter().zip(other).fold(0, |differences, (a, b)| differences | (a ^ b)) == 0,
     }
+}
+
+/// Reads both ends of some rows, to prefetch them into the processor's cache.
+#[inline(always)]
+fn touch(rows: &[u32], width: usize, indices: impl Iterator<Item = usize>) {
+    let number = |at: usize| rows.get(at).map_or(0, |number| *number);
+    let ends = indices.map(|index| number(index * width) ^ number(index * width + width - 1));
+    black_box(ends.fold(0, |all, ends| all ^ ends));
 }
 
 /// Reserves room for `more` elements, but grows by a quarter rather than doubling.
@@ -134,29 +182,57 @@ impl Shard {
     }
 
     #[inline(always)]
-    fn find(&self, hash: u64, row: &[u32]) -> Option<u32> {
+    fn search(&self, hash: u64, row: &[u32]) -> Result<u32, Vacancy> {
         assert_eq!(row.len(), self.width, "all states have as many places");
-        self.slots.find(hash, |number| match self.in_memory(number) {
+        self.slots.search(hash, |number| match self.in_memory(number) {
             Some(at) => are_equal(&self.rows[at * self.width..][..self.width], row),
             None => self.spilled.has_row(number as usize, row, hash),
         })
     }
 
-    /// Reads the slot that adding a state will read first, to prefetch it into the processor's
-    /// cache.
-    #[inline(always)]
-    pub(crate) fn touch_slot(&self, hash: u64) -> u32 {
-        self.slots.touch(hash)
+    /// Adds the states of a batch that have these indices, in order.
+    ///
+    /// Most of them were visited, and change nothing. Loops without unpredictable branches sort these
+    /// out. The shortest loops only read, so that the processor fetches many states at once.
+    fn add_together(&mut self, batch: Batch<'_>, indices: &[u32]) {
+        let mut hashes = [0; TOGETHER];
+        let hashes = &mut hashes[..indices.len()];
+        for (hash, index) in hashes.iter_mut().zip(indices) {
+            *hash = batch.hashes[*index as usize];
+        }
+        black_box(hashes.iter().fold(0, |all, hash| all ^ self.slots.touch(*hash)));
+        touch(batch.rows, self.width, indices.iter().map(|index| *index as usize));
+        let mut guesses = [0; TOGETHER];
+        let guesses = &mut guesses[..indices.len()];
+        for (guess, hash) in guesses.iter_mut().zip(hashes) {
+            *guess = self.slots.guess(*hash);
+        }
+        let in_memory = |guess: &u32| (*guess as usize).saturating_sub(self.spilled.len());
+        touch(&self.rows, self.width, guesses.iter().map(in_memory));
+        let mut open = [0; TOGETHER];
+        let mut count = 0;
+        for (guess, index) in guesses.iter().zip(indices) {
+            open[count] = *index;
+            count += usize::from(!self.covers(*guess, batch, *index as usize));
+        }
+        for index in &open[..count] {
+            self.add(batch.reached(*index as usize));
+        }
     }
 
-    /// Does the same with the row to which it will probably be compared.
+    /// Whether a state is in memory, and has the row and all marks of a state of a batch.
     #[inline(always)]
-    pub(crate) fn touch_row(&self, hash: u64) -> u32 {
-        // Without a match, any row will do: a branch would keep the reads from overlapping.
-        let at = (self.slots.guess(hash) as usize).saturating_sub(self.spilled.len());
-        let last = self.rows.len().saturating_sub(1);
-        let number = |at: usize| self.rows.get(at.min(last)).map_or(0, |number| *number);
-        number(at * self.width) ^ number(at * self.width + self.width - 1)
+    fn covers(&self, number: u32, batch: Batch<'_>, index: usize) -> bool {
+        let Some(at) = self.in_memory(number).filter(|at| *at < self.parents.len()) else {
+            return false;
+        };
+        let is_equal = are_equal(&self.rows[at * self.width..][..self.width], batch.row(index));
+        if self.words == 0 {
+            return is_equal;
+        }
+        let own = &self.marks[number as usize * self.words..][..self.words];
+        let marks = own.iter().zip(batch.marks(index));
+        is_equal & (marks.fold(0, |missing, (own, new)| missing | new & !own) == 0)
     }
 
     /// Moves the states before a number to disk.
@@ -186,22 +262,28 @@ impl Shard {
     /// Adds a state, or adds marks to it if it was visited. Returns whether it is new.
     #[inline(always)]
     pub(crate) fn add(&mut self, reached: Reached<'_>) -> bool {
-        let known = self.find(reached.hash, reached.row);
-        match known {
-            Some(number) if self.words > 0 => self.mark(number, reached.marks),
-            Some(_) => {}
-            None => self.add_new(reached),
-        }
-        known.is_none()
-    }
-
-    fn add_new(&mut self, Reached { row, hash, from, marks }: Reached<'_>) {
         if self.slots.is_full() {
             self.enlarge();
         }
-        self.slots.insert_into_room(hash, self.len());
+        match self.search(reached.hash, reached.row) {
+            Ok(number) => {
+                if self.words > 0 {
+                    self.mark(number, reached.marks);
+                }
+                false
+            }
+            Err(vacancy) => {
+                self.add_new(vacancy, reached);
+                true
+            }
+        }
+    }
+
+    #[inline(always)]
+    fn add_new(&mut self, vacancy: Vacancy, Reached { row, from, marks, .. }: Reached<'_>) {
+        self.slots.occupy(vacancy, self.len());
         reserve(&mut self.rows, self.width);
-        self.rows.extend_from_slice(row);
+        hash_index::append(&mut self.rows, row);
         reserve(&mut self.parents, 1);
         self.parents.push(from);
         if self.words > 0 {
@@ -249,6 +331,20 @@ impl Shard {
         let marks = (self.marks.len() + self.late.1.len()) * size_of::<u64>();
         let marks = marks + self.waits.len() + self.reduced.len();
         (numbers * size_of::<u32>() + marks) as u64 + self.slots.bytes() + self.spilled.bytes()
+    }
+}
+
+/// Adds the states of a batch that belong to some shards, the first of which has the number `first`.
+pub(crate) fn add_all(shards: &mut [Shard], first: usize, batch: Batch<'_>) {
+    // One shard after the other, so that its index and its newest rows stay in the cache.
+    let expected = batch.hashes.len() / SHARDS;
+    let mut by_shard: [Vec<u32>; SHARDS] =
+        std::array::from_fn(|_| Vec::with_capacity(expected + expected / 4));
+    for (index, hash) in batch.hashes.iter().enumerate() {
+        by_shard[shard_of(*hash)].push(index as u32);
+    }
+    for (shard, indices) in shards.iter_mut().zip(&by_shard[first..]) {
+        indices.chunks(TOGETHER).for_each(|indices| shard.add_together(batch, indices));
     }
 }
 
@@ -308,7 +404,7 @@ impl Visited {
     /// The state with that row, if it was visited.
     pub(crate) fn find(&self, row: &[u32]) -> Option<StateId> {
         let hash = hash(row);
-        let number = self.shards[shard_of(hash)].find(hash, row)?;
+        let number = self.shards[shard_of(hash)].search(hash, row).ok()?;
         Some(id(shard_of(hash), number))
     }
 

@@ -4,7 +4,6 @@
 //! adds the results to its own shards of the visited states. The result does not depend on the
 //! number of threads, because results keep the order of the states from which they were found.
 
-use std::hint::black_box;
 use std::ops::Range;
 
 use evc_runtime::Process;
@@ -14,7 +13,7 @@ use crate::observer::{BadTransition, Monitor};
 use crate::property::Faults;
 use crate::reduce::symmetry::orbits::Orbits;
 use crate::reduce::transactions::{Transactions, View};
-use crate::search::visited::{Reached, SHARDS, Shard, StateId, Visited, place, shard_of};
+use crate::search::visited::{Batch, SHARDS, StateId, Visited, add_all, place};
 use crate::search::witness::{Goal, WitnessSearch};
 use crate::space::actions::{Actions, Steps};
 use crate::space::collapse::{CollapsedStates, Lack, Missing, Successors};
@@ -25,9 +24,6 @@ use crate::threads::at_once;
 
 /// For fewer states, starting threads costs more than it saves.
 const SHARED_MIN: usize = 256;
-
-/// The number of states that are looked up together, so that their memory accesses overlap.
-const TOGETHER: usize = 32;
 
 /// The read-only data with which a thread expands states.
 #[derive(Clone, Copy)]
@@ -122,16 +118,10 @@ impl SuccessorBatch {
         2 * (numbers * size_of::<u32>() + words * size_of::<u64>()) as u64
     }
 
-    /// A successor by its index.
-    #[inline]
-    pub(crate) fn reached(&self, at: usize, field: (usize, usize)) -> Reached<'_> {
-        let (width, words) = field;
-        Reached {
-            row: &self.found.rows[at * width..at * width + width],
-            hash: self.hashes[at],
-            from: self.from[at],
-            marks: &self.marks[at * words..at * words + words],
-        }
+    /// The successors, whose rows and marks have the sizes of a table.
+    pub(crate) fn states(&self, (width, words): (usize, usize)) -> Batch<'_> {
+        let Self { found, hashes, from, marks, .. } = self;
+        Batch { width, words, rows: &found.rows, hashes, from, marks }
     }
 
     /// Explores a state. If cache entries are missing, undoes the expansion and returns the missing
@@ -377,39 +367,9 @@ pub(crate) fn add(visited: &mut Visited, successor_batches: &[SuccessorBatch], t
     let threads = if all >= SHARED_MIN { threads.clamp(1, SHARDS) } else { 1 };
     let part = SHARDS.div_ceil(threads);
     let parts = visited.shards.chunks_mut(part).enumerate().collect();
-    at_once(parts, |(at, shards)| add_part(shards, at * part, successor_batches, size));
-}
-
-/// Adds the successors that belong to some shards, the first of which has the number `first`.
-fn add_part(
-    shards: &mut [Shard],
-    first: usize,
-    successor_batches: &[SuccessorBatch],
-    size: (usize, usize),
-) {
-    // One shard after the other, so that its index and its newest rows stay in the cache.
-    let mut by_shard = vec![Vec::new(); shards.len()];
-    for successor_batch in successor_batches {
-        by_shard.iter_mut().for_each(Vec::clear);
-        for (at, hash) in successor_batch.hashes.iter().enumerate() {
-            if let Some(own) = by_shard.get_mut(shard_of(*hash).wrapping_sub(first)) {
-                own.push(at as u32);
-            }
+    at_once(parts, |(at, shards)| {
+        for successor_batch in successor_batches {
+            add_all(shards, at * part, successor_batch.states(size));
         }
-        for (shard, own) in shards.iter_mut().zip(&by_shard) {
-            for together in own.chunks(TOGETHER) {
-                let hashes = together.iter().map(|at| successor_batch.hashes[*at as usize]);
-                let rows = &successor_batch.found.rows;
-                let (width, _) = size;
-                let ends =
-                    |at: &u32| rows[*at as usize * width] ^ rows[*at as usize * width + width - 1];
-                black_box(hashes.clone().fold(0, |all, hash| all ^ shard.touch_slot(hash)));
-                black_box(together.iter().fold(0, |all, at| all ^ ends(at)));
-                black_box(hashes.fold(0, |all, hash| all ^ shard.touch_row(hash)));
-                for at in together {
-                    shard.add(successor_batch.reached(*at as usize, size));
-                }
-            }
-        }
-    }
+    });
 }

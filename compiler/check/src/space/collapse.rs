@@ -23,6 +23,7 @@ use crate::space::channel::pause;
 use crate::space::clock::Clock;
 use crate::space::component::{ComponentTable, LocalTransition};
 use crate::space::environment;
+use crate::space::hash_index::append;
 use crate::space::kind::{Chosen, Kind};
 use crate::space::packed::{BUDGETS, PackedState};
 use crate::space::steps::TransitionCache;
@@ -312,10 +313,14 @@ impl CollapsedStates {
     #[inline(always)]
     fn reach(&self, column: ColumnId, step: LocalTransition, row: &[u32], found: &mut Successors) {
         let start = found.rows.len();
-        found.rows.extend_from_slice(row);
+        append(&mut found.rows, row);
         let made = &mut found.rows[start..];
         made[column.index()] = step.after.number();
-        match self.add(&self.events[step.event], made).and_then(|()| self.wait(made)) {
+        let passes = match (self.add(&self.events[step.event], made), &self.clock) {
+            (Ok(()), Some(clock)) => self.wait(clock, made),
+            (added, _) => added.map(|()| false),
+        };
+        match passes {
             Ok(passes) if passes && found.is_hasty => found.rows.truncate(start),
             Ok(_) => found.events.push(step.event),
             Err(missing) => {
@@ -326,6 +331,7 @@ impl CollapsedStates {
     }
 
     /// Applies an event's additions to the components of other nodes and of the environment.
+    #[inline(always)]
     fn add(&self, event: &Event, row: &mut [u32]) -> Result<(), Missing> {
         let (first, end) = event.additions;
         let additions = &self.additions[first as usize..end as usize];
@@ -342,8 +348,7 @@ impl CollapsedStates {
     }
 
     /// If nothing can happen in a state before time passes, lets it pass. Returns whether it did.
-    fn wait(&self, row: &mut [u32]) -> Result<bool, Missing> {
-        let Some(clock) = &self.clock else { return Ok(false) };
+    fn wait(&self, clock: &Clock, row: &mut [u32]) -> Result<bool, Missing> {
         let Some(span) = clock.span(row.iter().copied().map(ComponentId::new)) else {
             return Ok(false);
         };

@@ -1,15 +1,16 @@
 //! An open-addressed hash index of rows of numbers.
 //!
-//! The rows are stored elsewhere, one after the other. A slot takes four bytes: 26 bits are the
-//! number of a row and six are part of its hash, which avoids most needless comparisons. Rows are
-//! always compared in full, so hash collisions cannot merge two of them.
+//! The rows are stored elsewhere, one after the other. A slot takes four bytes: the low bits are
+//! the number of a row, and the others its *tag*, a part of its hash that avoids most needless
+//! comparisons. The smaller the numbers, the longer the tags. Rows are always compared in full, so
+//! hash collisions cannot merge two of them.
 
 use std::hint::select_unpredictable;
 
 #[cfg(test)]
 mod tests;
 
-/// The number of bits of a slot that hold the number of a row.
+/// The greatest number of bits of a slot that hold the number of a row.
 const NUMBER_BITS: u32 = 26;
 
 /// The maximum number of rows.
@@ -21,33 +22,46 @@ const FREE: u32 = u32::MAX;
 const FIRST_SLOTS: usize = 16;
 
 /// How many slots a guess reads.
-const GUESSED: usize = 4;
+const GUESSED: usize = 8;
+
+/// The free slot at which a search has ended.
+pub(crate) struct Vacancy {
+    slot: usize,
+    tag: u32,
+}
 
 /// An open-addressed table of row numbers.
 pub(crate) struct HashIndex {
     all: Vec<u32>,
     count: usize,
+    /// The bits of a slot that hold the number. No row has the number in which all are set.
+    numbers: u32,
 }
 
 impl HashIndex {
-    /// Creates an empty index.
+    /// Creates an empty index for rows with any numbers.
     pub(crate) fn new() -> Self {
-        Self { all: vec![FREE; FIRST_SLOTS], count: 0 }
+        Self { all: vec![FREE; FIRST_SLOTS], count: 0, numbers: CAPACITY }
     }
 
     /// The number of the row with that hash for which `is_it` returns true.
     #[inline(always)]
     pub(crate) fn find(&self, hash: u64, is_it: impl Fn(u32) -> bool) -> Option<u32> {
-        let tag = tag(hash);
+        self.search(hash, is_it).ok()
+    }
+
+    /// Like [`Self::find`], with the free slot for the row if it is missing.
+    #[inline(always)]
+    pub(crate) fn search(&self, hash: u64, is_it: impl Fn(u32) -> bool) -> Result<u32, Vacancy> {
+        let tag = self.tag(hash);
         let mut slot = self.first(hash);
         loop {
             let entry = self.all[slot];
             if entry == FREE {
-                return None;
+                return Err(Vacancy { slot, tag });
             }
-            let number = entry & CAPACITY;
-            if entry >> NUMBER_BITS == tag && is_it(number) {
-                return Some(number);
+            if entry ^ tag < self.numbers && is_it(entry ^ tag) {
+                return Ok(entry ^ tag);
             }
             slot = self.after(slot);
         }
@@ -55,27 +69,31 @@ impl HashIndex {
 
     /// Reads the first slot that a search for a hash will read, to prefetch it into the processor's
     /// cache.
+    #[inline(always)]
     pub(crate) fn touch(&self, hash: u64) -> u32 {
         self.all[self.first(hash)]
     }
 
-    /// The number of the row that probably has a hash, from its first slots; 0 if none has.
+    /// The number of the row that probably has a hash, from its first slots; 0 if none has. It
+    /// takes no branch, so the processor overlaps the reads of several guesses.
     #[inline(always)]
     pub(crate) fn guess(&self, hash: u64) -> u32 {
-        let tagged = tag(hash) << NUMBER_BITS;
+        let tag = self.tag(hash);
         let start = self.first(hash).min(self.all.len() - GUESSED);
-        let slots = &self.all[start..start + GUESSED];
-        let numbers = slots.iter().map(|entry| entry ^ tagged);
-        numbers.fold(0, |found, number| found | select_unpredictable(number < CAPACITY, number, 0))
+        let numbers = self.all[start..start + GUESSED].iter().map(|entry| entry ^ tag);
+        let matches = numbers.map(|number| select_unpredictable(number < self.numbers, number, 0));
+        matches.fold(0, |found, number| found | number)
     }
 
     /// Adds a row that is not in the index. `hash_of` returns the hashes of the rows that are.
     pub(crate) fn insert(&mut self, hash: u64, number: u32, hash_of: impl Fn(u32) -> u64) {
         if self.is_full() {
             let larger = vec![FREE; self.all.len() / 2 * 3];
+            self.count = 0;
             for entry in std::mem::replace(&mut self.all, larger) {
                 if entry != FREE {
-                    self.place(hash_of(entry & CAPACITY), entry);
+                    let number = entry & self.numbers;
+                    self.insert_into_room(hash_of(number), number);
                 }
             }
         }
@@ -90,16 +108,27 @@ impl HashIndex {
     /// Adds a row that is not in the index, which is not full.
     #[inline]
     pub(crate) fn insert_into_room(&mut self, hash: u64, number: u32) {
-        assert!(number < CAPACITY && !self.is_full(), "there is room for the row");
-        self.count += 1;
-        self.place(hash, tag(hash) << NUMBER_BITS | number);
+        let mut slot = self.first(hash);
+        while self.all[slot] != FREE {
+            slot = self.after(slot);
+        }
+        self.occupy(Vacancy { slot, tag: self.tag(hash) }, number);
     }
 
-    /// An empty index of the next size.
+    /// Adds the row that the last search has missed. The index is not full.
+    #[inline]
+    pub(crate) fn occupy(&mut self, Vacancy { slot, tag }: Vacancy, number: u32) {
+        assert!(number < self.numbers && !self.is_full(), "there is room for the row");
+        self.count += 1;
+        self.all[slot] = tag | number;
+    }
+
+    /// An empty index of the next size, for rows that are numbered from 0 without gaps.
     pub(crate) fn emptied_and_enlarged(self) -> Self {
         let slots = self.all.len() / 2 * 3;
         drop(self);
-        Self { all: vec![FREE; slots], count: 0 }
+        let numbers = (slots.next_power_of_two() - 1).min(CAPACITY as usize) as u32;
+        Self { all: vec![FREE; slots], count: 0, numbers }
     }
 
     /// The memory it takes, in bytes.
@@ -112,12 +141,11 @@ impl HashIndex {
         self.bytes() / 2
     }
 
-    fn place(&mut self, hash: u64, entry: u32) {
-        let mut slot = self.first(hash);
-        while self.all[slot] != FREE {
-            slot = self.after(slot);
-        }
-        self.all[slot] = entry;
+    /// The tag of a hash, at its place in a slot. It is independent of [`Self::first`], and of the
+    /// choice of a shard, which depends on the lowest bits. Short tags leave bits 6 to 21 to the
+    /// fingerprints of states on disk.
+    fn tag(&self, hash: u64) -> u32 {
+        hash as u32 & !self.numbers
     }
 
     /// Scales the upper half of the hash to the length of the table, which need not be a power of
@@ -131,10 +159,18 @@ impl HashIndex {
     }
 }
 
-/// Six bits of the hash that affect neither [`HashIndex::first`] nor the choice of a shard, which
-/// depends on the lowest bits.
-fn tag(hash: u64) -> u32 {
-    (hash >> 8) as u32 & 0x3f
+/// Appends a row to others. Copies of a constant length need no call, and most rows are short.
+#[inline(always)]
+pub(crate) fn append(rows: &mut Vec<u32>, row: &[u32]) {
+    match row.len() {
+        3 => rows.extend_from_slice(&row[..3]),
+        4 => rows.extend_from_slice(&row[..4]),
+        5 => rows.extend_from_slice(&row[..5]),
+        6 => rows.extend_from_slice(&row[..6]),
+        7 => rows.extend_from_slice(&row[..7]),
+        8 => rows.extend_from_slice(&row[..8]),
+        _ => rows.extend_from_slice(row),
+    }
 }
 
 /// The hash of a row. It only needs an even distribution, because rows are compared in full.
