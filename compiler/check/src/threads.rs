@@ -1,26 +1,45 @@
 //! Work on several threads.
 
+use std::cell::RefCell;
+use std::rc::Rc;
 use std::sync::{Mutex, PoisonError};
-use std::thread;
+
+use rayon_core::{ThreadPool, ThreadPoolBuilder};
 
 /// The stack of a thread, in bytes. Processes compare and drop their values by recursion.
 const STACK: usize = 1 << 24;
 
-/// Processes several items in parallel, on as many threads as the system can start.
-pub(crate) fn at_once<T: Send>(things: Vec<T>, act: impl Fn(T) + Sync) {
-    let count = things.len();
-    let things = Mutex::new(things.into_iter());
-    let next = || things.lock().unwrap_or_else(PoisonError::into_inner).next();
-    let work = || {
-        while let Some(thing) = next() {
-            act(thing);
-        }
-    };
-    thread::scope(|scope| {
-        let thread = || thread::Builder::new().stack_size(STACK);
-        let spawn = |_| thread().spawn_scoped(scope, work).is_ok();
-        // If a thread cannot be started, the others do its work.
-        let _ = (1..count).all(spawn);
+thread_local! {
+    /// The threads that help this one. A search needs them a thousand times a second.
+    static HELPERS: RefCell<Option<Rc<ThreadPool>>> = const { RefCell::new(None) };
+}
+
+/// Processes items in parallel, on so many threads, or on this one if the system cannot start them.
+pub(crate) fn at_once<T>(
+    threads: usize,
+    items: impl Iterator<Item = T> + Send,
+    act: impl Fn(T) + Sync,
+) {
+    let Some(pool) = helpers(threads.saturating_sub(1)) else { return items.for_each(act) };
+    let items = Mutex::new(items);
+    let next = || items.lock().unwrap_or_else(PoisonError::into_inner).next();
+    let work = || std::iter::from_fn(next).for_each(&act);
+    pool.in_place_scope(|scope| {
+        (1..threads).for_each(|_| scope.spawn(|_| work()));
         work();
     });
+}
+
+/// A pool of at least so many threads; `None` for none, or if they cannot be started.
+fn helpers(count: usize) -> Option<Rc<ThreadPool>> {
+    if count == 0 {
+        return None;
+    }
+    HELPERS.with_borrow_mut(|pool| {
+        if pool.as_ref().is_none_or(|pool| pool.current_num_threads() < count) {
+            let builder = ThreadPoolBuilder::new().num_threads(count).stack_size(STACK);
+            *pool = builder.build().ok().map(Rc::new);
+        }
+        pool.clone()
+    })
 }

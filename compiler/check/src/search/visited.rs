@@ -191,9 +191,14 @@ impl Shard {
     }
 
     /// Adds the states of a batch that have these indices, in order.
+    pub(crate) fn add_all(&mut self, batch: Batch<'_>, indices: &[u32]) {
+        indices.chunks(TOGETHER).for_each(|indices| self.add_together(batch, indices));
+    }
+
+    /// Does so for at most [`TOGETHER`] states.
     ///
-    /// Most of them were visited, and change nothing. Loops without unpredictable branches sort these
-    /// out. The shortest loops only read, so that the processor fetches many states at once.
+    /// Most of them were visited, and change nothing. Loops without unpredictable branches sort
+    /// these out. The shortest loops only read, so that the processor fetches many states at once.
     fn add_together(&mut self, batch: Batch<'_>, indices: &[u32]) {
         let mut hashes = [0; TOGETHER];
         let hashes = &mut hashes[..indices.len()];
@@ -331,20 +336,6 @@ impl Shard {
         let marks = (self.marks.len() + self.late.1.len()) * size_of::<u64>();
         let marks = marks + self.waits.len() + self.reduced.len();
         (numbers * size_of::<u32>() + marks) as u64 + self.slots.bytes() + self.spilled.bytes()
-    }
-}
-
-/// Adds the states of a batch that belong to some shards, the first of which has the number `first`.
-pub(crate) fn add_all(shards: &mut [Shard], first: usize, batch: Batch<'_>) {
-    // One shard after the other, so that its index and its newest rows stay in the cache.
-    let expected = batch.hashes.len() / SHARDS;
-    let mut by_shard: [Vec<u32>; SHARDS] =
-        std::array::from_fn(|_| Vec::with_capacity(expected + expected / 4));
-    for (index, hash) in batch.hashes.iter().enumerate() {
-        by_shard[shard_of(*hash)].push(index as u32);
-    }
-    for (shard, indices) in shards.iter_mut().zip(&by_shard[first..]) {
-        indices.chunks(TOGETHER).for_each(|indices| shard.add_together(batch, indices));
     }
 }
 

@@ -13,7 +13,7 @@ use crate::observer::{BadTransition, Monitor};
 use crate::property::Faults;
 use crate::reduce::symmetry::orbits::Orbits;
 use crate::reduce::transactions::{Transactions, View};
-use crate::search::visited::{Batch, SHARDS, StateId, Visited, add_all, place};
+use crate::search::visited::{Batch, SHARDS, StateId, Visited, place, shard_of};
 use crate::search::witness::{Goal, WitnessSearch};
 use crate::space::actions::{Actions, Steps};
 use crate::space::collapse::{CollapsedStates, Lack, Missing, Successors};
@@ -70,13 +70,24 @@ pub(crate) struct Tally {
     pub(crate) quiescent: u64,
 }
 
-/// The successors of some states.
+/// The indices of the successors that belong to each shard.
+struct ByShard([Vec<u32>; SHARDS]);
+
+impl Default for ByShard {
+    fn default() -> Self {
+        Self(std::array::from_fn(|_| Vec::new()))
+    }
+}
+
+/// The successors of some states. Each thread writes one all the time, so two share no cache line.
 #[derive(Default)]
+#[repr(align(128))]
 pub(crate) struct SuccessorBatch {
     pub(crate) found: Successors,
     hashes: Vec<u64>,
     from: Vec<StateId>,
     marks: Vec<u64>,
+    by_shard: ByShard,
     /// The indices in the batch of the states that missed cache entries.
     pub(crate) late: Vec<usize>,
     /// The states of which only some choices were taken.
@@ -99,6 +110,7 @@ impl SuccessorBatch {
         self.hashes.clear();
         self.from.clear();
         self.marks.clear();
+        self.by_shard.0.iter_mut().for_each(Vec::clear);
         self.late.clear();
         self.reduced.clear();
         self.tally = Tally::default();
@@ -112,7 +124,7 @@ impl SuccessorBatch {
 
     /// The memory it takes, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        let numbers = self.found.rows.len() + self.found.events.len() + self.from.len();
+        let numbers = self.found.rows.len() + self.found.events.len() + 2 * self.from.len();
         let words = self.hashes.len() + self.marks.len();
         // Vectors double when they grow.
         2 * (numbers * size_of::<u32>() + words * size_of::<u64>()) as u64
@@ -241,7 +253,15 @@ impl SuccessorBatch {
             None if marks.is_empty() => {}
             None => self.marks.extend_from_slice(marks),
         }
-        self.hashes.push(hash(row));
+        let hash = hash(row);
+        self.record(hash, from);
+    }
+
+    /// Records the hash and the predecessor of the next successor.
+    #[inline(always)]
+    fn record(&mut self, hash: u64, from: StateId) {
+        self.by_shard.0[shard_of(hash)].push(self.from.len() as u32);
+        self.hashes.push(hash);
         self.from.push(from);
     }
 
@@ -273,13 +293,12 @@ impl SuccessorBatch {
                 return;
             }
             witness_search.after(stage, sights, rules, &mut self.room);
-            for stage in &self.room {
+            for index in 0..self.room.len() {
                 let start = self.found.rows.len();
                 self.found.rows.extend_from_slice(row);
-                self.found.rows.push(*stage);
-                self.hashes.push(hash(&self.found.rows[start..]));
+                self.found.rows.push(self.room[index]);
                 self.found.events.push(number);
-                self.from.push(source);
+                self.record(hash(&self.found.rows[start..]), source);
             }
         }
     }
@@ -336,8 +355,9 @@ pub(crate) fn explore(
     };
     let parts = sources.len().div_ceil(part);
     successor_batches.iter_mut().skip(parts).for_each(SuccessorBatch::clear);
+    let threads = parts;
     let parts = sources.chunks(part).enumerate().zip(successor_batches);
-    at_once(parts.collect(), |((at, sources), successor_batch)| {
+    at_once(threads, parts, |((at, sources), successor_batch)| {
         explore(at * part, sources, successor_batch)
     });
 }
@@ -355,8 +375,7 @@ pub(crate) fn leap<P: Process<Msg: Sync> + Sync>(
     let threads = if components.len() >= SHARED_MIN { threads } else { 1 };
     let parts = components.chunks(components.len().div_ceil(threads).max(1));
     let mut found: Vec<Vec<Steps<P>>> = parts.clone().map(|_| Vec::new()).collect();
-    let parts = parts.zip(&mut found).collect();
-    at_once(parts, |(part, found)| found.extend(part.iter().map(steps)));
+    at_once(threads, parts.zip(&mut found), |(part, found)| found.extend(part.iter().map(steps)));
     found.into_iter().flatten().collect()
 }
 
@@ -365,11 +384,10 @@ pub(crate) fn add(visited: &mut Visited, successor_batches: &[SuccessorBatch], t
     let size = visited.size();
     let all: usize = successor_batches.iter().map(SuccessorBatch::len).sum();
     let threads = if all >= SHARED_MIN { threads.clamp(1, SHARDS) } else { 1 };
-    let part = SHARDS.div_ceil(threads);
-    let parts = visited.shards.chunks_mut(part).enumerate().collect();
-    at_once(parts, |(at, shards)| {
-        for successor_batch in successor_batches {
-            add_all(shards, at * part, successor_batch.states(size));
+    // One shard after the other, so that its index and its newest rows stay in the cache.
+    at_once(threads, visited.shards.iter_mut().enumerate(), |(number, shard)| {
+        for successors in successor_batches {
+            shard.add_all(successors.states(size), &successors.by_shard.0[number]);
         }
     });
 }

@@ -79,7 +79,7 @@ impl<P: Process> TransitionCache<'_, P> {
             taken: Vec::new(),
         };
         let mut parts: Vec<Part<P>> = (0..threads).map(part).collect();
-        at_once(parts.iter_mut().collect(), Part::compute);
+        at_once(threads, parts.iter_mut(), Part::compute);
         self.ahead.taken = parts.into_iter().flat_map(|part| part.taken).collect();
     }
 }
