@@ -3,6 +3,7 @@
 //! Conditions and integers have closures of their own types, so no `Value` is built for them. The
 //! elements of lists and bags are appended directly to the result.
 
+mod assignment;
 mod choice;
 mod collect;
 mod expr;
@@ -66,7 +67,7 @@ impl<'a> Compiler<'a> {
     }
 
     fn block(&self, block: &[Stmt]) -> Code<()> {
-        let mut stmts: Vec<_> = block.iter().map(|stmt| self.stmt(stmt)).collect();
+        let mut stmts: Vec<_> = block.iter().map(|stmt| self.after_edits(stmt)).collect();
         match (stmts.pop(), stmts.is_empty()) {
             (None, _) => Box::new(|_| Ok(())),
             (Some(only), true) => only,
@@ -127,15 +128,7 @@ impl<'a> Compiler<'a> {
                     })
                 })
             }
-            StmtKind::Set(id, value) => {
-                let id = *id;
-                let value = self.expr(value);
-                Box::new(move |frame| {
-                    let value = value(frame)?;
-                    frame.set(id, value);
-                    Ok(())
-                })
-            }
+            StmtKind::Set(var, value) => self.assignment(*var, value),
             StmtKind::Send { .. } | StmtKind::Perform(_) => self.sending(stmt),
             StmtKind::Yield(value) => {
                 let value = self.expr(value);

@@ -5,6 +5,7 @@
 
 pub(crate) mod calls;
 pub(crate) mod compiled;
+pub(crate) mod edit;
 pub(crate) mod instance;
 pub(crate) mod layout;
 pub(crate) mod open;

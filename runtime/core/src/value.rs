@@ -97,6 +97,15 @@ impl Value {
         }
     }
 
+    /// The same, to be changed. They are copied if another value shares them.
+    pub fn components_mut(&mut self) -> Option<&mut [Value]> {
+        match self {
+            Self::Tuple(components) => Some(Arc::make_mut(components)),
+            Self::Record(record) => Some(record.values_mut()),
+            _ => None,
+        }
+    }
+
     /// The fields, if it is a record.
     pub fn fields(&self) -> Option<Fields> {
         if let Self::Record(record) = self { Some(record.fields()) } else { None }

@@ -69,7 +69,10 @@ impl Compiler<'_> {
                 let id = *id;
                 Box::new(move |frame| frame.lazy(id))
             }
-            ExprKind::Tuple(parts) => self.product(expr.ty.fields().map(Fields::new), parts),
+            ExprKind::Tuple(parts) => {
+                let parts = parts.iter().map(|part| self.operand(part)).collect();
+                product(expr.ty.fields().map(Fields::new), parts)
+            }
             ExprKind::Unary(Unary::Field(at), record) => self.field(record, *at as usize),
             ExprKind::List(parts) | ExprKind::Bag(parts) if parts.is_empty() => {
                 let is_list = matches!(expr.ty, Ty::List(_));
@@ -126,32 +129,6 @@ impl Compiler<'_> {
     /// An expression as an operand.
     pub(super) fn operand(&self, expr: &Expr) -> Operand {
         Place::of(expr).map_or_else(|| Operand::Computed(self.expr(expr)), Operand::Place)
-    }
-
-    /// A tuple, or a record with these fields.
-    fn product(&self, fields: Option<Fields>, parts: &[Expr]) -> Code<Value> {
-        let parts: Vec<_> = parts.iter().map(|part| self.operand(part)).collect();
-        Box::new(move |frame| {
-            // The components of most products are collected on the stack.
-            let fields = fields.as_ref();
-            Ok(match &parts[..] {
-                [a, b] => small_product(fields, [a.value(frame)?, b.value(frame)?]),
-                [a, b, c] => {
-                    small_product(fields, [a.value(frame)?, b.value(frame)?, c.value(frame)?])
-                }
-                [a, b, c, d] => {
-                    let all = [a.value(frame)?, b.value(frame)?, c.value(frame)?, d.value(frame)?];
-                    small_product(fields, all)
-                }
-                _ => {
-                    let mut values = Vec::with_capacity(parts.len());
-                    for part in &parts {
-                        values.push(part.value(frame)?);
-                    }
-                    Value::product(fields, values)
-                }
-            })
-        })
     }
 
     /// The field of a record at a place.
@@ -357,6 +334,29 @@ fn has_element(bag: &Value, element: &Value, ill_typed: &Fault) -> Result<bool, 
         }
     }
     Ok(false)
+}
+
+/// A tuple, or a record with these fields.
+pub(super) fn product(fields: Option<Fields>, parts: Vec<Operand>) -> Code<Value> {
+    Box::new(move |frame| {
+        // The components of most products are collected on the stack.
+        let fields = fields.as_ref();
+        Ok(match &parts[..] {
+            [a, b] => small_product(fields, [a.value(frame)?, b.value(frame)?]),
+            [a, b, c] => small_product(fields, [a.value(frame)?, b.value(frame)?, c.value(frame)?]),
+            [a, b, c, d] => {
+                let all = [a.value(frame)?, b.value(frame)?, c.value(frame)?, d.value(frame)?];
+                small_product(fields, all)
+            }
+            _ => {
+                let mut values = Vec::with_capacity(parts.len());
+                for part in &parts {
+                    values.push(part.value(frame)?);
+                }
+                Value::product(fields, values)
+            }
+        })
+    })
 }
 
 /// A tuple, or a record with these fields.

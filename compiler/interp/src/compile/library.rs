@@ -166,12 +166,12 @@ fn of_signed(own: Primitive, args: [Code<Value>; 2], ill_typed: Fault) -> Code<V
 }
 
 /// Ensures that a primitive can look at all of a value.
-fn seen(frame: &Frame<'_>, value: &Value, ill_typed: &Fault) -> Result<(), Fault> {
+pub(super) fn seen(frame: &Frame<'_>, value: &Value, ill_typed: &Fault) -> Result<(), Fault> {
     if frame.event.is_open && wants(value) { Err(ill_typed.clone()) } else { Ok(()) }
 }
 
 /// Ensures that a primitive can look for a key. Only keys from messages may be open.
-fn keys_seen(
+pub(super) fn keys_seen(
     frame: &Frame<'_>,
     entries: &Map<Value, Value>,
     ill_typed: &Fault,

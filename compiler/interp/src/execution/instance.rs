@@ -139,6 +139,11 @@ impl Instance {
                 }
             }
         }
+        scratch.release_locals();
+        for edit in scratch.edits.drain(..) {
+            let var = self.vars.get_mut(edit.target.var.index());
+            edit.apply(var.expect("verified IR sets variables of its machine"));
+        }
         pool.give(scratch);
         Ok(())
     }

@@ -4,8 +4,10 @@ use std::cell::RefCell;
 use std::mem;
 use std::ops::{Deref, DerefMut};
 
-use evc_ir::LocalId;
+use evc_ir::{LocalId, VarId};
 use evc_runtime::{Fault, Value};
+
+use super::edit::Edit;
 
 /// The buffers of one frame. They are passed on often, so they are boxed.
 #[derive(Debug, Default)]
@@ -18,6 +20,8 @@ pub(crate) struct Buffers {
     owners: Vec<LocalId>,
     /// The new values of the variables that the event has set.
     pub after: Vec<Option<Value>>,
+    /// The changes that these values still lack, in order.
+    pub edits: Vec<Edit>,
     /// The locals that hold a fault instead of a value.
     pub faulty: Vec<(LocalId, Fault)>,
 }
@@ -61,6 +65,18 @@ impl Buffers {
         mem::forget(mem::replace(slot, value));
         if is_owner {
             self.owners.push(id);
+        }
+    }
+
+    /// Applies the deferred changes of some variables to their new values.
+    #[inline]
+    pub fn apply_edits(&mut self, is_needed: impl Fn(VarId) -> bool) {
+        if self.edits.is_empty() {
+            return;
+        }
+        for edit in self.edits.extract_if(.., |edit| is_needed(edit.target.var)) {
+            let after = self.after.get_mut(edit.target.var.index()).and_then(Option::as_mut);
+            edit.apply(after.expect("the statement that defers a change sets its variable"));
         }
     }
 
@@ -108,6 +124,7 @@ impl Pool {
     pub fn give(&mut self, mut scratch: Scratch) {
         scratch.release_locals();
         scratch.after.clear();
+        scratch.edits.clear();
         scratch.faulty.clear();
         self.0.push(scratch);
     }

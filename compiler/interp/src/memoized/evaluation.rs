@@ -199,7 +199,11 @@ impl Evaluation<'_> {
             Code::Test(test) => test(&mut frame),
             Code::Effects(_, body) => body(&mut frame).map(|()| true),
         };
-        let Frame { scratch, stops, .. } = frame;
+        let Frame { mut scratch, stops, .. } = frame;
+        // A statement that faults may have deferred changes of a variable that it has not set.
+        if done.is_ok() {
+            scratch.apply_edits(|_| true);
+        }
         let done =
             Done { returns: done, after: &scratch.after, sends: fx.drain().collect(), stops };
         let result = self.noted(part, &done, opened);

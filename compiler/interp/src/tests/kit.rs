@@ -1,6 +1,7 @@
 //! Helpers for tests.
 
 use evc_base::{Diagnostic, SourceMap};
+use evc_driver::Memory;
 use evc_hir::Hir;
 use evc_ir::System;
 use evc_runtime::dynamic::Message;
@@ -38,6 +39,17 @@ pub fn program(text: &str, params: Vec<Value>) -> Program {
 /// The machine for the location `n`.
 pub fn at_n(text: &str, params: Vec<Value>) -> Machine {
     program(text, params).at(Loc::new("n")).unwrap().unwrap()
+}
+
+/// The same for a specification that imports from the library.
+pub fn with_library(text: &str, params: Vec<Value>) -> Machine {
+    let mut memory = Memory::default();
+    memory.insert(FILE, text);
+    let analysis = evc_driver::analyse(&memory, FILE).unwrap();
+    assert!(analysis.is_sound(), "{:#?}", analysis.diagnostics);
+    let system = evc_lower::lower(&analysis.hir, FILE).unwrap();
+    let program = Program::new(&system, params, &analysis.sources).unwrap();
+    program.at(Loc::new("n")).unwrap().unwrap()
 }
 
 /// One step as text: the messages sent, or the fault.

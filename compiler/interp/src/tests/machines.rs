@@ -2,7 +2,7 @@
 
 use evc_runtime::{Fault, FaultKind, Function, Loc, Process, Site, Value};
 
-use super::kit::{at_n, function, int, loc, lowered, program, step};
+use super::kit::{at_n, function, int, loc, lowered, program, step, with_library};
 use crate::{Program, Unusable};
 
 const COUNTED: &str = r"
@@ -33,6 +33,33 @@ fn a_fault_leaves_the_state_alone() {
     assert_eq!(step(&mut machine, Some(0), int(-50)), "test.evml:7:39: negative delay of -50 ms");
     assert_eq!(machine, before);
     assert_eq!(step(&mut machine, Some(0), int(20)), "2:15->c 2:20->c@20");
+}
+
+#[test]
+fn a_change_of_a_map_is_read_in_its_event_and_undone_by_a_fault() {
+    let text = r"
+        specification maps
+        import type Map
+        import map-empty map-put map-remove map-size
+        parameter c : Loc
+        input a : Int
+        input b : Int
+        output ou : Int
+        let next x (n, m) = (n + 1, if x < 0 then map-remove (0 - x) m else map-put x n m) ;;
+        let swap x m = map-put x x (map-remove x (map-put (x + 1) 0 m)) ;;
+        class Seen = State(\l.(0, map-empty), \l.next, a'base) ;;
+        class Last = State(\l.map-empty, \l.swap, b'base) ;;
+        main ((\l.\x.\(n, m).{ou'send c (map-size m); ou'send c (10 / x)}) o (a'base, Seen))
+          || ((\l.\x.\m.{ou'send c (map-size m)}) o (a'base, Last))";
+    let mut machine = with_library(text, vec![loc("c")]);
+    assert_eq!(step(&mut machine, Some(0), int(5)), "2:1->c 2:2->c 2:0->c");
+    assert_eq!(step(&mut machine, Some(1), int(7)), "");
+    assert_eq!(step(&mut machine, Some(0), int(2)), "2:2->c 2:5->c 2:2->c");
+    let before = machine.clone();
+    assert!(step(&mut machine, Some(0), int(0)).ends_with("division by zero"));
+    assert_eq!(machine, before);
+    assert_eq!(step(&mut machine, Some(0), int(-5)), "2:1->c 2:-2->c 2:2->c");
+    assert_ne!(machine, before, "a clone keeps its own entries");
 }
 
 #[test]

@@ -1,11 +1,10 @@
 //! Which messages a process heeds.
 
-use evc_driver::{Analysis, Memory};
 use evc_runtime::dynamic::Message;
 use evc_runtime::{Loc, Map, Signed, Value};
 
-use super::kit::{FILE, int, loc};
-use crate::{Memoized, Program, Reaction, unknown};
+use super::kit::{int, loc, with_library};
+use crate::{Memoized, Reaction, unknown};
 
 /// A process adds up what its boss says in the presence of two others.
 const ORDERS: &str = r#"
@@ -38,12 +37,7 @@ main (\slf. \_. \sum. {}) o (order'base, Sum)
 "#;
 
 fn reaction_to(body: Value) -> Reaction {
-    let mut memory = Memory::default();
-    memory.insert(FILE, ORDERS);
-    let Analysis { sources, hir, .. } = evc_driver::analyse(&memory, FILE).unwrap();
-    let system = evc_lower::lower(&hir, FILE).unwrap();
-    let program = Program::new(&system, vec![loc("boss")], &sources).unwrap();
-    let machine = program.at(Loc::new("n")).unwrap().unwrap();
+    let machine = with_library(ORDERS, vec![loc("boss")]);
     let process = Memoized::new(&machine).expect("it offers an action");
     process.reaction_to(&Message { index: Some(0), body, authentic: false })
 }

@@ -66,6 +66,13 @@ impl Record {
         values
     }
 
+    /// The same, to be changed.
+    pub(super) fn values_mut(&mut self) -> &mut [Value] {
+        let all = Arc::make_mut(&mut self.0);
+        let (_, values) = all.split_last_mut().expect("a record ends in its names");
+        values
+    }
+
     /// Its fields.
     pub fn fields(&self) -> Fields {
         Fields(self.names().clone())

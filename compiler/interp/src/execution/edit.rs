@@ -1,0 +1,40 @@
+//! Deferred changes of the maps in state variables.
+//!
+//! The old state must outlast every statement that may fault, and it shares its maps with the new
+//! one. A change would copy a path of the map's tree. So the new value of a variable gets the old
+//! map, and the change follows when the old state is dropped, or when a statement reads it.
+
+use evc_ir::VarId;
+use evc_runtime::Value;
+
+/// A change of one entry, which cannot fault.
+#[derive(Debug)]
+pub(crate) struct Edit {
+    pub target: Target,
+    pub key: Value,
+    /// The new value of the key; `None` removes it.
+    pub value: Option<Value>,
+}
+
+/// The place of a map in the state.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Target {
+    pub var: VarId,
+    /// The component of the variable; `None` if the variable is the map.
+    pub component: Option<usize>,
+}
+
+impl Edit {
+    /// Changes the new value of its variable.
+    pub fn apply(self, variable: &mut Value) {
+        let map = match self.target.component {
+            Some(index) => variable.components_mut().and_then(|all| all.get_mut(index)),
+            None => Some(variable),
+        };
+        let Some(Value::Map(entries)) = map else { panic!("only changes of maps are deferred") };
+        match self.value {
+            Some(value) => entries.insert(self.key, value),
+            None => entries.remove(&self.key),
+        };
+    }
+}
