@@ -72,6 +72,11 @@ impl Places {
         self.known.keys().map(String::as_str)
     }
 
+    /// Whether a location is declared.
+    pub fn contains(&self, name: &str) -> bool {
+        self.known.contains_key(name)
+    }
+
     /// Where a location is declared external, if it is.
     pub fn external(&self, name: &str) -> Option<Span> {
         self.known.get(name).copied().flatten()

@@ -1,6 +1,6 @@
 //! The parameters and messages that a configuration gives to its specification.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 use evc_base::{Diagnostic, FileId, Severity, Span, codes};
@@ -11,7 +11,7 @@ use evc_runtime::stack;
 use evc_sema::{ExprContext, OuterExpr};
 use smol_str::SmolStr;
 
-use super::forms::{Expression, as_written, qualified};
+use super::forms::{Expression, as_written, qualified, words};
 use super::naming;
 use super::{Configuration, Value};
 
@@ -340,14 +340,23 @@ impl Checker {
         let (expr, found) =
             evc_syntax::parse_expr_within(&fields, height_max, file, forms.read.as_str(), 0);
         let is_read = self.report(&forms.read, found, &forms.locations);
-        let mut locations: Vec<SmolStr> =
-            self.configuration.places.names().map(SmolStr::new).collect();
         let as_form = |(name, _): &(SmolStr, _)| (qualified(name), name.clone());
         let in_forms: BTreeMap<SmolStr, SmolStr> = forms.locations.iter().map(as_form).collect();
-        locations.extend(in_forms.keys().cloned());
-        let context = ExprContext { locations, params: given.to_vec() };
-        let hir = std::mem::take(&mut self.configuration.hir);
-        let (outer, found) = evc_sema::analyse_expr(hir, &context, &expr, expected);
+        let places = &self.configuration.places;
+        let analyse = |hir: Hir, locations: BTreeSet<&str>| {
+            let locations = locations.into_iter().map(SmolStr::new).chain(in_forms.keys().cloned());
+            let context = ExprContext { locations: locations.collect(), params: given.to_vec() };
+            evc_sema::analyse_expr(hir, &context, &expr, expected)
+        };
+        // There can be thousands of locations and of values. Only the hints of errors need the
+        // locations that a value does not mention.
+        let words = words(file, forms.read.as_str(), 0).into_iter().map(|(_, word)| word);
+        let mentioned = words.filter(|word| places.contains(word)).collect();
+        let (outer, found) = analyse(std::mem::take(&mut self.configuration.hir), mentioned);
+        let (outer, found) = match found.iter().any(Diagnostic::is_error) {
+            true => analyse(outer.hir, places.names().collect()),
+            false => (outer, found),
+        };
         let OuterExpr { hir, locations, mut expr } = outer;
         self.configuration.hir = hir;
         if is_read {

@@ -16,10 +16,10 @@ pub(super) fn explain<'n>(
     has_locations: bool,
     found: &mut [Diagnostic],
 ) {
-    let locations: Vec<_> = locations.filter(|name| named(name) != *name).collect();
-    if locations.is_empty() || !found.iter().any(Diagnostic::is_error) {
+    if !found.iter().any(Diagnostic::is_error) {
         return;
     }
+    let locations: Vec<_> = locations.filter(|name| named(name) != *name).collect();
     let mut bare: Vec<(&str, Span)> = Vec::new();
     for (start, word) in words(file, text.as_str(), 0) {
         let rest = text.as_str().get(start..).unwrap_or("");
