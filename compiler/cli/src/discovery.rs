@@ -44,8 +44,14 @@ pub fn to_verify(path: &Path, named: Option<&Path>) -> Outcome<Vec<Pair>> {
         return configurations.into_iter().map(pair).collect();
     }
     let file = specification(path)?;
-    let (own, others): (Vec<_>, Vec<_>) =
+    let (mut own, others): (Vec<_>, Vec<_>) =
         configurations.into_iter().partition(|config| may_belong(config, &file, &specifications));
+    // As for the whole folder, those without an owner belong to the specification with its name.
+    let main = named_like(folder(path), &specifications);
+    let has_owner = |config: &PathBuf| owner(config, &specifications).is_some();
+    if main.is_some_and(|main| main.file_name() != file.file_name()) && own.iter().any(has_owner) {
+        own.retain(has_owner);
+    }
     let used = match own.is_empty() {
         true if namesake(&file).is_file() => vec![namesake(&file)],
         true => others,

@@ -89,3 +89,15 @@ fn the_tutorial_shows_the_shop_and_the_readme_its_counterexample() {
     let tutorial = page("stdlib/doc/tutorial.md");
     assert!(tutorial.contains(&shop("shop.evml")) && tutorial.contains(&shop("shop.toml")));
 }
+
+#[test]
+fn a_specification_with_own_configurations_leaves_the_others_to_that_of_the_folder() {
+    let configurations = [("small.toml", "[verify]\n"), ("kiosk.toml", "[verify]\n")];
+    let folder = corrected("shop", &configurations);
+    fs::copy(folder.join("shop.evml"), folder.join("kiosk.evml")).expect("it can be copied");
+    for (file, configuration) in [("kiosk.evml", "kiosk.toml"), ("shop.evml", "small.toml")] {
+        let verified = within(&folder, &["verify", file]);
+        let expected = format!("configuration: {configuration}\n");
+        assert_eq!(lines(&verified.out, "configuration"), expected);
+    }
+}
