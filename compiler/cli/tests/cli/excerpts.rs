@@ -1,5 +1,5 @@
-//! `evc sim` for long runs, of which it keeps only an excerpt in memory. A claim needs all steps, so
-//! the same run with one tells what the output must be.
+//! `evc sim` for long runs, of which it keeps only an excerpt in memory. A claim needs all steps,
+//! so the same run with one tells what the output must be.
 
 use crate::command::end_of;
 use crate::sketch::{Sketch, first};

@@ -213,7 +213,10 @@ impl<M> InFlight<M> {
         let slots = &self.slots;
         // A replay takes every message out of order, so nothing else drops their tickets. The
         // random schedule keeps them, because its choices depend on their number.
-        let is_valid = |ticket: &Ticket| matches!(slots.get(ticket.slot), Some(Some(flight)) if flight.id == ticket.id);
+        let is_valid = |ticket: &Ticket| {
+            let flight = slots.get(ticket.slot).and_then(Option::as_ref);
+            flight.is_some_and(|flight| flight.id == ticket.id)
+        };
         match &mut self.order {
             Order::Timed(due) if due.len() > 2 * slots.len() => {
                 due.retain(|Reverse((_, ticket))| is_valid(ticket));

@@ -13,8 +13,10 @@ use evc_runtime::sim::{Step, World};
 use evc_runtime::trace::{Cause, Happening, Trace, write_incident, write_record, write_summary};
 use evc_runtime::{Process, Schema};
 
-use super::shown::PRINTED_EVENTS_MAX;
 use crate::failure::{Failure, Outcome, environment};
+
+/// The default limit for the events of a chart on a terminal.
+pub const PRINTED_EVENTS_MAX: u64 = 200;
 
 /// The least number of steps between two clearances. A shorter run needs no temporary file.
 const CLEARED_STEPS: usize = 1 << 13;
@@ -103,7 +105,7 @@ impl Recording {
             none => none.insert(tempfile::tempfile()?),
         };
         let mut text = String::new();
-        for step in &self.steps[self.cleared..] {
+        for step in self.steps.iter().skip(self.cleared) {
             match step {
                 Step::Event(record) => write_record(record, &mut text),
                 Step::Incident(incident) => write_incident(incident, &mut text),

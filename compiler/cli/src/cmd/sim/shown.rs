@@ -7,6 +7,7 @@ use evc_ir::System;
 use evc_runtime::Loc;
 
 use super::arguments::Order;
+use super::recording::PRINTED_EVENTS_MAX;
 use super::simulation::{Run, Simulation};
 use super::verdicts::Verdicts;
 use super::{engine, network};
@@ -14,9 +15,6 @@ use crate::chart_file::ChartFile;
 use crate::failure::{Outcome, write};
 use crate::output::{print, print_with};
 use crate::terminal;
-
-/// The default limit for the events of a chart on a terminal.
-pub const PRINTED_EVENTS_MAX: u64 = 200;
 
 /// The greatest number of events for which each step of a violating run is described.
 const STEPS_EVENTS_MAX: usize = 40;
