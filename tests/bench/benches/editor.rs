@@ -7,7 +7,7 @@
 #![allow(clippy::indexing_slicing, reason = "JSON gives null for what is not there")]
 
 use std::io::{BufRead, BufReader, Read, Write};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
 use std::time::Duration;
 
@@ -138,8 +138,7 @@ impl Drop for Editor {
 
 fn main() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let built = root.join("target/release/evc");
-    let program = std::env::var_os("EVC").map_or(built, PathBuf::from);
+    let program = evc_bench::program();
     let example = root.join("examples/leader-ring/leader-ring.evml");
     let example = std::fs::read_to_string(example).expect("the example is there");
     let long = large::specification(DECLARATIONS);

@@ -10,7 +10,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use evc_bench::{fastest_in_turn, processor_time, table, time};
+use evc_bench::{children_time, in_turn, processor_time, program, table, time};
 use evc_check::{Limit, Model, Network, Options, Outputs, Report, System, Verdict, explore};
 use evc_driver::Disk;
 use evc_interp::Program;
@@ -46,6 +46,9 @@ const RING: &[u8] = &[3, 6, 1, 5, 2, 4];
 const SMALL_RING: &[u8] = &[3, 1, 5, 2, 4];
 const LARGE_RING: &[u8] = &[3, 6, 1, 7, 5, 2, 4];
 
+/// The specification of Byzantine Paxos, among the examples.
+const BYZANTINE: &str = "byzantine-paxos/byzantine.evml";
+
 /// How many acceptors and proposers there are, and how many acceptors are a majority.
 const SYNOD: (usize, usize, usize) = (3, 2, 2);
 
@@ -72,34 +75,70 @@ fn main() {
     ];
     println!("{}", table(["different states", "per CPU second", "ratio"], &rows.concat()));
     println!("{}", table(["ring of 7", "bytes a state", "ratio"], &weights()));
-    println!("{}", table(["ring of 7", "fastest", "speed-up"], &on_threads()));
+    println!("{}", table(["ring of 7", "median", "speed-up"], &on_threads()));
+    println!(
+        "{}",
+        table(["states of `evc verify`", "per CPU second", "transitions"], &with_claims())
+    );
     println!("{}", table(["`evc verify`", "once", "ratio"], &savings()));
 }
 
-/// How long the large ring takes on one thread, and on two.
+/// How long the large ring takes on one thread, and on two. Two searches at once share nothing but
+/// the machine, so their speed-up is the most that it gives.
 fn on_threads() -> Vec<[String; 3]> {
     let configuration = ring_by_hand::configuration(LARGE_RING);
-    let example = &Example::open("examples/leader-ring/leader-ring.evml", &configuration);
-    let schema = &example.program.schema();
-    let mut searches = [1, 2].map(|threads| {
+    let example = Example::open("examples/leader-ring/leader-ring.evml", &configuration);
+    let search = |threads: usize| {
         let options = Options { threads, ..Options::SAFE };
-        move || {
-            drop(example.explore_some(
-                schema,
-                |loc| example.program.at(loc),
-                Network::RELIABLE,
-                &options,
-            ))
-        }
-    });
-    let mut searches = searches.each_mut().map(|search| search as &mut dyn FnMut());
-    let times = fastest_in_turn(&mut searches);
-    let alone = times.first().expect("there are two").as_secs_f64();
-    let row = |(name, time): (&str, &Duration)| {
-        let time = time.as_secs_f64();
-        [name.to_owned(), format!("{time:.2} s"), format!("{:.2}", alone / time)]
+        let at = |loc| example.program.at(loc);
+        drop(example.explore_some(&example.program.schema(), at, Network::RELIABLE, &options));
     };
-    ["one thread", "two threads"].into_iter().zip(&times).map(row).collect()
+    let mut two_searches = || {
+        std::thread::scope(|scope| {
+            scope.spawn(|| search(1));
+            search(1);
+        });
+    };
+    let times = in_turn(&mut [&mut || search(1), &mut || search(2), &mut two_searches]);
+    let alone = times.first().expect("there are three").as_secs_f64();
+    let rows = [("one thread", 1.0), ("two threads", 1.0), ("two searches at once", 2.0)];
+    let row = |((name, searches), time): ((&str, f64), &Duration)| {
+        let time = time.as_secs_f64();
+        [name.to_owned(), format!("{time:.2} s"), format!("{:.2}", searches * alone / time)]
+    };
+    rows.into_iter().zip(&times).map(row).collect()
+}
+
+/// How many states and transitions a second one thread visits with claims and liars.
+fn with_claims() -> Vec<[String; 3]> {
+    let ring = Path::new(env!("CARGO_TARGET_TMPDIR")).join("ring of 6.toml");
+    std::fs::write(&ring, ring_by_hand::configuration(RING)).expect("it can be written");
+    let ring = ring.to_str().expect("the path of the repository is UTF-8");
+    let searches: [(&str, &[&str]); 4] = [
+        ("ring of 6, five claims", &["leader-ring", "--plain", "--config", ring]),
+        ("Paxos, three claims", &["paxos", "--plain", "--config=paxos/duel.toml", "--depth=16"]),
+        ("Byzantine Paxos, a refinement", &[BYZANTINE, "--config=byzantine-paxos/byzantine.toml"]),
+        ("PBFT, a liar", &["pbft", "--config=pbft/pbft.toml", "--byzantine=r4"]),
+    ];
+    let measured = searches.map(|(name, arguments)| {
+        let mut command = Command::new(program());
+        command.args(["verify", "--threads=1"]).args(arguments);
+        command.current_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("../../examples"));
+        let once = |_| {
+            let before = children_time();
+            let output = command.output().expect("evc starts");
+            (children_time() - before, String::from_utf8_lossy(&output.stdout).into_owned())
+        };
+        let (time, out) = (0..ROUNDS).map(once).min().expect("there are rounds");
+        let count = |unit: &str| -> u64 {
+            let count = out.split_once(unit).and_then(|(before, _)| before.rsplit(' ').next());
+            count.and_then(|count| count.parse().ok()).expect("evc counts them")
+        };
+        let rate = |count: u64| format!("{:.0}", count as f64 / time.as_secs_f64());
+        let states = count(" states,");
+        [format!("{name}, {states}"), rate(states), rate(count(" transitions,"))]
+    });
+    measured.into()
 }
 
 /// How long verdicts take with all reductions and without any. Paxos has more states than one waits
@@ -121,7 +160,7 @@ fn savings() -> Vec<[String; 3]> {
 /// with that status: the shortest of some times.
 fn saved(name: &str, config: &Path, options: &[&str], status: i32, what: &str) -> [[String; 3]; 2] {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-    let evc = std::env::var("EVC").map_or_else(|_| root.join("target/release/evc"), Into::into);
+    let evc = program();
     let folder = root.join("examples").join(name);
     let verified = |options: &[&str], status: i32| {
         let mut command = Command::new(&evc);
@@ -131,7 +170,7 @@ fn saved(name: &str, config: &Path, options: &[&str], status: i32, what: &str) -
         let mut once = || time(&mut || ended = command.output().ok()).as_secs_f64();
         let first = once();
         let taken = if first > 1.0 { first } else { (0..9).map(|_| once()).fold(first, f64::min) };
-        let ended = ended.expect("`cargo build --release -p evc` comes first");
+        let ended = ended.expect("evc starts");
         assert_eq!(ended.status.code(), Some(status));
         taken
     };

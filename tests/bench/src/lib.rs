@@ -4,6 +4,7 @@
 //! of the rounds is reported: a machine that slows down for a while slows both. Of tasks that take
 //! a few milliseconds some rounds are not disturbed at all, and the fastest of many is reported.
 
+use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use nix::sys::resource::{UsageWho, getrusage};
@@ -59,9 +60,30 @@ pub fn time(task: &mut dyn FnMut()) -> Duration {
 /// # Panics
 /// If the system does not say.
 pub fn processor_time() -> Duration {
-    let usage = getrusage(UsageWho::RUSAGE_SELF).expect("every system says that");
+    time_of(UsageWho::RUSAGE_SELF)
+}
+
+/// How much processor time the children of this process have taken, if they have ended.
+///
+/// # Panics
+/// If the system does not say.
+pub fn children_time() -> Duration {
+    time_of(UsageWho::RUSAGE_CHILDREN)
+}
+
+fn time_of(processes: UsageWho) -> Duration {
+    let usage = getrusage(processes).expect("every system says that");
     let duration = |time: TimeVal| Duration::from_micros(time.num_microseconds().unsigned_abs());
     duration(usage.user_time()) + duration(usage.system_time())
+}
+
+/// The most memory that a child of this process has used, in bytes, as Linux counts it.
+///
+/// # Panics
+/// If the system does not say.
+pub fn children_memory_bytes() -> u64 {
+    let usage = getrusage(UsageWho::RUSAGE_CHILDREN).expect("every system says that");
+    usage.max_rss().unsigned_abs() * 1024
 }
 
 /// How much memory this process has used at the most, in bytes.
@@ -78,6 +100,19 @@ pub fn memory_bytes() -> u64 {
 fn median(mut times: Vec<Duration>) -> Duration {
     times.sort_unstable();
     times.get(times.len() / 2).copied().unwrap_or_default()
+}
+
+/// The optimised `evc`: that of the variable `EVC`, or the one beside the benchmarks.
+///
+/// # Panics
+/// If it is not built.
+pub fn program() -> PathBuf {
+    let own = std::env::current_exe().expect("a running program has a path");
+    let folder = own.parent().and_then(Path::parent).expect("it lies below target/release");
+    let beside = folder.join(format!("evc{}", std::env::consts::EXE_SUFFIX));
+    let program = std::env::var_os("EVC").map_or(beside, PathBuf::from);
+    assert!(program.is_file(), "`cargo build --release -p evc` comes first");
+    program
 }
 
 /// A table in Markdown, with a row for each entry.
