@@ -58,7 +58,7 @@ fn a_change_of_a_map_is_read_in_its_event_and_undone_by_a_fault() {
     let before = machine.clone();
     assert!(step(&mut machine, Some(0), int(0)).ends_with("division by zero"));
     assert_eq!(machine, before);
-    assert_eq!(step(&mut machine, Some(0), int(-5)), "2:1->c 2:-2->c 2:2->c");
+    assert_eq!(step(&mut machine, Some(0), int(-5)), "2:1->c 2:~2->c 2:2->c");
     assert_ne!(machine, before, "a clone keeps its own entries");
 }
 

@@ -16,6 +16,9 @@ use crate::failure::{Failure, Outcome, environment, input};
 /// The first bytes of a trace as evc writes it.
 const START: &[u8] = br#"{"trace":"#;
 
+/// The greatest length of the first line of a streamed trace, in bytes.
+const HEAD_MAX: u64 = 1 << 16;
+
 /// A trace to replay.
 pub struct Recorded {
     source: Source,
@@ -109,13 +112,17 @@ impl Source {
     }
 }
 
-/// Whether a file can be read line by line, and more than once. Pipes, other encodings and the
-/// traces of real nodes cannot. [`load`] reports a file that cannot be read at all.
+/// Whether a file can be read line by line, and more than once. Pipes, other encodings, lines that
+/// end in a carriage return alone, and the traces of real nodes cannot. [`load`] reports a file
+/// that cannot be read at all.
 fn is_streamable(path: &Path) -> bool {
-    let mut start = [0; START.len()];
+    let mut head = Vec::new();
+    let read = |file: File| BufReader::new(file.take(HEAD_MAX)).read_until(b'\n', &mut head);
     path.is_file()
-        && File::open(path).and_then(|mut file| file.read_exact(&mut start)).is_ok()
-        && start == START
+        && File::open(path).and_then(read).is_ok()
+        && head.starts_with(START)
+        && head.ends_with(b"\n")
+        && !head.trim_ascii_end().contains(&b'\r')
 }
 
 /// Reads files into memory, and joins them if real nodes have written them.
