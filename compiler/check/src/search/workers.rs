@@ -1,7 +1,7 @@
 //! Finds the successors of many states on several threads.
 //!
 //! Exploring and changing alternate: first all threads compute successors and only read, then each
-//! adds the results to its own shards of the visited states. The result does not depend on the
+//! adds the results to one shard of the visited states at a time. The result does not depend on the
 //! number of threads, because results keep the order of the states from which they were found.
 
 use std::ops::Range;
@@ -22,7 +22,7 @@ use crate::space::hash_index::hash;
 use crate::space::kind::Chosen;
 use crate::threads::at_once;
 
-/// For fewer states, starting threads costs more than it saves.
+/// For fewer states, waking threads costs more than it saves.
 const SHARED_MIN: usize = 256;
 
 /// The read-only data with which a thread expands states.

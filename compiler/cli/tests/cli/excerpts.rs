@@ -1,5 +1,5 @@
-//! `evc sim` for long runs, of which it keeps only an excerpt in memory. A claim needs all steps,
-//! so the same run with one tells what the output must be.
+//! Long runs of `evc sim`, which keeps only an excerpt in memory. With a claim it keeps all steps,
+//! so the same run with a claim gives the expected output.
 
 use crate::command::end_of;
 use crate::sketch::{Sketch, first};
@@ -77,10 +77,10 @@ fn a_long_trace_is_whole_and_is_replayed() {
 }
 
 #[test]
-fn a_missing_folder_for_temporary_files_is_reported() {
+fn without_a_folder_for_temporary_files_the_trace_is_the_same() {
     let sketch = gossip("excerpt without folder");
-    let mut command = sketch.command(&format!("{RUN} --trace long"));
-    let ended = end_of(command.env("TMPDIR", "missing"), b"");
-    assert_eq!(ended.status, Some(2));
-    assert!(ended.err.contains("cannot keep the trace in `missing`"), "{}", ended.err);
+    let line = format!("{RUN} --drop-rate 0.2 --json");
+    let in_memory = end_of(sketch.command(&line).env("TMPDIR", "missing"), b"");
+    assert_eq!(in_memory.status, Some(0), "{}", in_memory.err);
+    assert_eq!(in_memory.out, sketch.ends(0, &line));
 }

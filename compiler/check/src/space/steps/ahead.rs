@@ -8,7 +8,7 @@ use super::TransitionCache;
 use crate::ids::{MessageId, ProcessId};
 use crate::threads::at_once;
 
-/// For fewer steps, starting threads costs more than it saves.
+/// For fewer steps, waking threads costs more than it saves.
 const SHARED_MIN: usize = 16;
 
 /// A process after a step and what it has sent, or its fault.

@@ -67,9 +67,14 @@ impl Recording {
         if self.steps.len() - self.cleared < self.cleared.max(CLEARED_STEPS) {
             return Ok(());
         }
-        if self.needs.text {
-            self.spool().map_err(no_spool)?;
+        if self.needs.text && self.spool.is_none() {
+            match tempfile::tempfile() {
+                Ok(file) => self.spool = Some(file),
+                // No step is dropped yet, so memory can take the place of the file.
+                Err(_) => self.needs = Needs::STEPS,
+            }
         }
+        self.spool().map_err(no_spool)?;
         if self.needs.events != Needs::STEPS.events {
             let in_flight = world.pending().into_iter().filter_map(|message| message.cause);
             self.keep_excerpt(world.summary().events, in_flight.collect());
@@ -83,9 +88,7 @@ impl Recording {
         mut self,
         world: &World<P, S>,
     ) -> Outcome<(Trace, Option<Spool>)> {
-        if self.spool.is_some() {
-            self.spool().map_err(no_spool)?;
-        }
+        self.spool().map_err(no_spool)?;
         let mut records = Vec::new();
         let mut incidents = Vec::new();
         for step in self.steps {
@@ -98,12 +101,9 @@ impl Recording {
         Ok((trace, self.spool.map(Spool)))
     }
 
-    /// Appends the lines of the steps since the last clearance to the file.
+    /// Appends the lines of the steps since the last clearance to the file, if there is one.
     fn spool(&mut self) -> io::Result<()> {
-        let file = match &mut self.spool {
-            Some(file) => file,
-            none => none.insert(tempfile::tempfile()?),
-        };
+        let Some(file) = &mut self.spool else { return Ok(()) };
         let mut text = String::new();
         for step in self.steps.iter().skip(self.cleared) {
             match step {
