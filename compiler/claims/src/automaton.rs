@@ -18,7 +18,7 @@ use crate::form::Form;
 use crate::formula::{Events, Formula, Formulas, Node};
 use crate::normal::Translation;
 use crate::refused::Refused;
-use crate::residual::Step;
+use crate::residual::{Known, Step};
 use crate::selection::Idle;
 use crate::statement::Statement;
 use crate::step::{Event, EventKind, Observed, Seen};
@@ -32,8 +32,15 @@ pub struct Letter(u32);
 /// makes of each quantifier.
 type Profile = (Option<Loc>, EventKind, Vec<Formula>);
 
-/// A state and a letter, with the colours of its events if causes are followed.
-type Transition = (Formula, Letter, Option<Box<[u64]>>);
+/// A letter, with the colours of its events if causes are followed.
+type Label = (Letter, Option<Box<[u64]>>);
+
+/// The transitions with one label, as far as they are computed.
+#[derive(Clone, Default)]
+struct Transitions {
+    successors: Table<Formula, Arc<[Formula]>>,
+    residuals: Known,
+}
 
 /// The automaton of the runs of which a statement about a claim is true.
 #[derive(Clone)]
@@ -49,7 +56,7 @@ pub struct Automaton {
     quantifiers: Vec<(Events, LocalId, Formula)>,
     letters: Vec<Vec<Event<Constant>>>,
     numbers: Table<Vec<Profile>, Letter>,
-    next: Table<Transition, Arc<[Formula]>>,
+    transitions: Table<Label, Transitions>,
 }
 
 impl Automaton {
@@ -82,7 +89,7 @@ impl Automaton {
             quantifiers,
             letters: Vec::new(),
             numbers: Table::default(),
-            next: Table::default(),
+            transitions: Table::default(),
         })
     }
 
@@ -154,7 +161,7 @@ impl Automaton {
 
     /// The states after a step, with `before` read as "earlier in the run".
     pub fn after(&mut self, state: Formula, letter: Letter) -> Arc<[Formula]> {
-        self.follow((state, letter, None))
+        self.follow(state, (letter, None))
     }
 
     /// The states after a step, with `before` as the causal order. `colours` returns those that the
@@ -166,16 +173,19 @@ impl Automaton {
         colours: impl Fn(Loc) -> u64,
     ) -> Arc<[Formula]> {
         let colours = self.letters[letter.0 as usize].iter().map(|event| colours(event.loc));
-        self.follow((state, letter, Some(colours.collect())))
+        self.follow(state, (letter, Some(colours.collect())))
     }
 
-    fn follow(&mut self, transition: Transition) -> Arc<[Formula]> {
-        if let Some(known) = self.next.get(&transition) {
+    fn follow(&mut self, state: Formula, label: Label) -> Arc<[Formula]> {
+        if let Some(known) = self.transitions.get(&label).and_then(|own| own.successors.get(&state))
+        {
             return known.clone();
         }
-        let (state, letter, colours) = &transition;
+        let Transitions { successors, residuals } =
+            self.transitions.entry(label.clone()).or_default();
+        let (letter, colours) = label;
         let step = Step { events: &self.letters[letter.0 as usize], colours: colours.as_deref() };
-        let residual = self.formulas.after(*state, step, &mut Vec::new());
+        let residual = self.formulas.after(state, step, &mut Vec::new(), residuals);
         let parts = match &**self.formulas.node(residual) {
             Node::Any(parts) => parts.to_vec(),
             _ => vec![residual],
@@ -183,7 +193,7 @@ impl Automaton {
         let mut after = Vec::new();
         for part in parts {
             // A state that a step does not change stays as it is.
-            match part == *state {
+            match part == state {
                 true => after.push(part),
                 false => after.extend(self.formulas.alternatives(part)),
             }
@@ -193,7 +203,7 @@ impl Automaton {
         if after.contains(&Formula::TRUE) {
             after = vec![Formula::TRUE];
         }
-        self.next.entry(transition).or_insert(after.into()).clone()
+        successors.entry(state).or_insert(after.into()).clone()
     }
 
     /// A state with the fewest colours, given those at each location and in each message, and their

@@ -12,7 +12,7 @@ use evc_reference::datum::Datum;
 use crate::colours::NEW_COLOUR;
 use crate::formula::{Atom, Events, Formula, Formulas, Node};
 use crate::step::{Event, EventKind};
-use crate::term::{Constant, Term};
+use crate::term::{Constant, Table, Term};
 
 /// Why the order of some outputs is unknown.
 const DELAYED: &str = "it depends on the order of outputs of which one is sent with a delay";
@@ -25,6 +25,9 @@ pub(crate) struct Step<'a> {
     pub(crate) colours: Option<&'a [u64]>,
 }
 
+/// The residuals of formulas after one step, as far as they are computed.
+pub(crate) type Known = Table<Formula, Formula>;
+
 /// The events that variables stand for: one of the current step, by its index, or a later one.
 pub(crate) type Chosen = Vec<(LocalId, Option<usize>)>;
 
@@ -36,6 +39,26 @@ impl Formulas {
         formula: Formula,
         step: Step<'_>,
         chosen: &mut Chosen,
+        known: &mut Known,
+    ) -> Formula {
+        // The states of a claim share most of their parts.
+        let is_closed = !chosen.iter().any(|(own, _)| self.mentions(formula, *own));
+        if is_closed && let Some(residual) = known.get(&formula) {
+            return *residual;
+        }
+        let residual = self.rewritten(formula, step, chosen, known);
+        if is_closed {
+            known.insert(formula, residual);
+        }
+        residual
+    }
+
+    fn rewritten(
+        &mut self,
+        formula: Formula,
+        step: Step<'_>,
+        chosen: &mut Chosen,
+        known: &mut Known,
     ) -> Formula {
         let contents = self.contents(formula);
         // Only events that have come make a difference.
@@ -48,12 +71,12 @@ impl Formulas {
         }
         match &*self.node(formula).clone() {
             Node::False | Node::True | Node::Unknown(_) => formula,
-            Node::All(parts) => self.after_each(true, parts, step, chosen),
-            Node::Any(parts) => self.after_each(false, parts, step, chosen),
+            Node::All(parts) => self.after_each(true, parts, step, chosen, known),
+            Node::Any(parts) => self.after_each(false, parts, step, chosen, known),
             // The values do not depend on the run. Each alternative chooses its own, so that those
             // in which nothing has happened stay as they are.
             Node::Value { is_some: true, variable, others, body } if !contents.every => {
-                let after = self.after(*body, step, chosen);
+                let after = self.after(*body, step, chosen, known);
                 if after == *body {
                     return formula;
                 }
@@ -62,9 +85,8 @@ impl Formulas {
                     parts.map(|part| self.value(true, *variable, others, part)).collect();
                 self.join(false, parts)
             }
-            Node::Value { .. } => {
-                self.rebuilt(formula, &mut |formulas, body| formulas.after(body, step, chosen))
-            }
+            Node::Value { .. } => self
+                .rebuilt(formula, &mut |formulas, body| formulas.after(body, step, chosen, known)),
             // The event is a later one, or one of the step. Each quantifier tries all of them, so
             // one event can have several roles.
             Node::Event(events, variable, body) => {
@@ -73,14 +95,14 @@ impl Formulas {
                 parts.push(match stays && !self.contents(*body).some {
                     true => formula,
                     false => {
-                        let later = self.after(*body, step, chosen);
+                        let later = self.after(*body, step, chosen, known);
                         self.event(*events, *variable, later)
                     }
                 });
                 chosen.pop();
                 for at in 0..step.events.len() {
                     chosen.push((*variable, Some(at)));
-                    parts.push(self.after(*body, step, chosen));
+                    parts.push(self.after(*body, step, chosen, known));
                     chosen.pop();
                 }
                 self.join(*events != Events::Some, parts)
@@ -109,10 +131,11 @@ impl Formulas {
         parts: &[Formula],
         step: Step<'_>,
         chosen: &mut Chosen,
+        known: &mut Known,
     ) -> Formula {
         let mut found = Vec::with_capacity(parts.len());
         for part in parts {
-            let part = self.after(*part, step, chosen);
+            let part = self.after(*part, step, chosen, known);
             if part == Self::is(!is_all) {
                 return part;
             }

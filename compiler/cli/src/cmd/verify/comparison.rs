@@ -18,6 +18,9 @@ use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
+// The allocator of the command, with which searches are faster.
+use evc_allocator as _;
+
 use self::case::{Case, REDUCED};
 use self::solver::has_solver;
 use super::limits::now;
