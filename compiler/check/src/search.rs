@@ -5,6 +5,7 @@ pub(crate) mod breadth_first;
 pub(crate) mod minimize;
 pub(crate) mod options;
 pub(crate) mod path;
+pub(crate) mod shard;
 pub(crate) mod spill;
 pub(crate) mod strategies;
 pub(crate) mod visited;

@@ -19,7 +19,8 @@ use crate::report::{
 };
 pub use crate::search::options::Options;
 use crate::search::path::Path;
-use crate::search::visited::{self, Reached, SHARDS, StateId, Visited};
+use crate::search::shard::{Reached, StateId};
+use crate::search::visited::{self, SHARDS, Visited};
 use crate::search::witness::{Goal, WitnessSearch};
 use crate::search::workers::{self, ExpansionContext, SuccessorBatch, Wrong};
 use crate::space::actions::Actions;

@@ -11,7 +11,8 @@ use evc_runtime::Process;
 
 use crate::ids::{EventId, NodeId, NodeState, SightId, component};
 use crate::observer::Monitor;
-use crate::search::visited::{StateId, Visited};
+use crate::search::shard::StateId;
+use crate::search::visited::Visited;
 use crate::search::witness::WitnessSearch;
 use crate::space::collapse::{CollapsedStates, Successors};
 use crate::space::steps::TransitionCache;

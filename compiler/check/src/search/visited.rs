@@ -10,11 +10,11 @@
 //! of threads, so the result is the same.
 
 use std::borrow::Cow;
-use std::hint::black_box;
 use std::io;
 
-use crate::search::spill::{Disk, Spilled};
-use crate::space::hash_index::{self, HashIndex, Vacancy, hash};
+use crate::search::shard::{Reached, Shard, StateId};
+use crate::search::spill::Disk;
+use crate::space::hash_index::{self, hash};
 use crate::space::state_table::StateTable;
 
 #[cfg(test)]
@@ -26,318 +26,11 @@ pub(crate) const SHARDS: usize = 64;
 /// The number of bits of a state's number that select its shard.
 const SHARD_BITS: u32 = SHARDS.ilog2();
 
-/// The number of states that are looked up together.
-const TOGETHER: usize = 128;
-
 /// In how many parts states are counted.
 const COUNTED_PARTS: usize = 8;
 
-/// The number of a state.
-pub(crate) type StateId = u32;
-
 /// The maximum number of states.
 pub(crate) const CAPACITY: u64 = hash_index::CAPACITY as u64 * SHARDS as u64 / 8 * 7;
-
-/// One part of the visited states.
-pub(crate) struct Shard {
-    width: usize,
-    /// The oldest states, if memory has ended.
-    spilled: Spilled,
-    /// The rows of the other states.
-    rows: Vec<u32>,
-    /// For each of these, the state from which it was first reached.
-    parents: Vec<StateId>,
-    slots: HashIndex,
-    /// The marks of each state, `words` words each.
-    words: usize,
-    marks: Vec<u64>,
-    /// Whether each state waits to be explored; empty if there are no marks.
-    waits: Vec<bool>,
-    /// States with marks that were added after they were explored.
-    again: Vec<u32>,
-    /// The number of states when the search reached the current depth.
-    level: u32,
-    /// States at the current depth that wait to be explored, with marks that only longer paths set.
-    /// These marks are added at the next depth; otherwise the first violation found would not be
-    /// the nearest.
-    late: (Vec<u32>, Vec<u64>),
-    /// Whether only some choices of each state were taken; empty if all choices were taken
-    /// everywhere.
-    reduced: Vec<bool>,
-}
-
-/// A state that was reached, with its predecessor and the marks of the path.
-#[derive(Clone, Copy)]
-pub(crate) struct Reached<'a> {
-    pub(crate) row: &'a [u32],
-    pub(crate) hash: u64,
-    pub(crate) from: StateId,
-    pub(crate) marks: &'a [u64],
-}
-
-/// States that were reached, with the parts of [`Reached`] side by side.
-#[derive(Clone, Copy)]
-pub(crate) struct Batch<'a> {
-    /// The length of a row.
-    pub(crate) width: usize,
-    /// The number of words of a state's marks.
-    pub(crate) words: usize,
-    pub(crate) rows: &'a [u32],
-    pub(crate) hashes: &'a [u64],
-    pub(crate) from: &'a [StateId],
-    pub(crate) marks: &'a [u64],
-}
-
-impl<'a> Batch<'a> {
-    /// A state by its index.
-    #[inline(always)]
-    pub(crate) fn reached(self, index: usize) -> Reached<'a> {
-        Reached {
-            row: self.row(index),
-            hash: self.hashes[index],
-            from: self.from[index],
-            marks: self.marks(index),
-        }
-    }
-
-    #[inline(always)]
-    fn row(self, index: usize) -> &'a [u32] {
-        &self.rows[index * self.width..][..self.width]
-    }
-
-    #[inline(always)]
-    fn marks(self, index: usize) -> &'a [u64] {
-        &self.marks[index * self.words..][..self.words]
-    }
-}
-
-/// Whether two rows of one length are equal. They are short, and here nearly always equal, so most
-/// are compared as two pieces that may overlap, without a loop.
-#[inline(always)]
-fn are_equal(one: &[u32], other: &[u32]) -> bool {
-    match one.len() {
-        4..=8 => {
-            (one.first_chunk::<4>() == other.first_chunk())
-                & (one.last_chunk::<4>() == other.last_chunk())
-        }
-        _ => one.iter().zip(other).fold(0, |differences, (a, b)| differences | (a ^ b)) == 0,
-    }
-}
-
-/// Reads both ends of some rows, to prefetch them into the processor's cache.
-#[inline(always)]
-fn touch(rows: &[u32], width: usize, indices: impl Iterator<Item = usize>) {
-    let number = |at: usize| rows.get(at).map_or(0, |number| *number);
-    let ends = indices.map(|index| number(index * width) ^ number(index * width + width - 1));
-    black_box(ends.fold(0, |all, ends| all ^ ends));
-}
-
-/// Reserves room for `more` elements, but grows by a quarter rather than doubling.
-fn reserve<T>(all: &mut Vec<T>, more: usize) {
-    if all.len() + more > all.capacity() {
-        all.reserve_exact(more.max(all.len() / 4));
-    }
-}
-
-impl Shard {
-    fn new(width: usize, words: usize) -> Self {
-        Self {
-            width,
-            spilled: Spilled::new(width),
-            rows: Vec::new(),
-            parents: Vec::new(),
-            slots: HashIndex::new(),
-            words,
-            marks: Vec::new(),
-            waits: Vec::new(),
-            again: Vec::new(),
-            level: 0,
-            late: (Vec::new(), Vec::new()),
-            reduced: Vec::new(),
-        }
-    }
-
-    /// The number of states.
-    fn len(&self) -> u32 {
-        (self.spilled.len() + self.parents.len()) as u32
-    }
-
-    /// The position of a state among those in memory; `None` if it is on disk.
-    fn in_memory(&self, number: u32) -> Option<usize> {
-        (number as usize).checked_sub(self.spilled.len())
-    }
-
-    #[inline]
-    fn row(&self, number: u32) -> Cow<'_, [u32]> {
-        match self.in_memory(number) {
-            Some(at) => Cow::Borrowed(&self.rows[at * self.width..][..self.width]),
-            None => Cow::Owned(self.spilled.row(number as usize)),
-        }
-    }
-
-    /// Calls a function with the row of each state, in order.
-    fn each_row(&self, mut visit: impl FnMut(&[u32])) {
-        self.spilled.each_row(&mut visit);
-        self.rows.chunks_exact(self.width).for_each(visit);
-    }
-
-    #[inline(always)]
-    fn search(&self, hash: u64, row: &[u32]) -> Result<u32, Vacancy> {
-        assert_eq!(row.len(), self.width, "all states have as many places");
-        self.slots.search(hash, |number| match self.in_memory(number) {
-            Some(at) => are_equal(&self.rows[at * self.width..][..self.width], row),
-            None => self.spilled.has_row(number as usize, row, hash),
-        })
-    }
-
-    /// Adds the states of a batch that have these indices, in order.
-    pub(crate) fn add_all(&mut self, batch: Batch<'_>, indices: &[u32]) {
-        indices.chunks(TOGETHER).for_each(|indices| self.add_together(batch, indices));
-    }
-
-    /// Does so for at most [`TOGETHER`] states.
-    ///
-    /// Most of them were visited, and change nothing. Loops without unpredictable branches sort
-    /// these out. The shortest loops only read, so that the processor fetches many states at once.
-    fn add_together(&mut self, batch: Batch<'_>, indices: &[u32]) {
-        let mut hashes = [0; TOGETHER];
-        let hashes = &mut hashes[..indices.len()];
-        for (hash, index) in hashes.iter_mut().zip(indices) {
-            *hash = batch.hashes[*index as usize];
-        }
-        black_box(hashes.iter().fold(0, |all, hash| all ^ self.slots.touch(*hash)));
-        touch(batch.rows, self.width, indices.iter().map(|index| *index as usize));
-        let mut guesses = [0; TOGETHER];
-        let guesses = &mut guesses[..indices.len()];
-        for (guess, hash) in guesses.iter_mut().zip(hashes) {
-            *guess = self.slots.guess(*hash);
-        }
-        let in_memory = |guess: &u32| (*guess as usize).saturating_sub(self.spilled.len());
-        touch(&self.rows, self.width, guesses.iter().map(in_memory));
-        let mut open = [0; TOGETHER];
-        let mut count = 0;
-        for (guess, index) in guesses.iter().zip(indices) {
-            open[count] = *index;
-            count += usize::from(!self.covers(*guess, batch, *index as usize));
-        }
-        for index in &open[..count] {
-            self.add(batch.reached(*index as usize));
-        }
-    }
-
-    /// Whether a state is in memory, and has the row and all marks of a state of a batch.
-    #[inline(always)]
-    fn covers(&self, number: u32, batch: Batch<'_>, index: usize) -> bool {
-        let Some(at) = self.in_memory(number).filter(|at| *at < self.parents.len()) else {
-            return false;
-        };
-        let is_equal = are_equal(&self.rows[at * self.width..][..self.width], batch.row(index));
-        if self.words == 0 {
-            return is_equal;
-        }
-        let own = &self.marks[number as usize * self.words..][..self.words];
-        let marks = own.iter().zip(batch.marks(index));
-        is_equal & (marks.fold(0, |missing, (own, new)| missing | new & !own) == 0)
-    }
-
-    /// Moves the states before a number to disk.
-    fn spill(&mut self, end: u32, disk: &dyn Disk) -> io::Result<()> {
-        let Some(count @ 1..) = self.in_memory(end) else { return Ok(()) };
-        let (rows, other_rows) = self.rows.split_at(count * self.width);
-        let (parents, other_parents) = self.parents.split_at(count);
-        self.spilled.append(disk, rows, parents)?;
-        self.rows = other_rows.to_vec();
-        self.parents = other_parents.to_vec();
-        Ok(())
-    }
-
-    /// Enlarges the hash index. The rows are read in order, which is faster than in that of the
-    /// index, in memory as on disk.
-    #[cold]
-    fn enlarge(&mut self) {
-        let mut slots = std::mem::replace(&mut self.slots, HashIndex::new()).emptied_and_enlarged();
-        let mut number = 0;
-        self.each_row(|row| {
-            slots.insert_into_room(hash(row), number);
-            number += 1;
-        });
-        self.slots = slots;
-    }
-
-    /// Adds a state, or adds marks to it if it was visited. Returns whether it is new.
-    #[inline(always)]
-    pub(crate) fn add(&mut self, reached: Reached<'_>) -> bool {
-        if self.slots.is_full() {
-            self.enlarge();
-        }
-        match self.search(reached.hash, reached.row) {
-            Ok(number) => {
-                if self.words > 0 {
-                    self.mark(number, reached.marks);
-                }
-                false
-            }
-            Err(vacancy) => {
-                self.add_new(vacancy, reached);
-                true
-            }
-        }
-    }
-
-    #[inline(always)]
-    fn add_new(&mut self, vacancy: Vacancy, Reached { row, from, marks, .. }: Reached<'_>) {
-        self.slots.occupy(vacancy, self.len());
-        reserve(&mut self.rows, self.width);
-        hash_index::append(&mut self.rows, row);
-        reserve(&mut self.parents, 1);
-        self.parents.push(from);
-        if self.words > 0 {
-            reserve(&mut self.marks, self.words);
-            self.marks.extend_from_slice(marks);
-            self.waits.push(true);
-        }
-    }
-
-    /// Adds marks to a state. New marks may require that it is explored again.
-    fn mark(&mut self, number: u32, marks: &[u64]) {
-        let start = number as usize * self.words;
-        let own = &mut self.marks[start..start + self.words];
-        assert_eq!(marks.len(), own.len(), "all states have as many marks");
-        let new = |(own, new): (&u64, &u64)| new & !own != 0;
-        if !own.iter().zip(marks).any(new) {
-            return;
-        }
-        let waits = &mut self.waits[number as usize];
-        if *waits && number < self.level {
-            self.late.0.push(number);
-            self.late.1.extend_from_slice(marks);
-            return;
-        }
-        if !std::mem::replace(waits, true) {
-            self.again.push(number);
-        }
-        own.iter_mut().zip(marks).for_each(|(own, new)| *own |= new);
-    }
-
-    /// Moves on to the next depth. Returns the states that have to be explored again there.
-    fn deepen(&mut self) -> Vec<u32> {
-        self.level = 0;
-        let (states, marks) = std::mem::take(&mut self.late);
-        for (number, marks) in states.iter().zip(marks.chunks(self.words.max(1))) {
-            self.mark(*number, marks);
-        }
-        self.level = self.len();
-        std::mem::take(&mut self.again)
-    }
-
-    /// The memory in use. Reserved memory that was never written to does not count.
-    fn bytes(&self) -> u64 {
-        let numbers = self.rows.len() + self.parents.len() + self.again.len();
-        let marks = (self.marks.len() + self.late.1.len()) * size_of::<u64>();
-        let marks = marks + self.waits.len() + self.reduced.len();
-        (numbers * size_of::<u32>() + marks) as u64 + self.slots.bytes() + self.spilled.bytes()
-    }
-}
 
 /// The shard of a state.
 pub(crate) fn shard_of(hash: u64) -> usize {
@@ -414,38 +107,32 @@ impl Visited {
     /// The state from which a state was first reached; the initial state is its own parent.
     pub(crate) fn parent(&self, id: StateId) -> StateId {
         let (shard, number) = place(id);
-        let shard = &self.shards[shard];
-        let on_disk = || shard.spilled.parent(number as usize);
-        shard.in_memory(number).map_or_else(on_disk, |at| shard.parents[at])
+        self.shards[shard].parent(number)
     }
 
     /// The marks of a state.
     pub(crate) fn marks(&self, id: StateId) -> &[u64] {
         let (shard, number) = place(id);
-        let start = number as usize * self.words;
-        &self.shards[shard].marks[start..start + self.words]
+        self.shards[shard].marks(number)
     }
 
     /// Marks states as explored with their current marks.
     pub(crate) fn begin(&mut self, states: &[StateId]) {
         for (shard, number) in states.iter().map(|id| place(*id)).filter(|_| self.words > 0) {
-            self.shards[shard].waits[number as usize] = false;
+            self.shards[shard].begin(number);
         }
     }
 
     /// Records that only some choices of a state are taken.
     pub(crate) fn reduce(&mut self, id: StateId) {
         let (shard, number) = place(id);
-        let shard = &mut self.shards[shard];
-        shard.reduced.resize(shard.len() as usize, false);
-        shard.reduced[number as usize] = true;
+        self.shards[shard].reduce(number);
     }
 
     /// Whether only some choices of a state were taken.
     pub(crate) fn is_reduced(&self, id: StateId) -> bool {
         let (shard, number) = place(id);
-        // The vector ends with the states that existed when the last reduced state was recorded.
-        self.shards[shard].reduced.get(number as usize).is_some_and(|reduced| *reduced)
+        self.shards[shard].is_reduced(number)
     }
 
     /// Moves on to the next depth. Returns the states that have to be explored again there.
@@ -464,8 +151,7 @@ impl Visited {
 
     /// The memory that [`Self::spill`] would free, in bytes.
     pub(crate) fn bytes_before(&self, ends: &[u32; SHARDS]) -> u64 {
-        let states = self.shards.iter().zip(ends).filter_map(|(shard, end)| shard.in_memory(*end));
-        (states.sum::<usize>() * (self.width + 1) * size_of::<u32>()) as u64
+        self.shards.iter().zip(ends).map(|(shard, end)| shard.bytes_before(*end)).sum()
     }
 
     /// The memory it takes, in bytes.
@@ -476,7 +162,7 @@ impl Visited {
     /// The memory that the table may take after `more` states are added, in bytes.
     pub(crate) fn bytes_with(&self, more: u64) -> u64 {
         let state = (self.width + 1) * size_of::<u32>() + self.words * size_of::<u64>() + 1;
-        let slots: u64 = self.shards.iter().map(|shard| shard.slots.bytes_grown()).sum();
+        let slots: u64 = self.shards.iter().map(Shard::bytes_grown).sum();
         self.bytes() + slots + more * state as u64
     }
 }
