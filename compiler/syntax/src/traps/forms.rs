@@ -51,6 +51,14 @@ fn records(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
             [Token::OpenBrace, .., Token::With | Token::Semicolon, _],
             Token::Equal | Token::Colon,
         ) if allowed.has(":=") => Trap::sign(becomes, ":=", scene.slice(found)),
+        ([Token::OpenBrace, Token::Ident(first), Token::Semicolon, ..], Token::Becomes)
+            if !has_fields =>
+        {
+            Trap::new(
+                "the first field of a record needs its `:=`",
+                format!("write `{{{first} := {first}; …}}`"),
+            )
+        }
         ([Token::OpenBrace, ..], Token::Dot) if scene.next == Some(Token::Dot) => {
             if has_fields || allowed.has("Null") {
                 Trap::new("`..` does not copy the fields of a record", UPDATE)

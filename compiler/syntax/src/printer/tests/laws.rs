@@ -8,6 +8,7 @@ use super::generator::Generator;
 use crate::ast::Program;
 use crate::lexer;
 use crate::printer::source;
+use crate::reading::Reading;
 use crate::token::Token;
 use crate::{format, parse, print};
 
@@ -79,9 +80,13 @@ fn scatter(text: &str, choices: &[u8]) -> String {
     let mut out = String::new();
     let mut at = 0;
     let mut semicolon = false;
+    let field_dots = Reading::ASSUMED.field_dots(text, &tokens);
     for (start, token, end) in tokens {
         out.push_str(&text[at..start as usize]);
-        out.push_str(trivia());
+        // With anything beside its dot, `r.f` is a list.
+        if !field_dots.iter().any(|dot| [*dot, dot + 1].contains(&start)) {
+            out.push_str(trivia());
+        }
         at = end as usize;
         let slice = &text[start as usize..at];
         let enclosed = matches!(token, Token::Null | Token::Real(_) | Token::Str(_));
