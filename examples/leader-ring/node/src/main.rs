@@ -4,7 +4,8 @@
 //! leaves the rest to [`node_main`]. It does what the program made by `evc build` does:
 //!
 //! ```text
-//! cargo run -p leader-ring-node -- --config examples/leader-ring/three.toml --until leader
+//! cargo run --profile quick -p leader-ring-node -- \
+//!   --config examples/leader-ring/three.toml --until leader
 //! ```
 
 mod spec {

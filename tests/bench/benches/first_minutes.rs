@@ -1,0 +1,34 @@
+//! How long the README's commands take in a fresh clone, once the dependencies are downloaded.
+
+use std::fs;
+use std::path::Path;
+use std::process::Command;
+
+use evc_bench::{children_time, table, time};
+
+fn main() {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+    let readme = fs::read_to_string(root.join("README.md")).expect("the README is there");
+    let rows = ["cargo run", "cargo install"].map(|start| {
+        let line = readme.lines().find(|line| line.starts_with(start));
+        row(start, line.expect("the README has this command"), &root)
+    });
+    println!("{}", table(["the README's", "time", "processor time"], &rows));
+}
+
+/// Runs a command of cargo with an empty folder for all that it builds and installs.
+fn row(name: &str, line: &str, root: &Path) -> [String; 3] {
+    let folder =
+        Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("first-{}", std::process::id()));
+    let mut cargo = Command::new(env!("CARGO"));
+    cargo.args(line.split(' ').skip(1)).current_dir(root);
+    cargo.env("CARGO_TARGET_DIR", &folder).env("CARGO_INSTALL_ROOT", &folder);
+    let before = children_time();
+    let taken = time(&mut || {
+        let output = cargo.output().expect("cargo starts");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    });
+    let used = children_time() - before;
+    fs::remove_dir_all(&folder).expect("cargo has made the folder");
+    [format!("`{name}`"), format!("{} s", taken.as_secs()), format!("{} s", used.as_secs())]
+}
