@@ -1,6 +1,6 @@
 //! The parts that `evc conform` and `evc drive` share: the model, and the files for a run.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use evc_chart::sequence::{Chart, Scene, Violated};
 use evc_conform::{Explanation, Model, Refusal, Setting};
@@ -14,7 +14,8 @@ use evc_runtime::sim::Network;
 use crate::chart_file::ChartFile;
 use crate::cmd::sim::Run;
 use crate::deployment::Session;
-use crate::failure::{Outcome, environment, write};
+use crate::failure::{Outcome, write};
+use crate::overwrite::Inputs;
 
 /// The files to which a run is written.
 #[derive(Clone, Debug, clap::Args)]
@@ -87,17 +88,9 @@ impl Files {
     }
 
     /// Checks the names of the files, none of which may be an input.
-    pub fn check<'p>(&self, inputs: impl Iterator<Item = &'p Path>) -> Outcome {
+    pub fn check(&self, inputs: &Inputs) -> Outcome {
         self.chart.as_deref().map(ChartFile::of).transpose()?;
-        let inputs: Vec<_> = inputs.filter_map(|input| input.canonicalize().ok()).collect();
-        let is_read = |out: &&PathBuf| out.canonicalize().is_ok_and(|out| inputs.contains(&out));
-        match self.trace.iter().chain(&self.chart).find(is_read) {
-            Some(out) => Err(environment(format!(
-                "`{}` is read by this run: write to another file",
-                out.display()
-            ))),
-            None => Ok(()),
-        }
+        inputs.protect(self.trace.iter().chain(&self.chart))
     }
 
     /// Lets the simulator repeat a run. The program may go on after its log, so the run is cut.
@@ -106,7 +99,7 @@ impl Files {
             matches!(self.chart.as_deref().map(ChartFile::of), Some(Ok(ChartFile::Html)));
         let (trace, journal) = explanation.trace(model, has_states.then(|| session.remembered()));
         let network = Network::PERFECT;
-        Run { trace, spool: None, network, journal, is_cut: true, notes: String::new() }
+        Run { trace: trace.with_cut(true), spool: None, network, journal, notes: String::new() }
     }
 
     /// Writes the files. A picture of a long run shows its end.

@@ -17,6 +17,7 @@ mod interpreted;
 mod interruption;
 mod liars;
 mod output;
+mod overwrite;
 mod package;
 mod part;
 mod predecessor;

@@ -1,12 +1,13 @@
 //! The parts of a search that runs on several machines, and the reports that `evc join` reads.
 
 use std::ops::Range;
+use std::path::Path;
 use std::str::FromStr;
 
 use evc_deployment::Deployment;
 use serde::{Deserialize, Serialize};
 
-use crate::failure::Outcome;
+use crate::failure::{Outcome, environment};
 use crate::output::print;
 
 /// The text with which the line of a report begins.
@@ -44,9 +45,16 @@ impl Part {
         bound(self.index)..bound(self.index + 1)
     }
 
-    /// Prints the line with the results of this part.
-    pub fn report(self, deployment: &Deployment, results: &impl Serialize) -> Outcome {
-        let report = Report { format: FORMAT, part: self, search: Search::of(deployment), results };
+    /// Prints the line with the results of this part. A simulation may have a network file.
+    pub fn report(
+        self,
+        deployment: &Deployment,
+        network: Option<&Path>,
+        results: &impl Serialize,
+    ) -> Outcome {
+        let network = network.map(evc_driver::loader::read).transpose().map_err(environment)?;
+        let search = Search::of(deployment, network.as_deref());
+        let report = Report { format: FORMAT, part: self, search, results };
         print(&(serde_json::to_string(&report).expect("a report has only texts as keys") + "\n"))
     }
 }
@@ -70,12 +78,12 @@ pub struct Report<T> {
 pub struct Search {
     /// The arguments of `evc`, without `--part`.
     pub arguments: Vec<String>,
-    /// The digest of the version of evc, the specification and the configuration.
+    /// The digest of the version of evc and of the texts that the search reads.
     pub texts: String,
 }
 
 impl Search {
-    fn of(deployment: &Deployment) -> Self {
+    fn of(deployment: &Deployment, network: Option<&str>) -> Self {
         let mut given = std::env::args_os().skip(1).map(|own| own.to_string_lossy().into_owned());
         let mut arguments = Vec::new();
         while let Some(argument) = given.next() {
@@ -89,7 +97,8 @@ impl Search {
         let files = [&analysis.file].into_iter().chain(&analysis.included);
         let texts = files.map(|file| &*analysis.sources.source(*file).text);
         let configuration = deployment.configuration.to_toml();
-        let digest = evc_base::digest(texts.chain([&configuration, env!("CARGO_PKG_VERSION")]));
+        let texts = texts.chain([&configuration, env!("CARGO_PKG_VERSION")]).chain(network);
+        let digest = evc_base::digest(texts);
         Self { arguments, texts: format!("{digest:032x}") }
     }
 }

@@ -56,6 +56,8 @@ mod machines;
 mod mappings;
 #[path = "cli/outputs.rs"]
 mod outputs;
+#[path = "cli/overwriting.rs"]
+mod overwriting;
 #[path = "cli/pages.rs"]
 mod pages;
 #[cfg(unix)]

@@ -16,6 +16,7 @@ use crate::deployment;
 use crate::failure::{Outcome, environment, input, write};
 use crate::interpreted::{Bundle, Texts};
 use crate::output::{Output, print};
+use crate::overwrite::Inputs;
 use crate::package;
 use crate::predecessor::Old;
 use crate::variant::Variant;
@@ -63,6 +64,7 @@ pub struct Arguments {
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     refuse_senseless(arguments)?;
     let analysis = deployment::analyse(&arguments.file, output)?;
+    Inputs::of(&analysis).protect(&arguments.out)?;
     let mut system = deployment::lower(&analysis, output)?;
     let mut old = arguments.from.as_ref().map(|old| Old::open(old, output)).transpose()?;
     let variant = arguments.variant;

@@ -16,6 +16,7 @@ use crate::deployment::Session;
 use crate::discovery::{self, Pair};
 use crate::failure::{Failure, Outcome, environment, input};
 use crate::output::{Output, print};
+use crate::overwrite::Inputs;
 use crate::terminal;
 use log::Log;
 
@@ -69,9 +70,9 @@ pub struct Arguments {
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let Pair { specification, configuration } =
         discovery::usual(Path::new(&arguments.file), arguments.config.as_deref())?;
-    let inputs = arguments.logs.iter().chain(&arguments.map).chain([&configuration]);
-    arguments.files.check(inputs.map(PathBuf::as_path).chain([Path::new(&specification)]))?;
     let session = Session::open(&specification, &configuration, output)?;
+    let inputs = Inputs::of(&session.analysis).and([&configuration]);
+    arguments.files.check(&inputs.and(&arguments.logs).and(&arguments.map))?;
     let claims = Claims::of(&session, &arguments.check, arguments.no_claims)?;
     let model = conformance::model(&session)?;
     let mut sources = SourceMap::new();

@@ -18,6 +18,7 @@ use crate::deployment::Session;
 use crate::discovery::{self, Pair};
 use crate::failure::{Failure, Outcome, environment, input};
 use crate::output::{Output, print};
+use crate::overwrite::Inputs;
 use crate::terminal;
 use program::Program;
 
@@ -75,8 +76,8 @@ pub struct Arguments {
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let Pair { specification, configuration } =
         discovery::usual(Path::new(&arguments.file), arguments.config.as_deref())?;
-    arguments.files.check([Path::new(&specification), &configuration].into_iter())?;
     let mut session = Session::open(&specification, &configuration, output)?;
+    arguments.files.check(&Inputs::of(&session.analysis).and([&configuration]))?;
     let Arguments { crashes, recovery, .. } = arguments;
     session.allow(Failures {
         crashes: crashes.clone(),

@@ -11,6 +11,7 @@ use super::sim::Survey;
 use super::verify::Tally;
 use crate::failure::{Failure, Outcome, environment, input, write};
 use crate::output::print;
+use crate::overwrite::Inputs;
 use crate::part::{Counterexample, FORMAT, REPORT_START, Report};
 
 /// The greatest number of missing parts that are named.
@@ -61,6 +62,7 @@ struct Placed {
 
 /// Prints the sum of the results. Without a violation, it is incomplete if a part is missing.
 pub fn run(arguments: &Arguments) -> Outcome {
+    Inputs::default().and(&arguments.files).protect(&arguments.trace)?;
     let all = read(&arguments.files)?;
     let count = count_parts(&all)?;
     // A part that was run again counts once. With a limit of time, its results may differ.

@@ -12,6 +12,7 @@ use evc_runtime::{Loc, Record};
 use crate::deployment::Session;
 use crate::failure::{Outcome, environment, input, status};
 use crate::output::{Output, print};
+use crate::overwrite::Inputs;
 use crate::predecessor::Old;
 
 /// Check the data folder of nodes, and show what they have done
@@ -41,6 +42,10 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         (Some(file), Some(config)) => Some(Session::open(file, config, output)?),
         _ => None,
     };
+    if let Some(deployment) = &deployment {
+        let inputs = Inputs::of(&deployment.analysis).and(&arguments.config).and(&arguments.from);
+        inputs.protect(&arguments.trace)?;
+    }
     let mut text = String::new();
     let mut trace = String::new();
     let predecessor = match (&arguments.from, &deployment) {

@@ -13,6 +13,7 @@ use evc_machine::{Bound, Options, Refusal, StateMachine};
 use crate::deployment::Session;
 use crate::failure::{Failure, Outcome, environment, input, write};
 use crate::output::{Output, print};
+use crate::overwrite::Inputs;
 
 /// How a machine is written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -89,6 +90,7 @@ impl Arguments {
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let format = arguments.format()?;
     let mut deployment = Session::open(&arguments.file, &arguments.config, output)?;
+    Inputs::of(&deployment.analysis).and([&arguments.config]).protect(&arguments.out)?;
     for given in &arguments.with {
         replace(&mut deployment, given, output)?;
     }

@@ -46,6 +46,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let arguments = &Arguments { file, config: Some(configuration.clone()), ..arguments.clone() };
     arguments.agree()?;
     let analysis = analyse(&arguments.file, output)?;
+    arguments.inputs(&analysis).protect(arguments.trace.iter().chain(&arguments.chart))?;
     let system = lowered(&analysis, arguments.engine, output)?;
     let mut deployment = deploy(analysis, &configuration, output)?;
     deployment.allow(arguments.failures.failures())?;
@@ -121,7 +122,7 @@ fn survey(
     print(&survey.text())?;
     remark(&survey.notes());
     if let Some(part) = simulation.arguments.part {
-        part.report(simulation.deployment, &survey)?;
+        part.report(simulation.deployment, simulation.arguments.network.as_deref(), &survey)?;
     }
     let Some(worst) = survey.worst else { return Ok(()) };
     run(

@@ -20,6 +20,7 @@ use crate::discovery::{self, Pair};
 use crate::failure::{Failure, Outcome, environment};
 use crate::failure_options::FailureOptions;
 use crate::output::{Output, print};
+use crate::overwrite::Inputs;
 use crate::part::Part;
 
 mod agreement;
@@ -275,6 +276,10 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             print(&format!("{gap}configuration: {}\n", name.display()))?;
         }
         let analysis = analyse(file, output)?;
+        let configurations = tasks.iter().map(|own| &own.configuration);
+        let inputs = Inputs::of(&analysis).and(configurations).and(&arguments.from);
+        inputs
+            .protect(arguments.trace.iter().chain(&arguments.chart).chain(&arguments.emit_test))?;
         let mut deployment = deploy(analysis, config, output)?;
         arguments.allow_failures(&mut deployment)?;
         let goal = self::reach::goal(&mut deployment.analysis.hir, arguments.reach.as_deref())?;
@@ -385,7 +390,7 @@ impl Arguments {
             }
         }
         tally.is_complete = worst.is_ok();
-        self.part.map_or(Ok(()), |part| part.report(deployment, tally))?;
+        self.part.map_or(Ok(()), |part| part.report(deployment, None, tally))?;
         worst
     }
 

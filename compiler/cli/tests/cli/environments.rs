@@ -268,6 +268,8 @@ fn a_run_that_was_cut_violates_no_liveness_property() {
         guarantee answered: not evaluated: it is about the end of a run, and this one has not ended: 1 message is in flight
         guarantee answered: held
     "#]].assert_eq(&verdicts.concat());
+    sketch.ends(0, "sim --steps 2 --trace cut.jsonl");
+    assert_eq!(lines(&sketch.ends(0, "sim --replay cut.jsonl"), "guarantee"), verdicts[0]);
     // A safety property stays violated, and a run that has ended is not cut.
     assert!(sketch.ends(1, "sim --dup-rate 1 --steps 18").contains("once: violated"));
     sketch.ends(1, "sim --crash-at b@1 --duration 500");

@@ -79,6 +79,26 @@ impl Project {
         };
         (0..count).map(task).collect()
     }
+
+    /// The output of the two pods of a search: processes in a folder that has only the files of the
+    /// ConfigMap.
+    fn pods(&self, search: &str) -> String {
+        let line =
+            format!("service FILES --for kubernetes --image evc:1 --parts 2 --force -- {search}");
+        assert_eq!(self.told(&line, ""), "./outer-search.yaml\nstatus 0\n");
+        let job = self.read("outer-search.yaml");
+        let strings = |start: &str| -> Vec<String> {
+            let lines = job.lines().map(str::trim_start).filter(|line| line.starts_with(start));
+            let quoted = lines.map(|line| &line[line.find('"').expect("it has a string")..]);
+            quoted.map(|text| serde_json::from_str(text).expect("it is also JSON")).collect()
+        };
+        let pod = Self(folder("parts pod"));
+        for (path, text) in strings("path:").iter().zip(strings("text-")) {
+            pod.write(path, &text);
+        }
+        let script = strings("- \"evc ").concat().replace("$$", "$");
+        pod.tasks(&script, "JOB_COMPLETION_INDEX", 2)
+    }
 }
 
 #[test]
@@ -223,25 +243,31 @@ fn the_tasks_of_an_array_job_make_the_whole_search() {
     assert_eq!(joined.status, Some(1));
 }
 
-/// The pods are processes in a folder that has only the files of the ConfigMap.
 #[test]
 fn the_pods_of_an_indexed_job_make_the_whole_search() {
     let project =
         Project::new("kubernetes", "specification outer\ninclude register\nmain register_main");
     project.write("register/register.evml", REGISTER);
-    let line = "service FILES --for kubernetes --image evc:1 --parts 2 -- verify --search swarm";
-    assert_eq!(project.told(line, ""), "./outer-search.yaml\nstatus 0\n");
-    let job = project.read("outer-search.yaml");
-    let strings = |start: &str| -> Vec<String> {
-        let lines = job.lines().map(str::trim_start).filter(|line| line.starts_with(start));
-        lines.map(|line| serde_json::from_str(&line[line.find('"').unwrap()..]).unwrap()).collect()
-    };
-    let pod = Project(folder("parts pod"));
-    for (path, text) in strings("path:").iter().zip(strings("text-")) {
-        pod.write(path, &text);
-    }
-    let script = strings("- \"evc ").concat().replace("$$", "$");
-    let joined = project.run("join -", &pod.tasks(&script, "JOB_COMPLETION_INDEX", 2));
+    let joined = project.run("join -", &project.pods("verify --search swarm"));
     assert!(joined.out.starts_with("2 of 2 parts\n"), "{}", joined.out);
     assert_eq!(joined.status, Some(1));
+
+    project.write("networks/n.toml", "[network]\ndrop = 1.0\n");
+    let whole = project.parts("sim FILES --runs 20 --network networks/n.toml", &["0/2", "1/2"]);
+    for option in ["--network ./networks/../networks/n.toml", "--network=networks/n.toml"] {
+        let pods = project.pods(&format!("sim {option} --runs 20"));
+        assert_eq!(project.told("join -", &pods), project.told("join -", &whole));
+    }
+}
+
+#[test]
+fn parts_with_different_networks_are_not_joined() {
+    let project = Project::new("networks", &REGISTER.replace("old <= new", "new <= 2"));
+    let part = |part: &str, delay: u32| {
+        project.write("n.toml", &format!("[network]\ndelay = {delay}\n"));
+        project.parts("sim FILES --runs 4 --network n.toml", &[part])
+    };
+    assert_eq!(project.run("join -", &(part("0/2", 1) + &part("1/2", 1))).status, Some(0));
+    let mixed = project.told("join -", &(part("0/2", 1) + &part("1/2", 2)));
+    assert!(mixed.contains("found another search"), "{mixed}");
 }

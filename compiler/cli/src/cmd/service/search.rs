@@ -27,9 +27,10 @@ pub struct Search<'s> {
     parts: NonZeroU32,
     /// The command and its options.
     words: &'s [String],
-    /// The files that it reads: the specification, the configuration, and those that are included.
+    /// The files that it reads: the specification, the configuration, those that are included, and
+    /// that of the network.
     files: Vec<PathBuf>,
-    /// Whether it also reads a network file.
+    /// Whether it reads a network file.
     has_network: bool,
 }
 
@@ -54,7 +55,10 @@ impl<'s> Search<'s> {
                 .help("write `-- sim --runs 10000` or `-- verify --search swarm --time 600`")
         })?;
         match command {
-            Command::Sim(arguments) => search.has_network = arguments.network.is_some(),
+            Command::Sim(arguments) => {
+                search.has_network = arguments.network.is_some();
+                search.files.extend(arguments.network);
+            }
             Command::Verify(arguments) => arguments.check_part()?,
         }
         Ok(search)
@@ -66,7 +70,21 @@ impl<'s> Search<'s> {
             panic!("a search has a command, a specification and a configuration");
         };
         let config = format!("--config={}", config.display());
-        [&[command.clone(), specification.display().to_string(), config], options].concat()
+        let mut arguments = vec![command.clone(), specification.display().to_string(), config];
+        let network = paths.last().filter(|_| self.has_network);
+        let mut options = options.iter();
+        while let Some(option) = options.next() {
+            match network {
+                Some(path) if option.split('=').next() == Some("--network") => {
+                    if !option.contains('=') {
+                        options.next();
+                    }
+                    arguments.push(format!("--network={}", path.display()));
+                }
+                _ => arguments.push(option.clone()),
+            }
+        }
+        arguments
     }
 
     /// The array job.
@@ -77,10 +95,6 @@ impl<'s> Search<'s> {
 
     /// The Indexed Job, which carries the files with it.
     pub fn for_kubernetes(&self, image: &str) -> Outcome<File> {
-        if self.has_network {
-            return Err(environment("the pods have no network file")
-                .help("describe the network with `--delay`, `--drop-rate` and `--dup-rate`"));
-        }
         let paths = relative(&self.files)?;
         let mut texts = Vec::new();
         for (file, path) in self.files.iter().zip(&paths) {
@@ -105,9 +119,7 @@ fn relative(files: &[PathBuf]) -> Outcome<Vec<PathBuf>> {
     let first = paths.first().expect("a search has a specification");
     let mut folders = first.ancestors().skip(1);
     let Some(folder) = folders.find(|own| paths.iter().all(|path| path.starts_with(own))) else {
-        return Err(environment(
-            "the specification and its configuration have no folder in common",
-        ));
+        return Err(environment("the files of the search have no folder in common"));
     };
     let inside =
         |path: &PathBuf| path.strip_prefix(folder).expect("it is in that folder").to_owned();

@@ -1,15 +1,17 @@
 //! The options of `evc sim`.
 
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 use clap::ValueEnum;
 use evc_chart::sequence::Chart;
+use evc_driver::Analysis;
 use evc_runtime::rng::Probability;
 use evc_runtime::sim::Delay;
 
 use crate::chart_file::ChartFile;
 use crate::failure::{Outcome, environment};
 use crate::failure_options::FailureOptions;
+use crate::overwrite::Inputs;
 use crate::part::Part;
 
 /// The default limit for the steps of a run, because some runs are infinite.
@@ -172,9 +174,6 @@ impl Arguments {
                 "`--chart-from` {from} is greater than `--chart-to` {to}"
             )));
         }
-        for out in self.trace.iter().chain(&self.chart) {
-            self.spare_inputs(out)?;
-        }
         if self.interactive && self.engine == Engine::All {
             return Err(environment(
                 "an interactive run uses one engine: choose it with `--engine`",
@@ -188,19 +187,9 @@ impl Arguments {
         Ok(())
     }
 
-    /// Checks that an output file is not also an input.
-    pub fn spare_inputs(&self, out: &Path) -> Outcome {
-        let same = |input: &Path| {
-            out.canonicalize().is_ok_and(|out| input.canonicalize().is_ok_and(|input| input == out))
-        };
-        let mut inputs = [self.config.as_ref(), self.network.as_ref()].into_iter().flatten();
-        let is_read =
-            inputs.any(|input| same(input)) || self.replay.iter().any(|input| same(input));
-        if same(Path::new(&self.file)) || is_read {
-            let message = format!("`{}` is read by this run: write to another file", out.display());
-            return Err(environment(message));
-        }
-        Ok(())
+    /// The files that a simulation reads.
+    pub fn inputs(&self, analysis: &Analysis) -> Inputs {
+        Inputs::of(analysis).and(&self.config).and(&self.network).and(&self.replay)
     }
 
     /// The requested part of the chart. By default, a long chart is reduced to its beginning and

@@ -40,7 +40,7 @@ pub struct Survey {
 impl Survey {
     fn add(&mut self, seed: u64, run: &Run, verdicts: &[Verdict]) {
         let summary = run.trace.summary();
-        self.cut += u64::from(run.is_cut);
+        self.cut += u64::from(run.trace.is_cut());
         self.runs += 1;
         self.events += summary.events;
         self.faulty += u64::from(summary.faults > 0);

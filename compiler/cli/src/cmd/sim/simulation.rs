@@ -55,8 +55,6 @@ pub struct Run {
     pub network: Network,
     /// Times and states, if they were recorded.
     pub journal: Option<Journal>,
-    /// Whether a limit of steps or time ended it although more could happen.
-    pub is_cut: bool,
     /// Notes for the user, one per line.
     pub notes: String,
 }
@@ -170,7 +168,7 @@ impl Simulation<'_> {
         let out = std::io::stdout();
         let prompt = if lines.is_terminal() { "> " } else { "" };
         let save = |path: &Path, text: &str| {
-            self.arguments.spare_inputs(path)?;
+            self.arguments.inputs(&self.deployment.analysis).protect([path])?;
             write(path, text)
         };
         let remembered = self.deployment.remembered();
@@ -181,7 +179,7 @@ impl Simulation<'_> {
         let played = Written::read(&text).map_err(input)?;
         let journal = self.retell(world, &played)?;
         let notes = crash::in_vain(&ended);
-        Ok(Run { trace, spool: None, network, journal, is_cut: false, notes })
+        Ok(Run { trace, spool: None, network, journal, notes })
     }
 
     /// Replays a recorded run.
@@ -205,7 +203,6 @@ impl Simulation<'_> {
             spool,
             network: Network::PERFECT,
             journal: recorder.map(|recorder| recorder.journal),
-            is_cut: script.head.is_cut,
             notes: String::new(),
         })
     }
@@ -234,7 +231,6 @@ impl Simulation<'_> {
             spool: None,
             network: Network::PERFECT,
             journal: recorder.map(|recorder| recorder.journal),
-            is_cut,
             notes: String::new(),
         })
     }
@@ -262,14 +258,15 @@ impl Simulation<'_> {
             recording.push(step, &world)?;
         }
         let (trace, spool) = recording.finish(&world)?;
-        let trace = trace.with_liars(self.deployment.liars.clone()).with_posted(posted);
         let is_cut = injector.is_restarting() || self.has_to_go_on(&world);
+        let liars = self.deployment.liars.clone();
+        let trace = trace.with_liars(liars).with_posted(posted).with_cut(is_cut);
         let mut notes = crash::in_vain(&world);
         if world.steps() == STEPS_MAX && self.arguments.steps == STEPS_MAX {
             notes.push_str(&format!("stopped after {STEPS_MAX} steps: `--steps` allows more\n"));
         }
         let journal = recorder.map(|recorder| recorder.journal);
-        Ok(Run { trace, spool, network, journal, is_cut, notes })
+        Ok(Run { trace, spool, network, journal, notes })
     }
 
     /// Whether a run is not complete: a message is in flight, or a fair action can happen.

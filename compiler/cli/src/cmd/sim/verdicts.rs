@@ -68,7 +68,7 @@ impl Claims {
                 let automaton = |own: &Reference| Automaton::of_violation(own, *claim);
                 self.reference.at_ease(|own| automaton(own).is_ok_and(|it| it.form.is_liveness))
             };
-            if run.is_cut
+            if run.trace.is_cut()
                 && matches!(verdict, Verdict::Violated(_))
                 && *liveness.get_or_init(is_liveness)
             {

@@ -1,0 +1,49 @@
+//! No command writes to a file that it reads.
+
+use std::fs;
+
+use crate::command::{end_of, evc};
+use crate::sketch::{Sketch, first};
+
+/// A specification with a violated property, so that there is a counterexample to write.
+const WRONG: &str = r#"include "part.evml"
+main Stop @ {a}
+guarantee never : forall e : Event. not (go'base observes () @ e)
+"#;
+
+const PART: &str = "input go : Unit\nclass Stop = (\\_ _. {}) o go'base\n";
+
+#[test]
+fn an_output_that_is_an_input_is_refused() {
+    let sketch = Sketch::new("overwriting", WRONG, &first("a", "go", "()"));
+    fs::write(sketch.folder.join("part.evml"), PART).expect("the folder can be written");
+    let report = sketch.ends(1, "sim --runs 1 --part 0/1");
+    fs::write(sketch.folder.join("report"), report).expect("the folder can be written");
+    fs::write(sketch.folder.join("log"), "\n").expect("the folder can be written");
+
+    let own = [
+        ("join report --trace", "report"),
+        ("conform s.evml log --config s.toml --trace", "log"),
+        ("build s.evml --emit rust --out", "s.evml"),
+        ("build s.evml --emit ir --out", "part.evml"),
+    ];
+    let configured = [
+        "sim s.evml --config s.toml --trace",
+        "verify s.evml --config s.toml --trace",
+        "verify s.evml --config s.toml --emit-test",
+        "conform s.evml log --config s.toml --trace",
+        "machine s.evml --config s.toml --format text --out",
+    ];
+    let texts = ["s.evml", "./part.evml", "s.toml"];
+    let configured = configured.into_iter().flat_map(|line| texts.map(|file| (line, file)));
+    for (line, file) in own.into_iter().chain(configured) {
+        let read = || fs::read(sketch.folder.join(file)).expect("the file is there");
+        let before = read();
+        let words: Vec<&str> = line.split(' ').chain([file]).collect();
+        let ended = end_of(evc(&words).current_dir(&sketch.folder), b"");
+        let message = format!("error: `{file}` is read by this run: write to another file\n");
+        assert!(ended.err.ends_with(&message), "{line} {file}: {}", ended.err);
+        assert_eq!(ended.status, Some(2), "{line} {file}");
+        assert_eq!(read(), before, "{line} {file}");
+    }
+}
