@@ -216,7 +216,8 @@ pub(crate) fn explain(scene: &Scene<'_, '_>, failure: &Failure) -> Diagnostic {
             .help(format!("write `{closing}` before {found}"))
             .edit(Edit::Replace((scene.span)(end, end), closing.to_owned()));
     }
-    let unexpected = found.trim_start_matches("the name ").trim_start_matches("the ");
+    let articles = ["the name ", "the ", "a ", "an "];
+    let unexpected = articles.iter().find_map(|own| found.strip_prefix(own)).unwrap_or(&found);
     let general = error(format!("unexpected {unexpected}"));
     let naming = phrase.contains("a name") || phrase.contains("a pattern");
     // The first word of a declaration has no meaning in brackets, so it is meant as a name.

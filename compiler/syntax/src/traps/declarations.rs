@@ -118,6 +118,14 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
             "`guarantee` is followed by the names of propositions",
             "write `let p : Prop = … ;;` above, and then `guarantee p`",
         ),
+        (Token::Include, Some(Token::Str(path))) if allowed.has("NAME") => {
+            let file = path.trim_matches('"').rsplit('/').next().unwrap_or(path);
+            let name = file.split('.').next().unwrap_or(file);
+            Trap::new(
+                "`include` is followed by a name, not a path",
+                format!("write `include {name}`"),
+            )
+        }
         (Token::Invariant, Some(Token::DoubleEqual | Token::Equal | Token::Colon))
             if allowed.has("on") =>
         {
@@ -178,6 +186,14 @@ fn first_word(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     let place = if allowed.has("parameter") { "a declaration" } else { "a property" };
     let message = format!("`{word}` does not begin {place}");
     match found.1 {
+        Token::Colon | Token::Equal | Token::DoubleEqual
+            if let [(_, Token::Guarantee, _), (_, Token::Ident(name), _)] = scene.complete =>
+        {
+            Trap::new(
+                "`guarantee` is followed by the names of propositions",
+                format!("write `let {name} : Prop = … ;;` above, and then `guarantee {name}`"),
+            )
+        }
         Token::Fn => Trap::new(message, "write `let f x = … ;;` for a function"),
         Token::Struct | Token::Interface => Trap::new(message, RECORD),
         Token::State | Token::Memory | Token::Once | Token::OutputForm | Token::Simple => {
