@@ -178,8 +178,9 @@ impl Task<'_> {
             }
         }
         let replayed = setup.replay(&choices)?;
-        let waiting = self.waiting(&replayed).into_iter();
-        let stopped: Vec<Loc> = waiting.filter(|_| end == End::Over).collect();
+        let waiting = self.waiting(&replayed);
+        let is_cut = end == End::Any && !waiting.is_empty();
+        let stopped: Vec<Loc> = waiting.into_iter().filter(|_| end == End::Over).collect();
         let Replayed { trace, journal, .. } = replayed;
         let length = match is_shortest {
             true => Length::Shortest,
@@ -187,7 +188,7 @@ impl Task<'_> {
             false => Length::Needed,
         };
         Ok(judged(&trace)?.map(|claim| {
-            let trace = with_stops(&trace, &stopped, steps(&trace));
+            let trace = with_stops(&trace, &stopped, steps(&trace)).with_cut(is_cut);
             Found { network, choices, trace, journal, length, end, stopped, claim }
         }))
     }

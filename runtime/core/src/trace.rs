@@ -69,8 +69,8 @@
 //! {"step":7,"time":12,"event":6,"loc":"n2","message":8,"cause":null,"liar":"r4","text":"5",…}
 //! ```
 //!
-//! The first line has `"cut":true` if the run has ended although more had to happen, as at a limit of
-//! steps. Such a run violates no liveness property.
+//! The first line has `"cut":true` if the run has ended although more had to happen, as at a limit
+//! of steps. Such a run violates no liveness property.
 //!
 //! Only a trace with posted messages has version 4, one with actions version 5, and one with liars
 //! version 6; others have version 3. Real nodes write another format, [`live`], which is converted

@@ -3,6 +3,7 @@
 
 use expect_test::expect;
 
+use crate::command::end_of;
 use crate::sketch::{Sketch, first, lines};
 
 /// `a` asks `b`, which answers. `c` does nothing.
@@ -268,9 +269,39 @@ fn a_run_that_was_cut_violates_no_liveness_property() {
         guarantee answered: not evaluated: it is about the end of a run, and this one has not ended: 1 message is in flight
         guarantee answered: held
     "#]].assert_eq(&verdicts.concat());
-    sketch.ends(0, "sim --steps 2 --trace cut.jsonl");
-    assert_eq!(lines(&sketch.ends(0, "sim --replay cut.jsonl"), "guarantee"), verdicts[0]);
     // A safety property stays violated, and a run that has ended is not cut.
     assert!(sketch.ends(1, "sim --dup-rate 1 --steps 18").contains("once: violated"));
     sketch.ends(1, "sim --crash-at b@1 --duration 500");
+}
+
+#[test]
+fn a_trace_of_a_run_that_has_not_ended_violates_no_liveness_property() {
+    let sketch = Sketch::new("environment-cut-trace", ASKS, &first("a", "go", "5"));
+    let verdict =
+        |out: &str| lines(out, "guarantee answered").split([':', '\n']).nth(1).map(str::to_owned);
+    let replayed = |name: &str| verdict(&sketch.run(&format!("sim --replay {name}")).out);
+    let played = |options: &str, commands: &str| {
+        let mut command = sketch.command(format!("sim --interactive {options}").trim());
+        verdict(&end_of(&mut command, commands.as_bytes()).out)
+    };
+    let open = Some(" not evaluated".to_owned());
+    let violated = Some(" violated".to_owned());
+
+    sketch.ends(0, "sim --steps 2 --trace limited");
+    assert_eq!(replayed("limited"), open);
+    assert_eq!(played("", "run\nsave saved\n"), open);
+    assert_eq!(replayed("saved"), open);
+    sketch.ends(0, "verify --reach ask --trace reached");
+    assert_eq!(replayed("reached"), open);
+
+    let live = r#"{"live":{"version":1,"run":1,"time":0}}
+{"loc":"a","time":0,"from":null,"text":"5","header":["go"],"value":5,"sends":[{"to":"b","delay":0,"header":["s","ask"],"value":5}]}
+"#;
+    std::fs::write(sketch.folder.join("live"), live).expect("the folder can be written");
+    assert_eq!(replayed("live"), open);
+
+    // The message to a node that has stopped stays in flight.
+    sketch.ends(1, "verify --stops b --trace stopped");
+    assert_eq!(replayed("stopped"), violated);
+    assert_eq!(played("--replay stopped", "run 2\n"), violated);
 }

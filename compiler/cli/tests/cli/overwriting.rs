@@ -6,12 +6,14 @@ use crate::command::{end_of, evc};
 use crate::sketch::{Sketch, first};
 
 /// A specification with a violated property, so that there is a counterexample to write.
-const WRONG: &str = r#"include "part.evml"
-main Stop @ {a}
-guarantee never : forall e : Event. not (go'base observes () @ e)
-"#;
+const WRONG: &str = r"include part
+input go : Unit
+let never = forall e : Event. go'base observes () @ e => false ;;
+guarantee never
+main ((\_. \_. {}) o go'base) @ {a}
+";
 
-const PART: &str = "input go : Unit\nclass Stop = (\\_ _. {}) o go'base\n";
+const PART: &str = "specification part";
 
 #[test]
 fn an_output_that_is_an_input_is_refused() {

@@ -34,6 +34,8 @@ pub struct Table<'t, P: Process, S: Schema<Msg = P::Msg>> {
     posted: Vec<Posted>,
     /// Writes a file, unless the run was read from it.
     write: &'t dyn Fn(&Path, &str) -> Outcome,
+    /// Whether a run that ends in a world is not complete.
+    has_to_go_on: &'t dyn Fn(&World<P, S>) -> bool,
     /// How states are printed.
     remembered: Arc<Remembered>,
 }
@@ -50,12 +52,14 @@ struct Moment<P: Process, S: Schema<Msg = P::Msg>> {
 
 impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
     /// Starts with a world before its first step. `script` is the trace to follow, `write` writes
-    /// files, and `remembered` describes how states are printed.
+    /// files, `has_to_go_on` recognises a run that is not complete, and `remembered` describes
+    /// how states are printed.
     pub fn new(
         world: World<P, S>,
         posted: Vec<Posted>,
         script: Option<&'t Written<'t>>,
         write: &'t dyn Fn(&Path, &str) -> Outcome,
+        has_to_go_on: &'t dyn Fn(&World<P, S>) -> bool,
         remembered: Arc<Remembered>,
     ) -> Self {
         let line = script.map(|_| 0);
@@ -63,7 +67,7 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
         let past = Vec::new();
         let records = Vec::new();
         let incidents = Vec::new();
-        Self { now, past, records, incidents, script, posted, write, remembered }
+        Self { now, past, records, incidents, script, posted, write, has_to_go_on, remembered }
     }
 
     /// Executes commands up to the end of the input or `quit`. Returns the final world and the
@@ -110,7 +114,16 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
 
     fn trace(&self) -> Trace {
         let trace = Trace::new(self.records.clone(), self.now.world.summary());
-        trace.with_incidents(self.incidents.clone()).with_posted(self.posted.clone())
+        // A counterexample to liveness may be complete although messages are in flight.
+        let is_whole = |script: &Written<'_>| {
+            !script.is_cut && self.now.world.steps() == script.lines.len() as u64
+        };
+        let is_complete = self.now.line.and(self.script).is_some_and(is_whole);
+        let is_cut = !is_complete && (self.has_to_go_on)(&self.now.world);
+        trace
+            .with_incidents(self.incidents.clone())
+            .with_posted(self.posted.clone())
+            .with_cut(is_cut)
     }
 
     /// Executes a command and returns the answer.

@@ -26,6 +26,8 @@ pub struct Recorded {
     pub head: Head,
     /// The messages that were posted besides those of the configuration.
     pub posted: Vec<Posted>,
+    /// Whether real nodes have written it. They may have been stopped at any time.
+    pub is_live: bool,
     /// Notes for the user, one per line.
     pub notes: String,
 }
@@ -34,8 +36,8 @@ pub struct Recorded {
 enum Source {
     /// A file that is read line by line for each replay.
     File(PathBuf),
-    /// A text in memory, with the names of its files.
-    Text { name: String, text: String },
+    /// A text in memory, with the names of its files, and whether real nodes have written them.
+    Text { name: String, text: String, is_live: bool },
 }
 
 impl Recorded {
@@ -54,7 +56,8 @@ impl Recorded {
             posted.push(message);
             Ok(ControlFlow::Continue(()))
         })?;
-        Ok(Some(Self { source, head, posted, notes }))
+        let is_live = matches!(source, Source::Text { is_live: true, .. });
+        Ok(Some(Self { source, head, posted, is_live, notes }))
     }
 
     /// Calls a function with each step, and returns the line with the totals.
@@ -74,7 +77,8 @@ impl Recorded {
     /// All steps of a trace that was opened whole.
     pub fn whole(&self) -> Outcome<Written<'_>> {
         let Source::Text { text, .. } = &self.source else { panic!("it was opened whole") };
-        Written::read(text).map_err(|error| self.source.invalid(&error))
+        let written = Written::read(text).map_err(|error| self.source.invalid(&error))?;
+        Ok(Written { is_cut: written.is_cut || self.is_live, ..written })
     }
 }
 
@@ -134,7 +138,7 @@ fn load(files: &[PathBuf], config: &Config, notes: &mut String) -> Outcome<Sourc
     if let [only] = &mut texts[..]
         && !only.trim_start().lines().next().is_some_and(is_start)
     {
-        return Ok(Source::Text { name, text: std::mem::take(only) });
+        return Ok(Source::Text { name, text: std::mem::take(only), is_live: false });
     }
     let named: Vec<_> =
         names.iter().map(String::as_str).zip(texts.iter().map(String::as_str)).collect();
@@ -151,7 +155,7 @@ fn load(files: &[PathBuf], config: &Config, notes: &mut String) -> Outcome<Sourc
             joined.left_out
         );
     }
-    Ok(Source::Text { name, text: joined.trace })
+    Ok(Source::Text { name, text: joined.trace, is_live: true })
 }
 
 /// The messages of a trace that are not initial messages of the configuration.

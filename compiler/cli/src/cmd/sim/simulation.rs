@@ -173,7 +173,9 @@ impl Simulation<'_> {
         };
         let remembered = self.deployment.remembered();
         let script = self.script.map(Recorded::whole).transpose()?;
-        let table = Table::new(world.clone(), posted, script.as_ref(), &save, remembered);
+        let has_to_go_on = |world: &World<P, S>| self.has_to_go_on(world);
+        let table =
+            Table::new(world.clone(), posted, script.as_ref(), &save, &has_to_go_on, remembered);
         let (ended, trace) = table.play(Script::new(lines.lock()), out.lock(), prompt)?;
         let text = trace.to_json_lines();
         let played = Written::read(&text).map_err(input)?;
@@ -199,7 +201,8 @@ impl Simulation<'_> {
         let (trace, spool) = recording.finish(&world)?;
         let trace = trace.with_liars(script.head.liars.clone()).with_posted(script.posted.clone());
         Ok(Run {
-            trace: trace.with_cut(script.head.is_cut),
+            trace: trace
+                .with_cut(script.head.is_cut || script.is_live && self.has_to_go_on(&world)),
             spool,
             network: Network::PERFECT,
             journal: recorder.map(|recorder| recorder.journal),

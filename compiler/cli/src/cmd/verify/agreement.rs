@@ -10,7 +10,7 @@ use evc_verify::{End, EnginePair, Length, Meter as _, Replayed, Setup, Unhandled
 
 use super::Arguments;
 use super::covered::{environment, incomplete};
-use super::output::shown;
+use super::output::{Shown, shown};
 use super::progress::{Meter, Watch};
 use crate::cmd::generated;
 use crate::deployment::lower;
@@ -80,7 +80,7 @@ pub fn agree(
         }
     };
     let Replayed { trace, journal, .. } = setup.replay(&found.choices)?;
-    let run = (&trace, &journal, None);
+    let run = Shown { trace: &trace, journal: &journal, violated: None };
     let run = shown(deployment, arguments, run, End::Any, Length::Shortest)?;
     let difference = difference(found.violation);
     print(&format!(

@@ -168,8 +168,8 @@ impl<'a> Explorer<'a> {
             let why = "the simulator cannot reproduce this run";
             return Answer::refusal("500 Internal Server Error", why);
         };
-        let drawn =
-            || output::chart(self.printer.deployment, (&trace, &journal, None), End::Any, "chosen");
+        let run = output::Shown { trace: &trace, journal: &journal, violated: None };
+        let drawn = || output::chart(self.printer.deployment, run, End::Any, "chosen");
         match request.path.as_str() {
             "/trace" => {
                 let mut answer = page("application/jsonl", trace.to_json_lines());

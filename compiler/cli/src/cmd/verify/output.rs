@@ -177,7 +177,7 @@ impl Printer<'_> {
                 None => marked(format!("violates {kind} {name}"), violation),
             }
         });
-        let run = (trace, journal, violated.as_ref());
+        let run = Shown { trace, journal, violated: violated.as_ref() };
         let shown = shown(self.deployment, self.arguments, run, found.end, found.length)?;
         let why = match &found.claim {
             Some((_, violation)) if let Some(goal) = &self.arguments.reach => {
@@ -427,8 +427,16 @@ impl Printer<'_> {
     }
 }
 
-/// A run with the states of its processes, and the violation.
-type Shown<'a> = (&'a Trace, &'a Journal, Option<&'a Violated>);
+/// A run that is shown.
+#[derive(Clone, Copy)]
+pub struct Shown<'a> {
+    /// Its steps.
+    pub trace: &'a Trace,
+    /// The states of its processes.
+    pub journal: &'a Journal,
+    /// The events that violate a claim, if there are any.
+    pub violated: Option<&'a Violated>,
+}
 
 /// The chart of a run for a terminal, with the effect of each step. Also writes the requested
 /// files.
@@ -449,7 +457,7 @@ pub fn shown(
         write(path, &ChartFile::of(path)?.draw(&chart))?;
     }
     if let Some(path) = &arguments.trace {
-        write(path, &run.0.to_json_lines())?;
+        write(path, &run.trace.to_json_lines())?;
     }
     let palette = terminal::output_palette();
     let drawn = sequence::painted(&chart, terminal::width(), &palette);
@@ -461,7 +469,7 @@ pub fn shown(
 /// the end are shown only if they matter for the violation.
 pub fn chart(
     deployment: &Deployment,
-    (trace, journal, violated): Shown<'_>,
+    Shown { trace, journal, violated }: Shown<'_>,
     end: End,
     schedule: &str,
 ) -> Chart {
