@@ -6,14 +6,14 @@ use crate::command::{end_of, evc};
 use crate::sketch::{Sketch, first};
 
 /// A specification with a violated property, so that there is a counterexample to write.
-const WRONG: &str = r"include part
+const WRONG: &str = r"include part where a = a
 input go : Unit
 let never = forall e : Event. go'base observes () @ e => false ;;
 guarantee never
 main ((\_. \_. {}) o go'base) @ {a}
 ";
 
-const PART: &str = "specification part";
+const PART: &str = "specification part parameter a : Loc main Null @ {a}";
 
 #[test]
 fn an_output_that_is_an_input_is_refused() {

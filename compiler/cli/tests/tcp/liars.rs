@@ -152,7 +152,8 @@ fn a_liar_among_four_replicas_changes_nothing() {
     assert!(service.add(|results| results < 8) >= 8);
     let told = service.retold();
     let (first, steps) = told.split_once('\n').expect("a trace has lines");
-    assert_eq!(first, r#"{"trace":{"version":6,"liars":["r4"]}}"#);
+    // The nodes may have ended with messages in flight.
+    assert_eq!(first.replace(r#","cut":true"#, ""), r#"{"trace":{"version":6,"liars":["r4"]}}"#);
     assert!(steps.contains(r#""liar":"r4""#), "it has sent something");
     for claim in [r#""agreement","kind":"guarantee""#, r#""atomic","kind":"let""#] {
         let held = format!(r#"{{"claim":{claim},"verdict":"held""#);
