@@ -53,6 +53,7 @@ impl Formulas {
         residual
     }
 
+    /// The residual of a formula, from those of its parts.
     fn rewritten(
         &mut self,
         formula: Formula,

@@ -22,7 +22,7 @@ impl Inputs {
         self
     }
 
-    /// Checks that no output is an input, also under another name.
+    /// Checks that no output is an input, also by another path or a symbolic link.
     pub fn protect(&self, outputs: impl IntoIterator<Item = impl AsRef<Path>>) -> Outcome {
         let is_read = |path: &Path| path.canonicalize().is_ok_and(|path| self.0.contains(&path));
         match outputs.into_iter().find(|output| is_read(output.as_ref())) {

@@ -1,13 +1,12 @@
 //! The parts of a search that runs on several machines, and the reports that `evc join` reads.
 
 use std::ops::Range;
-use std::path::Path;
 use std::str::FromStr;
 
 use evc_deployment::Deployment;
 use serde::{Deserialize, Serialize};
 
-use crate::failure::{Outcome, environment};
+use crate::failure::Outcome;
 use crate::output::print;
 
 /// The text with which the line of a report begins.
@@ -45,15 +44,14 @@ impl Part {
         bound(self.index)..bound(self.index + 1)
     }
 
-    /// Prints the line with the results of this part. A simulation may have a network file.
+    /// Prints the line with the results of this part. `network` is what a network file says.
     pub fn report(
         self,
         deployment: &Deployment,
-        network: Option<&Path>,
+        network: Option<&str>,
         results: &impl Serialize,
     ) -> Outcome {
-        let network = network.map(evc_driver::loader::read).transpose().map_err(environment)?;
-        let search = Search::of(deployment, network.as_deref());
+        let search = Search::of(deployment, network);
         let report = Report { format: FORMAT, part: self, search, results };
         print(&(serde_json::to_string(&report).expect("a report has only texts as keys") + "\n"))
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use evc_chart::history::Journal;
 use evc_check::{Breach, Choice, Delays, Network};
-use evc_claims::Refused;
+use evc_claims::{Automaton, Refused};
 use evc_interp::Message;
 use evc_reference::judge::{Shown, Violation};
 use evc_reference::{Claim, Run, Verdict};
@@ -179,7 +179,9 @@ impl Task<'_> {
         }
         let replayed = setup.replay(&choices)?;
         let waiting = self.waiting(&replayed);
-        let is_cut = end == End::Any && !waiting.is_empty();
+        // The beginning of a run can violate a liveness property for good, also in its replay.
+        let is_liveness = |claim| Automaton::is_liveness(&self.reference, claim);
+        let is_cut = end == End::Any && !waiting.is_empty() && !claim.is_some_and(is_liveness);
         let stopped: Vec<Loc> = waiting.into_iter().filter(|_| end == End::Over).collect();
         let Replayed { trace, journal, .. } = replayed;
         let length = match is_shortest {

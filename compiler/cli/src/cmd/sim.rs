@@ -122,7 +122,9 @@ fn survey(
     print(&survey.text())?;
     remark(&survey.notes());
     if let Some(part) = simulation.arguments.part {
-        part.report(simulation.deployment, simulation.arguments.network.as_deref(), &survey)?;
+        let file = simulation.arguments.network.as_ref();
+        let network = file.map(|_| format!("{:?}", simulation.environment));
+        part.report(simulation.deployment, network.as_deref(), &survey)?;
     }
     let Some(worst) = survey.worst else { return Ok(()) };
     run(

@@ -305,3 +305,15 @@ fn a_trace_of_a_run_that_has_not_ended_violates_no_liveness_property() {
     assert_eq!(replayed("stopped"), violated);
     assert_eq!(played("--replay stopped", "run 2\n"), violated);
 }
+
+#[test]
+fn a_counterexample_that_no_later_event_can_mend_is_replayed_as_one() {
+    let small = ASKS.replace("observes n @ f ;;", "observes n @ f /\\ n < 3 ;;");
+    let sketch = Sketch::new("environment-lost-for-good", &small, &first("a", "go", "5"));
+    sketch.ends(1, "verify --trace early");
+    let replayed = sketch.ends(1, "sim --replay early");
+    assert!(
+        replayed.contains("1 pending") && replayed.contains("answered: violated"),
+        "{replayed}"
+    );
+}

@@ -74,6 +74,9 @@ const FOREIGN: &[(&[&str], &str)] = &[
 /// How to declare a record type.
 const RECORD: &str = "write `type R = {client : Loc; amount : Int}`";
 
+/// The message for a proposition after `guarantee`.
+const GUARANTEE: &str = "`guarantee` is followed by the names of propositions";
+
 /// How to declare a state.
 const STATE: &str = "keep state in a process: `process P = \\slf. first`, then `on m slf x s = …`";
 
@@ -114,10 +117,9 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
         (_, Some(Token::DoubleColon)) if allowed.has(":") => {
             Trap::new("a type follows one `:`", "write `:`").map(|trap| trap.instead(":"))
         }
-        (Token::Guarantee, Some(Token::Forall | Token::Exists)) => Trap::new(
-            "`guarantee` is followed by the names of propositions",
-            "write `let p : Prop = … ;;` above, and then `guarantee p`",
-        ),
+        (Token::Guarantee, Some(Token::Forall | Token::Exists)) => {
+            Trap::new(GUARANTEE, "write `let p : Prop = … ;;` above, and then `guarantee p`")
+        }
         (Token::Include, Some(Token::Str(path))) if allowed.has("NAME") => {
             let file = path.trim_matches('"').rsplit('/').next().unwrap_or(path);
             let name = file.split('.').next().unwrap_or(file);
@@ -190,7 +192,7 @@ fn first_word(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
             if let [(_, Token::Guarantee, _), (_, Token::Ident(name), _)] = scene.complete =>
         {
             Trap::new(
-                "`guarantee` is followed by the names of propositions",
+                GUARANTEE,
                 format!("write `let {name} : Prop = … ;;` above, and then `guarantee {name}`"),
             )
         }

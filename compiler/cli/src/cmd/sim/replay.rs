@@ -26,8 +26,6 @@ pub struct Recorded {
     pub head: Head,
     /// The messages that were posted besides those of the configuration.
     pub posted: Vec<Posted>,
-    /// Whether real nodes have written it. They may have been stopped at any time.
-    pub is_live: bool,
     /// Notes for the user, one per line.
     pub notes: String,
 }
@@ -56,8 +54,12 @@ impl Recorded {
             posted.push(message);
             Ok(ControlFlow::Continue(()))
         })?;
-        let is_live = matches!(source, Source::Text { is_live: true, .. });
-        Ok(Some(Self { source, head, posted, is_live, notes }))
+        Ok(Some(Self { source, head, posted, notes }))
+    }
+
+    /// Whether real nodes have written it. They may have been stopped at any time.
+    pub fn is_live(&self) -> bool {
+        matches!(self.source, Source::Text { is_live: true, .. })
     }
 
     /// Calls a function with each step, and returns the line with the totals.
@@ -78,7 +80,7 @@ impl Recorded {
     pub fn whole(&self) -> Outcome<Written<'_>> {
         let Source::Text { text, .. } = &self.source else { panic!("it was opened whole") };
         let written = Written::read(text).map_err(|error| self.source.invalid(&error))?;
-        Ok(Written { is_cut: written.is_cut || self.is_live, ..written })
+        Ok(Written { is_cut: written.is_cut || self.is_live(), ..written })
     }
 }
 

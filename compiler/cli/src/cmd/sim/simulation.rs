@@ -200,9 +200,9 @@ impl Simulation<'_> {
         world.confirm(&summary).map_err(diverged)?;
         let (trace, spool) = recording.finish(&world)?;
         let trace = trace.with_liars(script.head.liars.clone()).with_posted(script.posted.clone());
+        let is_cut = script.head.is_cut || script.is_live() && self.has_to_go_on(&world);
         Ok(Run {
-            trace: trace
-                .with_cut(script.head.is_cut || script.is_live && self.has_to_go_on(&world)),
+            trace: trace.with_cut(is_cut),
             spool,
             network: Network::PERFECT,
             journal: recorder.map(|recorder| recorder.journal),

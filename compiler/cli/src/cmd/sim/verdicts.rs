@@ -64,10 +64,7 @@ impl Claims {
         for ((verdict, claim), liveness) in
             verdicts.iter_mut().zip(&self.claims).zip(&self.liveness)
         {
-            let is_liveness = || {
-                let automaton = |own: &Reference| Automaton::of_violation(own, *claim);
-                self.reference.at_ease(|own| automaton(own).is_ok_and(|it| it.form.is_liveness))
-            };
+            let is_liveness = || Automaton::is_liveness(&self.reference, *claim);
             if run.trace.is_cut()
                 && matches!(verdict, Verdict::Violated(_))
                 && *liveness.get_or_init(is_liveness)
