@@ -254,7 +254,9 @@ fn the_pods_of_an_indexed_job_make_the_whole_search() {
 
     project.write("networks/n.toml", "[network]\ndrop = 1.0\n");
     let whole = project.parts("sim FILES --runs 20 --network networks/n.toml", &["0/2", "1/2"]);
-    for option in ["--network ./networks/../networks/n.toml", "--network=networks/n.toml"] {
+    // The pods have no such folder, so they need another path.
+    project.write("other/file", "");
+    for option in ["--network other/../networks/n.toml", "--network=other/../networks/n.toml"] {
         let pods = project.pods(&format!("sim {option} --runs 20"));
         assert_eq!(project.told("join -", &pods), project.told("join -", &whole));
     }
