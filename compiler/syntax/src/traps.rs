@@ -226,6 +226,9 @@ pub(crate) fn explain(scene: &Scene<'_, '_>, failure: &Failure) -> Diagnostic {
         Some(_) if (naming && !scene.begins_line || is_operand) && is_word(&found) => {
             general.help(format!("{found} is a reserved word: choose another name"))
         }
+        Some(_) if phrase == "a name" && found == "a string" => {
+            general.help("write the name without quotes")
+        }
         Some(_) if phrase.contains("the end") || phrase.contains("a declaration") => {
             general.help(format!("remove {found}"))
         }

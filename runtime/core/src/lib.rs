@@ -11,8 +11,8 @@
 //! stores states, and [`upgrade`] gives them to other versions. Generated code also uses [`group`],
 //! [`depth`], [`list`], [`map`] and [`num`]; deep recursion uses [`stack`].
 //!
-//! The crate needs no dependencies, so that generated code is self-contained. Only in programs with
-//! nodes it has one, for faster hashes.
+//! The crate needs no dependencies, so that generated code is self-contained. Nodes and the
+//! compiler enable the feature `sha2`, which adds one for faster hashes.
 //!
 //! - Maps are persistent trees, because the old state must exist until a step has ended without a
 //!   fault.
