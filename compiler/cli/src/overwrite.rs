@@ -3,10 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use evc_driver::Analysis;
+use same_file::is_same_file;
 
 use crate::failure::{Outcome, environment};
 
-/// The files that a command reads, as canonical paths.
+/// The files that a command reads.
 #[derive(Clone, Debug, Default)]
 pub struct Inputs(Vec<PathBuf>);
 
@@ -16,15 +17,20 @@ impl Inputs {
         Self::default().and(analysis.files())
     }
 
-    /// Adds files. One that does not exist, such as `-`, cannot be overwritten.
+    /// Adds files. Only regular ones can be overwritten: not `-`, a pipe or a terminal.
     pub fn and(mut self, files: impl IntoIterator<Item = impl AsRef<Path>>) -> Self {
-        self.0.extend(files.into_iter().filter_map(|file| file.as_ref().canonicalize().ok()));
+        let paths = files.into_iter().map(|file| file.as_ref().to_owned());
+        self.0.extend(paths.filter(|path| path.is_file()));
         self
     }
 
-    /// Checks that no output is an input, also by another path or a symbolic link.
+    /// Checks that no output is an input, also by another path or a link.
     pub fn protect(&self, outputs: impl IntoIterator<Item = impl AsRef<Path>>) -> Outcome {
-        let is_read = |path: &Path| path.canonicalize().is_ok_and(|path| self.0.contains(&path));
+        // The comparison opens the file, which would block on a pipe. A file that cannot be
+        // opened is no input.
+        let is_read = |path: &Path| {
+            path.is_file() && self.0.iter().any(|own| is_same_file(own, path).is_ok_and(|is| is))
+        };
         match outputs.into_iter().find(|output| is_read(output.as_ref())) {
             Some(output) => Err(environment(format!(
                 "`{}` is read by this run: write to another file",

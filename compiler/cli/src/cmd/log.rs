@@ -37,13 +37,19 @@ pub struct Arguments {
 
 /// Checks the folders of all nodes, and prints what they contain.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
-    let nodes = nodes(&arguments.folder)?;
+    let folders = folders(&arguments.folder)?;
+    let read = |folder: &PathBuf| history::contents(folder).map_err(|error| status(&error, 1));
+    let nodes: Vec<Contents> = folders.iter().map(read).collect::<Outcome<_>>()?;
     let deployment = match (&arguments.file, &arguments.config) {
         (Some(file), Some(config)) => Some(Session::open(file, config, output)?),
         _ => None,
     };
     if let Some(deployment) = &deployment {
-        let inputs = Inputs::of(&deployment.analysis).and(&arguments.config).and(&arguments.from);
+        let mut inputs =
+            Inputs::of(&deployment.analysis).and(&arguments.config).and(&arguments.from);
+        for folder in &folders {
+            inputs = inputs.and(entries(folder)?);
+        }
         inputs.protect(&arguments.trace)?;
     }
     let mut text = String::new();
@@ -80,24 +86,24 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     print(&text)
 }
 
-/// The contents of the nodes' folders, in the order of their names.
-fn nodes(folder: &Path) -> Outcome<Vec<Contents>> {
-    let failed =
-        |error| environment(format!("cannot read the folder `{}`: {error}", folder.display()));
-    let mut paths = Vec::new();
-    for entry in fs::read_dir(folder).map_err(failed)? {
-        let path = entry.map_err(failed)?.path();
-        // Each node has a folder of its own, which it locks.
-        if path.join("lock").exists() {
-            paths.push(path);
-        }
+/// The folders of the nodes, in the order of their names.
+fn folders(data: &Path) -> Outcome<Vec<PathBuf>> {
+    let mut folders = entries(data)?;
+    // Each node has a folder of its own, which it locks.
+    folders.retain(|folder| folder.join("lock").exists());
+    folders.sort();
+    if folders.is_empty() {
+        return Err(input(format!("`{}` is not a folder for `--data`", data.display())));
     }
-    paths.sort();
-    if paths.is_empty() {
-        return Err(input(format!("`{}` is not a folder for `--data`", folder.display())));
-    }
-    let read = |path: &PathBuf| history::contents(path).map_err(|error| status(&error, 1));
-    paths.iter().map(read).collect()
+    Ok(folders)
+}
+
+/// The paths of all that a folder contains.
+fn entries(folder: &Path) -> Outcome<Vec<PathBuf>> {
+    let paths = fs::read_dir(folder).and_then(|all| all.map(|entry| Ok(entry?.path())).collect());
+    paths.map_err(|error| {
+        environment(format!("cannot read the folder `{}`: {error}", folder.display()))
+    })
 }
 
 fn summary(contents: &Contents) -> String {

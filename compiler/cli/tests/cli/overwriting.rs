@@ -22,6 +22,7 @@ fn an_output_that_is_an_input_is_refused() {
     let report = sketch.ends(1, "sim --runs 1 --part 0/1");
     fs::write(sketch.folder.join("report"), report).expect("the folder can be written");
     fs::write(sketch.folder.join("log"), "\n").expect("the folder can be written");
+    fs::hard_link(sketch.folder.join("s.evml"), sketch.folder.join("link")).expect("it is a file");
 
     let own = [
         ("join report --trace", "report"),
@@ -36,7 +37,7 @@ fn an_output_that_is_an_input_is_refused() {
         "conform s.evml log --config s.toml --trace",
         "machine s.evml --config s.toml --format text --out",
     ];
-    let texts = ["s.evml", "./part.evml", "s.toml"];
+    let texts = ["s.evml", "./part.evml", "s.toml", "link"];
     let configured = configured.into_iter().flat_map(|line| texts.map(|file| (line, file)));
     for (line, file) in own.into_iter().chain(configured) {
         let read = || fs::read(sketch.folder.join(file)).expect("the file is there");

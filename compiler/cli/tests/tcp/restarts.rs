@@ -47,4 +47,12 @@ fn a_killed_node_goes_on_with_its_state() {
     }
     let shown = run(&["log", data, spec, "--config", config]);
     assert!(shown.out.contains("-> client  total 7\n"), "{}{}", shown.out, shown.err);
+
+    for entry in std::fs::read_dir(format!("{data}/n1")).expect("the node has a folder") {
+        let path = entry.expect("it can be read").path();
+        let file = path.to_str().expect("a path is text");
+        let refused = run(&["log", data, spec, "--config", config, "--trace", file]);
+        assert!(refused.err.contains("is read by this run"), "{file}: {}", refused.err);
+    }
+    assert_eq!(run(&["log", data, spec, "--config", config]).out, shown.out);
 }
