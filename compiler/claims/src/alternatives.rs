@@ -59,7 +59,7 @@ impl Formulas {
         met.retain(|own| others.binary_search(own).is_err());
         let mut found = vec![self.remainder(true, variable, [others, &met].concat(), body)];
         for own in met {
-            let instance = self.with(body, variable, own);
+            let instance = self.instance(true, variable, own, body);
             found.extend(self.split(instance));
         }
         found

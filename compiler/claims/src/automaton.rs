@@ -101,11 +101,6 @@ impl Automaton {
         Self::new(reference, Universe::new(reference, &[]), claim, Statement::Violation, &[])
     }
 
-    /// Whether a claim is a liveness property; false if it cannot be translated.
-    pub fn is_liveness(reference: &Reference, claim: Claim) -> bool {
-        reference.at_ease(|own| Self::of_violation(own, claim).is_ok_and(|it| it.form.is_liveness))
-    }
-
     /// The states before any event. They become finer when more values are known.
     pub fn initial(&mut self) -> Vec<Formula> {
         self.formulas.alternatives(self.formula)

@@ -1,6 +1,6 @@
 //! Decides residuals: whether a run violates a claim already, or if nothing more happens.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_hir::LocalId;
 use evc_reference::datum::Datum;
@@ -88,19 +88,19 @@ impl Formulas {
         if !self.computes_with(body, variable) {
             let fresh = self.values.constant(Datum::fresh(variable.0 as usize));
             let rest = instance(self, fresh);
+            let known: BTreeSet<_> = candidates.iter().chain(others).collect();
+            let is_left = known.len() < self.reference.size(ty);
             // For `forall` in the text, the definition tries no other value, so it cannot confirm
             // a violation that needs one.
-            if rest == neutral || !is_some || is_existential {
+            if rest == neutral || is_left && (!is_some || is_existential) {
                 return rest;
             }
         }
-        let ty = self.reference.hir().types.show(ty);
         if is_some && !is_existential && !candidates.is_empty() {
-            samples.insert(ty, candidates.len());
+            samples.insert(self.reference.hir().types.show(ty), candidates.len());
             return neutral;
         }
-        let reason = format!("it depends on all values of the type `{ty}`: take them from events");
-        Truth::Unknown(Refused::at(&self.reference, span, reason))
+        Truth::Unknown(self.all_values_matter(ty, span))
     }
 
     /// Whether the value of a variable matters, not only with which other values it is equal.

@@ -409,7 +409,7 @@ impl Formulas {
         body: Formula,
     ) -> Formula {
         if !self.mentions(body, variable) {
-            return body;
+            return self.without_variable(is_some, variable, others, body);
         }
         match &*self.node(body).clone() {
             Node::Any(parts) if is_some => {
@@ -469,7 +469,7 @@ impl Formulas {
         own.met.dedup();
         let mut parts = vec![self.remainder(is_some, variable, [others, &new].concat(), body)];
         for value in new {
-            parts.push(self.with(body, variable, value));
+            parts.push(self.instance(is_some, variable, value, body));
         }
         let found = self.join(!is_some, parts);
         self.quantified.insert(key, found);
@@ -497,8 +497,52 @@ impl Formulas {
         });
         match self.mentions(body, variable) {
             true => self.intern(Node::Value { is_some, variable, others: others.into(), body }),
-            false => body,
+            false => self.without_variable(is_some, variable, &others, body),
         }
+    }
+
+    /// The instance of a quantifier for a value, which counts only if the type has it.
+    pub(crate) fn instance(
+        &mut self,
+        is_some: bool,
+        variable: LocalId,
+        value: Constant,
+        body: Formula,
+    ) -> Formula {
+        let instance = self.with(body, variable, value);
+        let Range::Many { ty, span, .. } = self.variables[&variable].range else { return instance };
+        match self.reference.has_value(ty, self.values.datum(value)) {
+            Some(true) => instance,
+            Some(false) => Self::is(!is_some),
+            None => {
+                let unknown = self.unknown(self.all_values_matter(ty, span));
+                self.join(is_some, [unknown, instance])
+            }
+        }
+    }
+
+    /// A quantifier whose body does not mention its variable. It is this body if a value is left.
+    fn without_variable(
+        &mut self,
+        is_some: bool,
+        variable: LocalId,
+        others: &[Constant],
+        body: Formula,
+    ) -> Formula {
+        match self.variables[&variable].range {
+            Range::Many { ty, span, .. } if others.len() >= self.reference.size(ty) => {
+                let unknown = self.unknown(self.all_values_matter(ty, span));
+                self.join(is_some, [unknown, body])
+            }
+            Range::Many { .. } | Range::Few(_) => body,
+        }
+    }
+
+    /// The reason for which a quantifier at a place is not decided.
+    pub(crate) fn all_values_matter(&self, ty: TyId, span: Span) -> Refused {
+        let ty = self.reference.hir().types.show(ty);
+        let reason = format!("it depends on all values of the type `{ty}`: take them from events");
+        Refused::at(&self.reference, span, reason)
     }
 
     /// Adds the values with which a formula compares a variable, also by way of another variable

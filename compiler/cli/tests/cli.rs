@@ -26,6 +26,8 @@ mod conformance;
 mod convergences;
 #[path = "cli/discovery.rs"]
 mod discovery;
+#[path = "cli/domains.rs"]
+mod domains;
 #[path = "cli/driving.rs"]
 mod driving;
 #[path = "cli/endless.rs"]

@@ -285,7 +285,8 @@ impl Reference {
             | Meaning::Class(_)
             | Meaning::Event(..)
             | Meaning::Proposition(_)
-            | Meaning::Faulty(_) => return None,
+            | Meaning::Faulty(_)
+            | Meaning::Placeholder(_) => return None,
         })
     }
 

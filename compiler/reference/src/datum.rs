@@ -283,6 +283,13 @@ impl Reference {
         Some(locations.iter().map(|loc| Datum::loc(*loc)).collect())
     }
 
+    /// Whether a type has a value with which a variable of it is compared; `None` if the value is
+    /// [fresh](Datum::fresh), and stands for some that it has and some that it has not.
+    pub fn has_value(&self, ty: TyId, value: &Datum) -> Option<bool> {
+        let is_nat = matches!(self.program.hir.types.view(ty), View::Con(Con::Nat, _));
+        (!is_nat || value.meaning.as_int().is_some()).then(|| self.contains(ty, &value.meaning))
+    }
+
     /// All values of a type, if there are few.
     pub fn all_values(&self, ty: TyId) -> Option<Vec<Datum>> {
         self.few(ty)?.into_iter().map(Datum::new).collect()

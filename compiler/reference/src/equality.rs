@@ -153,7 +153,8 @@ pub(crate) fn structure(meaning: &Meaning) -> Option<Value> {
         | Meaning::Operator(..)
         | Meaning::Class(_)
         | Meaning::Proposition(_)
-        | Meaning::Faulty(_) => return None,
+        | Meaning::Faulty(_)
+        | Meaning::Placeholder(_) => return None,
         Meaning::Atom(value) => value.clone(),
         Meaning::Event(at, _) => Value::Int(*at as i64),
         Meaning::Tuple(parts) => Value::tuple(all(parts)?),

@@ -97,7 +97,8 @@ impl Reference {
             ExprKind::Tok(text) => atom(Value::Tok(Tok::new(text))),
             ExprKind::Local(id, _) => match env.get(*id) {
                 Some(Meaning::Faulty(fault)) => Err((*fault).clone()),
-                found => found.ok_or_else(|| self.ill_typed(span)),
+                Some(Meaning::Placeholder(_)) | None => Err(self.ill_typed(span)),
+                Some(value) => Ok(value),
             },
             ExprKind::Param(id) => {
                 let param = self.param(*id);
@@ -239,7 +240,7 @@ impl Reference {
     }
 
     /// A function or a proposition.
-    fn closure(&self, expr: &Expr, env: &Env) -> Meaning {
+    pub(crate) fn closure(&self, expr: &Expr, env: &Env) -> Meaning {
         let code = self.program.shared(expr);
         let env = env.clone();
         let closure = Arc::new(Closure { code, env, recurs: false });

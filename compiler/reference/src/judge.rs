@@ -7,6 +7,7 @@
 //!
 //! - `property` has the statements of the kinds of property, `supposition` what they all suppose,
 //!   `proposition` decides propositions, and `linearizable` the one of the library.
+//! - `prefix` decides whether a violation in a cut run is final. Only then is it one.
 //! - `range` says over which values a quantifier goes. If the proposition itself bounds a variable,
 //!   as `X observes n @ e => …` does, its values are those that are observed there. Otherwise it
 //!   has all events of the run, or all values of a type with few. Of other types only the values
@@ -19,6 +20,7 @@ mod compared;
 mod conflict;
 mod index;
 mod linearizable;
+mod prefix;
 mod property;
 mod proposition;
 mod range;
@@ -491,12 +493,15 @@ impl<'a> Judge<'a> {
             Truth { certain: false, .. } => {
                 Verdict::NotEvaluated(Obstacle::Sample(self.sampled(truth)))
             }
-            _ => Verdict::Violated(self.violation()),
+            _ if self.is_final(false, expr, &Env::default())? => {
+                Verdict::Violated(self.violation())
+            }
+            _ => Verdict::NotEvaluated(Obstacle::Unfinished(self.run.pending())),
         })
     }
 
     /// Whether a proposition says nothing of the run: it is even true with `false` as conclusion.
-    /// If finding that out takes too much work, it counts as saying something.
+    /// If finding that out takes too much work, or values that do not occur, it says something.
     fn is_vacuous(&mut self, expr: &Expr) -> Decided<bool> {
         let Program { hir, hypotheses, .. } = &*self.reference.program;
         if linearizability(hir, expr).is_some() {
@@ -512,7 +517,7 @@ impl<'a> Judge<'a> {
         let truth = self.truth(&bare, &Env::default());
         self.samples = samples;
         match truth {
-            Err(Trouble::Spent) => Ok(false),
+            Err(Trouble::Spent | Trouble::Type(_)) => Ok(false),
             truth => Ok(truth?.holds),
         }
     }

@@ -35,6 +35,7 @@
 mod boundary;
 mod class;
 pub mod datum;
+mod domain;
 mod equality;
 mod eval;
 mod generators;

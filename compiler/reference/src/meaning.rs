@@ -55,6 +55,19 @@ pub(crate) enum Meaning {
     /// A fault in the rest of a list, which the library folds lazily: it occurs if the value is
     /// used.
     Faulty(Arc<Fault>),
+    /// The value of a variable that stands for many. To evaluate the variable is a fault.
+    Placeholder(Placeholder),
+}
+
+/// The values that a placeholder stands for.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Placeholder {
+    /// Any value of its type.
+    Value,
+    /// Any event of a cut run.
+    PastEvent,
+    /// Any event that a continuation of the run adds.
+    FutureEvent,
 }
 
 /// A value with its signer.

@@ -52,6 +52,8 @@ struct End {
     stopped: BTreeSet<Loc>,
     /// Whether the run stays as it is, or returns to its last state for ever.
     is_known: bool,
+    /// Whether the run has to go on, so that it is only the beginning of complete runs.
+    is_cut: bool,
     /// The current part of each location's history, if it has begun.
     lives: BTreeMap<Loc, usize>,
 }
@@ -165,6 +167,19 @@ impl Run {
     pub fn knowing(mut self, messages: Vec<Msg>) -> Self {
         self.others = messages;
         self
+    }
+
+    /// The same run, as the beginning of longer ones if it `is_cut`. Then it violates a claim only
+    /// if no later event can fulfil it.
+    #[must_use]
+    pub fn with_cut(mut self, is_cut: bool) -> Self {
+        self.end.is_cut = is_cut;
+        self
+    }
+
+    /// Whether the run is only the beginning of complete runs.
+    pub(crate) fn is_cut(&self) -> bool {
+        self.end.is_cut
     }
 
     /// The same run as one that stays as it is, or returns to its last state for ever. The messages

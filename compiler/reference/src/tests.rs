@@ -2,6 +2,7 @@
 
 mod claims;
 mod classes;
+mod cut;
 mod expressions;
 mod faults;
 mod forms;

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use evc_chart::history::Journal;
 use evc_check::{Breach, Choice, Delays, Network};
-use evc_claims::{Automaton, Refused};
+use evc_claims::Refused;
 use evc_interp::Message;
 use evc_reference::judge::{Shown, Violation};
 use evc_reference::{Claim, Run, Verdict};
@@ -179,9 +179,10 @@ impl Task<'_> {
         }
         let replayed = setup.replay(&choices)?;
         let waiting = self.waiting(&replayed);
-        // The beginning of a run can violate a liveness property for good, also in its replay.
-        let is_liveness = |claim| Automaton::is_liveness(&self.reference, claim);
-        let is_cut = end == End::Any && !waiting.is_empty() && !claim.is_some_and(is_liveness);
+        // The replay of a cut run shows only the violations that the definition knows to be final.
+        let prefix = self.run(&replayed.trace)?.with_cut(true);
+        let is_final = |claim| self.judge(claim, &prefix).is_ok();
+        let is_cut = end == End::Any && !waiting.is_empty() && claim.is_none_or(is_final);
         let stopped: Vec<Loc> = waiting.into_iter().filter(|_| end == End::Over).collect();
         let Replayed { trace, journal, .. } = replayed;
         let length = match is_shortest {

@@ -15,10 +15,11 @@ use evc_reference::datum::Universe;
 use evc_reference::{Claim, Reference};
 use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
-use evc_runtime::{Header, Loc, Schema, Send};
+use evc_runtime::{Loc, Send};
 
 use crate::bounds::{Bounds, ReductionKind};
 use crate::error::{Outcome, VerifyError, input};
+use crate::fairness;
 use crate::memory::Memory;
 use crate::observations::{Observations, told};
 use crate::process::{DifferentialProcess, EnginePair, Unhandled};
@@ -157,7 +158,7 @@ impl<'a> Task<'a> {
             declared,
             classes: system.messages.len() - declared,
             external,
-            fair: self.fair(),
+            fair: fairness::actions(&self.reference),
             heard: BTreeSet::new(),
         };
         let pair = |remote| (remote, EnginePair::new(remote, &program, declared, false));
@@ -195,13 +196,6 @@ impl<'a> Task<'a> {
         Ok(Universe::new(&self.reference, &self.messages()?))
     }
 
-    /// The headers of the fair actions.
-    pub(crate) fn fair(&self) -> BTreeSet<Header> {
-        let declared = self.deployment.analysis.hir.messages.iter();
-        let fair = declared.zip(self.reference.headers()).filter(|(own, _)| own.fair);
-        fair.map(|(_, header)| header.clone()).collect()
-    }
-
     /// Whether the values of the classes that a claim observes are among those that occur: it is a
     /// property of the text, not an instance of one.
     pub(crate) fn counts_values(&self, claim: Claim) -> bool {
@@ -221,16 +215,7 @@ impl<'a> Task<'a> {
 
     /// Whether a choice has to be made in the end if it stays possible.
     pub(crate) fn is_due(&self, choice: &Choice<Message>) -> bool {
-        match choice {
-            Choice::Boot(_) => true,
-            Choice::Deliver(flight) => flight.turn.is_due(),
-            Choice::Act(_, action) => self.fair().contains(self.plain.schema().header(action)),
-            Choice::Offer(_)
-            | Choice::Duplicate(_)
-            | Choice::Lose(_)
-            | Choice::Crash(_)
-            | Choice::Lie(_) => false,
-        }
+        fairness::is_due(choice, &self.reference, &self.plain)
     }
 
     /// Whether large searches count what a node does unnoticed as one step with the next one. Other

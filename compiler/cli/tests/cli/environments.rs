@@ -317,3 +317,22 @@ fn a_counterexample_that_no_later_event_can_mend_is_replayed_as_one() {
         "{replayed}"
     );
 }
+
+#[test]
+fn a_cut_run_violates_only_what_no_later_event_can_mend() {
+    let joined = ASKS.replace(
+        "guarantee answered",
+        r"let small = forall e : Event. forall n : Int. go'base observes n @ e => n < 3 ;;
+          let both = answered /\ small ;;
+          guarantee both",
+    );
+    let open = Sketch::new("environment-joined-open", &joined, &first("a", "go", "1"));
+    assert!(open.ends(0, "sim --steps 2").contains("both: not evaluated"));
+    let lost = Sketch::new("environment-joined-lost", &joined, &first("a", "go", "5"));
+    assert!(lost.ends(1, "sim --steps 2").contains("both: violated"));
+
+    let nested = ASKS.replace("observes n @ f ;;", r"observes n @ f /\ n < 3 ;;");
+    let lost = Sketch::new("environment-nested-lost", &nested, &first("a", "go", "5"));
+    assert!(lost.ends(1, "sim --steps 2 --trace cut").contains("answered: violated"));
+    assert!(lost.ends(1, "sim --replay cut").contains("answered: violated"));
+}

@@ -108,6 +108,17 @@ fn states_are_told_by_the_choices_that_lead_there() {
 }
 
 #[test]
+fn a_run_that_has_to_go_on_violates_no_liveness_property() {
+    let told = r"let told = exists e : Event. tell'base observes 1 @ e ;; guarantee told";
+    let explorer = Explorer::start(&adders(&folder("explore-open"), told, &[("a", 1)]), &[]);
+    for (run, standing, is_cut) in [("0", "not evaluated", true), ("0.0", "held", false)] {
+        assert_eq!(words(&explorer.state(run)["claims"], &["standing"]), [standing]);
+        let (_, trace) = explorer.get(&format!("/trace?run={run}"), &explorer.host);
+        assert_eq!(trace.contains(r#""cut":true"#), is_cut, "{trace}");
+    }
+}
+
+#[test]
 fn strangers_and_garbage_get_nothing() {
     let folder = folder("explore-strangers");
     let explorer = Explorer::start(&adders(&folder, "", &[("a", 1)]), &[]);

@@ -5,9 +5,10 @@
 //! many `v`.
 
 use evc_hir::ty::{Con, View};
-use evc_hir::{Builtin, Expr, ExprKind, LocalId};
+use evc_hir::{Builtin, Expr, ExprKind, LocalId, Quantifier};
 
 use super::Judge;
+use super::proposition::Truth;
 use super::range::{Occurring, Range, leads, locals};
 use crate::datum::Datum;
 use crate::meaning::Env;
@@ -46,7 +47,17 @@ impl Judge<'_> {
         self.collect(body, &mut comparisons)?;
         let mut values = comparisons.values.values(self.reference, ty).unwrap_or_default();
         stack::spend(values.len() as u64);
-        values.push(Datum::fresh(variable.0 as usize).meaning);
+        let fresh = Datum::fresh(variable.0 as usize).meaning;
+        if values.len() < self.reference.size(ty) {
+            values.push(fresh);
+        } else {
+            // There may be no other value, so the range is complete only if none would do.
+            let inner = env.clone().with(variable, fresh);
+            let truth = self.quantified(Quantifier::Exists, others, body, &inner).ok()?;
+            if truth != Truth::certainly(false) {
+                return None;
+            }
+        }
         Some(Range { values: values.into(), complete: true })
     }
 

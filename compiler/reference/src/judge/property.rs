@@ -9,7 +9,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use evc_hir::{LocalId, Property, PropertyKind, With};
+use evc_hir::{Expr, LocalId, Property, PropertyKind, With};
 use evc_runtime::Value;
 
 use super::conflict::Conflicts;
@@ -284,7 +284,7 @@ impl Judge<'_> {
                 };
                 for value in self.observed(class, state_at)?.iter() {
                     let env = self.reference.bind(state, value.clone(), env.clone())?;
-                    let truth = self.truth(condition, &env)?;
+                    let truth = self.final_truth(true, condition, &env)?;
                     tally.truth.certain &= truth.certain;
                     if truth == Truth::certainly(true) {
                         found.push((place, input.clone()));
@@ -334,7 +334,7 @@ impl Judge<'_> {
     fn is_violated(&mut self, property: &Property, env: &Env, tally: &mut Tally) -> Decided<bool> {
         tally.applies = true;
         self.counterexample.clear();
-        match self.truth(&property.body, env) {
+        match self.final_truth(false, &property.body, env) {
             Ok(Truth { holds: false, certain: true }) => return Ok(true),
             Ok(truth) => {
                 tally.truth.holds &= truth.holds;
@@ -344,6 +344,16 @@ impl Judge<'_> {
             Err(trouble) => tally.trouble = tally.trouble.take().or(Some(trouble)),
         }
         Ok(false)
+    }
+
+    /// Whether a part of a property is true. The truth value that leads to a violation has to be
+    /// final.
+    fn final_truth(&mut self, violating: bool, expr: &Expr, env: &Env) -> Decided {
+        let truth = self.truth(expr, env)?;
+        if truth == Truth::certainly(violating) && !self.is_final(violating, expr, env)? {
+            return Err(Trouble::Unfinished(self.run.pending()));
+        }
+        Ok(truth)
     }
 
     /// The observation at the first of two events.

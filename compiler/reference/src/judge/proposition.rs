@@ -1,5 +1,6 @@
 //! Evaluates propositions on a run.
 
+use evc_base::Span;
 use evc_hir::ty::{Con, View};
 use evc_hir::{Builtin, Connective, DefId, Expr, ExprKind, LocalId, Quantifier};
 
@@ -54,11 +55,11 @@ impl Judge<'_> {
             }
             ExprKind::Holds(truth) => {
                 let truth = self.reference.eval(truth, env)?;
-                self.decide(&truth, expr)
+                self.decide(&truth, expr.span)
             }
             _ => {
                 let meaning = self.reference.eval(expr, env)?;
-                self.decide(&meaning, expr)
+                self.decide(&meaning, expr.span)
             }
         }
     }
@@ -68,12 +69,12 @@ impl Judge<'_> {
         matches!(hir.types.view(hir[id].scheme.ty), View::Con(Con::Prop, _))
     }
 
-    /// Decides the value of an expression.
-    fn decide(&mut self, meaning: &Meaning, expr: &Expr) -> Decided {
+    /// Decides the value of the expression at a place.
+    pub(super) fn decide(&mut self, meaning: &Meaning, span: Span) -> Decided {
         match meaning {
             Meaning::Proposition(closure) => self.truth(&closure.code, &closure.env),
             Meaning::Operator(Operator::Builtin(builtin, _), args) => match (builtin, &args[..]) {
-                (Builtin::Negation, [operand]) => self.decide(operand, expr).map(Truth::not),
+                (Builtin::Negation, [operand]) => self.decide(operand, span).map(Truth::not),
                 (
                     Builtin::Before | Builtin::LocallyBefore,
                     [Meaning::Event(a, _), Meaning::Event(b, _)],
@@ -84,13 +85,13 @@ impl Judge<'_> {
                 (Builtin::LocallyBefore, [Meaning::Event(a, l), Meaning::Event(b, m)]) => {
                     Ok(Truth::certainly(l == m && a < b))
                 }
-                _ => Err(self.reference.ill_typed(expr.span).into()),
+                _ => Err(self.reference.ill_typed(span).into()),
             },
             Meaning::Operator(Operator::Primitive(Primitive::Linearizable), args) => {
-                self.is_linearizable(args, expr.span).map(Truth::certainly)
+                self.is_linearizable(args, span).map(Truth::certainly)
             }
             other => {
-                let truth = other.as_bool().ok_or_else(|| self.reference.ill_typed(expr.span))?;
+                let truth = other.as_bool().ok_or_else(|| self.reference.ill_typed(span))?;
                 Ok(Truth::certainly(truth))
             }
         }
@@ -125,7 +126,7 @@ impl Judge<'_> {
     }
 
     /// `forall x y : T. P` or `exists x y : T. P`
-    fn quantified(
+    pub(super) fn quantified(
         &mut self,
         quantifier: Quantifier,
         variables: &[LocalId],

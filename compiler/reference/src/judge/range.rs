@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{Builtin, Connective, Expr, ExprKind, LocalId, Quantifier, TypeDefKind};
+use evc_hir::{Builtin, Connective, Expr, ExprKind, LocalId, PatKind, Quantifier, TypeDefKind};
 use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Value};
 
@@ -14,10 +14,7 @@ use crate::boundary::enter;
 use crate::equality::structure;
 use crate::meaning::{Env, Meaning};
 use crate::run::Run;
-use crate::stack;
-
-/// Up to how many values of a type are all tried.
-const SMALL_MAX: usize = 64;
+use crate::stack::{self, Level};
 
 /// The values of a variable, one after the other.
 #[derive(Clone, Debug)]
@@ -66,7 +63,8 @@ impl Judge<'_> {
         }
         match self.candidates(body, &mut unbound, decisive, env) {
             Some(values) => {
-                let values = values.into_values().collect();
+                let values = values.into_values();
+                let values = values.filter(|value| self.reference.contains(ty, value)).collect();
                 Ok(Range { values, complete: true })
             }
             None if decisive && let Some(range) = self.compared(variable, others, body, env) => {
@@ -135,10 +133,52 @@ impl Judge<'_> {
                 ExprKind::Builtin(Builtin::Negation) => {
                     self.candidates(operand, unbound, !truth, env)
                 }
-                _ => None,
+                _ => self.candidates_of_call(expr, unbound, truth, env),
             },
             _ => None,
         }
+    }
+
+    /// The candidates for an argument of a helper: those for its parameter in the helper's body.
+    fn candidates_of_call(
+        &mut self,
+        call: &Expr,
+        unbound: &[LocalId],
+        truth: bool,
+        env: &Env,
+    ) -> Option<BTreeMap<Value, Meaning>> {
+        let is_known = |expr: &Expr| !locals(expr).iter().any(|local| unbound.contains(local));
+        let variable = *unbound.first()?;
+        let (head, args) = call.spine();
+        let mut steps = Vec::new();
+        let place = args.iter().position(|arg| leads(arg, variable, &mut steps))?;
+        if !is_known(head) {
+            return None;
+        }
+        let Meaning::Closure(helper) = self.reference.eval(head, env).ok()? else { return None };
+        if helper.recurs {
+            return None;
+        }
+        let mut body: &Expr = &helper.code;
+        let mut inner = helper.env.clone();
+        let mut params = Vec::new();
+        for (at, arg) in args.iter().enumerate() {
+            let ExprKind::Lambda(pat, rest) = &body.kind else { return None };
+            body = rest;
+            if at == place {
+                let PatKind::Var(param) = pat.kind else { return None };
+                params.insert(0, param);
+            } else if is_known(arg) {
+                let value = self.reference.eval(arg, env).ok()?;
+                inner = self.reference.bind(pat, value, inner).ok()?;
+            } else {
+                pat.each_variable(&mut |param| params.push(param));
+            }
+        }
+        let _level = Level::enter()?;
+        let values = stack::go_on(|| self.candidates(body, &mut params, truth, &inner))?;
+        let parts = values.values().filter_map(|value| taken(value, &steps));
+        parts.map(|part| Some((structure(&part)?, part))).collect()
     }
 
     /// The values for which `c observes v @ e` is true.
@@ -319,9 +359,8 @@ impl Occurring {
     /// The values of a type; `None` if none occurs, or they cannot be compared.
     pub(crate) fn values(&self, reference: &Reference, ty: TyId) -> Option<Vec<Meaning>> {
         let form = form(reference, ty)?;
-        let is_nat = matches!(reference.program.hir.types.view(ty), View::Con(Con::Nat, _));
-        let fits = |value: &&Meaning| !is_nat || value.as_int().is_some_and(|value| value >= 0);
-        Some(self.of.get(&form)?.values().filter(fits).cloned().collect())
+        let values = self.of.get(&form)?.values().filter(|value| reference.contains(ty, value));
+        Some(values.cloned().collect()).filter(|values: &Vec<_>| !values.is_empty())
     }
 
     /// Adds a value of a type and its parts. Returns whether it is new.
@@ -388,48 +427,6 @@ impl Occurring {
             },
             _ => {}
         }
-    }
-}
-
-impl Reference {
-    /// All values of a type, if there are few.
-    pub(crate) fn few(&self, ty: TyId) -> Option<Vec<Meaning>> {
-        let View::Con(con, args) = self.program.hir.types.view(ty) else { return None };
-        let values: Vec<Meaning> = match (con, args) {
-            (Con::Unit, _) => vec![Meaning::UNIT],
-            (Con::Bool, _) => [false, true].map(Meaning::bool).into(),
-            (Con::Loc, _) => {
-                self.program.locations.get()?.iter().map(|loc| Meaning::loc(*loc)).collect()
-            }
-            (Con::Sum, [a, b]) => {
-                let left = self.few(*a)?;
-                let right = self.few(*b)?;
-                let left = left.into_iter().map(|value| Meaning::Inl(value.into()));
-                left.chain(right.into_iter().map(|value| Meaning::Inr(value.into()))).collect()
-            }
-            (Con::Product, [a, b]) => {
-                let ones = self.few(*a)?;
-                let others = self.few(*b)?;
-                let with = |one: &Meaning| {
-                    let one = one.clone();
-                    others.iter().map(move |other| Meaning::tuple(vec![one.clone(), other.clone()]))
-                };
-                ones.iter().flat_map(with).collect()
-            }
-            (Con::Record(_), types) => {
-                let mut rows = vec![Vec::new()];
-                for ty in types {
-                    let values = self.few(*ty).filter(|own| rows.len() * own.len() <= SMALL_MAX)?;
-                    let longer = |row: &Vec<Meaning>| -> Vec<Vec<Meaning>> {
-                        values.iter().map(|own| [row, std::slice::from_ref(own)].concat()).collect()
-                    };
-                    rows = rows.iter().flat_map(longer).collect();
-                }
-                rows.into_iter().map(|row| Meaning::Record(self.fields(ty), row.into())).collect()
-            }
-            _ => return None,
-        };
-        (values.len() <= SMALL_MAX).then_some(values)
     }
 }
 

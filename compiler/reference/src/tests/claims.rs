@@ -388,6 +388,35 @@ fn assumptions_and_constraints_are_hypotheses() {
     .assert_eq(&verdicts("least > 0", "a1 a7"));
 }
 
+#[test]
+fn a_helper_bounds_its_argument() {
+    let text = r"specification posts
+         input send : Int * Int
+         let sent p = exists e : Event. send'base observes p @ e ;;
+         let first n = exists m : Int. sent (n, m) ;;
+         let unsent m n = not (sent (m, n)) ;;
+         let large = exists n : Int. first n /\ n > 8 ;;
+         let small = forall n : Int. first n => n < 9 ;;
+         let rising = forall m n : Int. unsent m n \/ m < n ;;
+         let other = forall n : Int. unsent 2 n \/ n = 3 ;;
+         let lambda = forall n : Int. (\m. first m) n => n < 9 ;;
+         let natural = exists n : Nat. first n /\ n < 2 ;;
+         main Null";
+    let send = |m, n| receipt("a", "send", Value::tuple([int(m), int(n)]));
+    let run = trace(vec![send(2, 3), send(8, 5), send(-1, 0)]);
+    let all = ["large", "small", "rising", "other", "lambda", "natural"];
+    expect![[r#"
+        let large: violated
+        let small: held
+        let rising: violated
+          where m = 8, n = 5
+        let other: held
+        let lambda: held
+        let natural: violated
+    "#]]
+    .assert_eq(&verdicts(&reference(text, vec![]), &run, &all));
+}
+
 /// What is sent arrives after it was sent.
 #[test]
 fn propositions_speak_of_all_events() {

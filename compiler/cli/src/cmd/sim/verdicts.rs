@@ -1,12 +1,9 @@
 //! Checks the properties of a specification on a finished run.
 
-use std::cell::OnceCell;
-
 use evc_chart::Palette;
 use evc_chart::sequence::Violated;
-use evc_claims::Automaton;
 use evc_deployment::Deployment;
-use evc_reference::judge::{Obstacle, Place, Sample, Shown, Sighting, Violation};
+use evc_reference::judge::{Place, Sample, Shown, Sighting, Violation};
 use evc_reference::{Claim, NoClaim, Reference, Run, Verdict};
 use evc_runtime::Loc;
 use evc_runtime::json::{write_array, write_number, write_str, write_value};
@@ -18,8 +15,6 @@ use crate::failure::{Failure, Outcome, input};
 pub struct Claims {
     reference: Reference,
     claims: Vec<Claim>,
-    /// For each claim, whether a later event can fulfil it; computed for the first run that is cut.
-    liveness: Vec<OnceCell<bool>>,
     /// The locations of the configuration at which nodes run.
     nodes: Vec<Loc>,
 }
@@ -47,8 +42,7 @@ impl Claims {
             claims.retain(|claim| named.contains(&reference.name(*claim)));
         }
         let nodes = deployment.config.internal().collect();
-        let liveness = vec![OnceCell::new(); claims.len()];
-        Ok(Some(Self { reference, claims, liveness, nodes }))
+        Ok(Some(Self { reference, claims, nodes }))
     }
 
     /// Checks the claims on a run.
@@ -57,22 +51,10 @@ impl Claims {
         Ok(Verdicts { claims: self, verdicts })
     }
 
-    /// The verdict on each claim. A run that was cut violates no liveness property.
+    /// The verdict on each claim.
     pub fn verdicts(&self, run: &simulation::Run) -> Outcome<Vec<Verdict>> {
         let events = Run::of(&run.trace).map_err(input)?.among(self.nodes.iter().copied());
-        let mut verdicts = self.reference.judge(&events, &self.claims);
-        for ((verdict, claim), liveness) in
-            verdicts.iter_mut().zip(&self.claims).zip(&self.liveness)
-        {
-            let is_liveness = || Automaton::is_liveness(&self.reference, *claim);
-            if run.trace.is_cut()
-                && matches!(verdict, Verdict::Violated(_))
-                && *liveness.get_or_init(is_liveness)
-            {
-                *verdict = Verdict::NotEvaluated(Obstacle::Unfinished(run.trace.summary().pending));
-            }
-        }
-        Ok(verdicts)
+        Ok(self.reference.judge(&events.with_cut(run.trace.is_cut()), &self.claims))
     }
 
     /// The keyword and the name of each claim.

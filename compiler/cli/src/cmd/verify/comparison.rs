@@ -97,9 +97,11 @@ fn rare_protocols_have_the_verdicts_of_the_definition() {
 fn residuals_decide_single_runs_as_the_definition_does() {
     let tally = compare(0..4 * PROTOCOLS, "residuals", Case::compare_translations);
     assert_eq!(tally.differences, 0, "see above");
-    for verdict in ["held", "violated"] {
+    for verdict in ["held", "violated", "violated for good"] {
         assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 100), "{tally:?}");
     }
+    let missed = tally.verdicts.get(translation::FINAL_FOR_RESIDUALS).unwrap_or(&0);
+    assert!(10 * missed <= tally.verdicts["violated for good"], "{tally:?}");
 }
 
 #[test]

@@ -9,7 +9,7 @@ use evc_check::{Choice, DeliveryConstraint, Network, State, System, Taken};
 use evc_interp::{Message, Program};
 use evc_reference::{Claim, Reference, Run, Verdict};
 use evc_runtime::{Loc, Process, Schema, Value};
-use evc_verify::{DifferentialProcess, End, Findings, Replayed, Setup, Unhandled};
+use evc_verify::{DifferentialProcess, End, Findings, Found, Replayed, Setup, Unhandled, is_due};
 use serde_json::{Value as Json, json};
 
 use super::output::{self, Printer};
@@ -49,7 +49,9 @@ struct Explorer<'a> {
     system: System<DifferentialProcess>,
     /// The claims with their verdicts.
     claims: Vec<(Claim, String)>,
-    /// The choices that lead to a violation, if the search has found one.
+    /// The violating run, if the search has found one.
+    found: Option<&'a Found>,
+    /// The indices of its choices.
     counterexample: Vec<usize>,
     verdict: String,
 }
@@ -93,6 +95,7 @@ impl<'a> Explorer<'a> {
             setup,
             system,
             claims: claims.collect(),
+            found: findings.found.as_ref(),
             counterexample: Vec::new(),
             verdict: printer.verdict(findings).trim_end().to_owned(),
         };
@@ -144,6 +147,16 @@ impl<'a> Explorer<'a> {
         Some(walk)
     }
 
+    /// Whether a run has to go on. The counterexample may instead repeat its last steps, or leave
+    /// messages to nodes that have stopped.
+    fn is_cut(&self, walk: &Walk) -> bool {
+        if let Some(found) = self.found.filter(|found| found.choices == walk.choices) {
+            return found.trace.is_cut();
+        }
+        let next = self.system.choices(&walk.state);
+        next.iter().any(|choice| is_due(choice, self.printer.reference, self.setup.program))
+    }
+
     fn answer(&self, request: &Request) -> Answer {
         let page = |kind, body| Answer { status: "200 OK", kind, head: String::new(), body };
         if request.path == "/" {
@@ -168,6 +181,7 @@ impl<'a> Explorer<'a> {
             let why = "the simulator cannot reproduce this run";
             return Answer::refusal("500 Internal Server Error", why);
         };
+        let trace = trace.with_cut(self.is_cut(&walk));
         let run = output::Shown { trace: &trace, journal: &journal, violated: None };
         let drawn = || output::chart(self.printer.deployment, run, End::Any, "chosen");
         match request.path.as_str() {
@@ -181,7 +195,8 @@ impl<'a> Explorer<'a> {
             _ => {
                 let mut shown = self.shown(&walk);
                 let nodes = self.printer.deployment.config.internal();
-                let judged = Run::of(&trace).map(|run| self.judged(&run.among(nodes)));
+                let judged = Run::of(&trace)
+                    .map(|run| self.judged(&run.among(nodes).with_cut(trace.is_cut())));
                 let more = json!({
                     "claims": judged.unwrap_or_default(),
                     "chart": sequence::svg(&drawn()),

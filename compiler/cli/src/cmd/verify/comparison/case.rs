@@ -137,7 +137,7 @@ impl Case {
         for claim in reference.claims() {
             let compare = |own: &Reference| translation::compare(&deployment, own, claim, &traces);
             let verdicts = reference.at_ease(compare)?;
-            words.extend(verdicts.iter().map(|own| if *own { "violated" } else { "held" }.into()));
+            words.extend(verdicts.into_iter().map(str::to_owned));
         }
         Ok(words)
     }

@@ -2,7 +2,8 @@
 //! as the definition of the language does.
 //!
 //! A wrong residual changes a verdict only if it hides every violation of a protocol. Here one run
-//! shows it, and also a violation that is none.
+//! shows it, and also a violation that is none. The same runs check the verdicts on cut runs: a
+//! claim that holds in the end is not violated for good on the way.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -10,9 +11,12 @@ use evc_claims::{Automaton, Formula, NEW_COLOUR, Observed, Refused, Samples, See
 use evc_deployment::{Deployment, machines};
 use evc_lower::observe::Observation;
 use evc_reference::{Claim, Output, Reference, Run, Verdict};
-use evc_runtime::trace::{Record, Trace};
+use evc_runtime::trace::{Record, Summary, Trace};
 use evc_runtime::value::Msg;
 use evc_runtime::{Effects, Header, Loc, Process, Schema};
+
+/// The verdict on a violation that only residuals know to be final.
+pub const FINAL_FOR_RESIDUALS: &str = "violated for good only by residuals";
 
 /// A carrier of colours.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,38 +29,65 @@ enum Place {
 /// A residual, with the colours that it mentions.
 type State = (Formula, BTreeMap<Place, u64>);
 
-/// Compares both verdicts on runs without liars and restarts. Returns, for each run of which both
-/// are known, whether it violates the claim; or the run on which they differ.
+/// What a run says of a claim.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Outcome {
+    Held,
+    /// It is violated if nothing more happens.
+    Violated,
+    /// It is violated whatever follows.
+    ViolatedForGood,
+}
+
+/// Compares both verdicts on runs without liars and restarts. Returns the verdict on each run of
+/// which both are known; or the run on which they differ.
 pub fn compare(
     deployment: &Deployment,
     reference: &Reference,
     claim: Claim,
     traces: &[Trace],
-) -> Result<Vec<bool>, String> {
+) -> Result<Vec<&'static str>, String> {
     // A search replaces such a claim by its instances, or has another method for it.
     let Ok(automaton) = Automaton::of_violation(reference, claim) else { return Ok(Vec::new()) };
+    let name = reference.name(claim);
+    let judge = |trace: &Trace, is_cut: bool| {
+        let run = Run::of(trace).expect("it was simulated").among(deployment.config.internal());
+        let run = if is_cut { run.with_cut(true) } else { run.ended([]) };
+        reference.judge(&run, &[claim]).remove(0)
+    };
+    let is_violated_for_good = |trace: &Trace| matches!(judge(trace, true), Verdict::Violated(_));
     let mut verdicts = Vec::new();
     for (trace, steps) in traces.iter().zip(observe(deployment, &automaton.observed, traces)) {
-        let run = Run::of(trace).expect("it was simulated").among(deployment.config.internal());
-        let is_violated = match reference.judge(&run.ended([]), &[claim]).remove(0) {
+        let is_violated = match judge(trace, false) {
             Verdict::Violated(_) => true,
             Verdict::Held(samples) if samples.is_empty() => false,
             _ => continue,
         };
+        let prefix = |length| Trace::new(trace.records()[..length].to_vec(), Summary::default());
+        let mut lengths = 0..trace.records().len();
+        if !is_violated
+            && let Some(length) = lengths.find(|own| is_violated_for_good(&prefix(*own)))
+        {
+            let run = trace.to_json_lines();
+            return Err(format!("{name} holds, but {length} events violate it for good:\n{run}"));
+        }
         let headers = reference.observed_headers(claim);
         let steps = trace.records().iter().zip(steps).map(|(record, mut seen)| {
             seen.outputs.retain(|output| headers.contains(&output.msg.header));
             (record, seen)
         });
-        match decide(automaton.clone(), steps) {
-            Ok(own) if own == is_violated => verdicts.push(own),
-            Ok(own) => {
-                let name = reference.name(claim);
-                let verb = if own { "violate" } else { "accept" };
-                return Err(format!("only residuals {verb} {name} in:\n{}", trace.to_json_lines()));
-            }
-            Err(_) => {}
+        let Ok(outcome) = decide(automaton.clone(), steps) else { continue };
+        if is_violated == (outcome == Outcome::Held) {
+            let verb = if is_violated { "accept" } else { "violate" };
+            return Err(format!("only residuals {verb} {name} in:\n{}", trace.to_json_lines()));
         }
+        // Neither method finds every violation that is final.
+        verdicts.push(match outcome {
+            Outcome::Held => "held",
+            _ if is_violated_for_good(trace) => "violated for good",
+            Outcome::Violated => "violated",
+            Outcome::ViolatedForGood => FINAL_FOR_RESIDUALS,
+        });
     }
     Ok(verdicts)
 }
@@ -107,11 +138,11 @@ fn observe(deployment: &Deployment, observed: &[Observed], traces: &[Trace]) -> 
     traces.iter().map(steps).collect()
 }
 
-/// Whether the residuals say that a complete run violates their claim.
+/// What the residuals say of a run.
 fn decide<'t>(
     mut automaton: Automaton,
     steps: impl Iterator<Item = (&'t Record, Seen)>,
-) -> Result<bool, Refused> {
+) -> Result<Outcome, Refused> {
     let mut states: BTreeSet<State> = [(automaton.formula, BTreeMap::new())].into();
     for (record, seen) in steps {
         let letter = automaton.letter(&seen)?;
@@ -139,10 +170,14 @@ fn decide<'t>(
         }
     }
     let mut samples = Samples::new();
-    let mut verdict = Ok(false);
+    if states.iter().any(|(own, _)| automaton.is_true_now(*own, &mut Samples::new()) == Truth::True)
+    {
+        return Ok(Outcome::ViolatedForGood);
+    }
+    let mut verdict = Ok(Outcome::Held);
     for (residual, _) in states {
         match automaton.is_true_at_end(residual, &mut samples) {
-            Truth::True => return Ok(true),
+            Truth::True => return Ok(Outcome::Violated),
             Truth::Unknown(reason) => verdict = Err(reason),
             Truth::False => {}
         }
