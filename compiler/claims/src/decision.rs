@@ -105,13 +105,18 @@ impl Formulas {
 
     /// Whether the value of a variable matters, not only with which other values it is equal.
     fn computes_with(&self, formula: Formula, variable: LocalId) -> bool {
+        self.has_atom(formula, &|atom, _| self.atom_computes_with(atom, variable))
+    }
+
+    /// The same for an atom.
+    pub(crate) fn atom_computes_with(&self, atom: &Atom, variable: LocalId) -> bool {
         let computes = |term: &Term| term.computes_with(&self.values, variable);
         // A value that occurs nowhere is unequal to every constant, but not to every result.
         let is_result = |own: &Term, other: &Term| {
             *own == Term::Variable(variable)
                 && !matches!(other, Term::Constant(_) | Term::Variable(_))
         };
-        self.has_atom(formula, &|atom, _| match atom {
+        match atom {
             Atom::Equal(a, b) => computes(a) || computes(b) || is_result(a, b) || is_result(b, a),
             Atom::Member { value, list } => {
                 let mut variables = Vec::new();
@@ -121,7 +126,7 @@ impl Formulas {
             Atom::Holds(term) => computes(term) || *term == Term::Variable(variable),
             Atom::Observes { value, .. } | Atom::At(_, value) => computes(value),
             Atom::Before { .. } | Atom::Coloured(..) | Atom::Same(..) => false,
-        })
+        }
     }
 }
 

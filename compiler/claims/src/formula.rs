@@ -596,6 +596,13 @@ impl Formulas {
         variable: LocalId,
         value: Constant,
     ) -> Formula {
+        // An equation passes on a fresh value, with which nothing can be computed.
+        if self.values.datum(value).is_fresh()
+            && self.atom_computes_with(atom, variable)
+            && let Range::Many { ty, span, .. } = self.variables[&variable].range
+        {
+            return self.unknown(self.all_values_matter(ty, span));
+        }
         let atom = match atom {
             Atom::Observes { class, value: term, event } => self
                 .values

@@ -127,11 +127,12 @@ impl Deployment {
     }
 
     fn new(
-        analysis: Analysis,
+        mut analysis: Analysis,
         configuration: Configuration,
         config: Config,
         sources: &SourceMap,
     ) -> Result<Self, DeploymentError> {
+        analysis.hir.instantiate_propositions();
         let names: Vec<_> = analysis.hir.params.iter().map(|param| param.name.as_str()).collect();
         let initial =
             |message: &analysis::Initial| nodes::initial(message, &configuration, sources);

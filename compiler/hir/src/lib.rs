@@ -5,6 +5,7 @@
 //! classes are still there, because the reference evaluator reads their equations from this tree.
 
 mod expr;
+mod generics;
 mod ids;
 mod library;
 pub mod scope;

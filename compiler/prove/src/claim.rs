@@ -15,7 +15,6 @@ use evc_lower::observe::Function;
 use smol_str::SmolStr;
 
 mod formula;
-mod generics;
 mod property;
 mod readings;
 
@@ -259,7 +258,7 @@ impl Translation {
 
     /// The body of the definition that an expression applies, with the scope of its arguments.
     fn reduct(&mut self, expr: &Expr, scope: &Scope) -> Option<(Expr, Scope)> {
-        let expr = generics::with_instance(&mut self.hir, expr);
+        let expr = self.hir.with_instance(expr);
         reduced(&self.hir, &expr, Vec::new(), scope)
     }
 

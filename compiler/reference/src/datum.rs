@@ -20,6 +20,9 @@ use crate::past::{Here, Past};
 use crate::run::{Output, Run};
 use crate::{Reference, boundary, equality, stack};
 
+/// How the token of a fresh value begins. No token of a text has a backquote.
+const FRESH: &str = "`any other value ";
+
 /// A value of a specification. Equal values have equal structures.
 #[derive(Clone, Debug)]
 pub struct Datum {
@@ -78,8 +81,13 @@ impl Datum {
 
     /// A value that is different from all that occur; the number distinguishes several.
     pub fn fresh(number: usize) -> Self {
-        let value = Value::Tok(evc_runtime::Tok::new(&format!("any other value {number}")));
+        let value = Value::Tok(evc_runtime::Tok::new(&format!("{FRESH}{number}")));
         Self { meaning: Meaning::Atom(value.clone()), structure: value }
+    }
+
+    /// Whether it is [fresh](Self::fresh), so that it may only be compared.
+    pub fn is_fresh(&self) -> bool {
+        is_fresh(&self.structure)
     }
 
     /// A tuple of two components or more.
@@ -147,6 +155,11 @@ impl Datum {
             _ => None,
         }
     }
+}
+
+/// Whether a structure is that of a fresh value.
+pub(crate) fn is_fresh(structure: &Value) -> bool {
+    matches!(structure, Value::Tok(token) if token.as_str().starts_with(FRESH))
 }
 
 impl PartialEq for Datum {
@@ -287,7 +300,7 @@ impl Reference {
     /// [fresh](Datum::fresh), and stands for some that it has and some that it has not.
     pub fn has_value(&self, ty: TyId, value: &Datum) -> Option<bool> {
         let is_nat = matches!(self.program.hir.types.view(ty), View::Con(Con::Nat, _));
-        (!is_nat || value.meaning.as_int().is_some()).then(|| self.contains(ty, &value.meaning))
+        (!is_nat || !value.is_fresh()).then(|| self.contains(ty, &value.meaning))
     }
 
     /// All values of a type, if there are few.

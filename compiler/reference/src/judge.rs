@@ -16,6 +16,7 @@
 //!
 //! The work for each property is limited. A property that exceeds the limit is not evaluated.
 
+mod call;
 mod compared;
 mod conflict;
 mod index;

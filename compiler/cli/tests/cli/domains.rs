@@ -15,20 +15,37 @@ class Sets = (\slf. \n. {{| |}; {|true|}; {|false|}; {|true; false|}}) o Go ;;
 class Leaves = (\slf. \n. {Leaf ()}) o Go ;;
 class Flags = (\slf. \n. {{| |}; {|true|}}) o Go ;;
 class Pairs = (\slf. \n. {(n, 1)}) o Go ;;
+let seen C v = exists e : Event. C observes v @ e ;;
+let some p = exists v : 'a. p v ;;
+let misses C = some (\v. not (seen C v)) ;;
+let has_constant C = exists v : 'a. forall e : Event. forall w : 'a.
+  C observes w @ e => C observes v @ e ;;
+let has_key C rest = exists v : Int. forall e : Event. forall n : Int.
+  Go observes n @ e => C observes (v, rest) @ e ;;
+class Keys = (\slf. \n. {(n + 50, true)}) o Go ;;
+class Numbers = (\slf. \n. {n + 50}) o Go ;;
+let same (m : Int) n = m = n /\ true ;;
+let is_77 n = n = 77 ;;
+let covers C D = forall v : 'a. seen D v => seen C v ;;
 ";
+
+fn sketch(name: &str, proposition: &str) -> Sketch {
+    let main = r"main ((\slf. \n. {}) o Go) @ {a}";
+    let text = format!("{CLASSES}let claim = {proposition} ;;\nguarantee claim\n{main}");
+    Sketch::new(name, &text, &first("a", "go", "~1"))
+}
 
 /// Checks that `evc sim` and `evc verify` give a verdict on each proposition.
 #[track_caller]
 fn all_are(verdict: &str, name: &str, propositions: &[&str]) {
     for proposition in propositions {
-        let main = r"main ((\slf. \n. {}) o Go) @ {a}";
-        let text = format!("{CLASSES}let claim = {proposition} ;;\nguarantee claim\n{main}");
-        let sketch = Sketch::new(name, &text, &first("a", "go", "~1"));
+        let sketch = sketch(name, proposition);
         for command in ["sim", "verify", "verify --plain"] {
             let ended = sketch.run(command);
             let line = lines(&ended.out, "guarantee claim");
             let found = line.split([':', '\n']).nth(1).map(str::trim);
-            assert_eq!(found, Some(verdict), "{command}: {proposition}\n{}", ended.err);
+            let errors = lines(&ended.err, "error");
+            assert_eq!(found, Some(verdict), "{command}: {proposition}\n{errors}");
         }
     }
 }
@@ -79,4 +96,40 @@ fn a_value_that_does_not_occur_is_a_witness_only_if_the_type_has_one() {
         "exists v : Int. forall e : Event. not (Go observes v @ e)",
     ];
     all_are("held", "domains-left", &held);
+}
+
+#[test]
+fn a_generic_helper_quantifies_over_the_type_of_its_use() {
+    let violated = [
+        "misses Colours",
+        r"some (\n. seen Go (n : Nat))",
+        "covers Flags Sets",
+        r"some (\b. b <> true /\ b <> false)",
+    ];
+    all_are("violated", "domains-generic-violated", &violated);
+    let held = ["misses Go", "has_constant Go", "has_constant Sets", "covers Sets Flags"];
+    all_are("held", "domains-generic-held", &held);
+}
+
+/// Each claim depends on a number that occurs in no message.
+#[test]
+fn a_value_that_stands_for_all_others_is_only_compared() {
+    let open = [
+        r"exists v w : Int. w = v /\ is_77 w",
+        r"exists v w : Int. w = v /\ (case w of 77 => true of _ => false)",
+    ];
+    all_are("not evaluated", "domains-computed", &open);
+    let held = [
+        "exists v : Int. forall w : Int. seen Numbers w => w = v",
+        r"exists v : Int. (forall w in [49] : w = v /\ seen Go (~1))",
+        "has_key Keys true",
+        "exists v : Int. forall w : Int. seen Numbers w => same w v",
+    ];
+    all_are("held", "domains-compared", &held);
+    let sampled = sketch("domains-sampled", "forall v w : Int. w = v => !(is_77 w)");
+    assert!(sampled.run("verify").out.contains("claim: held for the"));
+    for computed in ["seen Numbers w => same (w + 1) v", "seen Keys (w, true) => w = v"] {
+        let sketch = sketch("domains-next", &format!("exists v : Int. forall w : Int. {computed}"));
+        assert!(sketch.ends(0, "sim").contains("claim: not evaluated"), "{computed}");
+    }
 }

@@ -8,8 +8,9 @@ use evc_hir::ty::{Con, View};
 use evc_hir::{Builtin, Expr, ExprKind, LocalId, Quantifier};
 
 use super::Judge;
+use super::call::Call;
 use super::proposition::Truth;
-use super::range::{Occurring, Range, leads, locals};
+use super::range::{Occurring, Range, form, leads, locals};
 use crate::datum::Datum;
 use crate::meaning::Env;
 use crate::stack;
@@ -38,14 +39,12 @@ impl Judge<'_> {
         let ty = hir[variable].scheme.ty;
         if matches!(hir.types.view(ty), View::Con(Con::Event, _))
             || self.reference.few(ty).is_some()
+            || form(self.reference, ty).is_none()
         {
             return None;
         }
-        let unbound = [&[variable], others].concat();
-        let values = (*self.occurring()).clone();
-        let mut comparisons = Comparisons { variable, unbound, env, values };
-        self.collect(body, &mut comparisons)?;
-        let mut values = comparisons.values.values(self.reference, ty).unwrap_or_default();
+        let compared = self.comparisons(variable, others, body, env)?;
+        let mut values = compared.values(self.reference, ty).unwrap_or_default();
         stack::spend(values.len() as u64);
         let fresh = Datum::fresh(variable.0 as usize).meaning;
         if values.len() < self.reference.size(ty) {
@@ -59,6 +58,22 @@ impl Judge<'_> {
             }
         }
         Some(Range { values: values.into(), complete: true })
+    }
+
+    /// The values that occur or with which a variable can be compared; `None` if the body computes
+    /// with it.
+    pub(super) fn comparisons(
+        &mut self,
+        variable: LocalId,
+        others: &[LocalId],
+        body: &Expr,
+        env: &Env,
+    ) -> Option<Occurring> {
+        let unbound = [&[variable], others].concat();
+        let values = (*self.occurring()).clone();
+        let mut comparisons = Comparisons { variable, unbound, env, values };
+        self.collect(body, &mut comparisons)?;
+        Some(comparisons.values)
     }
 
     /// Adds the values that the observations and equations of a proposition give to variables.
@@ -76,9 +91,20 @@ impl Judge<'_> {
             ExprKind::Observes(class, value, _) => {
                 let is_part = found.count(value) == 0
                     || found.count(value) == 1 && leads(value, found.variable, &mut Vec::new());
-                (is_part && found.is_known(class))
+                (is_part && found.is_known(class) && form(self.reference, value.ty).is_some())
                     .then(|| self.produced(class, found.env, &mut found.values))
             }
+            ExprKind::Member(..) if found.count(expr) > 0 => None,
+            ExprKind::Member(_, list) if found.is_known(list) => {
+                let elements = self.reference.eval(list, found.env).ok()?;
+                found.values.add(self.reference, &elements, list.ty);
+                form(self.reference, list.ty).map(drop)
+            }
+            // The elements of a variable are added with its values.
+            ExprKind::Member(_, list) => match &list.kind {
+                ExprKind::Elements(own) => matches!(own.kind, ExprKind::Local(..)).then_some(()),
+                own => matches!(own, ExprKind::Local(..)).then_some(()),
+            },
             _ => match expr.spine() {
                 (Expr { kind: ExprKind::Builtin(Builtin::Negation | Builtin::Not), .. }, args) => {
                     args.iter().try_for_each(|operand| self.collect(operand, found))
@@ -87,9 +113,41 @@ impl Judge<'_> {
                     Expr { kind: ExprKind::Builtin(Builtin::Equal | Builtin::Unequal), .. },
                     sides,
                 ) => sides.iter().try_for_each(|side| self.collect_side(side, found)),
-                _ => (found.count(expr) == 0).then_some(()),
+                (_, args) => {
+                    let is_call = !args.is_empty()
+                        && matches!(
+                            self.reference.hir().types.view(expr.ty),
+                            View::Con(Con::Prop, _)
+                        );
+                    let unbound = found.unbound.clone();
+                    let env = found.env;
+                    let visit = |judge: &mut Self, call: Call<'_>| judge.collect_call(&call, found);
+                    let inner = is_call.then(|| self.in_call(expr, &unbound, env, visit));
+                    inner.flatten().unwrap_or_else(|| (found.count(expr) == 0).then_some(()))
+                }
             },
         }
+    }
+
+    /// Adds the values that the body of a helper gives to variables that are its arguments.
+    fn collect_call(&mut self, call: &Call<'_>, found: &mut Comparisons<'_>) -> Option<()> {
+        let mut variable = None;
+        for (param, arg) in &call.open {
+            match arg.kind {
+                ExprKind::Local(id, _) if id != found.variable => {}
+                ExprKind::Local(..) if variable.is_none() => variable = Some(*param),
+                _ => return None,
+            }
+        }
+        let mut inner = Comparisons {
+            variable: variable.unwrap_or(found.variable),
+            unbound: call.open.iter().map(|(param, _)| *param).collect(),
+            env: &call.env,
+            values: std::mem::take(&mut found.values),
+        };
+        self.collect(call.body, &mut inner)?;
+        found.values = inner.values;
+        Some(())
     }
 
     /// Adds the value of one side of an equation.

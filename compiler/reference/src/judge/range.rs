@@ -4,17 +4,19 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{Builtin, Connective, Expr, ExprKind, LocalId, PatKind, Quantifier, TypeDefKind};
+use evc_hir::{Builtin, Connective, Expr, ExprKind, LocalId, Quantifier, TypeDefKind};
 use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Value};
 
+use super::call::Call;
 use super::{Decided, Judge, Trouble};
 use crate::Reference;
 use crate::boundary::enter;
+use crate::datum::is_fresh;
 use crate::equality::structure;
 use crate::meaning::{Env, Meaning};
 use crate::run::Run;
-use crate::stack::{self, Level};
+use crate::stack;
 
 /// The values of a variable, one after the other.
 #[derive(Clone, Debug)]
@@ -62,6 +64,13 @@ impl Judge<'_> {
             return Ok(Range { values, complete: true });
         }
         match self.candidates(body, &mut unbound, decisive, env) {
+            // An equation passes on a fresh value, with which the body must not compute either.
+            Some(values)
+                if values.keys().any(is_fresh)
+                    && self.comparisons(variable, others, body, env).is_none() =>
+            {
+                self.all(ty)
+            }
             Some(values) => {
                 let values = values.into_values();
                 let values = values.filter(|value| self.reference.contains(ty, value)).collect();
@@ -133,7 +142,9 @@ impl Judge<'_> {
                 ExprKind::Builtin(Builtin::Negation) => {
                     self.candidates(operand, unbound, !truth, env)
                 }
-                _ => self.candidates_of_call(expr, unbound, truth, env),
+                _ => self.in_call(expr, unbound, env, |judge, call| {
+                    judge.candidates_of_call(&call, *unbound.first()?, truth)
+                })?,
             },
             _ => None,
         }
@@ -142,42 +153,18 @@ impl Judge<'_> {
     /// The candidates for an argument of a helper: those for its parameter in the helper's body.
     fn candidates_of_call(
         &mut self,
-        call: &Expr,
-        unbound: &[LocalId],
+        call: &Call<'_>,
+        variable: LocalId,
         truth: bool,
-        env: &Env,
     ) -> Option<BTreeMap<Value, Meaning>> {
-        let is_known = |expr: &Expr| !locals(expr).iter().any(|local| unbound.contains(local));
-        let variable = *unbound.first()?;
-        let (head, args) = call.spine();
         let mut steps = Vec::new();
-        let place = args.iter().position(|arg| leads(arg, variable, &mut steps))?;
-        if !is_known(head) {
-            return None;
-        }
-        let Meaning::Closure(helper) = self.reference.eval(head, env).ok()? else { return None };
-        if helper.recurs {
-            return None;
-        }
-        let mut body: &Expr = &helper.code;
-        let mut inner = helper.env.clone();
-        let mut params = Vec::new();
-        for (at, arg) in args.iter().enumerate() {
-            let ExprKind::Lambda(pat, rest) = &body.kind else { return None };
-            body = rest;
-            if at == place {
-                let PatKind::Var(param) = pat.kind else { return None };
-                params.insert(0, param);
-            } else if is_known(arg) {
-                let value = self.reference.eval(arg, env).ok()?;
-                inner = self.reference.bind(pat, value, inner).ok()?;
-            } else {
-                pat.each_variable(&mut |param| params.push(param));
-            }
-        }
-        let _level = Level::enter()?;
-        let values = stack::go_on(|| self.candidates(body, &mut params, truth, &inner))?;
-        let parts = values.values().filter_map(|value| taken(value, &steps));
+        let (param, _) = call.open.iter().find(|(_, arg)| leads(arg, variable, &mut steps))?;
+        let mut unbound = vec![*param];
+        unbound.extend(call.open.iter().map(|(own, _)| own));
+        let values = self.candidates(call.body, &mut unbound, truth, &call.env)?;
+        let ty = self.reference.program.hir[*param].scheme.ty;
+        let values = values.values().filter(|value| self.reference.contains(ty, value));
+        let parts = values.filter_map(|value| taken(value, &steps));
         parts.map(|part| Some((structure(&part)?, part))).collect()
     }
 
@@ -431,7 +418,7 @@ impl Occurring {
 }
 
 /// The form of a comparable type; `Nat` counts as `Int`.
-fn form(reference: &Reference, ty: TyId) -> Option<Form> {
+pub(super) fn form(reference: &Reference, ty: TyId) -> Option<Form> {
     fn write(reference: &Reference, ty: TyId, out: &mut Form) -> Option<()> {
         match reference.program.hir.types.view(ty) {
             View::Con(Con::Arrow | Con::Deq | Con::Class | Con::Prop | Con::Type | Con::Top, _)

@@ -1,0 +1,117 @@
+//! Instances of generic definitions. A claim needs them, because the type of a variable says over
+//! which values it ranges.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::mem::take;
+
+use crate::ty::{GenericId, TyId, View};
+use crate::{DefId, DefKind, Expr, ExprKind, Hir, LocalId, PatKind};
+
+/// The maximum number of parts of a definition whose instances replace its uses. Definitions that
+/// use each other could grow exponentially.
+const PARTS_MAX: usize = 10_000;
+
+impl Hir {
+    /// Replaces each use of a definition with a generic proposition by its instance.
+    pub fn instantiate_propositions(&mut self) {
+        let mut generic = BTreeSet::new();
+        for at in 0..self.defs.len() {
+            let id = DefId(at as u32);
+            if !generic.is_empty() {
+                let mut body = self[id].body.clone();
+                self.instantiate_uses(&generic, &mut body);
+                self.defs.get_mut(at).expect("no definition is removed").body = body;
+            }
+            if self[id].kind != DefKind::LetRec && self.has_generic_proposition(&self[id].body) {
+                generic.insert(id);
+            }
+        }
+        let mut guarantees = take(&mut self.guarantees);
+        let mut assumptions = take(&mut self.assumptions);
+        let mut properties = take(&mut self.properties);
+        let of_properties = properties.iter_mut().flat_map(|property| {
+            let with = property.with.iter_mut().filter_map(|with| with.condition.as_mut());
+            let conditions = with.map(|(_, condition)| condition);
+            conditions.chain(&mut property.assumptions).chain([&mut property.body])
+        });
+        for claim in guarantees.iter_mut().chain(&mut assumptions).chain(of_properties) {
+            self.instantiate_uses(&generic, claim);
+        }
+        self.guarantees = guarantees;
+        self.assumptions = assumptions;
+        self.properties = properties;
+    }
+
+    /// Whether an expression of moderate size quantifies over or observes a generic type.
+    fn has_generic_proposition(&self, expr: &Expr) -> bool {
+        let is_open = |view: View<'_>| matches!(view, View::Generic(_));
+        let mut parts = 0;
+        let mut found = false;
+        expr.each(&mut |part| {
+            parts += 1;
+            found |= match &part.kind {
+                ExprKind::Quantified(_, ids, _) => {
+                    ids.iter().any(|id| self.types.any(self[*id].scheme.ty, &is_open))
+                }
+                ExprKind::Observes(_, value, _) => self.types.any(value.ty, &is_open),
+                _ => false,
+            };
+        });
+        found && parts <= PARTS_MAX
+    }
+
+    /// Replaces the uses of some definitions by their instances.
+    fn instantiate_uses(&mut self, defs: &BTreeSet<DefId>, expr: &mut Expr) {
+        expr.each_mut(&mut |part| {
+            if matches!(part.kind, ExprKind::Global(id, _) if defs.contains(&id)) {
+                *part = self.with_instance(part);
+            }
+        });
+    }
+
+    /// An application in which a generic definition at the head is replaced by its instance.
+    pub fn with_instance(&mut self, expr: &Expr) -> Expr {
+        match &expr.kind {
+            ExprKind::Apply(function, arg) => Expr {
+                kind: ExprKind::Apply(self.with_instance(function).into(), arg.clone()),
+                ..*expr
+            },
+            ExprKind::Global(id, types)
+                if !types.is_empty() && self[*id].kind != DefKind::LetRec =>
+            {
+                let generics = self[*id].scheme.generics.iter().copied();
+                let types = generics.zip(types.iter().copied()).collect();
+                let mut body = self[*id].body.clone();
+                body.instantiate(&mut self.types, &types);
+                copy_locals(self, &mut body, &types);
+                body
+            }
+            _ => expr.clone(),
+        }
+    }
+}
+
+/// Replaces the local variables of an expression by copies that have the types of an instance.
+fn copy_locals(hir: &mut Hir, expr: &mut Expr, types: &BTreeMap<GenericId, TyId>) {
+    let mut copies = BTreeMap::new();
+    let mut replace = |id: &mut LocalId| {
+        *id = *copies.entry(*id).or_insert_with(|| {
+            let mut copy = hir[*id].clone();
+            copy.scheme.ty = hir.types.substitute(copy.scheme.ty, types);
+            hir.locals.push(copy);
+            LocalId(hir.locals.len() as u32 - 1)
+        });
+    };
+    expr.each_mut(&mut |part| {
+        part.each_pattern_mut(&mut |pat| {
+            if let PatKind::Var(id) = &mut pat.kind {
+                replace(id);
+            }
+        });
+        match &mut part.kind {
+            ExprKind::Local(id, _) | ExprKind::LetRec(id, ..) => replace(id),
+            ExprKind::Quantified(_, ids, _) => ids.iter_mut().for_each(&mut replace),
+            _ => {}
+        }
+    });
+}
