@@ -4,6 +4,7 @@ pub(crate) mod alone;
 pub(crate) mod breadth_first;
 pub(crate) mod minimize;
 pub(crate) mod options;
+pub(crate) mod partition;
 pub(crate) mod path;
 pub(crate) mod shard;
 pub(crate) mod spill;

@@ -610,6 +610,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                 break;
             }
         }
+        own.partition(self.visited.size());
         ControlFlow::Continue(())
     }
 

@@ -5,10 +5,10 @@ use std::hint::black_box;
 use std::io;
 
 use crate::search::spill::{Disk, Spilled};
-use crate::space::hash_index::{self, HashIndex, Vacancy, hash};
+use crate::space::hash_index::{self, HashIndex, Vacancy, hash, with_width};
 
 /// The number of states that are looked up together.
-const TOGETHER: usize = 128;
+const TOGETHER: usize = u64::BITS as usize;
 
 /// The number of a state among those of all shards.
 pub(crate) type StateId = u32;
@@ -58,7 +58,6 @@ pub(crate) struct Batch<'a> {
     /// The number of words of a state's marks.
     pub(crate) words: usize,
     pub(crate) rows: &'a [u32],
-    pub(crate) hashes: &'a [u64],
     pub(crate) from: &'a [StateId],
     pub(crate) marks: &'a [u64],
 }
@@ -69,19 +68,21 @@ impl<'a> Batch<'a> {
     pub(crate) fn reached(self, index: usize) -> Reached<'a> {
         Reached {
             row: self.row(index),
-            hash: self.hashes[index],
+            hash: hash(self.row(index)),
             from: self.from[index],
             marks: self.marks(index),
         }
     }
 
+    /// The row of a state.
     #[inline(always)]
-    fn row(self, index: usize) -> &'a [u32] {
+    pub(crate) fn row(self, index: usize) -> &'a [u32] {
         &self.rows[index * self.width..][..self.width]
     }
 
+    /// The marks of a state.
     #[inline(always)]
-    fn marks(self, index: usize) -> &'a [u64] {
+    pub(crate) fn marks(self, index: usize) -> &'a [u64] {
         &self.marks[index * self.words..][..self.words]
     }
 }
@@ -105,6 +106,22 @@ fn touch(rows: &[u32], width: usize, indices: impl Iterator<Item = usize>) {
     let number = |at: usize| rows.get(at).map_or(0, |number| *number);
     let ends = indices.map(|index| number(index * width) ^ number(index * width + width - 1));
     black_box(ends.fold(0, |all, ends| all ^ ends));
+}
+
+/// The hashes of the first [`TOGETHER`] rows. They do not depend on each other, so the processor
+/// computes several at once.
+#[inline(always)]
+fn hash_all<'h>(rows: &[u32], width: usize, hashes: &'h mut [u64; TOGETHER]) -> &'h [u64] {
+    with_width(
+        width,
+        #[inline(always)]
+        |width| {
+            for (own, row) in hashes.iter_mut().zip(rows.chunks_exact(width)) {
+                *own = hash(row);
+            }
+        },
+    );
+    &hashes[..TOGETHER.min(rows.len() / width)]
 }
 
 /// Reserves room for `more` elements, but grows by a quarter rather than doubling.
@@ -196,39 +213,43 @@ impl Shard {
         })
     }
 
-    /// Adds the states of a batch that have these indices, in order.
-    pub(crate) fn add_all(&mut self, batch: Batch<'_>, indices: &[u32]) {
-        indices.chunks(TOGETHER).for_each(|indices| self.add_together(batch, indices));
+    /// Adds the states of a batch, in order.
+    pub(crate) fn add_all(&mut self, batch: Batch<'_>) {
+        for start in (0..batch.from.len()).step_by(TOGETHER) {
+            let mut open = 0;
+            with_width(
+                batch.width,
+                #[inline(always)]
+                |width| open = self.uncovered(Batch { width, ..batch }, start),
+            );
+            while open != 0 {
+                self.add(batch.reached(start + open.trailing_zeros() as usize));
+                open &= open - 1;
+            }
+        }
     }
 
-    /// Does so for at most [`TOGETHER`] states.
+    /// A bit for each of the next [`TOGETHER`] states of a batch that may change something.
     ///
     /// Most of them were visited, and change nothing. Loops without unpredictable branches sort
     /// these out. The shortest loops only read, so that the processor fetches many states at once.
-    fn add_together(&mut self, batch: Batch<'_>, indices: &[u32]) {
+    #[inline(always)]
+    fn uncovered(&self, batch: Batch<'_>, start: usize) -> u64 {
         let mut hashes = [0; TOGETHER];
-        let hashes = &mut hashes[..indices.len()];
-        for (hash, index) in hashes.iter_mut().zip(indices) {
-            *hash = batch.hashes[*index as usize];
-        }
+        let hashes = hash_all(&batch.rows[start * batch.width..], batch.width, &mut hashes);
         black_box(hashes.iter().fold(0, |all, hash| all ^ self.slots.touch(*hash)));
-        touch(batch.rows, self.width, indices.iter().map(|index| *index as usize));
         let mut guesses = [0; TOGETHER];
-        let guesses = &mut guesses[..indices.len()];
-        for (guess, hash) in guesses.iter_mut().zip(hashes) {
-            *guess = self.slots.guess(*hash);
+        let guesses = &mut guesses[..hashes.len()];
+        for (own, hash) in guesses.iter_mut().zip(hashes) {
+            *own = self.slots.guess(*hash);
         }
         let in_memory = |guess: &u32| (*guess as usize).saturating_sub(self.spilled.len());
-        touch(&self.rows, self.width, guesses.iter().map(in_memory));
-        let mut open = [0; TOGETHER];
-        let mut count = 0;
-        for (guess, index) in guesses.iter().zip(indices) {
-            open[count] = *index;
-            count += usize::from(!self.covers(*guess, batch, *index as usize));
+        touch(&self.rows, batch.width, guesses.iter().map(in_memory));
+        let mut open = 0;
+        for (bit, guess) in guesses.iter().enumerate() {
+            open |= u64::from(!self.covers(*guess, batch, start + bit)) << bit;
         }
-        for index in &open[..count] {
-            self.add(batch.reached(*index as usize));
-        }
+        open
     }
 
     /// Whether a state is in memory, and has the row and all marks of a state of a batch.
@@ -237,7 +258,7 @@ impl Shard {
         let Some(at) = self.in_memory(number).filter(|at| *at < self.parents.len()) else {
             return false;
         };
-        let is_equal = are_equal(&self.rows[at * self.width..][..self.width], batch.row(index));
+        let is_equal = are_equal(&self.rows[at * batch.width..][..batch.width], batch.row(index));
         if self.words == 0 {
             return is_equal;
         }
@@ -263,10 +284,15 @@ impl Shard {
     fn enlarge(&mut self) {
         let mut slots = std::mem::replace(&mut self.slots, HashIndex::new()).emptied_and_enlarged();
         let mut number = 0;
-        self.each_row(|row| {
-            slots.insert_into_room(hash(row), number);
+        let mut insert = |hash| {
+            slots.insert_into_room(hash, number);
             number += 1;
-        });
+        };
+        self.spilled.each_row(&mut |row| insert(hash(row)));
+        let mut hashes = [0; TOGETHER];
+        for rows in self.rows.chunks(TOGETHER * self.width) {
+            hash_all(rows, self.width, &mut hashes).iter().copied().for_each(&mut insert);
+        }
         self.slots = slots;
     }
 

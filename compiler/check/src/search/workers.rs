@@ -13,13 +13,13 @@ use crate::observer::{BadTransition, Monitor};
 use crate::property::Faults;
 use crate::reduce::symmetry::orbits::Orbits;
 use crate::reduce::transactions::{Transactions, View};
+use crate::search::partition::Partition;
 use crate::search::shard::{Batch, StateId};
-use crate::search::visited::{SHARDS, Visited, place, shard_of};
+use crate::search::visited::{SHARDS, Visited, place};
 use crate::search::witness::{Goal, WitnessSearch};
 use crate::space::actions::{Actions, Steps};
 use crate::space::collapse::{CollapsedStates, Lack, Missing, Successors};
 use crate::space::collapse::{is_among, keep};
-use crate::space::hash_index::hash;
 use crate::space::kind::Chosen;
 use crate::threads::at_once;
 
@@ -71,24 +71,14 @@ pub(crate) struct Tally {
     pub(crate) quiescent: u64,
 }
 
-/// The indices of the successors that belong to each shard.
-struct ByShard([Vec<u32>; SHARDS]);
-
-impl Default for ByShard {
-    fn default() -> Self {
-        Self(std::array::from_fn(|_| Vec::new()))
-    }
-}
-
 /// The successors of some states. Each thread writes one all the time, so two share no cache line.
 #[derive(Default)]
 #[repr(align(128))]
 pub(crate) struct SuccessorBatch {
     pub(crate) found: Successors,
-    hashes: Vec<u64>,
     from: Vec<StateId>,
     marks: Vec<u64>,
-    by_shard: ByShard,
+    partition: Partition,
     /// The indices in the batch of the states that missed cache entries.
     pub(crate) late: Vec<usize>,
     /// The states of which only some choices were taken.
@@ -108,10 +98,9 @@ impl SuccessorBatch {
         self.found.rows.clear();
         self.found.events.clear();
         self.found.missing.clear();
-        self.hashes.clear();
         self.from.clear();
         self.marks.clear();
-        self.by_shard.0.iter_mut().for_each(Vec::clear);
+        self.partition.clear();
         self.late.clear();
         self.reduced.clear();
         self.tally = Tally::default();
@@ -125,16 +114,22 @@ impl SuccessorBatch {
 
     /// The memory it takes, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
-        let numbers = self.found.rows.len() + self.found.events.len() + 2 * self.from.len();
-        let words = self.hashes.len() + self.marks.len();
+        // The partition has a copy of all but the events.
+        let numbers = 2 * (self.found.rows.len() + self.from.len()) + self.found.events.len();
         // Vectors double when they grow.
-        2 * (numbers * size_of::<u32>() + words * size_of::<u64>()) as u64
+        2 * (numbers * size_of::<u32>() + 2 * size_of_val(&self.marks[..])) as u64
     }
 
     /// The successors, whose rows and marks have the sizes of a table.
     pub(crate) fn states(&self, (width, words): (usize, usize)) -> Batch<'_> {
-        let Self { found, hashes, from, marks, .. } = self;
-        Batch { width, words, rows: &found.rows, hashes, from, marks }
+        Batch { width, words, rows: &self.found.rows, from: &self.from, marks: &self.marks }
+    }
+
+    /// Groups the successors by their shards, which [`add`] needs.
+    pub(crate) fn partition(&mut self, size: (usize, usize)) {
+        let mut partition = std::mem::take(&mut self.partition);
+        partition.fill(self.states(size));
+        self.partition = partition;
     }
 
     /// Explores a state. If cache entries are missing, undoes the expansion and returns the missing
@@ -254,15 +249,6 @@ impl SuccessorBatch {
             None if marks.is_empty() => {}
             None => self.marks.extend_from_slice(marks),
         }
-        let hash = hash(row);
-        self.record(hash, from);
-    }
-
-    /// Records the hash and the predecessor of the next successor.
-    #[inline(always)]
-    fn record(&mut self, hash: u64, from: StateId) {
-        self.by_shard.0[shard_of(hash)].push(self.from.len() as u32);
-        self.hashes.push(hash);
         self.from.push(from);
     }
 
@@ -295,11 +281,10 @@ impl SuccessorBatch {
             }
             witness_search.after(stage, sights, rules, &mut self.room);
             for index in 0..self.room.len() {
-                let start = self.found.rows.len();
                 self.found.rows.extend_from_slice(row);
                 self.found.rows.push(self.room[index]);
                 self.found.events.push(number);
-                self.record(hash(&self.found.rows[start..]), source);
+                self.from.push(source);
             }
         }
     }
@@ -346,6 +331,7 @@ pub(crate) fn explore(
                 break;
             }
         }
+        successor_batch.partition(field.visited.size());
     };
     let explore = &explore;
     let is_shared = sources.len() >= SHARED_MIN && successor_batches.len() > 1;
@@ -384,11 +370,13 @@ pub(crate) fn leap<P: Process<Msg: Sync> + Sync>(
 pub(crate) fn add(visited: &mut Visited, successor_batches: &[SuccessorBatch], threads: usize) {
     let size = visited.size();
     let all: usize = successor_batches.iter().map(SuccessorBatch::len).sum();
+    let grouped: usize = successor_batches.iter().map(|own| own.partition.len()).sum();
+    assert_eq!(grouped, all, "all successors were grouped by their shards");
     let threads = if all >= SHARED_MIN { threads.clamp(1, SHARDS) } else { 1 };
     // One shard after the other, so that its index and its newest rows stay in the cache.
     at_once(threads, visited.shards.iter_mut().enumerate(), |(number, shard)| {
         for successors in successor_batches {
-            shard.add_all(successors.states(size), &successors.by_shard.0[number]);
+            shard.add_all(successors.partition.of_shard(number, size));
         }
     });
 }

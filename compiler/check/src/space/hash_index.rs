@@ -173,7 +173,23 @@ pub(crate) fn append(rows: &mut Vec<u32>, row: &[u32]) {
     }
 }
 
+/// Calls a function with the length of some rows. For short rows it is a constant, so that an
+/// inlined function copies, hashes and compares them without loops.
+#[inline(always)]
+pub(crate) fn with_width(width: usize, mut act: impl FnMut(usize)) {
+    match width {
+        3 => act(3),
+        4 => act(4),
+        5 => act(5),
+        6 => act(6),
+        7 => act(7),
+        8 => act(8),
+        _ => act(width),
+    }
+}
+
 /// The hash of a row. It only needs an even distribution, because rows are compared in full.
+#[inline(always)]
 pub(crate) fn hash(row: &[u32]) -> u64 {
     let mut hash = row.len() as u64;
     let mut pairs = row.chunks_exact(2);

@@ -1,0 +1,89 @@
+//! Successors, grouped by their shards.
+//!
+//! The thread that has found successors groups them. So the thread of a shard reads its own in
+//! order, and no others.
+
+use crate::search::shard::{Batch, StateId};
+use crate::search::visited::{SHARDS, shard_of};
+use crate::space::hash_index::{hash, with_width};
+
+/// A copy of a batch, in which the states of each shard follow each other and keep their order.
+#[derive(Default)]
+pub(crate) struct Partition {
+    /// For each state in the order of the batch, its shard.
+    shards: Vec<u8>,
+    /// For each shard, the index after its last state.
+    ends: Vec<usize>,
+    rows: Vec<u32>,
+    from: Vec<StateId>,
+    marks: Vec<u64>,
+}
+
+impl Partition {
+    /// Replaces its states by those of a batch.
+    pub(crate) fn fill(&mut self, batch: Batch<'_>) {
+        with_width(
+            batch.width,
+            #[inline(always)]
+            |width| self.fill_with_width(Batch { width, ..batch }),
+        );
+    }
+
+    #[inline(always)]
+    fn fill_with_width(&mut self, batch: Batch<'_>) {
+        let Batch { width, words, .. } = batch;
+        self.shards.resize(batch.from.len(), 0);
+        for (shard, row) in self.shards.iter_mut().zip(batch.rows.chunks_exact(width)) {
+            *shard = shard_of(hash(row)) as u8;
+        }
+        let mut next = [0; SHARDS];
+        self.shards.iter().for_each(|shard| next[*shard as usize % SHARDS] += 1);
+        // The size of each shard's part becomes its start.
+        next.iter_mut().fold(0, |start, size| start + std::mem::replace(size, start));
+
+        let rows = at_least(&mut self.rows, batch.rows.len());
+        let from = at_least(&mut self.from, batch.from.len());
+        let marks = at_least(&mut self.marks, batch.marks.len());
+        for (index, shard) in self.shards.iter().enumerate() {
+            let next = &mut next[*shard as usize % SHARDS];
+            let at = std::mem::replace(next, *next + 1);
+            rows[at * width..][..width].copy_from_slice(batch.row(index));
+            from[at] = batch.from[index];
+            if words > 0 {
+                marks[at * words..][..words].copy_from_slice(batch.marks(index));
+            }
+        }
+        self.ends.clear();
+        self.ends.extend(next);
+    }
+
+    /// The number of states.
+    pub(crate) fn len(&self) -> usize {
+        self.ends.last().copied().unwrap_or(0)
+    }
+
+    /// Removes all states but keeps the memory.
+    pub(crate) fn clear(&mut self) {
+        self.ends.clear();
+    }
+
+    /// The states of a shard, whose rows and marks have the sizes of a table.
+    pub(crate) fn of_shard(&self, shard: usize, (width, words): (usize, usize)) -> Batch<'_> {
+        let end = |shard: usize| self.ends.get(shard).copied().unwrap_or(0);
+        let start = shard.checked_sub(1).map_or(0, end);
+        let end = end(shard);
+        Batch {
+            width,
+            words,
+            rows: &self.rows[start * width..end * width],
+            from: &self.from[start..end],
+            marks: &self.marks[start * words..end * words],
+        }
+    }
+}
+
+/// A buffer with at least so many elements.
+fn at_least<T: Clone + Default>(buffer: &mut Vec<T>, len: usize) -> &mut [T] {
+    buffer.resize(buffer.len().max(len), T::default());
+    buffer
+}
