@@ -284,6 +284,8 @@ fn rows(name: &str, searches: [&dyn Fn() -> u64; 3]) -> Vec<[String; 3]> {
     let mut fastest = [Duration::MAX; 3];
     for _ in 0..ROUNDS {
         for (search, fastest) in searches.iter().zip(&mut fastest) {
+            // Otherwise a search would pay for the heap that the previous engine has left.
+            assert_eq!(search(), count);
             let before = processor_time();
             assert_eq!(search(), count);
             *fastest = (processor_time() - before).min(*fastest);
