@@ -102,8 +102,8 @@ fn are_equal(one: &[u32], other: &[u32]) -> bool {
 
 /// Reads both ends of some rows, to prefetch them into the processor's cache.
 #[inline(always)]
-fn touch(rows: &[u32], width: usize, indices: impl Iterator<Item = usize>) {
-    let number = |at: usize| rows.get(at).map_or(0, |number| *number);
+fn touch<T: Copy + Into<u64>>(rows: &[T], width: usize, indices: impl Iterator<Item = usize>) {
+    let number = |at: usize| rows.get(at).map_or(0, |number| (*number).into());
     let ends = indices.map(|index| number(index * width) ^ number(index * width + width - 1));
     black_box(ends.fold(0, |all, ends| all ^ ends));
 }
@@ -245,6 +245,9 @@ impl Shard {
         }
         let in_memory = |guess: &u32| (*guess as usize).saturating_sub(self.spilled.len());
         touch(&self.rows, batch.width, guesses.iter().map(in_memory));
+        if self.words > 0 {
+            touch(&self.marks, self.words, guesses.iter().map(|guess| *guess as usize));
+        }
         let mut open = 0;
         for (bit, guess) in guesses.iter().enumerate() {
             open |= u64::from(!self.covers(*guess, batch, start + bit)) << bit;
