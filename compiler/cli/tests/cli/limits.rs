@@ -111,7 +111,9 @@ fn a_search_goes_on_with_a_disk() {
     let disk = folder.to_str().expect("a path is text");
     let expected = five(&[]);
     assert_eq!(expected.status, Some(0), "{}{}", expected.out, expected.err);
-    assert_eq!(five(&["--memory", "1"]).status, Some(3));
+    let ended = five(&["--memory", "1"]);
+    assert_eq!(ended.status, Some(3));
+    assert!(ended.out.contains("with `--disk DIR`"), "{}", ended.out);
     assert_eq!(five(&["--memory", "1", "--disk", disk]).out, expected.out);
     assert_eq!(std::fs::read_dir(&folder).expect("it exists").count(), 0, "no file is left");
     let refused = five(&["--disk", "nowhere"]);

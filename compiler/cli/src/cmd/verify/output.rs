@@ -4,7 +4,7 @@ use evc_base::counted;
 use evc_chart::Palette;
 use evc_chart::history::{Deed, Incident, Journal};
 use evc_chart::sequence::{self, Chart, Scene, Violated};
-use evc_check::{Coverage, Faults, Keeping};
+use evc_check::{Coverage, Faults, Keeping, Limit};
 use evc_claims::Samples;
 use evc_deployment::Deployment;
 use evc_reference::judge::Violation;
@@ -29,6 +29,11 @@ const STEPS_EVENTS_MAX: u64 = 100;
 
 /// The number of states from which on it is worth saying that a search uses no symmetry.
 const SYMMETRY_STATES: u64 = 1_000;
+
+/// The number of states from which on they may be what fills the memory.
+const DISK_STATES: u64 = 1_000;
+
+const DISK_HINT: &str = "memory: with `--disk DIR`, a breadth-first search can go on\n";
 
 /// The context of a report.
 pub struct Printer<'a> {
@@ -345,7 +350,11 @@ impl Printer<'_> {
         let verdict = match findings.conclusion() {
             Conclusion::Violated => return "violated\n".to_owned(),
             Conclusion::Cut(limit, coverage) => {
-                return incomplete(limit, &coverage, self.bounds.network);
+                let disk_helps = matches!(limit, Limit::Memory(_))
+                    && self.bounds.disk.is_none()
+                    && coverage.states >= DISK_STATES;
+                let hint = if disk_helps { DISK_HINT } else { "" };
+                return hint.to_owned() + &incomplete(limit, &coverage, self.bounds.network);
             }
             // The search has ended when it found that too much is forgotten.
             Conclusion::Undecided
