@@ -22,6 +22,10 @@ pub(crate) struct Partition {
 impl Partition {
     /// Replaces its states by those of a batch.
     pub(crate) fn fill(&mut self, batch: Batch<'_>) {
+        // If all nodes lie, rows have no length, and there are no successors.
+        if batch.from.is_empty() {
+            return self.clear();
+        }
         with_width(
             batch.width,
             #[inline(always)]
