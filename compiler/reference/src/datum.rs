@@ -20,9 +20,6 @@ use crate::past::{Here, Past};
 use crate::run::{Output, Run};
 use crate::{Reference, boundary, equality, stack};
 
-/// How the token of a fresh value begins. No token of a text has a backquote.
-const FRESH: &str = "`any other value ";
-
 /// A value of a specification. Equal values have equal structures.
 #[derive(Clone, Debug)]
 pub struct Datum {
@@ -81,13 +78,13 @@ impl Datum {
 
     /// A value that is different from all that occur; the number distinguishes several.
     pub fn fresh(number: usize) -> Self {
-        let value = Value::Tok(evc_runtime::Tok::new(&format!("{FRESH}{number}")));
+        let value = equality::fresh(number);
         Self { meaning: Meaning::Atom(value.clone()), structure: value }
     }
 
     /// Whether it is [fresh](Self::fresh), so that it may only be compared.
     pub fn is_fresh(&self) -> bool {
-        is_fresh(&self.structure)
+        equality::is_fresh(&self.structure)
     }
 
     /// A tuple of two components or more.
@@ -155,11 +152,6 @@ impl Datum {
             _ => None,
         }
     }
-}
-
-/// Whether a structure is that of a fresh value.
-pub(crate) fn is_fresh(structure: &Value) -> bool {
-    matches!(structure, Value::Tok(token) if token.as_str().starts_with(FRESH))
 }
 
 impl PartialEq for Datum {

@@ -9,10 +9,13 @@ use std::sync::Arc;
 use evc_base::Span;
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{ParamId, TypeDefKind};
-use evc_runtime::{Fault, Signed, Value};
+use evc_runtime::{Fault, Signed, Tok, Value};
 
 use crate::Reference;
 use crate::meaning::Meaning;
+
+/// How the token of a fresh value begins. No token of a text has a backquote.
+const FRESH: &str = "`any other value ";
 
 impl Reference {
     /// Whether two values of a type are equal.
@@ -178,4 +181,14 @@ pub(crate) fn structure(meaning: &Meaning) -> Option<Value> {
         }
         Meaning::Msg(msg) => Value::Msg(Arc::new(msg.content.clone())),
     })
+}
+
+/// The structure of a fresh value, which equals no other; the number distinguishes several.
+pub(crate) fn fresh(number: usize) -> Value {
+    Value::Tok(Tok::new(&format!("{FRESH}{number}")))
+}
+
+/// Whether a structure is that of a fresh value.
+pub(crate) fn is_fresh(structure: &Value) -> bool {
+    matches!(structure, Value::Tok(token) if token.as_str().starts_with(FRESH))
 }

@@ -3,7 +3,6 @@
 use evc_hir::{Expr, ExprKind, LocalId, PatKind};
 
 use super::Judge;
-use super::range::locals;
 use crate::meaning::{Env, Meaning};
 use crate::stack::{self, Level};
 
@@ -26,7 +25,7 @@ impl Judge<'_> {
         env: &Env,
         visit: impl FnOnce(&mut Self, Call<'_>) -> T + Send,
     ) -> Option<T> {
-        let is_known = |expr: &Expr| !locals(expr).iter().any(|local| unbound.contains(local));
+        let is_known = |expr: &Expr| !expr.free_variables().iter().any(|own| unbound.contains(own));
         let (head, args) = expr.spine();
         if !is_known(head) {
             return None;
