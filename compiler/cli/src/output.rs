@@ -4,10 +4,12 @@ use std::io::Write;
 
 use clap::ValueEnum;
 use evc_base::{Diagnostic, SourceMap};
-use evc_driver::render::{self, Format};
+use evc_driver::render::{Format, render};
 
 use crate::failure::{Failure, Outcome, environment};
 use crate::terminal::{self, Color};
+
+mod json;
 
 /// The format of diagnostics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -35,24 +37,23 @@ pub struct Options {
 #[derive(Clone, Copy, Debug)]
 pub struct Output {
     color: bool,
-    format: Format,
+    format: MessageFormat,
 }
 
 impl Output {
     /// Applies the options.
     pub fn new(arguments: &Options) -> Self {
         terminal::choose(arguments.color);
-        let format = match arguments.message_format {
-            MessageFormat::Human => Format::Human,
-            MessageFormat::Short => Format::Short,
-            MessageFormat::Json => Format::Json,
-        };
-        Self { color: terminal::colours_errors(), format }
+        Self { color: terminal::colours_errors(), format: arguments.message_format }
     }
 
     /// Prints diagnostics to standard error; fails if one of them is an error.
     pub fn report(&self, sources: &SourceMap, diagnostics: &[Diagnostic]) -> Outcome {
-        let text = render::render(sources, diagnostics, self.format, self.color);
+        let text = match self.format {
+            MessageFormat::Human => render(sources, diagnostics, Format::Human, self.color),
+            MessageFormat::Short => render(sources, diagnostics, Format::Short, self.color),
+            MessageFormat::Json => json::lines(sources, diagnostics),
+        };
         // If standard error is closed, the exit status still reports the error.
         let _ = std::io::stderr().write_all(text.as_bytes());
         if diagnostics.iter().any(Diagnostic::is_error) { Err(Failure::Reported) } else { Ok(()) }

@@ -1,9 +1,9 @@
 //! The phases of the compiler, and its access to files.
 //!
 //! Start with [`compile`](mod@compile), which calls the phases in order. [`loader`] is the only
-//! module that reads files, [`config`] reads configurations, [`render`] prints diagnostics for
-//! people and programs, [`report`] gives them to miette, [`dump`] prints the result of each phase,
-//! and [`toplevel`] analyses what a user enters after loading a specification.
+//! module that reads files, [`config`] reads configurations, [`render`] prints diagnostics,
+//! [`report`] gives them to miette, [`dump`] prints the result of each phase, and [`toplevel`]
+//! analyses what a user enters after loading a specification.
 
 pub mod compile;
 pub mod config;

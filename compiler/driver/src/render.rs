@@ -1,10 +1,9 @@
-//! Renders diagnostics for people and programs.
+//! Renders diagnostics as text.
 
 use codespan_reporting::diagnostic as cs;
 use codespan_reporting::files::{Error, Files};
 use codespan_reporting::term::{self, termcolor};
-use evc_base::{Diagnostic, FileId, Label, Position, Severity, SourceMap, Span};
-use serde_json::{Value, json};
+use evc_base::{Diagnostic, FileId, Label, Position, Severity, SourceMap};
 
 /// The greatest length of a line of source text that is shown.
 const LINE_BYTES_MAX: usize = 2000;
@@ -16,8 +15,6 @@ pub enum Format {
     Human,
     /// One line.
     Short,
-    /// One JSON object per line.
-    Json,
 }
 
 /// Renders diagnostics, each ending in a line break; `color` applies only to [`Format::Human`].
@@ -42,41 +39,7 @@ fn one(sources: &SourceMap, diagnostic: &Diagnostic, format: Format, color: bool
             let message = &diagnostic.message;
             format!("{name}:{}:{}: {severity}[{code}]: {message}\n", at.line, at.column)
         }
-        Format::Json => format!("{}\n", json(sources, diagnostic)),
     }
-}
-
-/// A diagnostic as a JSON object; lines and columns count from 1.
-fn json(sources: &SourceMap, diagnostic: &Diagnostic) -> Value {
-    let label = |label: &Label| {
-        json!({
-            "file": sources.source(label.span.file).name,
-            "span": json_span(sources, label.span),
-            "message": label.text,
-        })
-    };
-    json!({
-        "code": diagnostic.code.to_string(),
-        "severity": diagnostic.severity.name(),
-        "message": diagnostic.message,
-        "file": sources.source(diagnostic.primary.span.file).name,
-        "span": json_span(sources, diagnostic.primary.span),
-        "labels": std::iter::once(&diagnostic.primary)
-            .chain(&diagnostic.labels)
-            .map(label)
-            .collect::<Vec<_>>(),
-        "notes": diagnostic.notes,
-        "help": diagnostic.help,
-    })
-}
-
-fn json_span(sources: &SourceMap, span: Span) -> Value {
-    let source = sources.source(span.file);
-    let place = |offset| {
-        let at = source.position(offset);
-        json!({ "line": at.line, "column": at.column })
-    };
-    json!({ "start": place(span.start), "end": place(span.end) })
 }
 
 fn human(sources: &SourceMap, diagnostic: &Diagnostic, color: bool) -> String {

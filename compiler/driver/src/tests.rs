@@ -121,7 +121,7 @@ fn strange_texts_come_back() {
         ["", "\u{feff}let f = 1 ;;", "\0", "(*", "main", "\r\n\r\n", "é", ";;", "let", "`", "\""]
     {
         let analysis = analysed("x.evml", text);
-        for format in [Format::Human, Format::Short, Format::Json] {
+        for format in [Format::Human, Format::Short] {
             render(&analysis.sources, &analysis.diagnostics, format, true);
         }
         if let Err(found) = lower(&analysis) {

@@ -7,6 +7,7 @@
 #![expect(clippy::boxed_local, reason = "the parser moves boxes, whatever an action does with one")]
 
 mod clauses;
+pub(crate) mod connectives;
 mod records;
 
 use evc_base::{Diagnostic, FileId, Span, codes};
@@ -47,7 +48,10 @@ pub(crate) struct BindHead {
 pub(crate) type Element = (Expr, Option<Expr>);
 
 /// The components of a composition.
-pub(crate) type CompInputs = (Vec<Expr>, Option<PriorSelf>);
+pub(crate) struct CompInputs {
+    pub(crate) inputs: Vec<Expr>,
+    pub(crate) prior: Option<PriorSelf>,
+}
 
 /// The class after `with` of a property: pattern, class, state condition.
 pub(crate) type With = (Option<Box<Pattern>>, Name, Option<(Box<Pattern>, Box<Expr>)>);
@@ -532,7 +536,7 @@ impl Builder {
         l: u32,
         function: Box<Expr>,
         composition: Composition,
-        (inputs, prior): CompInputs,
+        CompInputs { inputs, prior }: CompInputs,
         r: u32,
     ) -> Box<Expr> {
         self.expr(l, ExprKind::Compose { function, composition, inputs, prior }, r)

@@ -29,7 +29,8 @@ pub(crate) fn phrase(expected: &[String], nested: bool) -> String {
         return "an operator or a name".into();
     }
     // An operator of layer 2 is acceptable, so the text before it may be more than an operand.
-    let continues_expression = has("<=>");
+    // The parser may already have ended the run of connectives.
+    let continues_expression = has("<=>") || has(">>") && has("=>");
     // The empty map is `{->}`, so an arrow is also acceptable where an expression begins.
     let continues_type = has("->") && !has("TYVAR") && !has("Null");
     if continues_expression || continues_type {

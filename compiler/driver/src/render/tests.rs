@@ -1,8 +1,7 @@
-//! The three output formats of a diagnostic.
+//! The output formats of a diagnostic.
 
 use evc_base::{Diagnostic, FileId, SourceMap, Span, codes};
 use expect_test::{Expect, expect};
-use serde_json::Value;
 
 use super::{Format, render};
 
@@ -71,10 +70,8 @@ fn colors_are_asked_for() {
     let (sources, found) = full();
     let colored = render(&sources, std::slice::from_ref(&found), Format::Human, true);
     assert!(colored.contains("\u{1b}["));
-    for format in [Format::Short, Format::Json] {
-        let plain = render(&sources, std::slice::from_ref(&found), format, true);
-        assert!(!plain.contains('\u{1b}'), "color is of the human form only");
-    }
+    let plain = render(&sources, &[found], Format::Short, true);
+    assert!(!plain.contains('\u{1b}'), "color is of the human form only");
 }
 
 #[test]
@@ -85,80 +82,6 @@ fn short() {
         dir/a.evml:4:5: error[EV0201]: type mismatch
     "#]]
     .assert_eq(&render(&sources, &[found.clone(), found], Format::Short, false));
-}
-
-#[test]
-fn json() {
-    let (sources, found) = full();
-    let text = render(&sources, &[found.clone(), found], Format::Json, false);
-    let lines: Vec<Value> = text.lines().map(|line| serde_json::from_str(line).unwrap()).collect();
-    assert_eq!(lines.len(), 2);
-    expect![[r#"
-        {
-          "code": "EV0201",
-          "file": "dir/a.evml",
-          "help": "write a number",
-          "labels": [
-            {
-              "file": "dir/a.evml",
-              "message": "this is `Bool`",
-              "span": {
-                "end": {
-                  "column": 9,
-                  "line": 4
-                },
-                "start": {
-                  "column": 5,
-                  "line": 4
-                }
-              }
-            },
-            {
-              "file": "dir/a.evml",
-              "message": "declared here",
-              "span": {
-                "end": {
-                  "column": 6,
-                  "line": 1
-                },
-                "start": {
-                  "column": 5,
-                  "line": 1
-                }
-              }
-            }
-          ],
-          "message": "type mismatch",
-          "notes": [
-            "expected `Int`",
-            "   found `Bool`"
-          ],
-          "severity": "error",
-          "span": {
-            "end": {
-              "column": 9,
-              "line": 4
-            },
-            "start": {
-              "column": 5,
-              "line": 4
-            }
-          }
-        }"#]]
-    .assert_eq(&serde_json::to_string_pretty(&lines[0]).unwrap());
-}
-
-#[test]
-fn json_escapes() {
-    let mut sources = SourceMap::new();
-    let file = sources.add("a \"b\"\n.evml", "x");
-    let found = Diagnostic::error(codes::SYNTAX, Span::new(file, 0, 1), "`\"` and \\ and \n and é");
-    let text = render(&sources, &[found], Format::Json, false);
-    assert_eq!(text.lines().count(), 1);
-    let value: Value = serde_json::from_str(&text).unwrap();
-    assert_eq!(value["file"], "a \"b\"\n.evml");
-    assert_eq!(value["message"], "`\"` and \\ and \n and é");
-    assert_eq!(value["help"], Value::Null);
 }
 
 #[test]
@@ -332,19 +255,11 @@ fn places_outside_the_text_lose_nothing() {
         dir/a.evml:1:2: warning[EV0010]: message
     "#]],
     );
-    check(
-        "é",
-        (1, 2),
-        Format::Json,
-        expect![[r#"
-        {"code":"EV0010","file":"dir/a.evml","help":null,"labels":[{"file":"dir/a.evml","message":"here","span":{"end":{"column":2,"line":1},"start":{"column":1,"line":1}}}],"message":"message","notes":[],"severity":"warning","span":{"end":{"column":2,"line":1},"start":{"column":1,"line":1}}}
-    "#]],
-    );
 }
 
 #[test]
 fn nothing_to_say() {
-    for format in [Format::Human, Format::Short, Format::Json] {
+    for format in [Format::Human, Format::Short] {
         assert_eq!(render(&sources(""), &[], format, false), "");
     }
 }

@@ -1,0 +1,34 @@
+//! Groups a run of binary connectives by precedence. Each of them associates to the right.
+
+use crate::ast::{Connective, Expr, ExprKind};
+
+/// The tree of some operands, each with the connective after it, and a last one.
+pub(crate) fn connected(operands: Vec<(Expr, Connective)>, last: Box<Expr>) -> Box<Expr> {
+    // Left operands that wait for their right one. No connective binds tighter than the next.
+    let mut waiting = Vec::new();
+    for (mut operand, next) in operands {
+        let binds_tighter = |(_, own): &mut (Expr, Connective)| precedence(*own) > precedence(next);
+        while let Some((left, connective)) = waiting.pop_if(binds_tighter) {
+            operand = node(left, connective, operand);
+        }
+        waiting.push((operand, next));
+    }
+    let tree = waiting.into_iter().rfold(*last, |right, (left, own)| node(left, own, right));
+    Box::new(tree)
+}
+
+fn precedence(connective: Connective) -> u8 {
+    match connective {
+        Connective::Implies => 0,
+        Connective::Or => 1,
+        Connective::And => 2,
+        Connective::Disj => 3,
+        Connective::Conj => 4,
+        Connective::Iff => 5,
+    }
+}
+
+fn node(left: Expr, connective: Connective, right: Expr) -> Expr {
+    let span = left.span.to(right.span);
+    Expr { kind: ExprKind::Connective(connective, left.into(), right.into()), span }
+}
