@@ -291,8 +291,7 @@ impl Reference {
     /// Whether a type has a value with which a variable of it is compared; `None` if the value is
     /// [fresh](Datum::fresh), and stands for some that it has and some that it has not.
     pub fn has_value(&self, ty: TyId, value: &Datum) -> Option<bool> {
-        let is_nat = matches!(self.program.hir.types.view(ty), View::Con(Con::Nat, _));
-        (!is_nat || !value.is_fresh()).then(|| self.contains(ty, &value.meaning))
+        (!self.is_nat(ty) || !value.is_fresh()).then(|| self.contains(ty, &value.meaning))
     }
 
     /// All values of a type, if there are few.

@@ -103,8 +103,11 @@ impl Reference {
     /// Whether a type contains a value that a variable of it is compared with. A `Nat` can be
     /// compared with any `Int`.
     pub(crate) fn contains(&self, ty: TyId, value: &Meaning) -> bool {
-        let is_nat = matches!(self.program.hir.types.view(ty), View::Con(Con::Nat, _));
-        !is_nat || value.as_int().is_none_or(|value| value >= 0)
+        !self.is_nat(ty) || value.as_int().is_none_or(|value| value >= 0)
+    }
+
+    pub(crate) fn is_nat(&self, ty: TyId) -> bool {
+        matches!(self.program.hir.types.view(ty), View::Con(Con::Nat, _))
     }
 }
 

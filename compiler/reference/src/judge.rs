@@ -12,7 +12,8 @@
 //!   as `X observes n @ e => …` does, its values are those that are observed there. Otherwise it
 //!   has all events of the run, or all values of a type with few. Of other types only the values
 //!   that occur in the run are tried, and the verdict says so. `related` finds the events that have
-//!   something in common with those that are known, so that not all pairs are tried.
+//!   something in common with those that are known, so that not all pairs are tried. `compared`
+//!   finds the values of a variable that is only compared, and `call` looks into helpers for both.
 //!
 //! The work for each property is limited. A property that exceeds the limit is not evaluated.
 
@@ -488,7 +489,7 @@ impl<'a> Judge<'a> {
         let truth = self.truth(expr, &Env::default())?;
         Ok(match truth {
             Truth { holds: true, .. } if self.is_vacuous(expr)? => {
-                Verdict::Vacuous(Vacuity::Nothing)
+                Verdict::Vacuous(Vacuity::Nothing(self.sampled(truth)))
             }
             Truth { holds: true, .. } => Verdict::Held(self.sampled(truth)),
             Truth { certain: false, .. } => {

@@ -70,7 +70,7 @@ use evc_hir::{self as hir, Expr, Hir, MessageId, ParamId};
 use evc_runtime::value::Msg;
 use evc_runtime::{Fault, FaultKind, Fixed, Header, Loc, Site, Value};
 
-pub use judge::{Claim, NoClaim, Verdict};
+pub use judge::{Claim, NoClaim, Vacuity, Verdict};
 use meaning::Class;
 use meaning::{Env, Meaning, Part};
 pub use ordering::{Event, EventId, EventOrdering, NotCausal, Receipt};

@@ -79,7 +79,7 @@ impl Judge<'_> {
             (Some((_, violation)), _) if supposed.certain => Verdict::Violated(violation),
             (None, Some(obstacle)) => Verdict::NotEvaluated(obstacle),
             (None, None) if truth.holds && applies => Verdict::Held(self.sampled(truth)),
-            (None, None) if truth.holds => Verdict::Vacuous(Vacuity::Nothing),
+            (None, None) if truth.holds => Verdict::Vacuous(Vacuity::Nothing(self.sampled(truth))),
             _ => {
                 let truth = Truth { holds: false, certain: false };
                 Verdict::NotEvaluated(Obstacle::Sample(self.sampled(truth)))

@@ -64,7 +64,11 @@ impl Judge<'_> {
                 }
             }
         }
-        Ok(if steps == 0 { Verdict::Vacuous(Vacuity::Nothing) } else { Verdict::Held(Vec::new()) })
+        Ok(if steps == 0 {
+            Verdict::Vacuous(Vacuity::Nothing(Vec::new()))
+        } else {
+            Verdict::Held(Vec::new())
+        })
     }
 }
 

@@ -78,8 +78,9 @@ pub enum Shown {
 /// Why a claim applies to no event of the run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Vacuity {
-    /// Its hypotheses are true of no event, or of no pair of events.
-    Nothing,
+    /// Its hypotheses are true of no event, or of no pair of events. Of some types, only the values
+    /// that occur in the run were tried.
+    Nothing(Vec<Sample>),
     /// A hypothesis of the property is false of the run.
     Supposition(Supposition, Violation),
 }
@@ -125,7 +126,7 @@ impl Vacuity {
     /// The violation of the hypothesis.
     pub fn violation(&self) -> Option<&Violation> {
         match self {
-            Self::Nothing => None,
+            Self::Nothing(_) => None,
             Self::Supposition(_, violation) => Some(violation),
         }
     }
@@ -195,7 +196,10 @@ impl fmt::Display for Sample {
 impl fmt::Display for Vacuity {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Nothing => f.write_str("it applies to no event of this run"),
+            Self::Nothing(samples) if samples.is_empty() => {
+                f.write_str("it applies to no event of this run")
+            }
+            Self::Nothing(samples) => write!(f, "it applies to no event, for {}", listed(samples)),
             Self::Supposition(supposition, _) => write!(f, "{supposition}"),
         }
     }

@@ -4,7 +4,7 @@ use evc_chart::Palette;
 use evc_chart::sequence::Violated;
 use evc_deployment::Deployment;
 use evc_reference::judge::{Place, Sample, Shown, Sighting, Violation};
-use evc_reference::{Claim, NoClaim, Reference, Run, Verdict};
+use evc_reference::{Claim, NoClaim, Reference, Run, Vacuity, Verdict};
 use evc_runtime::Loc;
 use evc_runtime::json::{write_array, write_number, write_str, write_value};
 
@@ -165,10 +165,7 @@ fn write_verdict(verdict: &Verdict, out: &mut String) {
     match verdict {
         Verdict::Held(samples) => {
             out.push_str("\"held\"");
-            if !samples.is_empty() {
-                out.push_str(",\"tried\":");
-                write_array(samples, out, write_sample);
-            }
+            write_tried(samples, out);
         }
         Verdict::Violated(violation) => {
             out.push_str("\"violated\"");
@@ -177,12 +174,22 @@ fn write_verdict(verdict: &Verdict, out: &mut String) {
         Verdict::Vacuous(vacuity) => {
             out.push_str("\"vacuous\",\"reason\":");
             write_str(&vacuity.to_string(), out);
-            vacuity.violation().into_iter().for_each(|violation| write_violation(violation, out));
+            match vacuity {
+                Vacuity::Nothing(samples) => write_tried(samples, out),
+                Vacuity::Supposition(_, violation) => write_violation(violation, out),
+            }
         }
         Verdict::NotEvaluated(obstacle) => {
             out.push_str("\"not evaluated\",\"reason\":");
             write_str(&obstacle.to_string(), out);
         }
+    }
+}
+
+fn write_tried(samples: &[Sample], out: &mut String) {
+    if !samples.is_empty() {
+        out.push_str(",\"tried\":");
+        write_array(samples, out, write_sample);
     }
 }
 
