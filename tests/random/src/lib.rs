@@ -9,11 +9,13 @@ mod claims;
 mod classes;
 mod comprehensions;
 mod exprs;
+mod formulas;
 mod protocols;
 mod records;
 mod types;
 mod values;
 
 pub use classes::specification;
+pub use formulas::formulas;
 pub use protocols::{Protocol, protocol};
 pub use values::{message, parameters, size};

@@ -15,6 +15,8 @@ pub struct Protocol {
     pub configuration: String,
     /// The options that say what the environment may do.
     pub options: Vec<String>,
+    /// Whether each claim holds in all complete runs, if the generator knows.
+    pub truths: Option<Vec<bool>>,
 }
 
 /// The messages, in an order in which each leads to later ones if every run is to end.
@@ -40,7 +42,7 @@ pub fn protocol(rng: &mut Rng) -> Protocol {
         specification.insert_str(main, &format!("refines g with step from {step} ;;\n"));
         writer.refined()
     });
-    Protocol { specification, refined, configuration, options }
+    Protocol { specification, refined, configuration, options, truths: None }
 }
 
 struct Writer<'r> {

@@ -1,7 +1,7 @@
 //! Random claims about random protocols. The verdict of `evc verify` must be that of the definition
 //! of the language on all runs, and must not depend on reductions or on other claims. A faster
 //! comparison checks only the translation of claims, on single runs. No run may violate a claim
-//! that `evc prove` proves.
+//! that `evc prove` proves. The definition itself is compared with formulas whose truth is known.
 //!
 //! The ordinary tests check a few protocols. To check others for some time, starting with a given
 //! seed:
@@ -20,6 +20,8 @@ use std::time::Duration;
 
 // The allocator of the command, with which searches are faster.
 use evc_allocator as _;
+use evc_random::{Protocol, formulas, protocol};
+use evc_runtime::rng::Rng;
 
 use self::case::{Case, REDUCED};
 use self::solver::has_solver;
@@ -34,8 +36,20 @@ mod translation;
 /// The number of protocols in the ordinary tests.
 const PROTOCOLS: u64 = 16;
 
-/// A comparison, which returns the verdicts or a difference.
-type Comparison = fn(&Case) -> Result<Vec<String>, String>;
+/// A generator of protocols, and what is compared for each.
+#[derive(Clone, Copy)]
+struct Comparison {
+    generate: fn(&mut Rng) -> Protocol,
+    /// Returns the verdicts or a difference.
+    compare: fn(&Case) -> Result<Vec<String>, String>,
+}
+
+const VERDICTS: Comparison = Comparison { generate: protocol, compare: Case::compare };
+const RESIDUALS: Comparison =
+    Comparison { generate: protocol, compare: Case::compare_translations };
+const PROOFS: Comparison = Comparison { generate: protocol, compare: Case::compare_proofs };
+const PROOFS_OF_FORMULAS: Comparison = Comparison { generate: formulas, ..PROOFS };
+const TRUTHS: Comparison = Comparison { generate: formulas, compare: Case::compare_truths };
 
 /// How often each verdict was given, and the number of protocols with a difference.
 #[derive(Debug, Default)]
@@ -50,8 +64,8 @@ fn compare(seeds: impl Iterator<Item = u64>, folder: &str, comparison: Compariso
     let mut tally = Tally::default();
     for seed in seeds {
         let began = now();
-        let case = Case::new(seed, &folder);
-        let compared = catch_unwind(AssertUnwindSafe(|| comparison(&case)));
+        let case = Case::new((comparison.generate)(&mut Rng::new(seed)), seed, &folder);
+        let compared = catch_unwind(AssertUnwindSafe(|| (comparison.compare)(&case)));
         let seconds = now().duration_since(began).as_secs();
         let is_slow = seconds > 10;
         if is_slow {
@@ -78,7 +92,7 @@ fn compare(seeds: impl Iterator<Item = u64>, folder: &str, comparison: Compariso
 
 #[test]
 fn verdicts_are_those_of_the_definition_on_all_runs() {
-    let tally = compare(0..PROTOCOLS, "verdicts", Case::compare);
+    let tally = compare(0..PROTOCOLS, "verdicts", VERDICTS);
     assert_eq!(tally.differences, 0, "see above");
     for verdict in ["held, all runs", "violated, all runs", "vacuous, all runs"] {
         assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 5), "{tally:?}");
@@ -89,13 +103,13 @@ fn verdicts_are_those_of_the_definition_on_all_runs() {
 /// the second, only a run without any number violates a claim about all numbers.
 #[test]
 fn rare_protocols_have_the_verdicts_of_the_definition() {
-    let tally = compare([3_002_619, 3_006_231].into_iter(), "rare", Case::compare);
+    let tally = compare([3_002_619, 3_006_231].into_iter(), "rare", VERDICTS);
     assert_eq!(tally.differences, 0, "see above");
 }
 
 #[test]
 fn residuals_decide_single_runs_as_the_definition_does() {
-    let tally = compare(0..4 * PROTOCOLS, "residuals", Case::compare_translations);
+    let tally = compare(0..4 * PROTOCOLS, "residuals", RESIDUALS);
     assert_eq!(tally.differences, 0, "see above");
     for verdict in ["held", "violated", "violated for good"] {
         assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 100), "{tally:?}");
@@ -105,11 +119,20 @@ fn residuals_decide_single_runs_as_the_definition_does() {
 }
 
 #[test]
+fn verdicts_on_formulas_over_many_types_are_true() {
+    let tally = compare(0..4 * PROTOCOLS, "truths", TRUTHS);
+    assert_eq!(tally.differences, 0, "see above");
+    for verdict in ["held", "violated"] {
+        assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 100), "{tally:?}");
+    }
+}
+
+#[test]
 fn no_run_violates_a_proved_claim() {
     if !has_solver() {
         return;
     }
-    let tally = compare(0..PROTOCOLS, "proofs", Case::compare_proofs);
+    let tally = compare(0..PROTOCOLS, "proofs", PROOFS);
     assert_eq!(tally.differences, 0, "see above");
     for verdict in ["proved", "violated"] {
         assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 3), "{tally:?}");
@@ -120,20 +143,34 @@ fn no_run_violates_a_proved_claim() {
 #[ignore = "it takes as long as one wants"]
 fn proofs_for_long() {
     if has_solver() {
-        compare_for_long("proofs-for-long", Case::compare_proofs);
+        compare_for_long("proofs-for-long", PROOFS);
+    }
+}
+
+#[test]
+#[ignore = "it takes as long as one wants"]
+fn proved_formulas_for_long() {
+    if has_solver() {
+        compare_for_long("proved-formulas-for-long", PROOFS_OF_FORMULAS);
     }
 }
 
 #[test]
 #[ignore = "it takes as long as one wants"]
 fn verdicts_for_long() {
-    compare_for_long("verdicts-for-long", Case::compare);
+    compare_for_long("verdicts-for-long", VERDICTS);
 }
 
 #[test]
 #[ignore = "it takes as long as one wants"]
 fn residuals_for_long() {
-    compare_for_long("residuals-for-long", Case::compare_translations);
+    compare_for_long("residuals-for-long", RESIDUALS);
+}
+
+#[test]
+#[ignore = "it takes as long as one wants"]
+fn truths_for_long() {
+    compare_for_long("truths-for-long", TRUTHS);
 }
 
 /// Checks protocols for as long as the environment variables say.

@@ -9,7 +9,7 @@ use evc_deployment::Deployment;
 use evc_driver::{Analysis, Disk};
 use evc_interp::Message;
 use evc_prove::{Program, Solver, Task, Verdict, prove};
-use evc_random::{Protocol, protocol};
+use evc_random::Protocol;
 use evc_reference::{Claim, Reference};
 use evc_runtime::Loc;
 use evc_runtime::rng::Rng;
@@ -57,9 +57,9 @@ struct Deployed<'a> {
 type Compared<T = ()> = Result<T, String>;
 
 impl Case {
-    pub fn new(seed: u64, folder: &Path) -> Self {
+    /// Writes the files of the protocol with that seed.
+    pub fn new(protocol: Protocol, seed: u64, folder: &Path) -> Self {
         let folder = folder.join(seed.to_string());
-        let protocol = protocol(&mut Rng::new(seed));
         fs::create_dir_all(&folder).expect("the folder for temporary files can be written");
         let write = |name: &str, text| fs::write(folder.join(name), text).expect("it is there");
         write("f.evml", &protocol.specification);
@@ -119,6 +119,44 @@ impl Case {
                 return Err(format!("{}: together and alone {both:?}", reference.name(own.claim)));
             }
         }
+        Ok(words)
+    }
+
+    /// Compares the verdicts of the definition and of searches with the known truth of each claim,
+    /// and returns those of the search with reductions.
+    pub fn compare_truths(&self) -> Compared<Vec<String>> {
+        let deployed = self.deploy().map_err(told)?;
+        let Deployed { deployment, reference, bounds, output, .. } = &deployed;
+        let program = lower(&deployment.analysis, output).map_err(told)?;
+        let program = deployment.program(&program).map_err(|error| told(error.into()))?;
+        let claims = reference.claims();
+        let rng = &mut Rng::new(self.seed);
+        let runs = Runs::new(deployment, &program, bounds.lossy(), &bounds.stops, rng);
+        let witnesses = runs.map_err(told)?.judge(reference, &claims);
+        let truths = self.protocol.truths.as_ref().expect("the generator knows them");
+        let mut words = Vec::new();
+        for ((claim, witness), holds) in claims.iter().zip(witnesses).zip(truths) {
+            let wrong = |verdict: &str| {
+                Err(format!("{} is {holds}, but {verdict}", reference.name(*claim)))
+            };
+            match witness {
+                Witness { complete: Some(_), .. } if *holds => return wrong("a run violates it"),
+                Witness { complete: None, is_decided: true, .. } if !holds => {
+                    return wrong("all runs fulfil it");
+                }
+                _ => {}
+            }
+            for options in [REDUCED, &["--plain"]] {
+                let findings = deployed.search(&[*claim], options)?;
+                let status = &findings.claims[0].status;
+                let verdict = if status.is_sampled() { SAMPLED } else { word(status) };
+                if matches!((holds, verdict), (true, "violated") | (false, "held" | "vacuous")) {
+                    return wrong(&format!("{verdict} with {options:?}"));
+                }
+                words.extend((options == REDUCED).then(|| verdict.to_owned()));
+            }
+        }
+        self.compare_translations()?;
         Ok(words)
     }
 
@@ -252,6 +290,9 @@ impl Deployed<'_> {
 
 /// The word for all verdicts that say nothing.
 const OPEN: &str = "open";
+
+/// The word for a verdict on only some values of a type.
+const SAMPLED: &str = "held for the values that occur";
 
 fn word(status: &Status) -> &'static str {
     match status {

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use evc_check::{Delays, Links, Network, Stops};
 use evc_deployment::{Client, Deployment, machines};
 use evc_interp::{Machine, Message, Messages, Program};
-use evc_reference::{Claim, Reference, Run, Verdict};
+use evc_reference::{Claim, Reference, Run, Vacuity, Verdict};
 use evc_runtime::rng::Rng;
 use evc_runtime::sim::{Options, Pending, Schedule, Step, World};
 use evc_runtime::trace::{Choice, Incident, Trace};
@@ -112,7 +112,10 @@ impl<'a> Runs<'a> {
                     Verdict::NotEvaluated(_) => {
                         witness.is_decided &= !is_complete && assumption.is_none();
                     }
-                    Verdict::Vacuous(_) => {}
+                    Verdict::Vacuous(Vacuity::Nothing(samples)) => {
+                        witness.is_decided &= samples.is_empty();
+                    }
+                    Verdict::Vacuous(Vacuity::Supposition(..)) => {}
                 }
             }
         }
