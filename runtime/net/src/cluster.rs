@@ -3,6 +3,8 @@
 mod error;
 mod foreground;
 mod reload;
+mod signals;
+mod start;
 mod upgrade;
 
 use std::collections::BTreeMap;
@@ -15,6 +17,8 @@ use tokio::sync::mpsc;
 use tokio::task::JoinSet;
 use tracing::{info, warn};
 
+use self::signals::survive_file_size_limit;
+use self::start::{Forgotten, Start};
 use crate::actions::Actions;
 use crate::addresses::{Address, Addresses};
 use crate::client::ClientError;
@@ -36,10 +40,8 @@ use crate::node::Node;
 use crate::observe::{Observer, Watch};
 use crate::recorder::Recorder;
 use crate::security::Security;
-use crate::signals::survive_file_size_limit;
 use crate::signing::{self, PublicKeys, Signer, Signers};
 use crate::socket::{Acceptor, bind_tcp};
-use crate::start::{Forgotten, Start};
 use crate::stop::Stopper;
 use crate::streams;
 use crate::unverified::ProcessCopier;

@@ -25,8 +25,8 @@
 //! |---|---|
 //! | reconnecting with back-off, and the bounded queue of a destination | `link`, `queue` |
 //! | refusing a node that has lost its state | `handshake::restart_guard` |
-//! | keeping the order of messages across the connections of a peer | `connection_order` |
-//! | limits for unfinished frames, and for decoded messages | `reassembly`, `inbox` |
+//! | keeping the order of messages across the connections of a peer | `listener::order` |
+//! | limits for unfinished frames, and for decoded messages | `listener::reassembly`, `inbox` |
 //! | timers and messages to oneself; actions | `timers`; `actions` |
 //! | logging events, and holding messages until they are on disk | `journal` |
 //! | taking over the state of another version | `journal::takeover` |
@@ -47,7 +47,6 @@ pub mod cluster;
 pub mod companion;
 pub mod config;
 mod connection;
-mod connection_order;
 pub mod counters;
 mod destination;
 mod dialect;
@@ -66,17 +65,14 @@ mod node;
 pub mod observe;
 pub mod program;
 mod queue;
-mod reassembly;
 mod recorder;
 pub mod remote;
 mod renumbering;
 mod security;
-mod signals;
 pub mod signing;
 mod socket;
 mod specification;
 mod spool;
-mod start;
 mod stop;
 mod streams;
 pub mod switch;
@@ -85,7 +81,6 @@ mod timers;
 pub mod tls;
 mod unverified;
 mod versions;
-mod wakeup;
 
 #[cfg(test)]
 mod tests;

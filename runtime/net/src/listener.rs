@@ -8,6 +8,9 @@
 //! The number of connections is limited. Silent peers are disconnected when the time for the
 //! [handshake] is over, or sooner if a new connection needs the place.
 
+mod order;
+mod reassembly;
+
 use std::collections::VecDeque;
 use std::io;
 use std::sync::{Arc, Weak};
@@ -21,16 +24,16 @@ use tokio::task::{AbortHandle, JoinError, JoinSet};
 use tokio::time::sleep;
 use tracing::{error, info, warn};
 
+use self::order::ConnectionOrder;
+use self::reassembly::{Budget, Reassembly};
 use crate::addresses::Address;
 use crate::connection::Connection;
-use crate::connection_order::ConnectionOrder;
 use crate::frame::{self, FrameError};
 use crate::handshake::{self, AcceptPolicy, HandshakeError, Hello, Met, Proof, TAKEN};
 use crate::inbox::{Delivery, SIZE_MAX, Slot};
 use crate::link::BACK_OFF;
 use crate::metrics::Gauge;
 use crate::observe::{Rejection, Watch};
-use crate::reassembly::{Budget, Reassembly};
 use crate::renumbering::{Renumbered, Renumbering};
 use crate::security::Security;
 use crate::signing::values::{Claim, is_few};

@@ -43,8 +43,24 @@ pub(crate) struct Gauges {
     pub queues: Vec<(Loc, Gauge)>,
 }
 
-/// A metric: the end of its name, whether it is a counter, and its description.
-type Metric = (&'static str, bool, &'static str);
+/// The description of a metric.
+struct Metric {
+    /// The end of its name.
+    name: &'static str,
+    /// Its type in Prometheus.
+    kind: &'static str,
+    help: &'static str,
+}
+
+impl Metric {
+    fn counter(name: &'static str, help: &'static str) -> Self {
+        Self { name, kind: "counter", help }
+    }
+
+    fn gauge(name: &'static str, help: &'static str) -> Self {
+        Self { name, kind: "gauge", help }
+    }
+}
 
 /// A number with its labels besides the node.
 type Sample = (Vec<(&'static str, String)>, u64);
@@ -59,35 +75,45 @@ pub(crate) fn text(nodes: &[Gauges]) -> String {
             counted.map(|(header, count)| (vec![("header", header)], count)).collect()
         }
     };
-    let received = ("events_total", true, "Messages received.");
+    let received = Metric::counter("events_total", "Messages received.");
     family(&mut text, received, nodes, by_header(|counts| counts.0));
-    let sent = ("sends_total", true, "Messages sent, outputs and lost ones included.");
+    let sent = Metric::counter("sends_total", "Messages sent, outputs and lost ones included.");
     family(&mut text, sent, nodes, by_header(|counts| counts.1));
     let causes = [
-        ("fault", ("faults_total", true, "Events that ended in a fault.")),
-        ("lost", ("lost_total", true, "Messages that could not be sent.")),
+        ("fault", Metric::counter("faults_total", "Events that ended in a fault.")),
+        ("lost", Metric::counter("lost_total", "Messages that could not be sent.")),
         (
             "unsigned",
-            ("unsigned_total", true, "Messages sent unsigned because the node has no key."),
+            Metric::counter(
+                "unsigned_total",
+                "Messages sent unsigned because the node has no key.",
+            ),
         ),
-        ("unreached", ("unreached_total", true, "Failed connection attempts and cut connections.")),
+        (
+            "unreached",
+            Metric::counter("unreached_total", "Failed connection attempts and cut connections."),
+        ),
         (
             "rejected",
-            ("rejected_total", true, "Connections closed because of what the peer sent or did."),
+            Metric::counter(
+                "rejected_total",
+                "Connections closed because of what the peer sent or did.",
+            ),
         ),
     ];
     for (kind, metric) in causes {
         family(&mut text, metric, nodes, |node| of_kind(&node.counters, kind));
     }
-    let queued = ("queued_messages", false, "Messages waiting to be written to a connection.");
+    let queued =
+        Metric::gauge("queued_messages", "Messages waiting to be written to a connection.");
     family(&mut text, queued, nodes, |node| {
         let queue =
             |(to, waiting): &(Loc, Gauge)| (vec![("to", to.name().to_owned())], waiting() as u64);
         node.queues.iter().map(queue).collect()
     });
-    let inbox = ("inbox_messages", false, "Messages waiting to be handled.");
+    let inbox = Metric::gauge("inbox_messages", "Messages waiting to be handled.");
     family(&mut text, inbox, nodes, |node| vec![(Vec::new(), (node.inbox)() as u64)]);
-    let connections = ("connections", false, "Connections opened by peers.");
+    let connections = Metric::gauge("connections", "Connections opened by peers.");
     family(&mut text, connections, nodes, |node| vec![(Vec::new(), node.counters.connections())]);
     text
 }
@@ -95,11 +121,10 @@ pub(crate) fn text(nodes: &[Gauges]) -> String {
 /// Appends one metric of all nodes.
 fn family(
     text: &mut String,
-    (name, grows, help): Metric,
+    Metric { name, kind, help }: Metric,
     nodes: &[Gauges],
     samples: impl Fn(&Gauges) -> Vec<Sample>,
 ) {
-    let kind = if grows { "counter" } else { "gauge" };
     *text += &format!("# HELP evc_{name} {help}\n# TYPE evc_{name} {kind}\n");
     for node in nodes {
         for (labels, value) in samples(node) {

@@ -1,5 +1,7 @@
 //! Timers and local queues: the delayed messages of a node, and those to itself.
 
+mod wakeup;
+
 use std::cmp::Reverse;
 use std::collections::{BinaryHeap, VecDeque};
 
@@ -7,8 +9,8 @@ use evc_runtime::Loc;
 use evc_runtime::trace::live::Sent;
 use tokio::time::Instant;
 
+use self::wakeup::Wakeup;
 use crate::actions::after;
-use crate::wakeup::Wakeup;
 
 /// Messages that wait inside a node.
 pub(crate) struct Queues<M> {

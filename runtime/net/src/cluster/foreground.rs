@@ -8,12 +8,12 @@ use tokio::task::JoinSet;
 use tracing::info;
 
 use super::reload::{Check, follow};
+use super::signals::{Signal, Signals};
 use super::{Cluster, Options, RunError};
 use crate::addresses::is_of_this_machine;
 use crate::config::{Config, Place};
 use crate::gateway::Gateways;
 use crate::journal::Predecessor;
-use crate::signals::{Signal, Signals};
 use crate::streams;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {

@@ -3,11 +3,11 @@
 use evc_runtime::upgrade::Table;
 use evc_runtime::{Loc, Process};
 
+use super::start::Start;
 use crate::config::Config;
 use crate::journal::{DataError, Predecessor};
 use crate::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
 use crate::signing::PublicKeys;
-use crate::start::Start;
 use crate::versions::{Knowledge, Versions};
 
 /// A node that starts.
