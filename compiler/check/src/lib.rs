@@ -54,7 +54,7 @@
 //! - `space/steps`: each local transition is computed once. `space/actions` computes the actions of
 //!   a process without messages on all threads instead, since these rarely recur.
 //! - `search/visited`, `search/shard`, `search/workers`: the visited set, in parts that threads
-//!   fill without locks.
+//!   fill without locks. `search/partition` groups successors by these parts.
 //! - `search/spill`: visited states on disk, with their index in memory.
 //! - `observer`: observer automata.
 //! - `reduce/reachability`: thread-modular over-approximation (C. Flanagan, S. Qadeer, 2003).

@@ -337,10 +337,10 @@ impl Session {
     }
 
     /// Converts a range to byte offsets; without a range, it is the whole text.
-    fn bytes(&self, text: &str, range: Option<lsp::Range>) -> (u32, u32) {
+    fn bytes(&self, text: &str, range: Option<lsp::Range>) -> std::ops::Range<u32> {
         let lines = Lines::new(text);
         let offset = |position| lines.offset(place(position), self.client.encoding);
-        range.map_or((0, text.len() as u32), |range| (offset(range.start), offset(range.end)))
+        range.map_or(0..text.len() as u32, |range| offset(range.start)..offset(range.end))
     }
 
     fn colours(&mut self, uri: &Uri, range: Option<lsp::Range>) -> Answer {

@@ -1,6 +1,8 @@
 //! Semantic tokens: the kind of each name, for editors that colour by meaning. Keywords, literals
 //! and comments are left to the editor's own grammar.
 
+use std::ops::Range;
+
 use evc_base::Span;
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{DefKind, Referent, Use};
@@ -36,7 +38,7 @@ pub struct Coloured {
 }
 
 /// The names in a byte range of a text, in order.
-pub fn colours(checked: &Checked, (start, end): (u32, u32)) -> Vec<Coloured> {
+pub fn colours(checked: &Checked, Range { start, end }: Range<u32>) -> Vec<Coloured> {
     let names = checked.names().in_file(checked.file());
     let inside = names.filter(|found| found.span.end >= start && found.span.start <= end);
     inside.filter_map(|found| coloured(checked, found)).collect()

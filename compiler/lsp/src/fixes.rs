@@ -20,7 +20,7 @@ pub struct Fix<'d> {
 }
 
 /// The fixes for the diagnostics that touch a byte range.
-pub fn fixes<'d>(checked: &'d Checked, (start, end): (u32, u32)) -> Vec<Fix<'d>> {
+pub fn fixes<'d>(checked: &'d Checked, Range { start, end }: Range<u32>) -> Vec<Fix<'d>> {
     let own = |found: &&Diagnostic| {
         let place = found.primary.span;
         place.file == checked.file() && place.start <= end && start <= place.end

@@ -1,5 +1,7 @@
 //! Inlay hints: the types of definitions without annotations, both top-level and local.
 
+use std::ops::Range;
+
 use evc_hir::ty::{Con, View};
 use evc_syntax::ast::{Binding, PatternKind};
 use evc_syntax::parts::Part;
@@ -20,7 +22,7 @@ pub struct Hint {
 const LABEL_MAX: usize = 60;
 
 /// The types of all definitions without annotations that touch a byte range.
-pub fn hints(checked: &Checked, (start, end): (u32, u32)) -> Vec<Hint> {
+pub fn hints(checked: &Checked, Range { start, end }: Range<u32>) -> Vec<Hint> {
     let types = declared_types(&checked.analysis);
     let hir = &checked.analysis.hir;
     let mut found = Vec::new();

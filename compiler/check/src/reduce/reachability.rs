@@ -37,6 +37,13 @@ pub(crate) struct Members<I> {
     positions: BTreeMap<I, usize>,
 }
 
+/// The numbers of the rows of a node and of the messages for it.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+struct Counts {
+    rows: usize,
+    messages: usize,
+}
+
 impl<I: Copy + Ord> Members<I> {
     /// No members.
     fn new() -> Self {
@@ -167,10 +174,10 @@ impl<P: Process> LocalReachability<P> {
         }
         first.entries().for_each(|(node, row)| reachability.reach(node, row.clone()));
         // For each node, how many of its rows have been combined with how many messages.
-        let mut met: IdVec<NodeId, (usize, usize)> = first.iter().map(|_| (0, 0)).collect();
+        let mut met: IdVec<NodeId, Counts> = first.iter().map(|_| Counts::default()).collect();
         while met != reachability.sizes() {
             for node in first.ids() {
-                met[node] = reachability.stir(node, met[node], watcher, goes_on)?;
+                met[node] = reachability.saturate(node, met[node], watcher, goes_on)?;
             }
         }
         Some(reachability)
@@ -191,8 +198,11 @@ impl<P: Process> LocalReachability<P> {
         self.cache.offer_fault(process)
     }
 
-    fn sizes(&self) -> IdVec<NodeId, (usize, usize)> {
-        let size = |(own, to): (&Rows, &Members<MessageId>)| (own.all.len(), to.all.len());
+    fn sizes(&self) -> IdVec<NodeId, Counts> {
+        let size = |(own, to): (&Rows, &Members<MessageId>)| Counts {
+            rows: own.all.len(),
+            messages: to.all.len(),
+        };
         self.rows.iter().zip(self.common.iter()).map(size).collect()
     }
 
@@ -203,40 +213,40 @@ impl<P: Process> LocalReachability<P> {
     }
 
     /// Lets the processes of a node handle the messages that they have not handled.
-    fn stir(
+    fn saturate(
         &mut self,
         node: NodeId,
-        (rows_met, messages_met): (usize, usize),
+        met: Counts,
         watcher: &mut dyn Observer<P>,
         goes_on: &mut dyn FnMut(u64) -> ControlFlow<()>,
-    ) -> Option<(usize, usize)> {
+    ) -> Option<Counts> {
         let count = self.rows[node].all.len();
         let to = self.common[node].all.clone();
         for at in 0..count {
             let row = self.rows[node].all[at].clone();
             let state = NodeState::of(&row);
             if state.boots() {
-                if at >= rows_met {
+                if at >= met.rows {
                     let mut booted = row.clone();
                     booted[0] = NodeState::new(state.process(), false).number();
                     self.step(node, booted, MessageId::boot(node), watcher, goes_on)?;
                 }
                 continue;
             }
-            if at >= rows_met {
+            if at >= met.rows {
                 self.act(node, &row, watcher, goes_on)?;
             }
-            for (place, message) in messages(&row).enumerate().filter(|_| at >= rows_met) {
+            for (place, message) in messages(&row).enumerate().filter(|_| at >= met.rows) {
                 let mut without = row.clone();
                 without.remove(place + 1);
                 self.step(node, without, message, watcher, goes_on)?;
             }
-            let first = if at < rows_met { messages_met } else { 0 };
+            let first = if at < met.rows { met.messages } else { 0 };
             for message in to.iter().skip(first) {
                 self.step(node, row.clone(), *message, watcher, goes_on)?;
             }
         }
-        Some((count, to.len()))
+        Some(Counts { rows: count, messages: to.len() })
     }
 
     /// Lets the process of a row take the actions that it offers.

@@ -3,7 +3,7 @@
 //! The thread that has found successors groups them. So the thread of a shard reads its own in
 //! order, and no others.
 
-use crate::search::shard::{Batch, StateId};
+use crate::search::shard::{Batch, StateId, StateSize};
 use crate::search::visited::{SHARDS, shard_of};
 use crate::space::hash_index::{hash, with_width};
 
@@ -71,8 +71,12 @@ impl Partition {
         self.ends.clear();
     }
 
-    /// The states of a shard, whose rows and marks have the sizes of a table.
-    pub(crate) fn of_shard(&self, shard: usize, (width, words): (usize, usize)) -> Batch<'_> {
+    /// The states of a shard.
+    pub(crate) fn of_shard(
+        &self,
+        shard: usize,
+        StateSize { width, words }: StateSize,
+    ) -> Batch<'_> {
         let end = |shard: usize| self.ends.get(shard).copied().unwrap_or(0);
         let start = shard.checked_sub(1).map_or(0, end);
         let end = end(shard);

@@ -50,6 +50,15 @@ pub(crate) struct Reached<'a> {
     pub(crate) marks: &'a [u64],
 }
 
+/// The size of a stored state.
+#[derive(Clone, Copy)]
+pub(crate) struct StateSize {
+    /// The length of its row.
+    pub(crate) width: usize,
+    /// The number of words of its marks.
+    pub(crate) words: usize,
+}
+
 /// States that were reached, with the parts of [`Reached`] side by side.
 #[derive(Clone, Copy)]
 pub(crate) struct Batch<'a> {

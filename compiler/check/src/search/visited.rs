@@ -12,7 +12,7 @@
 use std::borrow::Cow;
 use std::io;
 
-use crate::search::shard::{Reached, Shard, StateId};
+use crate::search::shard::{Reached, Shard, StateId, StateSize};
 use crate::search::spill::Disk;
 use crate::space::hash_index::{self, hash};
 use crate::space::state_table::StateTable;
@@ -72,9 +72,8 @@ impl Visited {
         (0..COUNTED_PARTS).map(count).sum()
     }
 
-    /// The length of a row, and the number of words of its marks.
-    pub(crate) fn size(&self) -> (usize, usize) {
-        (self.width, self.words)
+    pub(crate) fn size(&self) -> StateSize {
+        StateSize { width: self.width, words: self.words }
     }
 
     /// The number of states in each shard.

@@ -14,7 +14,7 @@ use crate::property::Faults;
 use crate::reduce::symmetry::orbits::Orbits;
 use crate::reduce::transactions::{Transactions, View};
 use crate::search::partition::Partition;
-use crate::search::shard::{Batch, StateId};
+use crate::search::shard::{Batch, StateId, StateSize};
 use crate::search::visited::{SHARDS, Visited, place};
 use crate::search::witness::{Goal, WitnessSearch};
 use crate::space::actions::{Actions, Steps};
@@ -120,13 +120,13 @@ impl SuccessorBatch {
         2 * (numbers * size_of::<u32>() + 2 * size_of_val(&self.marks[..])) as u64
     }
 
-    /// The successors, whose rows and marks have the sizes of a table.
-    pub(crate) fn states(&self, (width, words): (usize, usize)) -> Batch<'_> {
+    /// The successors.
+    pub(crate) fn states(&self, StateSize { width, words }: StateSize) -> Batch<'_> {
         Batch { width, words, rows: &self.found.rows, from: &self.from, marks: &self.marks }
     }
 
     /// Groups the successors by their shards, which [`add`] needs.
-    pub(crate) fn partition(&mut self, size: (usize, usize)) {
+    pub(crate) fn partition(&mut self, size: StateSize) {
         let mut partition = std::mem::take(&mut self.partition);
         partition.fill(self.states(size));
         self.partition = partition;
@@ -183,7 +183,7 @@ impl SuccessorBatch {
     /// Passes the marks of a state on to its successors, which begin at `start`, up to a violation.
     /// Counts the transitions and their faults.
     fn mark(&mut self, source: StateId, start: usize, field: ExpansionContext<'_>) -> Tally {
-        let (width, _) = field.visited.size();
+        let width = field.visited.size().width;
         let mut tally = Tally::default();
         let own = field.visited.marks(source);
         let mut marks = std::mem::take(&mut self.followed);

@@ -126,8 +126,7 @@ impl Invoked {
         Box::new(move |frame| {
             let arg = arg.value(frame)?;
             let calls = frame.event.calls;
-            let own = (self.id, frame.loc);
-            if let Some(known) = calls.and_then(|calls| calls.result(own, &arg)) {
+            if let Some(known) = calls.and_then(|calls| calls.result(self.id, frame.loc, &arg)) {
                 return Ok(known);
             }
             let kept = calls.map(|calls| (calls, arg.clone()));
@@ -135,7 +134,7 @@ impl Invoked {
             scratch.set_local(LocalId(0), arg);
             let result = self.run(frame, scratch)?;
             if let Some((calls, arg)) = kept {
-                calls.remember(own, arg, &result);
+                calls.remember(self.id, frame.loc, arg, &result);
             }
             Ok(result)
         })

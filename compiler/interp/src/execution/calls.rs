@@ -29,18 +29,20 @@ impl Calls {
     }
 
     /// The cached result of a function for an argument at a location, if there is one.
-    pub fn result(&self, own: (FunctionId, Loc), argument: &Value) -> Option<Value> {
+    pub fn result(&self, function: FunctionId, loc: Loc, argument: &Value) -> Option<Value> {
         let place = place(argument)?;
-        let call = self.slot(own.0, place).lock().unwrap_or_else(PoisonError::into_inner);
+        let call = self.slot(function, place).lock().unwrap_or_else(PoisonError::into_inner);
         // The argument is still there, so nothing else is at its place.
         let is_it = |call: &&Call| {
-            (call.function, call.loc) == own && self::place(&call.argument) == Some(place)
+            call.function == function
+                && call.loc == loc
+                && self::place(&call.argument) == Some(place)
         };
         call.as_ref().filter(is_it).map(|call| call.result.clone())
     }
 
     /// Remembers a call. Its result must depend on nothing else.
-    pub fn remember(&self, (function, loc): (FunctionId, Loc), argument: Value, result: &Value) {
+    pub fn remember(&self, function: FunctionId, loc: Loc, argument: Value, result: &Value) {
         let Some(place) = place(&argument) else { return };
         let is_known = |value: &Value| {
             let contents = contents(value);

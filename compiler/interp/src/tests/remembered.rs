@@ -164,14 +164,14 @@ fn what_a_function_returns_is_remembered_for_a_signed_value_and_its_copies() {
     let [checks, other] = [evc_ir::FunctionId(0), evc_ir::FunctionId(1)];
     let signed = |content| Value::Signed(Signed::new(at, content));
     let value = signed(int(5));
-    calls.remember((checks, at), value.clone(), &Value::Bool(true));
-    assert_eq!(calls.result((checks, at), &value.clone()), Some(Value::Bool(true)));
-    assert_eq!(calls.result((other, at), &value), None);
-    assert_eq!(calls.result((checks, Loc::new("m")), &value), None);
+    calls.remember(checks, at, value.clone(), &Value::Bool(true));
+    assert_eq!(calls.result(checks, at, &value.clone()), Some(Value::Bool(true)));
+    assert_eq!(calls.result(other, at, &value), None);
+    assert_eq!(calls.result(checks, Loc::new("m"), &value), None);
     // What is open stands for something else in the next run.
     let open = signed(Value::tuple([unknown(0).expect("it may be unknown"), int(5)]));
-    calls.remember((checks, at), open.clone(), &Value::Bool(true));
-    calls.remember((other, at), value.clone(), &open);
-    assert_eq!(calls.result((checks, at), &open), None);
-    assert_eq!(calls.result((other, at), &value), None);
+    calls.remember(checks, at, open.clone(), &Value::Bool(true));
+    calls.remember(other, at, value.clone(), &open);
+    assert_eq!(calls.result(checks, at, &open), None);
+    assert_eq!(calls.result(other, at, &value), None);
 }

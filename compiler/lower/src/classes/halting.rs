@@ -25,7 +25,11 @@ pub(crate) enum Time {
 }
 
 /// A time, and the flags that are assumed to be set.
-type At<'t> = (Time, &'t BTreeSet<VarId>);
+#[derive(Clone, Copy)]
+struct At<'t> {
+    time: Time,
+    ended: &'t BTreeSet<VarId>,
+}
 
 /// The conditions under which classes have halted, as far as they have been computed.
 type Known = BTreeMap<NodeId, Expr>;
@@ -35,10 +39,10 @@ impl<'a> Lowering<'a> {
     /// classes of the machine must exist.
     pub(crate) fn halted(&mut self, id: NodeId, time: Time, ended: &BTreeSet<VarId>) -> Expr {
         if !ended.is_empty() {
-            return self.halted_with(id, (time, ended), &mut BTreeMap::new());
+            return self.halted_with(id, At { time, ended }, &mut BTreeMap::new());
         }
         let mut known = self.scope().halted.remove(&time).unwrap_or_default();
-        let halted = self.halted_with(id, (time, ended), &mut known);
+        let halted = self.halted_with(id, At { time, ended }, &mut known);
         self.scope().halted.insert(time, known);
         halted
     }
@@ -54,7 +58,7 @@ impl<'a> Lowering<'a> {
     }
 
     fn form_halted(&mut self, id: NodeId, at: At<'_>, known: &mut Known) -> Expr {
-        let time = at.0;
+        let time = at.time;
         let node = self.scope().get(id);
         let span = node.span;
         let flag = |var| is_set(var, at, span);
@@ -119,7 +123,7 @@ impl<'a> Lowering<'a> {
 }
 
 /// Whether a flag is set at a time.
-fn is_set(flag: VarId, (time, ended): At<'_>, span: Span) -> Expr {
+fn is_set(flag: VarId, At { time, ended }: At<'_>, span: Span) -> Expr {
     let kind = match time {
         _ if ended.contains(&flag) => ExprKind::Bool(true),
         Time::Start => ExprKind::Bool(false),

@@ -10,6 +10,7 @@ use evc_hir::{self as hir, Component, DefKind, Operation};
 use evc_ir::{self as ir, Expr, ExprKind, Reason, StmtKind, Ty};
 
 use crate::program::collections::to_bag;
+use crate::program::functions::Named;
 use crate::program::primitive::Library;
 use crate::program::types::holds_class;
 use crate::program::value::{
@@ -433,7 +434,7 @@ impl<'a> Lowering<'a> {
                 let mut env = self.instantiated(&defined, generics, args, env);
                 env.bind(id, Bound::Recursive(function, defined));
                 let local = &self.hir[id];
-                self.recursive(function, env, (&local.name, None), local.span)
+                self.recursive(function, env, Named { name: &local.name, doc: None }, local.span)
             }
             None => Err(self.mistaken(span, "this use of a variable")),
         }
@@ -466,7 +467,7 @@ impl<'a> Lowering<'a> {
         if is_library {
             inside.caller = env.caller.clone().or_else(|| Some(env.clone().into()));
         }
-        let named = (&def.name, def.doc.as_ref());
+        let named = Named { name: &def.name, doc: def.doc.as_ref() };
         if def.kind == DefKind::LetRec {
             return self.recursive(&def.body, inside, named, def.span);
         }

@@ -33,7 +33,11 @@ const UPDATE_MAX: u32 = 600;
 const REPEATED_MAX: u32 = 12;
 
 /// The name of a function in the program, with its documentation.
-type Named<'a> = (&'a SmolStr, Option<&'a String>);
+#[derive(Clone, Copy)]
+pub(crate) struct Named<'a> {
+    pub(crate) name: &'a SmolStr,
+    pub(crate) doc: Option<&'a String>,
+}
 
 /// The minimum size of a constant that is computed in only one place.
 const COMPUTED_MIN: u32 = 4;
@@ -229,7 +233,7 @@ impl<'a> Lowering<'a> {
         text: String,
         code: &'a hir::Expr,
         env: &Env<'a>,
-        (name, doc): Named<'a>,
+        Named { name, doc }: Named<'a>,
         around: &[(SmolStr, Expr)],
         span: Span,
     ) -> Lowered<FunctionId> {
