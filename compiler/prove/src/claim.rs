@@ -127,7 +127,9 @@ impl Translation {
             return refuse(expr.span, "it is too large when its definitions are written out");
         }
         let whole = resolved(expr, scope);
-        if self.is(expr.ty, &Con::Bool) && !self.has_events(&self.located(&whole)) {
+        // The bound of a quantifier is a boolean without a value at run time.
+        let has_value = self.is(expr.ty, &Con::Bool) && !matches!(expr.kind, ExprKind::Member(..));
+        if has_value && !self.has_events(&self.located(&whole)) {
             return Ok(Formula::Literal(Atom::Holds(self.function(&whole)?), truth));
         }
         match &expr.kind {

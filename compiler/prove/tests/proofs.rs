@@ -331,6 +331,29 @@ fn each_form_of_claim_has_its_verdict() {
     .assert_eq(&counter(claims, None).verdicts("", solver));
 }
 
+#[test]
+fn a_proposition_may_quantify_over_a_collection() {
+    let Some(solver) = &mut solver() else { return };
+    let claims = r"
+        let told n l = exists e : Event. tell'base observes n @ e /\ location e = l ;;
+        let never_negative = forall n in [~1; ~2], l in nodes : not (told n l) ;;
+        let never_small = forall n in [~1; 0], l in nodes : not (told n l) ;;
+        let at_some_node = forall n : Int. forall e : Event.
+          tell'base observes n @ e => exists l in nodes : told n l ;;
+        let at_all_nodes = forall n : Int. forall e : Event.
+          tell'base observes n @ e => forall l in nodes : told n l ;;
+        guarantee never_negative never_small at_some_node at_all_nodes
+    ";
+    expect![[r#"
+        never_negative: proved
+        never_small: not proved
+        at_some_node: proved
+        at_all_nodes: not proved
+        never: never
+    "#]]
+    .assert_eq(&counter(claims, None).verdicts("", solver));
+}
+
 /// A proof applies an operator of its specification like any function, and a declared name keeps
 /// its meaning although it is a word for spawned machines.
 #[test]

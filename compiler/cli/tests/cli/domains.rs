@@ -111,6 +111,16 @@ fn a_generic_helper_quantifies_over_the_type_of_its_use() {
     all_are("held", "domains-generic-held", &held);
 }
 
+#[test]
+fn a_claim_that_applies_to_no_value_that_occurs_says_so() {
+    let sketch = sketch("domains-vacuous", "forall v : Int. is_77 v => seen Go v");
+    for command in ["sim", "verify"] {
+        let line = lines(&sketch.run(command).out, "guarantee claim");
+        assert!(line.contains("vacuous") && line.contains("of type `Int`"), "{command}: {line}");
+    }
+    assert!(sketch.run("sim --json").out.contains(r#""tried":[{"type":"Int""#));
+}
+
 /// Each claim depends on a number that occurs in no message.
 #[test]
 fn a_value_that_stands_for_all_others_is_only_compared() {

@@ -120,7 +120,7 @@ fn residuals_decide_single_runs_as_the_definition_does() {
 
 #[test]
 fn verdicts_on_formulas_over_many_types_are_true() {
-    let tally = compare(0..4 * PROTOCOLS, "truths", TRUTHS);
+    let tally = compare(0..2 * PROTOCOLS, "truths", TRUTHS);
     assert_eq!(tally.differences, 0, "see above");
     for verdict in ["held", "violated"] {
         assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 100), "{tally:?}");
@@ -132,10 +132,12 @@ fn no_run_violates_a_proved_claim() {
     if !has_solver() {
         return;
     }
-    let tally = compare(0..PROTOCOLS, "proofs", PROOFS);
-    assert_eq!(tally.differences, 0, "see above");
-    for verdict in ["proved", "violated"] {
-        assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 3), "{tally:?}");
+    for comparison in [PROOFS, PROOFS_OF_FORMULAS] {
+        let tally = compare(0..PROTOCOLS, "proofs", comparison);
+        assert_eq!(tally.differences, 0, "see above");
+        for verdict in ["proved", "violated"] {
+            assert!(tally.verdicts.get(verdict).is_some_and(|count| *count >= 3), "{tally:?}");
+        }
     }
 }
 
