@@ -59,7 +59,13 @@ pub enum Status {
 impl Status {
     /// Whether it holds only for the values that were tried of some type.
     pub fn is_sampled(&self) -> bool {
-        matches!(self, Self::Held(samples) | Self::Vacuous(samples) if !samples.is_empty())
+        self.samples().is_some_and(|samples| !samples.is_empty())
+    }
+
+    /// The types of which only some values were tried, if no run violates the claim.
+    pub(crate) fn samples(&self) -> Option<&Samples> {
+        let (Self::Held(samples) | Self::Vacuous(samples)) = self else { return None };
+        Some(samples)
     }
 }
 

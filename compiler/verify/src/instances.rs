@@ -249,20 +249,22 @@ impl Instances {
         let judgement = |(claim, _): &(Claim, Arguments)| {
             let own = findings.claims.iter().filter(|own| self.instance(own.claim).of == *claim);
             let environment = own.clone().map(|own| own.environment).max();
-            let mut status = match (own.map(|own| own.status.clone()).max(), self.tried.get(claim))
-            {
-                (Some(status), _) => status,
-                // More values may occur in the states that were not visited.
-                (None, Some(Err(reason))) if !is_partial || self.faulty.contains(claim) => {
-                    Status::NotEvaluated(reason.to_string())
+            let mut status =
+                match (own.clone().map(|own| own.status.clone()).max(), self.tried.get(claim)) {
+                    (Some(status), _) => status,
+                    // More values may occur in the states that were not visited.
+                    (None, Some(Err(reason))) if !is_partial || self.faulty.contains(claim) => {
+                        Status::NotEvaluated(reason.to_string())
+                    }
+                    (None, _) if is_partial => Status::Covered,
+                    (None, _) => Status::Vacuous(BTreeMap::new()),
+                };
+            // The claim is restricted like each of its instances, and to these instances.
+            if let Status::Held(samples) | Status::Vacuous(samples) = &mut status {
+                samples.extend(own.filter_map(|own| own.status.samples()).flat_map(Clone::clone));
+                if let Some(Ok(tried)) = self.tried.get(claim) {
+                    samples.extend(tried.samples.clone());
                 }
-                (None, _) if is_partial => Status::Covered,
-                (None, _) => Status::Vacuous(BTreeMap::new()),
-            };
-            if let (Status::Held(samples) | Status::Vacuous(samples), Some(Ok(tried))) =
-                (&mut status, self.tried.get(claim))
-            {
-                samples.extend(tried.samples.clone());
             }
             Judgement {
                 claim: *claim,

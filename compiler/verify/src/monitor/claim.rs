@@ -227,10 +227,10 @@ impl MonitoredClaim {
             None if !self.is_proved && !self.is_read_exactly(network) => {
                 Evidence::NeedsCauses(None)
             }
-            None if self.applies() => {
-                Evidence::Unviolated { applies: true, samples: self.violation.samples.clone() }
-            }
-            None => Evidence::Unviolated { applies: false, samples: BTreeMap::new() },
+            None => Evidence::Unviolated {
+                applies: self.applies(),
+                samples: self.violation.samples.clone(),
+            },
         }
     }
 

@@ -49,6 +49,10 @@ pub fn compare(
 ) -> Result<Vec<&'static str>, String> {
     // A search replaces such a claim by its instances, or has another method for it.
     let Ok(automaton) = Automaton::of_violation(reference, claim) else { return Ok(Vec::new()) };
+    // A search does not evaluate a claim whose classes cannot be lowered.
+    let Some(observed) = observe(deployment, &automaton.observed, traces) else {
+        return Ok(Vec::new());
+    };
     let name = reference.name(claim);
     let judge = |trace: &Trace, is_cut: bool| {
         let run = Run::of(trace).expect("it was simulated").among(deployment.config.internal());
@@ -57,7 +61,7 @@ pub fn compare(
     };
     let is_violated_for_good = |trace: &Trace| matches!(judge(trace, true), Verdict::Violated(_));
     let mut verdicts = Vec::new();
-    for (trace, steps) in traces.iter().zip(observe(deployment, &automaton.observed, traces)) {
+    for (trace, steps) in traces.iter().zip(observed) {
         let is_violated = match judge(trace, false) {
             Verdict::Violated(_) => true,
             Verdict::Held(samples) if samples.is_empty() => false,
@@ -92,15 +96,18 @@ pub fn compare(
     Ok(verdicts)
 }
 
-/// The values of some classes in the steps of each run.
-fn observe(deployment: &Deployment, observed: &[Observed], traces: &[Trace]) -> Vec<Vec<Seen>> {
+/// The values of some classes in the steps of each run; `None` if they cannot be lowered.
+fn observe(
+    deployment: &Deployment,
+    observed: &[Observed],
+    traces: &[Trace],
+) -> Option<Vec<Vec<Seen>>> {
     let observations: Vec<_> = observed
         .iter()
         .map(|own| Observation { class: &own.class, before: own.before, selection: &own.selection })
         .collect();
-    let system = evc_driver::lower_observed(&deployment.analysis, &observations);
-    let program =
-        deployment.program(&system.expect("its classes can be lowered")).expect("it fits");
+    let system = evc_driver::lower_observed(&deployment.analysis, &observations).ok()?;
+    let program = deployment.program(&system).expect("it fits");
     let schema = program.schema();
     let declared = deployment.analysis.hir.messages.len();
     let nodes = machines(&program, deployment.config.internal()).expect("they were simulated");
@@ -135,7 +142,7 @@ fn observe(deployment: &Deployment, observed: &[Observed], traces: &[Trace]) -> 
         };
         trace.records().iter().map(step).collect()
     };
-    traces.iter().map(steps).collect()
+    Some(traces.iter().map(steps).collect())
 }
 
 /// What the residuals say of a run.
