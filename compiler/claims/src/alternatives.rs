@@ -1,7 +1,8 @@
 //! Splits residuals into alternatives.
 //!
-//! A run violates a claim if it satisfies one of the alternatives. A search follows each on its
-//! own, so it guesses which events violate the claim, and paths that meet share what they need.
+//! A run violates a claim if it satisfies one of the alternatives. A search follows each
+//! alternative separately. So it guesses which events violate the claim, and paths that meet share
+//! their common alternatives.
 
 use evc_hir::LocalId;
 
@@ -14,8 +15,8 @@ const SPLIT_MAX: usize = 64;
 impl Formulas {
     /// The alternatives of a formula, without those that are false.
     ///
-    /// If events can exclude a value that is still to be chosen, it is chosen among the values that
-    /// occur. So there is an alternative for each value, not for each set of values.
+    /// If events can exclude a value that is still to be chosen, the choice is made among the
+    /// values that occur. So there is an alternative for each value, not for each set of values.
     pub(crate) fn alternatives(&mut self, formula: Formula) -> Vec<Formula> {
         let mut found = self.split(formula);
         found.retain(|own| *own != Formula::FALSE);

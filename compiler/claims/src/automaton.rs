@@ -1,8 +1,8 @@
 //! The violation of a claim as an automaton over what a search observes.
 //!
-//! Its states are residuals, and it is nondeterministic: a run violates the claim if one of the
-//! states to which it leads says so. Steps that make the same of each quantifier of the claim are
-//! one letter.
+//! Its states are residuals, and it is nondeterministic: a run violates the claim if it leads to a
+//! state that counts as a violation. Steps that have the same effect on each quantifier of the
+//! claim are one letter.
 
 use std::sync::Arc;
 
@@ -28,8 +28,8 @@ use crate::term::{Constant, Table};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Letter(u32);
 
-/// The signature of an event for a claim: its location if its order matters, its kind, and what it
-/// makes of each quantifier.
+/// The signature of an event for a claim: its location if its order matters, its kind, and the body
+/// of each quantifier with the event substituted.
 type Profile = (Option<Loc>, EventKind, Vec<Formula>);
 
 /// A letter, with the colours of its events if causes are followed.
@@ -64,7 +64,7 @@ impl Automaton {
     /// observed classes begin with `observed`.
     ///
     /// # Errors
-    /// If the claim contains something that cannot be seen through.
+    /// If the claim contains something that cannot be translated.
     pub fn new(
         reference: &Reference,
         universe: Universe,
@@ -164,8 +164,9 @@ impl Automaton {
         self.follow(state, (letter, None))
     }
 
-    /// The states after a step, with `before` as the causal order. `colours` returns those that the
-    /// events of the step have at each location; the receipt adds [one](crate::NEW_COLOUR).
+    /// The states after a step, with `before` as the causal order. `colours` returns the colours
+    /// that the events of the step have at each location; the receipt adds
+    /// [one](crate::NEW_COLOUR).
     pub fn after_coloured(
         &mut self,
         state: Formula,
@@ -206,8 +207,9 @@ impl Automaton {
         successors.entry(state).or_insert(after.into()).clone()
     }
 
-    /// A state with the fewest colours, given those at each location and in each message, and their
-    /// new numbers; `None` if there are too many.
+    /// Renames the colours of a state so that it has as few as possible. `places` has the colours
+    /// at each location and in each message. Returns the state and the renaming; `None` if there
+    /// are too many colours.
     pub fn recoloured(&mut self, state: Formula, places: &[u64]) -> Option<(Formula, Renaming)> {
         let renaming = Renaming::new(self.formulas.contents(state).colours, places)?;
         Some((self.formulas.recoloured(state, &renaming), renaming))
@@ -223,8 +225,8 @@ impl Automaton {
         self.formulas.decide(state, true, samples)
     }
 
-    /// Whether a state requires an event again and again, so that an infinite run can satisfy it
-    /// although none of its beginnings does.
+    /// Whether a state requires an event infinitely often, so that an infinite run can satisfy the
+    /// state although none of its prefixes does.
     pub fn recurs(&mut self, state: Formula) -> bool {
         self.formulas.recurs(state)
     }

@@ -4,8 +4,9 @@
 //! Locations keep their colours, and messages carry those of their senders. So an event has the
 //! colour exactly if the receipt is one of its causes. A set of colours is a set of bits.
 //!
-//! Colours that are at the same places stay so, and count as one. Those that the residual no longer
-//! mentions are dropped. So a system with finitely many states has finitely many colourings.
+//! Colours that are at the same places always stay together, and count as one. Colours that the
+//! residual no longer mentions are dropped. So a system with finitely many states has finitely many
+//! colourings.
 
 use crate::formula::{Atom, Formula, Formulas, Node};
 

@@ -20,7 +20,7 @@ pub enum Truth {
     Unknown(Refused),
 }
 
-/// The types of which only some values were tried, with the number of these.
+/// The types of which only some values were tried, each with the number of values tried.
 pub type Samples = BTreeMap<String, usize>;
 
 impl Formulas {
@@ -54,8 +54,9 @@ impl Formulas {
         }
     }
 
-    /// Whether some or every value makes a formula true. Of types with many values, those are tried
-    /// that occur, and one that stands for all others if the formula only compares it.
+    /// Whether some or every value makes a formula true. For a type with many values, it tries the
+    /// values that occur. If the formula only compares the variable, it also tries a fresh value
+    /// that stands for all others.
     fn decide_value(
         &mut self,
         is_some: bool,

@@ -32,15 +32,15 @@ pub struct Form {
 /// cause is found if independent steps can be exchanged until this event is later.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reading {
-    /// It does: no event has to be missing among the causes of another one.
+    /// It does: the violation never needs an event not to be a cause of another.
     Complete,
-    /// Events have to be missing among the causes of one event. Some order of the run has only its
-    /// causes before it.
+    /// The violation needs some events not to be causes of one particular event. In some order of
+    /// the run, only the causes of that event come before it.
     Causes,
-    /// Events have to be missing among the effects of one event. Some order of a run that ends has
-    /// only its effects after it.
+    /// The violation needs some events not to be effects of one particular event. In some order of
+    /// a run that ends, only the effects of that event come after it.
     Effects,
-    /// No order of the run need show the violation.
+    /// There may be no order of the run that shows the violation.
     Incomplete,
 }
 
@@ -164,7 +164,8 @@ impl Formulas {
         })
     }
 
-    /// Whether a formula requires something after each event. `every` are the variables for those.
+    /// Whether a formula requires something after each event. `every` has the variables of the
+    /// enclosing quantifiers over all events.
     fn is_endless(&self, formula: Formula, every: &[LocalId]) -> bool {
         match &**self.node(formula) {
             Node::Any(parts) => parts.iter().all(|part| self.is_endless(*part, every)),

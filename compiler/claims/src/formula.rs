@@ -1,8 +1,8 @@
 //! Formulas of first-order logic over the events of a run, in a normal form.
 //!
 //! Negation stands only before atoms, and quantifiers over values stand as far inside as possible:
-//! there, an event determines the value. Equal formulas are one, so that a search can compare and
-//! number them.
+//! there, an event determines the value. Equal formulas are stored once, so that a search can
+//! compare and number them.
 
 use std::fmt::Display;
 use std::sync::Arc;
@@ -44,10 +44,10 @@ pub(crate) enum Events {
 pub(crate) enum Atom {
     /// A class, by its number among the observed ones, produces the value at the event.
     Observes { class: u32, value: Term, event: LocalId },
-    /// An event comes before another one: as its cause, or if `here` is the location of the second
-    /// one, at this location.
+    /// The first event is a cause of the second. If `here` is given, it is the location of the
+    /// second event, and the first is an earlier event at that location.
     Before { first: LocalId, second: LocalId, here: Option<Term> },
-    /// The event has the colour of an earlier one, which is thus its cause.
+    /// The event has the colour of an earlier event, so the earlier event is its cause.
     Coloured(u32, LocalId),
     /// Both are the same event.
     Same(LocalId, LocalId),
@@ -120,10 +120,10 @@ pub(crate) struct Variable {
 /// The values of a variable.
 #[derive(Clone)]
 pub(crate) enum Range {
-    /// These are all.
+    /// All values, listed.
     Few(Vec<Constant>),
-    /// They are those of a type, and the text introduces the variable at that place. After
-    /// `exists`, the definition of the language also tries a value that does not occur in the run.
+    /// The values of the type `ty`. The text introduces the variable at `span`. After `exists`, the
+    /// definition of the language also tries a value that does not occur in the run.
     Many { ty: TyId, span: Span, is_existential: bool },
 }
 
@@ -258,7 +258,7 @@ impl Formulas {
         &self.reasons[number as usize]
     }
 
-    /// Whether a truth value is `truth`.
+    /// The constant formula with the value `truth`.
     pub(crate) fn is(truth: bool) -> Formula {
         if truth { Formula::TRUE } else { Formula::FALSE }
     }
@@ -397,10 +397,11 @@ impl Formulas {
         self.join(truth, parts)
     }
 
-    /// Some or every value, except others, for which the body is true.
+    /// The formula that says that the body is true for some value, or for every value, outside
+    /// `others`.
     ///
-    /// Each value with which the variable is compared becomes an instance of its own. The rest has
-    /// no need to know them.
+    /// Each value with which the variable is compared becomes an instance of its own. The
+    /// quantifier over the remaining values then needs no comparisons with these values.
     pub(crate) fn value(
         &mut self,
         is_some: bool,
@@ -476,7 +477,8 @@ impl Formulas {
         found
     }
 
-    /// Some or every value except others, which include all that the body compares it with.
+    /// The quantifier over some or every value outside `others`. `others` includes every value with
+    /// which the body compares the variable.
     pub(crate) fn remainder(
         &mut self,
         is_some: bool,
@@ -501,7 +503,8 @@ impl Formulas {
         }
     }
 
-    /// The instance of a quantifier for a value, which counts only if the type has it.
+    /// The instance of a quantifier for a value, which counts only if the value belongs to the
+    /// variable's type.
     pub(crate) fn instance(
         &mut self,
         is_some: bool,
@@ -521,7 +524,8 @@ impl Formulas {
         }
     }
 
-    /// A quantifier whose body does not mention its variable. It is this body if a value is left.
+    /// A quantifier whose body does not mention its variable. It equals the body if the type has a
+    /// value outside `others`.
     fn without_variable(
         &mut self,
         is_some: bool,
@@ -545,8 +549,8 @@ impl Formulas {
         Refused::at(&self.reference, span, reason)
     }
 
-    /// Adds the values with which a formula compares a variable, also by way of another variable
-    /// that cannot be one of them.
+    /// Adds the values with which a formula compares a variable. If it is compared with an inner
+    /// variable, also adds the values that the inner quantifier excludes.
     fn compared(&self, formula: Formula, variable: LocalId, found: &mut Vec<Constant>) {
         if !self.mentions(formula, variable) {
             return;
@@ -650,7 +654,7 @@ impl Formulas {
         }
     }
 
-    /// A formula with the parts that `change` returns for its own.
+    /// A formula in which `change` has replaced each part.
     pub(crate) fn rebuilt(
         &mut self,
         formula: Formula,

@@ -21,7 +21,7 @@ use crate::statement::Statement;
 /// The variables in the arguments of the classes that a claim observes.
 #[derive(Clone, Debug, Default)]
 pub struct Arguments {
-    /// Those of the outermost `forall`, which instances replace.
+    /// The variables of the outermost `forall`, which instances replace.
     pub general: Vec<LocalId>,
     /// Whether there are others. They can stand for a location that is the value of a parameter.
     pub has_others: bool,
@@ -62,7 +62,8 @@ impl Arguments {
         Self { general, has_others }
     }
 
-    /// The values of the general variables: all of a type with few, otherwise those that occur.
+    /// The values of the general variables: all values if the type has few, otherwise those that
+    /// occur.
     ///
     /// # Errors
     /// If no value of a type occurs, or its values cannot be compared.
@@ -96,8 +97,8 @@ impl Arguments {
     }
 }
 
-/// Adds a claim to a specification, in which parameters replace the general variables of another
-/// claim of it.
+/// Adds to a specification a copy of one of its claims, with parameters in place of the general
+/// variables.
 pub fn instantiate(hir: &mut Hir, claim: Claim, params: &BTreeMap<LocalId, ParamId>) -> Claim {
     let expr = match claim {
         Claim::Property(id) => {
@@ -126,7 +127,7 @@ fn unnamed<'h>(hir: &'h Hir, expr: &'h Expr) -> &'h Expr {
     }
 }
 
-/// Removes the variables of the outermost quantifiers that parameters replace.
+/// Removes from the outermost quantifiers the variables that parameters replace.
 fn remove_quantifiers(expr: &mut Expr, params: &BTreeMap<LocalId, ParamId>) {
     let ExprKind::Quantified(Quantifier::Forall, variables, body) = &mut expr.kind else { return };
     remove_quantifiers(body, params);

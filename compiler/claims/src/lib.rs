@@ -11,7 +11,7 @@
 //! | step | a receipt, followed by the outputs that it sends |
 //! | letter | the steps that a claim cannot tell apart |
 //! | residual | a formula that the rest of a run has to satisfy to violate the claim |
-//! | colour | a mark on an event that messages and locations pass on, so that its effects have it |
+//! | colour | a mark that messages and locations pass on from an event to its effects |
 //! | instance | a claim with given values for the arguments of its classes |
 //!
 //! This crate knows nothing of searches, and evaluates expressions on values only by the definition

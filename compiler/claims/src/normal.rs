@@ -18,7 +18,7 @@ use crate::step::Observed;
 mod atoms;
 mod variables;
 
-/// The maximum depth of definitions in each other.
+/// The maximum nesting depth of definitions.
 const DEPTH_MAX: u32 = 500;
 
 /// The maximum number of parts that a claim has when its definitions are replaced.
@@ -38,12 +38,13 @@ pub(crate) struct Translation<'a> {
     pub(crate) observed: Vec<Observed>,
     /// Whether `forall` speaks of the events so far, as in an assumption.
     pub(crate) is_so_far: bool,
-    /// If the translation only looks for variables in the arguments of classes: the variable of the
-    /// text for each of them, if there is one.
+    /// The variables in the arguments of classes, collected if the translation only looks for them.
+    /// Each entry is the corresponding variable of the text, if there is one.
     pub(crate) arguments: Option<Vec<Option<LocalId>>>,
     /// The variables for events.
     events: BTreeSet<LocalId>,
-    /// The number of the next variable of a quantifier. Each gets one that the text does not have.
+    /// The number of the next variable of a quantifier. Each such variable gets a number that no
+    /// variable of the text has.
     next: u32,
     /// The innermost enclosing proposition outside the library.
     place: Option<Span>,
@@ -67,7 +68,8 @@ impl<'a> Translation<'a> {
         }
     }
 
-    /// A place in the user's text: that one, or where the text enters the library.
+    /// A place in the user's text: `span` itself or, if `span` is in the library, the place where
+    /// the text enters the library.
     fn own_place(&self, span: Span) -> Span {
         self.place.filter(|_| self.formulas.reference.is_library(span)).unwrap_or(span)
     }
@@ -122,7 +124,7 @@ impl<'a> Translation<'a> {
                 }
                 Ok(self.formulas.join(false, parts))
             }
-            // A boolean that knows at most the locations of events is a value like any other.
+            // A boolean that uses nothing of events but their locations is a value like any other.
             _ if self.is(expr.ty, &Con::Bool) => self.boolean(expr, truth, scope),
             // Expressions have no effects, so a name can be replaced by its value.
             ExprKind::Let(pat, value, body) => {
@@ -138,7 +140,7 @@ impl<'a> Translation<'a> {
                 self.proposition(body, truth, &scope)
             }
             ExprKind::Case(value, arms) => self.case(&resolved(value, scope), arms, truth, scope),
-            // Whatever else there is: it is replaced by what it stands for, has nothing to do with
+            // Any other expression is replaced by what it stands for, has nothing to do with
             // events, or is refused.
             _ => self.application(expr, truth, scope),
         }

@@ -1,6 +1,6 @@
 //! Residuals: what the rest of a run has to satisfy to violate a claim.
 //!
-//! No event is counted or stored. A step rewrites the formula: each event of the run is one of the
+//! No event is counted or stored. A step rewrites the formula: each event of the run belongs to the
 //! step or comes later, so `exists e. F` becomes "F for an event of this step, or `exists e. F` for
 //! the later ones", and `forall e. F` likewise with "and". An atom is decided as soon as its events
 //! have come. So a step followed by a run satisfies a formula exactly if the run satisfies the
@@ -74,8 +74,8 @@ impl Formulas {
             Node::False | Node::True | Node::Unknown(_) => formula,
             Node::All(parts) => self.after_each(true, parts, step, chosen, known),
             Node::Any(parts) => self.after_each(false, parts, step, chosen, known),
-            // The values do not depend on the run. Each alternative chooses its own, so that those
-            // in which nothing has happened stay as they are.
+            // The values do not depend on the run. Each alternative chooses its own value, so that
+            // alternatives in which nothing has happened stay as they are.
             Node::Value { is_some: true, variable, others, body } if !contents.every => {
                 let after = self.after(*body, step, chosen, known);
                 if after == *body {
@@ -168,7 +168,7 @@ impl Formulas {
                 let colours = step.colours.expect("only coloured steps lead to colours");
                 Self::is((colours[at] >> colour & 1 == 1) == truth)
             }
-            // An event of this step is no later one.
+            // An event of this step never equals a later event.
             Atom::Same(a, b)
                 if let (Some(a), Some(b)) = (event(a), event(b))
                     && a.or(b).is_some() =>
@@ -193,8 +193,8 @@ impl Formulas {
         }
     }
 
-    /// Whether an event of a step comes before another one of it. Only the receipt causes others;
-    /// outputs to the same location are in order.
+    /// Whether an event of a step comes before another event of the same step. Only the receipt
+    /// causes others; outputs to the same location are in order.
     fn within(
         &mut self,
         step: Step<'_>,
@@ -211,7 +211,8 @@ impl Formulas {
         Self::is((first < second && (is_here || is_cause)) == truth)
     }
 
-    /// Whether an event of a step comes before a later one, at its location if that is `here`.
+    /// Whether an event of a step comes before an event of a later step. If `here` is given, both
+    /// have to be at that location.
     fn before_later(
         &mut self,
         step: Step<'_>,

@@ -1,9 +1,9 @@
-//! Finds the fields that a formula reads of the records that it observes.
+//! Finds which fields of the observed records a formula reads.
 //!
 //! A field is unread if its variable is *idle*: it only stands for "any value". That is so in
-//! `exists x. C observes (a, x)`, and in the negation of it. A quantifier can move inwards past
-//! one of its own kind and past each connective of which only one part has its variable. If it
-//! reaches an observation in this way, the value that `C` has in that field makes no difference.
+//! `exists x. C observes (a, x)`, and in the negation of it. A quantifier can move inwards past a
+//! quantifier of the same kind, and past a connective if only one operand mentions its variable. If
+//! it reaches an observation in this way, the value that `C` has in that field makes no difference.
 
 use evc_hir::{LocalId, Selection};
 

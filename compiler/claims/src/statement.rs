@@ -1,7 +1,7 @@
 //! The statements of claims: what a run has to satisfy to violate them.
 //!
 //! The six forms of properties are propositions (`properties.md` of the manual), and are translated
-//! like these.
+//! like other propositions.
 
 use evc_hir::scope::{Scope, bind, resolved};
 use evc_hir::semantics::{parameters, suppositions, without_conclusion};
@@ -18,8 +18,8 @@ use crate::refused::Refused;
 pub enum Statement {
     /// A run violates it.
     Violation,
-    /// A run violates it if its conclusion is false, so it says something of this run. A claim
-    /// without such runs is vacuous.
+    /// The claim applies to a run: the run would violate the claim if its conclusion were false. A
+    /// claim without such runs is vacuous.
     Application,
 }
 
@@ -147,7 +147,7 @@ impl Translation<'_> {
         let input = self.pattern(with.pattern.as_ref(), &with.class, &mut scope, &mut made)?;
         let mut parts =
             vec![self.observes(&resolved(&with.class, &scope), false, &input, event, true)?];
-        // A `State` changes at the event, so that may be the last one; a `Memory` changes after it.
+        // A `State` changes at the event, so the event may be `last`; a `Memory` changes after it.
         let after_first = self.before(first, event);
         let before_last = self.before(event, last);
         let edge = if property.is_state { last } else { first };

@@ -23,7 +23,7 @@ pub(crate) enum Term {
     Constant(Constant),
     /// An unknown value.
     Variable(LocalId),
-    /// A tuple, the last component of which is none.
+    /// A tuple whose last component is not a tuple.
     Tuple(Box<[Term]>),
     /// A record.
     Record(Fields, Box<[Term]>),
@@ -69,7 +69,7 @@ impl Values {
         &self.constants[constant.0 as usize]
     }
 
-    /// The term of an expression with these variables.
+    /// Stores an expression with these variables, and returns its number.
     pub(crate) fn code(&mut self, expr: Arc<Expr>, variables: Box<[LocalId]>) -> Code {
         self.codes.push((expr, variables));
         Code(self.codes.len() as u32 - 1)
@@ -157,7 +157,7 @@ impl Values {
     /// The term of an expression with values of some of its variables.
     ///
     /// # Errors
-    /// If all are known and it has no value.
+    /// If all variables are known and the expression has no value.
     pub(crate) fn computed(
         &mut self,
         code: Code,

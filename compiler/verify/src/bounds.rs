@@ -20,7 +20,7 @@ pub struct Bounds {
     pub local_max: Option<u64>,
     /// The maximum memory.
     pub memory_max_bytes: u64,
-    /// Where visited states go when memory ends.
+    /// Where visited states go if memory runs out.
     pub disk: Option<Arc<dyn Disk>>,
     /// The number of threads.
     pub threads: usize,

@@ -2,8 +2,8 @@
 //! are too many to be computed in advance.
 //!
 //! The search visits each state once for each residual that a run leaves there, and with each
-//! colouring of its locations and messages (`evc_claims`). So `before` is the causal order, and
-//! only residuals occur that some run has. There are no reductions.
+//! colouring of its locations and messages (`evc_claims`). So `before` is the causal order, and the
+//! search meets only the residuals of actual runs. There are no reductions.
 
 use std::collections::BTreeMap;
 
@@ -44,7 +44,8 @@ const CLOSES: SightId = SightId::new(1);
 /// The sight of a step that violates the claim, whatever follows.
 const VIOLATES: SightId = SightId::new(2);
 
-/// The sight of a step that makes a difference to a residual which requires events again and again.
+/// The sight of a step that makes a difference to a residual which requires events infinitely
+/// often.
 const RECURS: SightId = SightId::new(3);
 
 /// A state of the search.
@@ -104,7 +105,7 @@ impl Search<'_> {
         let state = self.observable.system.initial().clone();
         let residual = self.claim.violation.automaton.formula;
         self.nodes.insert(Node { state: state.clone(), residual, colours: BTreeMap::new() });
-        // This one stands for all states from which no violation can follow.
+        // This second state stands for all states from which no violation can follow.
         self.nodes.insert(Node { state, residual: Formula::FALSE, colours: BTreeMap::new() });
         let mut is_violated = self.verdict(residual)?[0];
         let mut next = 0;
@@ -135,7 +136,7 @@ impl Search<'_> {
         Ok(())
     }
 
-    /// Reports the progress when so many states are known and visited, and ends at a limit.
+    /// Reports the progress, given the numbers of known and of visited states. Fails at a limit.
     fn poll(&self, meter: &mut dyn Meter, known: usize, visited: usize) -> Result<(), Refused> {
         let states_max = self.task.bounds.states_max.unwrap_or(STATES_MAX);
         let progress = Progress {
@@ -158,8 +159,8 @@ impl Search<'_> {
         })
     }
 
-    /// Visits states until the claim is known not to be vacuous. The search for violations does not
-    /// go on where none can follow, but the claim may apply only there.
+    /// Visits states until the claim is known not to be vacuous. The search for violations stops at
+    /// states from which no violation can follow, but the claim may apply only beyond them.
     fn look_for_application(&mut self, meter: &mut dyn Meter) -> Result<(), Refused> {
         let mut states = IndexSet::<_, FixedState>::default();
         states.insert(self.observable.system.initial().clone());

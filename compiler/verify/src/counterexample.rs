@@ -16,7 +16,7 @@ use crate::error::{Outcome, VerifyError, input};
 use crate::replay::Replayed;
 use crate::task::Task;
 
-/// The maximum number of ways to deliver equal messages with different causes that are tried.
+/// The maximum number of ways that a replay tries to deliver equal messages with different causes.
 const VARIANTS_MAX: usize = 256;
 
 /// How a violating run continues.
@@ -88,9 +88,9 @@ pub(crate) struct Suspect<'c> {
 
 /// Why a suspect is no counterexample.
 pub(crate) enum Refuted {
-    /// The definition of the language says this of it.
+    /// The definition of the language does not confirm it, for this reason.
     Judged(Refused),
-    /// It is infinite, but no time passes in it while messages wait for that.
+    /// It is infinite, but no time passes in it although messages wait for a later time.
     Zeno,
 }
 
@@ -123,7 +123,7 @@ impl Task<'_> {
         }
     }
 
-    /// Replays and shortens a run that ends, and violates a claim or ends in a fault.
+    /// Replays and shortens a finite run that violates a claim or ends in a fault.
     pub(crate) fn confirm(&self, suspect: &Suspect<'_>) -> Outcome<Result<Found, Refused>> {
         let name =
             |claim| format!("the {} {}", self.reference.kind(claim), self.reference.name(claim));
@@ -202,7 +202,7 @@ impl Task<'_> {
     }
 
     /// Replays a run through the state graph. A search does not say which of several equal messages
-    /// arrives, so these are tried in turn.
+    /// arrives, so each is tried in turn.
     pub(crate) fn confirm_breach(
         &self,
         claim: Claim,
@@ -271,7 +271,7 @@ impl Task<'_> {
     }
 
     /// Judges a run whose last steps repeat, given the run that takes them a second time. An
-    /// obligation that was open before that, and still is, stays open forever.
+    /// obligation that was open before the repetition, and still is, stays open forever.
     fn judge_again(
         &self,
         claim: Claim,
@@ -295,8 +295,8 @@ fn steps(trace: &Trace) -> u64 {
     (trace.records().len() + trace.incidents().len()) as u64
 }
 
-/// The run in which some nodes crash before the step with a number, after which nothing happens
-/// there.
+/// The run in which `nodes` crash just before the step with the number `before`. Nothing happens at
+/// these nodes afterwards.
 fn with_stops(trace: &Trace, nodes: &[Loc], before: u64) -> Trace {
     let count = nodes.len() as u64;
     let mut records = trace.records().to_vec();

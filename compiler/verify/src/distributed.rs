@@ -1,8 +1,8 @@
 //! A refined specification whose processes send messages to each other, as a deterministic
 //! automaton.
 //!
-//! Its steps are the values that classes of the refining specification have, so its states are
-//! computed when a search reaches them.
+//! The steps of the automaton are the values of classes of the refining specification, so its
+//! states are computed when a search reaches them.
 
 use std::collections::{BTreeMap, BTreeSet};
 

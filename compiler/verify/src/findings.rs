@@ -13,7 +13,7 @@ use crate::counterexample::Found;
 use crate::observations::Occurring;
 use crate::round::Reason;
 
-/// The runs for which a verdict was shown. Each kind has fewer than the one before.
+/// The runs for which a verdict was shown. Each variant covers fewer runs than the one before.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Environment {
     /// All runs with any loss, duplication, delay and crash.
@@ -32,19 +32,21 @@ pub struct Judgement {
     pub claim: Claim,
     /// Its verdict.
     pub status: Status,
-    /// The runs of which that is known.
+    /// The runs for which the verdict was shown.
     pub environment: Environment,
 }
 
-/// The verdict on a claim. Of two instances, the later status is that of their claim.
+/// The verdict on a claim. A claim with instances gets whichever of their statuses comes last in
+/// this list.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Status {
-    /// No event of any run is of the kind that it is about. Of some types, only so many values were
-    /// tried.
+    /// No run has an event of the kind that the claim is about. The samples say for which types
+    /// only some values were tried, and how many.
     Vacuous(Samples),
     /// It is vacuous because an assumption is violated, according to this reason.
     Unsupposed(String),
-    /// No run violates it. Of some types, only so many values were tried.
+    /// No run violates it. The samples say for which types only some values were tried, and how
+    /// many.
     Held(Samples),
     /// No explored run violates it, but not all runs were explored.
     Covered,
@@ -57,7 +59,7 @@ pub enum Status {
 }
 
 impl Status {
-    /// Whether it holds only for the values that were tried of some type.
+    /// Whether, for some type, it holds only for the values that were tried.
     pub fn is_sampled(&self) -> bool {
         self.samples().is_some_and(|samples| !samples.is_empty())
     }
@@ -121,8 +123,8 @@ pub(crate) enum Role {
     /// It visits the states for liveness properties, or convergences. Each violation is reported,
     /// not only the first.
     Liveness,
-    /// The search for all claims, if a part of each state is forgotten. It has tested up to some
-    /// round that this makes no difference.
+    /// The search for all claims, if a part of each state is forgotten. It has tested, up to the
+    /// protocol's round `tested_round`, that forgetting makes no difference.
     Forgetting { tested_round: Option<i64> },
 }
 
@@ -150,10 +152,10 @@ pub(crate) enum Evidence {
     },
     /// Only complete runs can show whether it holds.
     NeedsCompleteRuns,
-    /// Only a search that follows causes and single residuals can show that. There is a reason
-    /// unless the search has found no violation.
+    /// Only a search that follows causes and single residuals can show whether it holds. The reason
+    /// is `None` if this search has merely found no violation.
     NeedsCauses(Option<Refused>),
-    /// No search can show that.
+    /// No search can show whether it holds.
     Unknown(Refused),
 }
 
@@ -178,7 +180,7 @@ pub struct Findings {
     pub claims: Vec<Judgement>,
     /// A run that violates something, if one was found.
     pub found: Option<Found>,
-    /// Whether this is a random run that violates a claim which a search had verified.
+    /// Whether `found` is a random run that contradicts a claim verified by a search.
     pub is_contradicted: bool,
     /// The limit that made a search incomplete, if any, with the coverage at that point.
     pub limit: Option<(Limit, Coverage)>,
@@ -191,15 +193,16 @@ pub struct Findings {
     pub remarks: Remarks,
     /// The greatest coverage of a search for liveness properties, if there was one.
     pub liveness_coverage: Option<Coverage>,
-    /// The round up to which it was tested that what is forgotten makes no difference.
+    /// The round of the protocol up to which the search has tested that forgetting makes no
+    /// difference.
     pub tested_round: Option<i64>,
     /// The lies that were tried, if there are liars.
     pub lying: Option<Lying>,
-    /// The messages that they can send.
+    /// The messages that liars can send.
     pub lies: Option<Arc<Lies<Message>>>,
     /// The runs in which no step faults.
     faults: Environment,
-    /// Whether a search for a refinement has shown that.
+    /// Whether a search for a refinement has shown that no step faults.
     pub(crate) is_free_of_faults: bool,
 }
 
@@ -293,8 +296,8 @@ impl Findings {
         self.limit.is_none() && all.any(|own| own != Environment::AnyNetwork)
     }
 
-    /// Takes back the verdicts that need every run, if the searches have missed some for that
-    /// reason.
+    /// Takes back the verdicts that need every run, if `reason` says why the searches have missed
+    /// some runs.
     pub(crate) fn miss(&mut self, reason: Option<Limit>) {
         let Some(limit) = reason else { return };
         self.limit = Some((limit, self.liveness_coverage.unwrap_or(self.coverage)));
@@ -304,7 +307,7 @@ impl Findings {
     }
 
     /// The runs for which all safety properties, and the absence of faults, were shown. If there
-    /// are only liveness properties, they are those of the bounds.
+    /// are only liveness properties, the result is the runs on the network of the bounds.
     pub fn environment(&self) -> Environment {
         let all = self.claims.iter().map(|own| own.environment);
         match all.filter(|own| *own != Environment::CompleteRuns).max() {
@@ -315,7 +318,7 @@ impl Findings {
         }
     }
 
-    /// The overall result: no more than for the weakest claim.
+    /// The overall result: no stronger than the verdict on the weakest claim.
     pub fn conclusion(&self) -> Conclusion {
         let weakest = self.claims.iter().map(|own| &own.status).max();
         match (weakest, self.limit) {

@@ -1,10 +1,10 @@
 //! A search that compares states by their views, for protocols whose rounds grow for ever.
 //!
-//! Of all states with one [view], the first that is reached stands for the others. That is
-//! right only if they have the same steps, to states with the same views: the user's assumption.
-//! The search tests it where states meet, for each view in each of the first rounds, and along long
-//! random runs, and gives no verdict if it finds a difference. An old message arrives as soon as it
-//! can, and must have no effect.
+//! Of all states with one [view], the first that is reached stands for the others. That is right
+//! only if they have the same steps, to states with the same views: the user's assumption. The
+//! search tests the assumption where states meet, for each view in each of the first rounds, and
+//! along long random runs, and gives no verdict if it finds a difference. An old message arrives as
+//! soon as it can, and must have no effect.
 //!
 //! A message changes its view when the latest round does. So fairness demands its delivery only
 //! within one *epoch*: in a cycle through later and later rounds it becomes old, and then arrives.
@@ -37,7 +37,8 @@ const STATES_MAX: u64 = 300_000;
 /// The number of states between two progress reports.
 const PROGRESS_STATES: usize = 64;
 
-/// The number of states that are compared with the one that stands for them when they are reached.
+/// The number of states that the search compares, on reaching them, with the first state that has
+/// the same view.
 const COMPARED_MAX: usize = 1_000;
 
 /// The maximum numbers of rounds and of states in which each view is compared.
@@ -51,7 +52,7 @@ const LENGTH: usize = 100;
 /// The maximum number of old messages that arrive after a step.
 const OLD_MAX: usize = 256;
 
-/// A step, after which all old messages arrive that can.
+/// A step, followed by the delivery of every old message that can arrive.
 struct Step {
     /// The view of its choice.
     viewed: Choice<Message>,
@@ -201,7 +202,7 @@ impl Stepper<'_> {
         Ok(graph)
     }
 
-    /// The limit that ends the search when so many states are explored, if one does.
+    /// The limit that ends the search after `explored` states, if any.
     fn limit(&self, graph: &Graph, explored: usize, meter: &mut dyn Meter) -> Option<Limit> {
         let states_max = self.task.bounds.states_max.unwrap_or(STATES_MAX);
         let progress = Progress {
@@ -288,8 +289,8 @@ impl Stepper<'_> {
         Ok(steps)
     }
 
-    /// Checks that a moment has the same steps as the one that stands for it. Returns the moments
-    /// after them.
+    /// Checks that a moment has the same steps as the first moment with its view. Returns the
+    /// moments after these steps.
     fn compare(&mut self, moment: &Moment, graph: &Graph) -> Result<Vec<Moment>, Refused> {
         let (other, ..) = &graph.moments[graph.number(&self.views.of(moment)?) as usize];
         let own = self.steps(moment)?;
@@ -313,7 +314,8 @@ impl Stepper<'_> {
         Ok(own.into_iter().map(|step| step.after).collect())
     }
 
-    /// Compares a moment of each view for each of the first rounds that can be the latest there.
+    /// For each of the first rounds, compares one moment of each view in which that round can be
+    /// the latest.
     fn compare_in_each_round(
         &mut self,
         graph: &mut Graph,
@@ -416,7 +418,7 @@ impl Stepper<'_> {
         choices
     }
 
-    /// Takes the steps with some views from a moment on, and returns their choices.
+    /// Starting at a moment, takes the steps whose views are in `path`, and returns their choices.
     fn follow(
         &mut self,
         moment: &mut Moment,
@@ -451,7 +453,8 @@ impl Stepper<'_> {
 }
 
 impl Graph {
-    /// The number of the state with a view, in a graph that is complete or has just reached it.
+    /// The number of the state with a view, in a graph that is complete or has just reached that
+    /// state.
     fn number(&self, view: &View) -> u32 {
         *self.numbers.get(view).expect("a step that was compared leads here")
     }

@@ -1,8 +1,8 @@
 //! Finds out why a search does not end: what keeps growing in long runs.
 //!
 //! A search sees only short runs, in which everything is small. So this module makes a few long
-//! ones. In each, some kinds of choices are rare, because a fair run often ends where one that
-//! keeps a message waiting does not. Something grows if it is greater each time that the length of
+//! ones. In each, some kinds of choices are rare, because a fair run often ends, while a run that
+//! keeps a message waiting goes on. Something grows if it is greater each time that the length of
 //! the run has doubled. That is evidence, not a proof: a bound may lie beyond the end of the run.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -22,15 +22,15 @@ use crate::supervisor::Meter;
 use crate::system::Setup;
 use crate::task::Task;
 
-/// The number of runs, and of those with growth after which no further one is made.
+/// The maximum number of runs, and the number of runs with growth after which no more are made.
 const RUNS: u64 = 10;
 const RUNS_WITH_GROWTH: usize = 2;
 
 /// The lengths at which a run is measured.
 const LENGTHS: [u64; 4] = [64, 128, 256, 512];
 
-/// A run ends once a value has so many parts, because its steps get slow. The check is made
-/// regularly, after so many steps.
+/// A run ends once a value has more than `PARTS_MAX` parts, because steps then get slow. This is
+/// checked every `CHECK_STEPS` steps.
 const PARTS_MAX: u64 = 2_000;
 const CHECK_STEPS: u64 = 8;
 
@@ -43,7 +43,8 @@ const LIES: usize = 4;
 /// The maximum number of things that are reported.
 const REPORTED_MAX: usize = 4;
 
-/// A search is large from so many states on, or bytes. Then the runs cost little in comparison.
+/// The number of states, or of bytes, at which a search counts as large. Then the long runs cost
+/// little in comparison.
 const LARGE_STATES: u64 = 200_000;
 const LARGE_BYTES: u64 = 128 << 20;
 
@@ -112,7 +113,7 @@ impl Size {
     }
 }
 
-/// A part that has grown to a size in a run of so many steps.
+/// A part that has grown to `size` in a run of `steps` steps.
 struct Grown {
     size: Size,
     steps: u64,
@@ -140,7 +141,7 @@ pub(crate) fn find(task: &Task<'_>, meter: &mut dyn Meter) -> Outcome<Vec<String
     }
     let mut all: Vec<(Part, Grown)> = all.into_iter().collect();
     all.retain(|(part, _)| !is_forgotten(task, part));
-    // One node stands for all at which the same grows.
+    // One node stands for all nodes at which the same part grows.
     all.dedup_by(|(one, _), (other, _)| match (one, other) {
         (Part::Pile(one, _), Part::Pile(other, _)) => one == other,
         (Part::Variable(one, _), Part::Variable(other, _)) => one == other,
@@ -160,7 +161,7 @@ fn is_forgotten(task: &Task<'_>, part: &Part) -> bool {
     })
 }
 
-/// A kind of choice: what happens at which node, with a message of which header.
+/// A kind of choice: the variant, the node, and the header of the message.
 type Kind = (Discriminant<Choice<Message>>, Loc, Option<Header>);
 
 /// One long run.

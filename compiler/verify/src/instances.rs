@@ -29,7 +29,7 @@ pub(crate) struct Instances {
     instances: Vec<Instance>,
     /// The values that are tried for each general claim, or why it has no instances.
     tried: BTreeMap<Claim, Result<Candidates, Refused>>,
-    /// The general claims of which an observation faults.
+    /// The general claims with an observation that faults.
     faulty: Vec<Claim>,
     /// The values that may occur, and those that certainly do.
     occurring: Occurring,
@@ -76,7 +76,7 @@ impl Instances {
         self.instances.iter().map(|own| own.claim).collect()
     }
 
-    /// The values that are tried for each general claim if these occur.
+    /// The values that are tried for each general claim, given the values in `occurring`.
     fn candidates(
         &self,
         whole: &Task<'_>,
@@ -159,15 +159,15 @@ impl Instances {
         // With symmetry, a value may represent another one that then does not occur.
         task.bounds.reductions.remove(&ReductionKind::Symmetry);
         if self.needs_states {
-            // With these, values come from the analysis of single processes.
+            // With these two reductions, values come from the analysis of single processes.
             task.bounds.reductions.remove(&ReductionKind::Proof);
             task.bounds.reductions.remove(&ReductionKind::Alike);
         }
         Ok(Some(task))
     }
 
-    /// Takes the results of all rounds into account. Returns whether they have to be repeated with
-    /// other instances.
+    /// Takes the results of all rounds into account. Returns whether the rounds have to be repeated
+    /// with other instances.
     pub(crate) fn revise(
         &mut self,
         whole: &Task<'_>,
@@ -259,7 +259,8 @@ impl Instances {
                     (None, _) if is_partial => Status::Covered,
                     (None, _) => Status::Vacuous(BTreeMap::new()),
                 };
-            // The claim is restricted like each of its instances, and to these instances.
+            // The verdict covers only the values that each instance has tried, and only these
+            // instances.
             if let Status::Held(samples) | Status::Vacuous(samples) = &mut status {
                 samples.extend(own.filter_map(|own| own.status.samples()).flat_map(Clone::clone));
                 if let Some(Ok(tried)) = self.tried.get(claim) {

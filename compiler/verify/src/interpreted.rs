@@ -17,7 +17,8 @@ pub(crate) enum Interpreted {
 }
 
 impl Interpreted {
-    /// The process of a search. The steps of a generated one are compared with those of a machine.
+    /// The process of a search. If its steps are compared with those of a generated process, it is
+    /// a plain machine.
     pub(crate) fn new(machine: Machine, is_compared: bool) -> Self {
         let memoized = if is_compared { None } else { Memoized::new(&machine) };
         memoized.map_or_else(|| Self::Machine(machine.into()), Self::Memoized)

@@ -13,7 +13,7 @@
 //! | `refinement` | a step that another specification, or a linearizable object, does not allow |
 //! | `safety` | a step that faults, or violates a claim whatever follows (see also `local`) |
 //! | `liveness` | a complete run that violates a claim |
-//! | `convergence` | a complete run that ends in a wrong state, or returns to one for ever |
+//! | `convergence` | a complete run that ends in a wrong state, or is in one infinitely often |
 //! | `causal` | any violation of one claim, slowly but with `before` as the causal order |
 //! | `forgetting` | a fault or a violation, in states that it compares by their views |
 //! | `random_runs` | a violation that the searches have missed |
@@ -43,7 +43,7 @@
 //! For a refinement, the other specification is explored first and kept as a minimal table; the
 //! search then visits pairs of a state of the system and one of that table. For `linearizable`, the
 //! states of the table are sets of linearizations, computed on demand. With liars, searches are
-//! repeated with all values that they have learned, and share `memory`.
+//! repeated with all values that the liars have learned, and share `memory`.
 //!
 //! Generated Rust is stepped over pipes. A search of millions of states needs only some thousand
 //! local transitions, so generated programs contain no checker.

@@ -2,7 +2,7 @@
 //!
 //! A run that can continue does not violate a claim that a later event can fulfil. So the whole
 //! state graph is explored first. The observations there give the residuals of each claim, and then
-//! the search looks for a run that ends with a wrong one, or keeps one for ever.
+//! the search looks for a run that ends with a wrong residual, or keeps one for ever.
 
 use evc_check::{Breach, Keeping, Limit, LivenessCheck, Monitor, Progress, StateGraph};
 use evc_claims::{Reading, Refused, Truth};
@@ -24,7 +24,7 @@ const AFTER_SOME_EVENT: &str = "it says what holds after some event, which is tr
                                 with a last event; use `convergence` for what holds from some \
                                 time on";
 
-/// Takes a round. `kept` is the result of a reduced one that has found a violation.
+/// Takes a round. `kept` is the result of a reduced round that has found a violation.
 pub(crate) fn round(
     kept: &mut Option<Searched>,
     task: &Task<'_>,
@@ -129,7 +129,7 @@ fn covers_infinite_runs(
     let returns = |number: usize| {
         all[number].after.values().flatten().any(|next| *next < number && is_due(next))
     };
-    // Infinitely many events that are no effects of another one cannot all come before it.
+    // If infinitely many events are not effects of some event, they cannot all come before it.
     let has_effects = claim.violation.automaton.form.reading == Reading::Effects;
     // If a run has only finitely many of these sights, it is as good as one that ends after them.
     let sights = if all.iter().any(|own| own.recurs) {

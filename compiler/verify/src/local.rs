@@ -94,7 +94,7 @@ impl Local {
                     own.reachability.faults() == 0 || bounds.faults == Faults::Allowed;
                 local
             }
-            // It proves more, but only for the budgets of this network.
+            // The exact analysis proves more, but only for the budgets of this network.
             _ => analyse(true, monitor).or(local),
         }
     }
@@ -103,7 +103,8 @@ impl Local {
     fn prove(&mut self, monitor: &mut ClaimMonitor) {
         self.monitor.prepare();
         let rules = self.monitor.rules();
-        // The sights of which one must precede an alarm, if nothing else can prevent it.
+        // The sights that prevent an alarm if one of them comes first, provided that nothing else
+        // can prevent the alarm.
         let excuses = |alarm: &BadTransition| {
             let mark = &rules.marks()[alarm.after?];
             (mark.is_first && mark.from.is_empty()).then_some((alarm.at, &mark.until))

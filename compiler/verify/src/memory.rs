@@ -1,7 +1,7 @@
 //! The caches that several searches for one verdict share.
 //!
-//! With liars, a search is repeated with what they have learned. Most steps of processes are then
-//! the same again.
+//! With liars, a search is repeated with the values that the liars have learned. Most steps of
+//! processes are then the same again.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -17,7 +17,7 @@ use crate::process::DifferentialProcess;
 pub(crate) type Nodes = Vec<(Loc, Option<DifferentialProcess>)>;
 
 /// Compiled specifications with their processes, which remember their steps. All of this depends on
-/// the values of parameters, so it is of use for one deployment.
+/// the values of parameters, so it is valid for only one deployment.
 #[derive(Default)]
 pub struct Memory {
     programs: Mutex<Vec<Compiled>>,

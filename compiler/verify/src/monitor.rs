@@ -1,8 +1,9 @@
 //! Judges claims by what a search observes.
 //!
-//! Each distinct step that makes a difference to a claim is a sight. `evc_claims` says what it
-//! leaves to be true of the rest of a run that violates the claim. Each such residual from which a
-//! violation can follow is a mark of the search, and a violation an alarm.
+//! Each distinct step that makes a difference to a claim is a sight. `evc_claims` computes the
+//! residual after the step: what the rest of a run has to satisfy to violate the claim. Each
+//! residual from which a violation can follow is a mark of the search, and each violation is an
+//! alarm.
 
 use evc_check::{BadTransition, Monitor, Network, Observer, SightId, Stops, Visibility};
 use evc_claims::Refused;
@@ -46,7 +47,7 @@ pub(crate) struct ClaimMonitor {
     /// Whether there are violations that the current search cannot detect, because it has no marks
     /// for them.
     pub(crate) wants_more: bool,
-    /// The number of states after which it is worthwhile to start again because of them.
+    /// The number of states after which it is worthwhile to start again because of such violations.
     enough: u64,
     /// Whether no step can be a violation on any network, so that a search may end as soon as no
     /// claim is vacuous.
@@ -54,7 +55,7 @@ pub(crate) struct ClaimMonitor {
 }
 
 impl ClaimMonitor {
-    /// A monitor for some claims, and the processes on a network that make the observations.
+    /// A monitor for some claims, and the processes that make the observations, on a network.
     pub(crate) fn new(
         task: &Task<'_>,
         claims: &[Claim],
@@ -103,8 +104,8 @@ impl ClaimMonitor {
         Ok((monitor, observable))
     }
 
-    /// A monitor for the analysis of single processes, which computes at most so many steps between
-    /// residuals for each claim. This one must not have observed anything.
+    /// A monitor for the analysis of single processes, which computes at most `work` steps between
+    /// residuals for each claim. `self` must not have observed anything.
     pub(crate) fn for_proof(&self, work: u64) -> Self {
         Self { claims: self.claims.iter().map(|own| own.for_proof(work)).collect(), ..self.clone() }
     }
@@ -164,7 +165,7 @@ impl ClaimMonitor {
         self.sights.iter().map(|claim| of_claims[*claim]).collect()
     }
 
-    /// Takes all values into account that have occurred, which may need new marks.
+    /// Takes into account all values that have occurred. New marks may then be needed.
     pub(crate) fn refresh(&mut self) {
         for claim in &mut self.claims {
             self.wants_more |= claim.refresh(&self.observations);

@@ -24,12 +24,12 @@ use crate::supervisor::Meter;
 use crate::task::{Engines, Task, observation};
 use crate::{causal, convergence, forgetting, liveness, random_runs};
 
-/// The number of states of a trial with liars. It finds most values that occur, and shortest
-/// counterexamples, which transactions do not.
+/// The number of states of a trial with liars. The trial finds most values that occur. It also
+/// finds shortest counterexamples, which a search in transactions does not.
 const TRIAL_WITH_LIARS: u64 = 100_000;
 
-/// The number of states of a trial for a refinement. Visiting so many is faster than exploring
-/// large processes alone.
+/// The number of states of a trial for a refinement. Visiting this many states is faster than
+/// exploring large processes alone.
 const TRIAL_OF_REFINEMENT: u64 = 10_000;
 
 /// How often liars get new values after trials, and how often after whole searches.
@@ -114,7 +114,7 @@ struct Plan<'a> {
     /// The specification with instances for general claims, if there are any.
     instantiated: Option<Task<'a>>,
     liars: Option<Liars<'a>>,
-    /// How often they have got new values after whole searches, and after trials.
+    /// How often the liars have got new values after whole searches, and after trials.
     new_lies: [usize; 2],
     /// The values that have occurred since the plan began.
     occurring: Occurring,
@@ -218,7 +218,7 @@ impl<'a> Plan<'a> {
         }
     }
 
-    /// Takes a round. Returns how it has ended if it was a search for violations.
+    /// Takes a round. If the round was a search for violations, returns how it has ended.
     fn take(&mut self, round: &Round, meter: &mut dyn Meter) -> Outcome<Option<Ending>> {
         let task = self.instantiated.as_ref().unwrap_or(&self.whole);
         let Kept { refinement, safety, liveness, .. } = &mut self.kept;

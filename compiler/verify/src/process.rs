@@ -1,7 +1,7 @@
 //! The processes that a search steps: interpreted ones, optionally together with generated Rust.
 //!
-//! A search computes each step of a process only once, so running both costs little. The generated
-//! program has no observations of class values, which the properties need; the interpreter provides
+//! A search computes each step of a process only once, so running both costs little. The properties
+//! need observations of class values. The generated program makes none, so the interpreter provides
 //! them. This is sound because both must behave alike: a step in which they differ is an error, and
 //! no verdict is based on it.
 
@@ -19,8 +19,8 @@ use evc_runtime::{Effects, Fault, FaultKind, Header, Loc, Process, Schema, Send,
 use crate::error::{Outcome, input};
 use crate::interpreted::Interpreted;
 
-/// The treatment of messages that no process handles, because there is none at the node, or it has
-/// halted.
+/// The treatment of messages that no process handles, because the node has no process, or its
+/// process has halted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Unhandled {
     /// They are dropped, because they have no effect.
@@ -60,8 +60,8 @@ pub struct EnginePair {
     /// The number of declared messages. Messages with greater numbers are observations, which only
     /// the interpreter sends.
     declared: usize,
-    /// Whether both are only compared. The interpreter then makes no observations, so both
-    /// processes must show the same state, and a fault of both is a step like any other.
+    /// Whether the two programs are only compared. The interpreter then makes no observations, so
+    /// both processes must show the same state, and a fault of both is a step like any other.
     is_comparison: bool,
     known: Mutex<Known>,
 }

@@ -2,7 +2,7 @@
 //!
 //! A search judges claims by what it observes in single steps. Before a claim counts as verified,
 //! the definition of the language judges it on whole runs in the environment of its verdict. This
-//! shares neither the translation of claims nor the reductions with the searches.
+//! check shares neither the translation of claims nor the reductions with the searches.
 
 use std::ops::RangeInclusive;
 
@@ -97,7 +97,7 @@ pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
     Ok(())
 }
 
-/// Whether a verdict says that no beginning of a run violates its claim.
+/// Whether a verdict says that no prefix of a run violates its claim.
 fn is_safety(judgement: &Judgement) -> bool {
     judgement.environment != Environment::CompleteRuns && judgement.status < Status::Covered
 }

@@ -1,4 +1,5 @@
-//! The claim that something never happens. A run that violates it shows how it happens.
+//! The claim that something never happens. A run that violates the claim shows how that thing
+//! happens.
 
 use evc_hir::ty::{Con, Scheme, TyId, View};
 use evc_hir::{
@@ -42,8 +43,8 @@ pub fn never(hir: &mut Hir, name: &str) -> Result<Claim, NoGoal> {
     Ok(Claim::Guarantee(hir.guarantees.len() as u32 - 1))
 }
 
-/// The proposition that another one is false. It names the values for which that one would be true,
-/// so that a violation shows them.
+/// The negation of `happens`. It names the values for which `happens` would be true, so that a
+/// violation shows them.
 fn negated(hir: &mut Hir, happens: Expr) -> Expr {
     let Expr { kind, ty, span } = happens;
     if let ExprKind::Quantified(Quantifier::Exists, variables, body) = kind {
@@ -57,7 +58,7 @@ fn negated(hir: &mut Hir, happens: Expr) -> Expr {
     Expr { kind, ty, span }
 }
 
-/// The proposition that it happens.
+/// The proposition that the thing called `name` happens.
 fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
     let base = name.strip_suffix("'base").unwrap_or(name);
     let defs = (0..).map(DefId).zip(&hir.defs).skip(hir.library);

@@ -1,11 +1,11 @@
-//! The rounds for a claim that a deterministic automaton decides: that every run is one of another
-//! specification, or is linearizable.
+//! The rounds for a claim that a deterministic automaton decides: that every run is also a run of
+//! another specification, or is linearizable.
 //!
 //! A search visits the pairs of a state of the system and one of the automaton. A step that the
-//! automaton refuses is a violation. Usually the other specification is one process, which takes
-//! the steps that the classes of this one see; it is explored on its own first. The states of a
-//! distributed specification, and the histories of calls, are computed when the search reaches
-//! them.
+//! automaton refuses is a violation. Usually the other specification is one process, whose steps
+//! are the values of classes of the refining specification. That process is explored on its own
+//! first. The states of a distributed specification, and the histories of calls, are computed when
+//! the search reaches them.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -38,10 +38,10 @@ const STATES_MAX: u64 = 4_000_000;
 /// The maximum number of steps for which the processes of a system are explored alone.
 const ALONE_MAX: u64 = 400_000;
 
-/// This limit in a trial.
+/// The same limit in a trial.
 const ALONE_MAX_OF_TRIAL: u64 = 4_000;
 
-/// The maximum memory for that, in bytes.
+/// The maximum memory for exploring processes alone, in bytes.
 const ALONE_BYTES_MAX: u64 = 512 << 20;
 
 /// The data that the rounds share.
@@ -55,7 +55,7 @@ struct Steps {
     observations: Observations,
     /// The headers of the outputs that the claim observes.
     headers: Vec<Header>,
-    /// The distinct steps, by their sights, and these by the steps.
+    /// The distinct steps, indexed by sight, and the sight of each step.
     seen: Vec<Seen>,
     sights: BTreeMap<Seen, SightId>,
     /// `None` if the steps are only numbered.
@@ -70,8 +70,8 @@ type ActionNumbers = BTreeMap<Message, u32>;
 
 /// The specification of the allowed steps.
 enum Specification {
-    /// One process, whose automaton is in the monitor: the action for each observed class, and
-    /// their numbers.
+    /// One process, whose automaton is in the monitor: the action for each observed class, and the
+    /// numbers of the actions.
     Single(Vec<MessageId>, ActionNumbers),
     Distributed(Box<Distributed>),
     Linearizable(Box<Linearizable>),
@@ -89,9 +89,9 @@ impl Refinement {
 
     /// Whether a search merges processes with the same future behaviour.
     pub(crate) fn merges(task: &Task<'_>) -> bool {
-        // One process alone is the whole system, a crash undoes what a process has done, and
-        // exploring processes alone that can hear every lie at any time takes longer than
-        // transactions.
+        // There are three exceptions. A single process is the whole system. A crash undoes what a
+        // process has done. If processes can hear every lie at any time, exploring them alone takes
+        // longer than a search in transactions.
         task.bounds.reductions.contains(&ReductionKind::Alike)
             && task.deployment.config.internal().nth(1).is_some()
             && task.bounds.network.crash == 0
@@ -287,7 +287,7 @@ fn explore(
     refinement: &hir::Refinement,
     meter: &mut dyn Meter,
 ) -> Outcome<Result<(Automaton, ActionNumbers), Refused>> {
-    // It is one process, wherever its main class would place some.
+    // It is one process, wherever its main class would place processes.
     let mut spec = refinement.spec.clone();
     if let Some(main) = &mut spec.main {
         let nothing = hir::Expr { kind: hir::ExprKind::Null, ..main.clone() };

@@ -64,7 +64,7 @@ impl Setup<'_> {
     }
 
     /// The run with these choices. Wherever equal messages have different causes, `copies` says
-    /// which of them is meant; when it ends, the oldest.
+    /// which of them is meant. Once `copies` is used up, the oldest message is taken.
     pub(crate) fn replay_with(
         &self,
         choices: &[Choice<Message>],
@@ -139,7 +139,7 @@ pub(crate) struct Stage<'a> {
     gone: BTreeSet<u64>,
     /// The requests of clients that were posted to the simulator.
     posted: Vec<Posted>,
-    /// Those of them that have not arrived, each with its number.
+    /// The posted requests that have not arrived, each with its number.
     reserved: Vec<(Flight<Message>, u64)>,
     /// The choices among equal messages that are asked for, and those that were made.
     wanted: &'a [usize],
@@ -208,7 +208,7 @@ impl<'a> Stage<'a> {
         }
     }
 
-    /// The number of a request in the simulator, which is posted if it was not reserved.
+    /// The number of a request in the simulator. Posts the request if it was not reserved.
     fn request(&mut self, flight: &Flight<Message>) -> u64 {
         let place = self.reserved.iter().position(|(own, _)| own == flight).unwrap_or_else(|| {
             self.reserve(&Choice::Deliver(flight.clone()));
@@ -266,8 +266,8 @@ impl<'a> Stage<'a> {
         Ok(Some(first))
     }
 
-    /// Lets a liar say something. A lie can stand for others, of which perhaps only one is possible
-    /// in this run: what an honest process has signed, liars can only pass on.
+    /// Lets a liar say something. A lie can stand for other lies, and perhaps only one of them is
+    /// possible in this run: liars can only pass on what an honest process has signed.
     fn tell(&mut self, lie: &Lie<Message>) -> Outcome<Step> {
         let is_meant =
             |own: &&Message| self.setup.lies.is_some_and(|lies| lies.stands_for(lie, own));
@@ -330,7 +330,7 @@ impl<'a> Stage<'a> {
     }
 
     /// The number of a message that a process or a client has sent, if liars replace it in the
-    /// system. They need not send it again.
+    /// system. The liars need not send it again.
     fn sent(&self, to: Loc, msg: &Message) -> Option<u64> {
         let schema = self.world.schema();
         let mut gone =
@@ -343,7 +343,7 @@ impl<'a> Stage<'a> {
     /// The number of a message in flight.
     fn find(&mut self, flight: &Flight<Message>) -> u64 {
         let mut all = self.pending();
-        // The system has a message that stays only once, however often it was sent.
+        // If a message stays in flight, the system has only one copy, however often it was sent.
         if self.system.network().keeps(flight) {
             all.extend(
                 self.world.pending().into_iter().filter(|own| self.gone.contains(&own.message)),

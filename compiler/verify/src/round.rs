@@ -23,7 +23,7 @@ pub struct Round {
 /// The question that a round answers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Question {
-    /// Whether each run is one of another specification, or of a linearizable object.
+    /// Whether each run is also a run of another specification, or of a linearizable object.
     Refinement,
     /// Whether a step faults, or violates a claim whatever follows.
     Safety,

@@ -1,8 +1,8 @@
 //! The rounds that look for a step that faults, or violates a claim whatever follows.
 //!
-//! Most specifications need only one. If a new sequence of sights violates a claim, the search may
-//! lack the marks to detect it; then it ends early, so that the next round finds the violation
-//! soon.
+//! Most specifications need only one round. If a new sequence of sights violates a claim, the
+//! search may lack the marks to detect it; then it ends early, so that the next round finds the
+//! violation soon.
 
 use std::rc::Rc;
 
@@ -37,7 +37,8 @@ pub(crate) struct Safety {
     quotient: Option<Rc<Bisimulation<DifferentialProcess>>>,
     ample: Option<Ample<DifferentialProcess>>,
     symmetry: Option<Symmetry<DifferentialProcess>>,
-    /// The report with a violation for which the current round looks for a run, or a shorter one.
+    /// The report of a known violation. The current round looks for a run to it, or for a shorter
+    /// run.
     pending: Option<Report<Message>>,
     /// A counterexample of a round that could not detect all violations.
     nearest: Option<Found>,
@@ -125,7 +126,7 @@ impl Safety {
     }
 
     /// Visits a few states depth first to find out whether the proved claims are vacuous. Returns
-    /// the coverage if none is and no violation is possible, so that no search is needed.
+    /// the coverage if none is vacuous and no violation is possible, so that no search is needed.
     fn probe_vacuity(&mut self, task: &Task<'_>, meter: &mut dyn Meter) -> Option<Coverage> {
         let bounds = &task.bounds;
         if !self.monitor.claims.iter().any(|claim| claim.is_proved) || bounds.route.is_some() {
@@ -204,7 +205,8 @@ impl Safety {
         self.conclude(task, report, meter)
     }
 
-    /// The report of a round together with that of the violation for which it has looked for a run.
+    /// Combines the report of a round with the pending report, if the round has looked for a run to
+    /// a known violation.
     fn with_pending(&mut self, report: Report<Message>) -> Outcome<Report<Message>> {
         let Some(Report { verdict: known, coverage }) = self.pending.take() else {
             return Ok(report);
@@ -312,7 +314,8 @@ impl Safety {
         self.done(task, coverage, None, Some(found))
     }
 
-    /// The result of the last round. With [`Limit::Observer`], it has ended because all is proved.
+    /// The result of the last round. With [`Limit::Observer`], it has ended because everything is
+    /// proved.
     fn done(
         &self,
         task: &Task<'_>,
@@ -354,7 +357,7 @@ impl Safety {
             false if is_proved => (Environment::AnyNetwork, Role::Safety(remarks)),
             false => (Environment::Searched, Role::Safety(remarks)),
         };
-        // A search along single runs does not know infinite ones, and ends at the first violation.
+        // A search along single runs does not cover infinite runs, and ends at the first violation.
         let limit = limit.filter(|_| !is_proved).or(network.expects.then_some(Limit::Endless));
         Ok(Searched { claims, environment, found, limit, coverage, role, occurring }.into())
     }

@@ -6,7 +6,7 @@ use evc_runtime::{Schema, Value};
 
 use crate::process::DifferentialProcess;
 
-/// The number of states from which on users may want to know why there are so many.
+/// The number of states at which users may begin to ask why a search is so large.
 const STATES_MANY: u64 = 1_000;
 
 /// Describes the symmetry that reduced a search, or for a large search why there was none.

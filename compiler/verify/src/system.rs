@@ -33,7 +33,7 @@ pub struct Setup<'a> {
     pub upgrade: Option<Upgrading<'a>>,
 }
 
-/// An upgrade as a search has it.
+/// An upgrade, with the shadow that a search uses.
 #[derive(Clone, Copy)]
 pub struct Upgrading<'a> {
     pub(crate) upgrade: &'a Arc<Upgrade>,

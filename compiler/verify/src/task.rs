@@ -72,7 +72,7 @@ pub(crate) struct Lowered {
     observed: Vec<Observed>,
 }
 
-/// The processes of a deployment on a network, which make observations.
+/// The processes of a deployment on a network. The processes make observations.
 pub(crate) struct Observable {
     pub(crate) system: System<DifferentialProcess>,
     pub(crate) observations: Observations,
@@ -196,8 +196,8 @@ impl<'a> Task<'a> {
         Ok(Universe::new(&self.reference, &self.messages()?))
     }
 
-    /// Whether the values of the classes that a claim observes are among those that occur: it is a
-    /// property of the text, not an instance of one.
+    /// Whether the values of a claim's observed classes count as values that occur. They do if the
+    /// claim is a property of the text, not an instance of one.
     pub(crate) fn counts_values(&self, claim: Claim) -> bool {
         matches!(claim, Claim::Property(id) if (id.0 as usize) < self.properties)
     }
@@ -207,7 +207,7 @@ impl<'a> Task<'a> {
         !self.deployment.configuration.forget.is_empty()
     }
 
-    /// So many random lies, if there are liars.
+    /// `count` random lies, if there are liars.
     pub(crate) fn some_lies(&self, count: usize, rng: &mut Rng) -> Option<Lies<Message>> {
         let lies = self.bounds.lies.as_deref().filter(|lies| !lies.all().is_empty())?;
         Some(lies.only((0..count).map(|_| rng.below(lies.all().len() as u64) as usize)))
@@ -218,8 +218,8 @@ impl<'a> Task<'a> {
         fairness::is_due(choice, &self.reference, &self.plain)
     }
 
-    /// Whether large searches count what a node does unnoticed as one step with the next one. Other
-    /// reductions of orders do not know liars.
+    /// Whether large searches use transactions, which merge a node's unnoticed steps with its next
+    /// step. The other partial-order reductions do not support liars.
     pub(crate) fn has_transactions(&self) -> bool {
         let Self { bounds, deployment, .. } = self;
         bounds.lies.is_some()

@@ -1,8 +1,8 @@
-//! Upgrades: each node begins with an older version, and may turn to this one at any moment.
+//! Upgrades: each node begins with an older version, and may turn to the new version at any moment.
 //!
-//! `mixed` is the process of such a node. Its takeover is that of real nodes, by
-//! [`evc_runtime::upgrade`]. Claims observe a third machine, the `shadow`, which has only their
-//! classes and means what [`evc_reference::upgrade`] defines.
+//! `mixed` is the process of such a node. It takes over the old state as real nodes do, with
+//! [`evc_runtime::upgrade`]. Claims observe a third machine, the `shadow`, which has only the
+//! observed classes. [`evc_reference::upgrade`] defines the meaning of the shadow.
 
 mod mixed;
 mod shadow;

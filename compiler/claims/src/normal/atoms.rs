@@ -165,8 +165,8 @@ impl Translation<'_> {
         })
     }
 
-    /// An expression with variables for the locations of its events, if it uses nothing else of
-    /// them.
+    /// An expression with variables for the locations of its events, if it uses nothing of the
+    /// events but their locations.
     fn with_locations(&self, expr: &Expr) -> Built<Expr> {
         let expr = self.located(expr);
         match self.free(&expr).is_disjoint(&self.events) {
@@ -199,8 +199,8 @@ impl Translation<'_> {
     }
 }
 
-/// Replaces each field of a record of variables by its own value, so that an expression depends
-/// only on the fields that it mentions.
+/// Replaces each access to a field of a record of variables by the value of that field, so that an
+/// expression depends only on the fields that it mentions.
 fn select_fields(hir: &Hir, expr: &mut Expr) {
     expr.each_mut(&mut |part| {
         if let Some(value) = selected(hir, part) {

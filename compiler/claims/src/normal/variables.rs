@@ -30,7 +30,7 @@ impl Translation<'_> {
     }
 
     /// New variables for a value with the type and the place of `like`. Each component of a tuple
-    /// or record gets one of its own, so that patterns can take it apart.
+    /// or record gets its own variable, so that patterns can take the value apart.
     pub(crate) fn variable(
         &mut self,
         like: &Expr,
@@ -90,7 +90,7 @@ impl Translation<'_> {
         id
     }
 
-    /// A new variable for an event, which has another one for its location.
+    /// A new variable for an event. A second variable is created for the event's location.
     pub(crate) fn new_event(&mut self, made: &mut Vec<LocalId>) -> LocalId {
         let event = LocalId(self.next);
         self.next += 1;
@@ -103,7 +103,7 @@ impl Translation<'_> {
         event
     }
 
-    /// Binds variables: there are some, or for all, values and events.
+    /// Binds variables for values and events: existentially if `is_some`, otherwise universally.
     pub(crate) fn quantify(&mut self, is_some: bool, made: &[LocalId], body: Formula) -> Formula {
         let events = match is_some {
             true => Events::Some,

@@ -1,8 +1,9 @@
 //! Views: what is left of a state without what `[verify.forget]` forgets.
 //!
 //! A function of the configuration splits a value into its *rounds* and a rest. The view keeps the
-//! rest, and of each round how far it is behind the latest one of the run. Rounds that are further
-//! behind than the *lag* are *old*, and alike. A message with only old rounds is not in the view.
+//! rest, and each round's distance behind the latest round of the run. Rounds that are further
+//! behind than the *lag* are *old*, and count as equal. A message with only old rounds is not in
+//! the view.
 
 use std::collections::BTreeMap;
 
@@ -86,7 +87,8 @@ impl Views {
         Ok(views)
     }
 
-    /// The moment at which a run is in a state, given the moment before it unless it is the first.
+    /// The moment at which a run is in a state. `before` is the previous moment, or `None` at the
+    /// start of the run.
     pub(super) fn moment(
         &self,
         before: Option<&Moment>,

@@ -16,7 +16,7 @@ use crate::task::Task;
 /// The maximum number of steps between residuals that are computed for a claim.
 const WORK_MAX: u64 = 20_000_000;
 
-/// The maximum number of these steps to find out whether it is vacuous.
+/// The maximum number of such steps that are computed to find out whether a claim is vacuous.
 const APPLICATION_WORK_MAX: u64 = 200_000;
 
 /// A claim with its observations.
@@ -24,14 +24,14 @@ const APPLICATION_WORK_MAX: u64 = 200_000;
 pub(crate) struct MonitoredClaim {
     pub(crate) claim: Claim,
     pub(crate) violation: Residuals,
-    /// The residuals of the statement that the claim says something of a run. They grow only until
-    /// it does.
+    /// The residuals of the statement that the claim applies to a run. Residuals are added only
+    /// until the claim is known to apply.
     application: Residuals,
     /// Whether the claim is known not to be vacuous.
     applies: bool,
     /// The classes that it observes.
     pub(crate) observed: Vec<Observed>,
-    /// The index of the first of them among those of all claims.
+    /// The index of its first class among the classes of all claims.
     pub(crate) first: usize,
     /// The headers of the messages that it observes.
     headers: BTreeSet<Header>,
@@ -79,8 +79,8 @@ impl MonitoredClaim {
         }))
     }
 
-    /// The same claim for the analysis of single processes, which computes at most so many steps
-    /// between residuals. It must not have observed anything.
+    /// The same claim for the analysis of single processes, which computes at most `work` steps
+    /// between residuals. `self` must not have observed anything.
     pub(super) fn for_proof(&self, work: u64) -> Self {
         let violation = Residuals::new(self.violation.automaton.clone(), Goal::Prefix, work);
         Self { violation, ..self.clone() }
@@ -108,8 +108,8 @@ impl MonitoredClaim {
         // Processes must stay apart if the claim can tell them apart, whatever is known of it.
         let is_local = self.violation.goal == Goal::Prefix;
         if !is_local && !self.is_open() && (!self.is_proved || self.applies()) {
-            // A search may have found an alarm before the claim was given up. The next one looks
-            // for a run to that alarm, and has to see the same.
+            // A search may have found an alarm before the claim was given up. The next search looks
+            // for a run to that alarm, and needs the same sights.
             let known = self.has_alarms.then(|| self.known.get(&self.part_of(seen)));
             return *known??;
         }
@@ -147,7 +147,7 @@ impl MonitoredClaim {
         }
         let applied = self.application.automaton.letter(seen)?;
         if let Some(applied) = applied.filter(|_| !self.applies) {
-            // If there are too many combinations, it applies to some of them.
+            // If there are too many combinations, the claim is taken to apply to some of them.
             self.applies = self.application.add(applied, SightId::new(0)).is_err();
             self.check_application();
         }
@@ -180,8 +180,8 @@ impl MonitoredClaim {
             can_be_open && is_liveness && !self.is_proved && self.violation.goal == Goal::Alarm;
     }
 
-    /// Takes all values into account that have occurred. Returns whether that changes what violates
-    /// it.
+    /// Takes into account all values that have occurred. Returns whether that changes which
+    /// residuals violate the claim.
     pub(crate) fn refresh(&mut self, observations: &Observations) -> bool {
         if self.obstacle.is_some() || !self.violation.is_sampled() {
             return false;
@@ -200,13 +200,13 @@ impl MonitoredClaim {
         }
     }
 
-    /// Whether complete runs may violate it of which no beginning does.
+    /// Whether a complete run may violate the claim although none of its prefixes does.
     pub(crate) fn needs_complete_runs(&self) -> bool {
         let mut open = self.violation.all.iter().filter(|own| own.now == Truth::False);
         !self.is_proved && open.any(|own| own.at_end != Truth::False || own.recurs)
     }
 
-    /// Whether "earlier in the run" finds every violation in the runs on a network that end.
+    /// Whether "earlier in the run" finds every violation in the finite runs on a network.
     pub(crate) fn is_read_exactly(&self, network: Network) -> bool {
         let automaton = &self.violation.automaton;
         // If steps of two nodes are exchanged, so are their outputs to one location.
@@ -219,7 +219,7 @@ impl MonitoredClaim {
         }
     }
 
-    /// The evidence about it after a search on a network that has found no violation of it.
+    /// The evidence about the claim after a search on `network` has found no violation.
     pub(crate) fn evidence(&self, network: Network) -> Evidence {
         match &self.obstacle {
             Some(obstacle) => Evidence::NeedsCauses(Some(obstacle.clone())),
@@ -234,7 +234,7 @@ impl MonitoredClaim {
         }
     }
 
-    /// Among which other sights the order of its sights matters.
+    /// The visibility of its sights: relative to which other sights their order matters.
     pub(super) fn visibility(&self) -> Visibility {
         let Residuals { all, automaton, .. } = &self.violation;
         let mut numbered = all.iter().enumerate();

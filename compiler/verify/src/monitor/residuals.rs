@@ -1,8 +1,8 @@
 //! The residuals of a claim that can follow each other, given the steps that were observed.
 //!
 //! Each step is tried after each residual, whether or not a run has both. So it is known before a
-//! search from which residuals a violation can follow, and only those need a mark. For most claims
-//! that hold, there is none.
+//! search from which residuals a violation can follow, and only those residuals need a mark. Most
+//! claims that hold have no such residual.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,7 +23,7 @@ pub(crate) struct Residual {
     pub(crate) now: Truth,
     /// Whether it violates the claim if nothing more happens.
     pub(crate) at_end: Truth,
-    /// Whether an infinite run can violate the claim from here although no beginning of it does.
+    /// Whether an infinite run can violate the claim from here although no prefix of the run does.
     pub(crate) recurs: bool,
     /// The sights that change it, with the residuals after them, by index.
     pub(crate) after: BTreeMap<SightId, Vec<usize>>,
@@ -55,8 +55,8 @@ pub(crate) enum Goal {
     Alarm,
     /// Also complete ones that violate it.
     Complete,
-    /// Also those that would violate it if they were complete. The analysis of single processes
-    /// does not know which are.
+    /// Also runs that would violate the claim if they were complete. The analysis of single
+    /// processes does not know which runs are complete.
     Prefix,
 }
 
@@ -66,13 +66,13 @@ pub(crate) struct Residuals {
     pub(crate) automaton: Automaton,
     pub(crate) all: Vec<Residual>,
     numbers: BTreeMap<Formula, usize>,
-    /// How many of them are there before any event.
+    /// The number of residuals before any event.
     first: usize,
     letters: Vec<(Letter, SightId)>,
     pub(crate) goal: Goal,
     /// How many steps may still be computed.
     work: u64,
-    /// The number of residuals from which on it is worthwhile to refine them.
+    /// The number of residuals above which refining them is worthwhile.
     many: usize,
     /// The types of which only some values were tried.
     pub(crate) samples: Samples,
@@ -215,7 +215,8 @@ impl Residuals {
         self.all.iter().any(|own| own.is_sampled)
     }
 
-    /// Judges these residuals again. Returns whether a verdict has changed.
+    /// Judges again each residual whose verdicts depend on which values occur. Returns whether a
+    /// verdict has changed.
     pub(crate) fn judge_again(&mut self) -> bool {
         let mut is_changed = false;
         for number in 0..self.all.len() {
@@ -245,8 +246,8 @@ impl Residuals {
         after.iter().all(|next| *next != number && self.all[*next].now == Truth::False)
     }
 
-    /// Adds a mark for each residual that a search has to follow, and returns those that complete
-    /// runs must not have.
+    /// Adds a mark for each residual that a search has to follow, and returns the marks that
+    /// complete runs must not have.
     pub(crate) fn add_marks(&mut self, marks: &mut Vec<MonitorState>) -> Vec<usize> {
         let mut due = Vec::new();
         for number in 0..self.all.len() {
@@ -268,7 +269,8 @@ impl Residuals {
         due
     }
 
-    /// Adds what a sight does to the marks. Returns whether these suffice to find every violation.
+    /// Adds what a sight does to the marks. Returns whether the marks suffice to find every
+    /// violation.
     pub(crate) fn add_rules(&self, sight: SightId, rules: &mut Monitor) -> bool {
         let mut suffice = true;
         for (number, own) in self.all.iter().enumerate() {

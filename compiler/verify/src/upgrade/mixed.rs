@@ -49,7 +49,8 @@ enum Token {
 pub(super) struct Handled {
     /// Whether it was an event of its version.
     pub is_event: bool,
-    /// The states of the new version before it, if the node has turned to that.
+    /// The states of the new version before the event, if the node has turned to that version in
+    /// this step.
     pub states: Option<States>,
 }
 
@@ -98,7 +99,7 @@ impl Mixed {
         Ok(handled)
     }
 
-    /// A message with its number in the node's version, if that has it.
+    /// A message with its number in the node's version, if that version has the message.
     fn received(&self, msg: &Message) -> Option<Message> {
         let Upgrade { numbers, declared, .. } = &*self.shared.upgrade;
         let index = match msg.index {
@@ -188,8 +189,8 @@ impl Mixed {
         Ok(Arc::new(states))
     }
 
-    /// Passes the token of a switch on if the node is new. The delay keeps it out of the order of
-    /// links, as the messages of a client are.
+    /// Passes the token of a switch on if the node is new. The delay exempts the token from the
+    /// order of links, from which the messages of a client are exempt too.
     fn pass_token(&mut self, fx: &mut Effects<Message>) {
         let Shared { upgrade, loc, .. } = &*self.shared;
         let Some(switch) = &upgrade.switch else { return };

@@ -16,10 +16,10 @@ pub(crate) struct Shadow {
     pub(super) program: Program,
     /// The number of the first observation among the messages.
     first: u32,
-    /// For each observed class, whether the old version lacks it or has another.
+    /// For each observed class, whether the old version lacks it or has it in another form.
     is_changed: Vec<bool>,
-    /// Its variables that the new process has, too: the id here and there, and whether the
-    /// definition of the language can give it another value.
+    /// The variables that the shadow shares with the new process: the id in the shadow, the id in
+    /// the process, and whether the definition of the language can give the variable another value.
     shared: Vec<(VarId, VarId, bool)>,
 }
 

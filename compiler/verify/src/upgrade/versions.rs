@@ -43,8 +43,8 @@ pub(super) struct Version {
     pub layout: Layout,
 }
 
-/// Messages that a client sends when all nodes are new. The nodes pass a token along `nodes`, each
-/// when it is new, and the last one sends the messages.
+/// Messages that a client sends when all nodes are new. A token travels along `nodes`: each node
+/// passes it on once the node is new, and the last node sends the messages.
 pub(super) struct Switch {
     pub nodes: Vec<Loc>,
     pub token: Message,
@@ -65,11 +65,12 @@ pub(super) struct Variable {
 
 impl Upgrade {
     /// Prepares the upgrade from `old` to `new`, whose states must be storable. Adds to `new` the
-    /// messages that only the old version has, and those of the upgrade itself. Its initial
-    /// messages with the header `held` are sent when all nodes are new.
+    /// messages that only the old version has, and those of the upgrade itself. The initial
+    /// messages of `new` with the header `held` are sent when all nodes are new.
     ///
     /// # Errors
-    /// If a version cannot run, or no initial message has that header.
+    /// If a version cannot run, or if no initial message has the header `held` and no message with
+    /// that header can have the body `()`.
     pub fn new(
         old: &Deployment,
         new: &mut Deployment,
@@ -145,8 +146,8 @@ impl Version {
 }
 
 impl Switch {
-    /// Takes the initial messages with a header out of a deployment. Without any, each node gets
-    /// one with the body `()`.
+    /// Takes the initial messages with a header out of a deployment. If there are none, each node
+    /// gets such a message with the body `()`.
     fn take(
         new: &mut Deployment,
         version: &Version,
