@@ -347,7 +347,8 @@ impl Tree {
             texts.get_mut(at).zip(part).into_iter().for_each(|(own, part)| *own = part);
             return format!("{open}{}{close}", texts.join(separator));
         }
-        // Each part or its separator takes a column, except for the empty ends of a text.
+        // More parts cannot fit: each part takes at least one column with its separator, except for
+        // the empty ends of a text.
         for kept in (1..texts.len().min(columns_max + 3)).rev() {
             let last = kept / 3;
             let head = texts.iter().take(kept - last).map(String::as_str);

@@ -45,8 +45,8 @@ impl Incident {
     }
 }
 
-/// The incidents of a trace that a chart shows. `first` returns the header and the body of a
-/// message from outside by its number, which the trace has only if the message arrives.
+/// The incidents of a trace that a chart shows. `first` maps the number of a message from outside
+/// to its header and body. The trace contains these only if the message arrives.
 pub fn incidents(trace: &Trace, first: impl Fn(u64) -> Option<(Header, Value)>) -> Vec<Incident> {
     let originals = originals(trace);
     let named = |incident: &trace::Incident| {
@@ -57,7 +57,7 @@ pub fn incidents(trace: &Trace, first: impl Fn(u64) -> Option<(Header, Value)>) 
     trace.incidents().iter().filter_map(|own| named(own).or_else(|| Incident::of(own))).collect()
 }
 
-/// For the number of each duplicate, that of the message that was sent.
+/// Maps the number of each duplicate to the number of the original message.
 pub(crate) fn originals(trace: &Trace) -> BTreeMap<u64, u64> {
     let mut originals = BTreeMap::new();
     for incident in trace.incidents() {

@@ -1,8 +1,8 @@
 //! Names the state variables of processes as the specification does.
 //!
 //! All locations run the same machine, so each process has the state variables of all roles. Charts
-//! show only those that a location can change, named after their classes, and the components of
-//! tuples by their names.
+//! show only the variables that a location can change. They name a variable after its class, and
+//! show the components of a tuple by their names.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -108,7 +108,7 @@ pub fn alternatives(condition: &Expr) -> Vec<&Expr> {
 /// The values of the variables that no action changes.
 pub struct Constants {
     values: BTreeMap<VarId, Expr>,
-    /// The first index of their locals, which is greater than those in any action.
+    /// The first index of the locals in these values. It is above the locals of every action.
     pub behind: usize,
 }
 

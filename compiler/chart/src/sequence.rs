@@ -213,8 +213,8 @@ pub enum End {
 impl Chart {
     /// Creates the chart of a run.
     ///
-    /// Locations in the trace that `scene` does not list get additional lanes: those with events
-    /// after the nodes, and those of outputs after the external locations.
+    /// Locations in the trace that `scene` does not list get additional lanes. Locations with
+    /// events are placed after the nodes, and destinations of outputs after the external locations.
     pub fn new(trace: &Trace, scene: &Scene<'_>) -> Self {
         build::chart(trace, scene, false)
     }

@@ -1,8 +1,8 @@
 //! A static summary of a handler: whether it may change the state, and what it may send.
 //!
-//! A process may offer hundreds of actions, of which one sends the message of a line. The parts of
-//! a message are often copies of parts of its action, so a comparison excludes most actions before
-//! they are tried.
+//! A process may offer hundreds of actions, of which one sends the message of a line. A message
+//! often copies parts of the action that sends it, so comparing these parts excludes most actions
+//! before they are tried.
 
 use std::collections::BTreeMap;
 
@@ -26,7 +26,7 @@ pub struct Summary {
 struct Send {
     /// The index of the message.
     index: u32,
-    /// The part of the action that is the destination, if one is.
+    /// The path of the destination in the action, if the destination is a part of the action.
     to: Option<Path>,
     /// The parts of the action that the body repeats, each with its place in the body.
     copies: Vec<(Path, Path)>,
@@ -63,7 +63,7 @@ impl Summary {
         Self { may_change, sends: (!is_opaque).then_some(sends) }
     }
 
-    /// Whether the handler may ever send the message with an index.
+    /// Whether the handler may ever send the message with this index.
     pub fn mentions(&self, index: u32) -> bool {
         self.sends.as_ref().is_none_or(|sends| sends.iter().any(|send| send.index == index))
     }

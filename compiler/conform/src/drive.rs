@@ -1,4 +1,4 @@
-//! A program in the place of one node of simulated runs.
+//! Tests a program by putting it in the place of one node in simulated runs.
 //!
 //! Each step of the environment becomes lines of a log, and so does each answer of the program. So
 //! the [`Search`] both simulates the other nodes and judges the program. A run that shows a
@@ -43,7 +43,7 @@ pub struct Difference {
 
 /// The result of a run.
 pub enum Outcome {
-    /// The program has followed the specification in so many answers.
+    /// The program has followed the specification; holds the number of its answers.
     Followed(usize),
     /// It has not.
     Differed(Difference),
@@ -52,14 +52,14 @@ pub enum Outcome {
 /// Why a run cannot be judged.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Broken {
-    /// The program gave no answer to a question, for a reason.
+    /// The program gave no answer to a question.
     Silent {
         /// The question.
         question: String,
         /// The reason.
         reason: String,
     },
-    /// An answer has no meaning, for a reason.
+    /// An answer is malformed; holds the exchange and the reason.
     Malformed(Exchange, String),
 }
 
@@ -85,7 +85,7 @@ struct Session<'m> {
 }
 
 impl<'a> Driver<'a> {
-    /// Makes the random run of a seed, with at most so many steps.
+    /// Makes the random run of a seed, with at most `steps` steps.
     ///
     /// # Errors
     /// If the program breaks the protocol.
@@ -99,7 +99,7 @@ impl<'a> Driver<'a> {
         self.play(steps, &mut |run| schedule.next(run))
     }
 
-    /// A run with a difference from which no step can be left out.
+    /// Shortens a run with a difference until leaving out any step would remove the difference.
     ///
     /// # Errors
     /// As [`Self::run`].
@@ -248,8 +248,8 @@ impl Session<'_> {
     }
 }
 
-/// A step of another run as it can happen in this one. If its message was not sent, the latest one
-/// of the same kind on the same link takes its place.
+/// Adapts a step of another run so that it can happen in this run. If its message was not sent, the
+/// step delivers the latest message of the same kind on the same link instead.
 fn adapted(run: &Run<'_>, step: &Move) -> Option<Move> {
     let similar = |message| Described { body: Pattern::Any, ..Described::exactly(message, None) };
     match step {

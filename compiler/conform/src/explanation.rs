@@ -1,6 +1,6 @@
 //! The run that a search has found, as a trace.
 //!
-//! The simulator repeats the run, and refuses any step that is not possible in it.
+//! The simulator replays the run, and refuses any impossible step.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
@@ -21,7 +21,8 @@ use crate::run::entry::{Entry, Event, Trigger};
 
 /// The events of a run in a causal order that is close to the order of the lines.
 pub struct Explanation {
-    /// Each event with its node, and the next line of that node if it is inferred.
+    /// Each event with its node, and the node's next line, before which an inferred event is
+    /// reported.
     events: Vec<Placed>,
 }
 
@@ -59,7 +60,7 @@ pub(crate) fn predicate(model: &Model, trigger: &Trigger) -> String {
 }
 
 impl Explanation {
-    /// The events of the lines whose order is below `end`, and those that they depend on.
+    /// The events of the lines whose order is below `end`, and all events in their causal past.
     pub(crate) fn new(histories: &Histories, end: u64) -> Self {
         let mut senders = BTreeMap::new();
         let mut lines = Vec::new();
@@ -187,15 +188,15 @@ impl Explanation {
     }
 }
 
-/// The simulator while it repeats a run.
+/// The simulator while it replays a run.
 struct Replay {
     world: World<Machine, Messages>,
-    /// The simulator's numbers of messages: of those in flight by their own, of the boot messages
-    /// by their nodes, and of the remaining inputs.
+    /// The simulator's numbers of messages. `numbers` has the messages in flight, by their numbers
+    /// in the search; `boots` has the boot messages, by node; `inputs` has the remaining inputs.
     numbers: BTreeMap<u64, u64>,
     boots: BTreeMap<Loc, u64>,
     inputs: VecDeque<u64>,
-    /// Its next number.
+    /// The number that the simulator gives to the next message.
     next: u64,
     /// For each message, the number of its receipts that are still to come.
     receipts: BTreeMap<u64, u32>,

@@ -1,7 +1,7 @@
 //! Patterns from JSON, in the form in which traces write values.
 //!
-//! Programs log less than a trace has, and in other types. So an object may omit fields, a number
-//! or a Boolean may be in a string, and a location or a token may be a number.
+//! Programs log less than a trace contains, and use other types. So an object may omit fields, a
+//! number or a Boolean may be in a string, and a location or a token may be a number.
 
 use evc_base::listed;
 use evc_ir::Ty;

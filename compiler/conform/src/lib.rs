@@ -1,16 +1,17 @@
 //! Conformance of programs that evc has not generated: trace validation, and model-based testing.
 //!
-//! A run *explains* a log if each node has the events that its lines state, in their order.
-//! Processes share nothing but messages, so the history of each node is kept on its own. A lost
-//! message is one that no line receives, and the order between nodes follows from the messages.
+//! A run *explains* a log if each node has the events that its lines state, in the order of the
+//! lines. Processes share nothing but messages, so the history of each node is kept on its own. A
+//! lost message is one that no line receives, and the order between nodes follows from the
+//! messages.
 //!
 //! Reading order: a [`Model`] is the specification with its configuration. A [`Reader`] turns the
 //! text of a log into [`Line`]s, which contain `pattern`s; a [`Mapping`] describes a program's own
 //! format. `run` holds the histories and the messages in flight, and `ways` lists how a line can
-//! extend them. [`Search`] chooses among these: by backtracking if the log has all events, and by
-//! editing the past of a node if it may omit some. The result is a [`Refusal`] or an
-//! [`Explanation`], which the simulator repeats to make its trace. So a mistake of the search
-//! cannot make it accept what is not a run. [`drive`] produces the lines by asking a program.
+//! extend a history. [`Search`] chooses among the ways: by backtracking if the log has all events,
+//! and by editing the past of a node if the log may omit some. The result is a [`Refusal`] or an
+//! [`Explanation`]. The simulator replays an explanation to make its trace, so a bug in the search
+//! cannot make evc accept an impossible run. [`drive`] produces the lines by asking a program.
 //!
 //! # Terms
 //!
@@ -19,7 +20,7 @@
 //! - A *way* is an entry that would explain the next line of a node.
 //! - An *inferred* event is one that no line states.
 //! - A *stuttering* event leaves the state of its node unchanged.
-//! - A message is *owed* while its receipt is in the run, and its send is taken back.
+//! - A message is *owed* if its send has been taken back while its receipt is still in the run.
 
 mod actions;
 pub mod drive;

@@ -26,7 +26,7 @@ pub struct Line {
     pub(crate) statement: Statement,
     /// Whether the statement may be false.
     pub(crate) is_optional: bool,
-    /// Whether earlier lines have stated all sends of the node before it has another event.
+    /// Whether the node may have another event only after earlier lines have stated all its sends.
     pub(crate) is_strict: bool,
     /// The values of state variables, by their indices.
     pub(crate) state: Vec<(usize, Pattern)>,
@@ -66,7 +66,7 @@ impl Described {
         Self { kind, body: Pattern::Is(message.body.clone()), peer }
     }
 
-    /// Whether a message fits. Its peer is `None` if it is an action or comes from outside.
+    /// Whether a message fits. `peer` is `None` if the message is an action or comes from outside.
     pub fn fits(&self, message: &Message, peer: Option<Loc>) -> bool {
         Kind::of(message) == Some(self.kind)
             && self.peer.zip(peer).is_none_or(|(own, peer)| own == peer)

@@ -1,7 +1,7 @@
 //! Mappings: what the lines of a program's own log mean in the words of the specification.
 //!
-//! `template` has the syntax of their patterns, `fill` applies one to a line, and `read` reads the
-//! file, which the page `conform.md` of the manual describes.
+//! `template` has the syntax of their patterns, `fill` applies a pattern to a line, and `read`
+//! reads a mapping file. The page `conform.md` of the manual describes that file.
 
 mod fill;
 mod read;
@@ -25,7 +25,7 @@ use template::Template;
 /// The description of a format of lines.
 #[derive(Default)]
 pub struct Mapping {
-    /// The path of the part of a line that counts; empty for all of it.
+    /// The path of the part of a line that is read; empty for the whole line.
     event: String,
     /// The words of the name of a line.
     name: Vec<Template>,
@@ -40,7 +40,7 @@ pub struct Mapping {
     state: Vec<(usize, Ty, Template)>,
     /// The statements of lines, by the first words of their names.
     lines: BTreeMap<Vec<String>, Vec<Rule>>,
-    /// The place of that table.
+    /// The place of the table `lines` in the file.
     lines_at: Option<Span>,
 }
 

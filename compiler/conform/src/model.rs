@@ -1,4 +1,4 @@
-//! The specification with its configuration, as a log is compared with it.
+//! The model with which a log is compared: the specification with its configuration.
 
 use std::collections::BTreeMap;
 
@@ -164,7 +164,7 @@ impl Model {
         }
     }
 
-    /// A type, or that of the configuration if it is a type parameter.
+    /// Resolves a type parameter to its type in the configuration. Other types are unchanged.
     pub(crate) fn resolved<'t>(&'t self, ty: &'t Ty) -> &'t Ty {
         match ty {
             Ty::Named(name) if let Named::Alias(ty) = self.named(name) => self.resolved(ty),

@@ -83,8 +83,9 @@ pub fn state(model: &Model, line: &Json) -> Result<Vec<(usize, Pattern)>, String
     members.iter().map(variable).collect()
 }
 
-/// An error if an object lacks a member, and has one with a similar name and a value that `fits`.
-/// Other members are the program's own; a misspelt one would go unchecked with them.
+/// Fails if an object lacks `member` but has a similarly named member whose value `fits`. Unknown
+/// members belong to the program and are ignored, so a misspelt member would otherwise go
+/// unchecked.
 fn check_spelling(object: &Json, member: &str, fits: impl Fn(&Json) -> bool) -> Result<(), String> {
     let Some(members) = object.as_object().filter(|it| !it.contains_key(member)) else {
         return Ok(());

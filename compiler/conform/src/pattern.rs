@@ -6,7 +6,7 @@ use evc_ir::Ty;
 use evc_runtime::record::Fields;
 use evc_runtime::{Loc, Map, Signed, Tok, Value, json};
 
-/// The number of elements up to which a message shows a collection.
+/// The greatest number of elements for which a report shows a collection in full.
 const SHOWN_ELEMENTS_MAX: usize = 10;
 
 /// A set of values.
@@ -14,12 +14,12 @@ const SHOWN_ELEMENTS_MAX: usize = 10;
 pub enum Pattern {
     Any,
     Is(Value),
-    /// A list, bag, set or map with so many elements.
+    /// A list, bag, set or map with this number of elements.
     Size(usize),
     /// A record with these fields, or a tuple.
     Product(Option<Fields>, Vec<Pattern>),
     Tagged(Tag, Box<Pattern>),
-    /// A collection with elements that are not completely given. Those of a map are pairs.
+    /// A collection with elements that are not completely given. The elements of a map are pairs.
     Collection(Collection, Vec<Pattern>),
     /// A value of an opaque type, as a trace writes it.
     Written(serde_json::Value),
@@ -100,7 +100,7 @@ impl Pattern {
         }
     }
 
-    /// The value, if no other fits. Equal bags may differ in their order, so it has none.
+    /// The only value that fits. `None` if that contains a bag, as equal bags may differ in order.
     pub fn key(&self) -> Option<Value> {
         self.value().filter(|value| !has_bag(value))
     }
@@ -169,7 +169,7 @@ impl Pattern {
         }
     }
 
-    /// Whether each component fits that of one of two values.
+    /// Whether each component fits the corresponding component of `before` or of `after`.
     pub fn fits_either(&self, before: &Value, after: &Value) -> bool {
         match (self, before.components().zip(after.components())) {
             (Self::Product(_, parts), Some((before, after))) => {
@@ -221,7 +221,7 @@ fn fit(parts: &[Pattern], values: &[Value]) -> bool {
 
 /// Whether there is a perfect matching between patterns and values, by augmenting paths.
 fn fit_in_any_order(parts: &[Pattern], values: &[Value]) -> bool {
-    /// A value, with the pattern that it is matched with, and whether the current path has it.
+    /// A value, its matched pattern, and whether the search for the current path has visited it.
     struct Slot<'a> {
         value: &'a Value,
         part: Option<&'a Pattern>,

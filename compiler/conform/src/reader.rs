@@ -11,7 +11,7 @@ use crate::mapping::{Mapping, Usage};
 use crate::model::Model;
 use crate::native;
 
-/// The number of names that are kept of lines without an entry in the mapping.
+/// The greatest number of names to keep for lines that have no entry in the mapping.
 const UNLISTED_MAX: usize = 100;
 
 /// The numbers of lines that were read, apart from empty ones.
@@ -33,7 +33,7 @@ pub struct Reader<'m> {
 }
 
 impl<'m> Reader<'m> {
-    /// A reader of lines that a mapping describes, or else of those in evc's own form.
+    /// A reader of lines in the format of `mapping`, or in evc's own form if there is no mapping.
     pub fn new(model: &'m Model, mapping: Option<&'m Mapping>) -> Self {
         Self {
             model,
@@ -64,8 +64,8 @@ impl<'m> Reader<'m> {
         self.usage.warnings()
     }
 
-    /// The statements of a line of the file with an index. A line without a node belongs to the
-    /// one that is named like `stem`, the name of the file without its extension.
+    /// The statements of a line; `file` is the index of its file. A line that names no node belongs
+    /// to the node named `stem`, which is the name of the file without its extension.
     ///
     /// # Errors
     /// Why the line has no meaning.

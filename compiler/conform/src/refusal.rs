@@ -25,7 +25,8 @@ const TRIED_MAX: usize = 2_000;
 pub enum Certainty {
     /// No run explains the log.
     Certain,
-    /// No run explains it without choices or messages that were [forgotten](crate::Search::forget).
+    /// No run explains the log, unless it uses choices or messages that were
+    /// [forgotten](crate::Search::forget).
     Recent,
     /// The search has reached a limit.
     Limited,
@@ -77,8 +78,8 @@ impl Refusal {
         Explanation::new(&self.histories, self.line.origin.order + 1)
     }
 
-    /// The report, as indented lines. `source` is what has made the statements, such as `the log`,
-    /// and `place` names one of its lines.
+    /// The report, as indented lines. `source` names the source of the statements, such as
+    /// `the log`, and `place` names a line of that source.
     pub fn report(&self, model: &Model, source: &str, place: &dyn Fn(Origin) -> String) -> String {
         let node = self.line.node;
         let run = Run::of(model, &self.histories, &self.arrived, self.has_duplicates);
@@ -209,7 +210,7 @@ fn contrast(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Con
     Contrast { stated: vec![format!("{node} {}", line.statement.text(model))], possible, help }
 }
 
-/// The parts of the state after a way that contradict a line.
+/// Compares the state after a way with the state that a line gives, and lists the differences.
 fn differences(model: &Model, line: &Line, way: &Entry) -> Contrast {
     let node = line.node;
     let mut contrast = Contrast::default();

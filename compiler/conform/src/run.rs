@@ -1,7 +1,7 @@
 //! A run under construction: the history of each node, and the messages in flight.
 //!
-//! An entry can be taken back although other nodes have received what it has sent. These messages
-//! are then owed, and the next equal sends of the node take their place.
+//! An entry can be taken back even if other nodes have received its messages. These messages are
+//! then owed, until the node sends equal messages, which take their place.
 
 pub mod entry;
 mod inbox;
@@ -19,7 +19,7 @@ use crate::model::Model;
 use entry::{Entry, Envelope, Event, NodeState, Snapshot, Trigger};
 use inbox::Inbox;
 
-/// The entries of each node. Its first one has no line.
+/// The entries of each node. The first entry of a node has no line.
 pub type Histories = BTreeMap<Loc, Vec<Rc<Entry>>>;
 
 /// A process with the actions that it offers.
@@ -30,7 +30,7 @@ pub struct Run<'m> {
     pub model: &'m Model,
     pub histories: Histories,
     inboxes: BTreeMap<Loc, Inbox>,
-    /// The messages that are received, and no longer sent.
+    /// The messages whose receipts are in the run, but whose sends have been taken back.
     pub owed: Vec<Rc<Envelope>>,
     /// Whether a message may be received several times.
     pub has_duplicates: bool,
@@ -180,8 +180,9 @@ impl<'m> Run<'m> {
         Entry { line: None, event: Some(Event { trigger, sent }), state }
     }
 
-    /// Like [`Self::event`], for an inferred event. If it stutters, later lines may still refer to
-    /// the event before it. So it can be inserted anywhere without changing their meaning.
+    /// Like [`Self::event`], for an inferred event. If the event stutters, later lines may still
+    /// refer to the previous event. So a stuttering event can be inserted anywhere without changing
+    /// the meaning of later lines.
     pub fn inferred(&self, node: Loc, state: &NodeState, trigger: Trigger) -> Entry {
         let mut entry = self.event(node, state, trigger);
         if Rc::ptr_eq(&entry.state.after, &state.after) {
@@ -196,7 +197,8 @@ impl<'m> Run<'m> {
         Envelope::new(id, from, to, message, life)
     }
 
-    /// Appends a new entry to the history of a node. Its sends settle equal messages that are owed.
+    /// Appends a new entry to the history of a node. If the entry sends a message equal to an owed
+    /// one, that message is no longer owed.
     pub fn push(&mut self, node: Loc, mut entry: Entry) {
         let mut owed: Vec<_> = self.owed.iter().collect();
         for sent in entry.event.iter_mut().flat_map(|event| &mut event.sent) {
@@ -245,8 +247,8 @@ impl<'m> Run<'m> {
         entry
     }
 
-    /// Takes back the entries of a node from a position on, and those of other nodes that depend on
-    /// them. Returns their lines, for each node the latest first.
+    /// Takes back the entries of a node from `position` on, and all dependent entries of other
+    /// nodes. Returns their lines, for each node the latest first.
     pub fn retract(&mut self, node: Loc, position: usize) -> Vec<Rc<Line>> {
         let mut lines = Vec::new();
         while self.history(node).len() > position {
@@ -270,8 +272,8 @@ impl<'m> Run<'m> {
         self.inboxes.get_mut(&envelope.to).into_iter().for_each(|inbox| inbox.remove(envelope));
     }
 
-    /// Keeps only the last `count` entries of each node, and as many messages to it. Returns
-    /// whether a message is forgotten.
+    /// Keeps only the last `count` entries of each node, and the last `count` messages to each
+    /// node. Returns whether a message is forgotten.
     pub fn forget(&mut self, count: usize) -> bool {
         for history in self.histories.values_mut() {
             history.drain(..history.len().saturating_sub(count));

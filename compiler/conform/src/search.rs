@@ -26,8 +26,8 @@ use crate::run::entry::Envelope;
 use crate::ways::ways;
 use backtrack::Trail;
 
-/// The limit of all inference in a log: a multiple of the limit at one dead end, and some more
-/// steps for each line.
+/// The limit on the steps of all inference in a log: `INFERENCE_FACTOR` times the limit at one dead
+/// end, plus `STEPS_PER_LINE` for each line.
 const INFERENCE_FACTOR: u64 = 4;
 const STEPS_PER_LINE: u64 = 200;
 
@@ -52,11 +52,11 @@ impl Default for Options {
 #[derive(Default)]
 struct Queue {
     lines: VecDeque<Rc<Line>>,
-    /// If the first one has no way: the number of messages that the node had got then.
+    /// If the first line had no way when it was tried: the inbox's count of additions at that time.
     blocked_at: Option<u64>,
-    /// The least number of a message that the first one may receive.
+    /// The lowest message number that the first line may receive.
     awaited: u64,
-    /// Whether inference has failed for the first one before the other nodes went on.
+    /// Whether inference has failed for the first line before the other nodes went on.
     is_deferred: bool,
 }
 
@@ -68,11 +68,11 @@ pub struct Search<'m> {
     trail: Trail,
     /// The number of lines that were added.
     added: usize,
-    /// Whether they all come from one file, whose order is then likely to be that of the events.
+    /// Whether all lines come from one file. If so, they are probably in the order of the events.
     is_one_file: bool,
     /// The number of steps at which inference ends.
     deadline: u64,
-    /// The inputs that have replaced others: for which line, at which event, and their values.
+    /// The replacements of inputs so far: the line that needed it, the event, and the new input.
     revisions: BTreeSet<(u64, usize, Message)>,
 }
 
@@ -106,8 +106,9 @@ impl<'m> Search<'m> {
         self.queue(line.node).lines.push_back(Rc::new(line));
     }
 
-    /// Explains all lines whose [order](crate::Origin::order) is below `due`, and later ones as far
-    /// as that needs no revision. Those may wait for lines that are not added yet.
+    /// Explains all lines whose [order](crate::Origin::order) is below `due`, and as many later
+    /// lines as can be explained without a revision. The later lines may wait for lines that are
+    /// not added yet.
     ///
     /// # Errors
     /// The farthest line that no way explains. The search cannot be continued.
@@ -136,8 +137,8 @@ impl<'m> Search<'m> {
         lines.filter(|line| line.origin.file == file).count()
     }
 
-    /// Bounds the memory: only the last `count` lines can be revised afterwards, and only the last
-    /// `count` messages to each node be received. There is no [`Self::explanation`] then.
+    /// Bounds the memory: afterwards, only the last `count` lines can be revised, and only the last
+    /// `count` messages to each node can be received. There is no [`Self::explanation`] then.
     pub fn forget(&mut self, count: usize) {
         self.trail.forget(count);
         self.revisions.clear();
@@ -205,7 +206,7 @@ impl<'m> Search<'m> {
         *queue = Queue { lines: std::mem::take(&mut queue.lines), ..Queue::default() };
     }
 
-    /// Lets all first lines be tried again, after the run has changed otherwise than by growing.
+    /// Unblocks the first line of each node. Needed after any change to the run except appending.
     fn unblock(&mut self) {
         self.queues.values_mut().for_each(|queue| queue.blocked_at = None);
     }

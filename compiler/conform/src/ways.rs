@@ -81,7 +81,7 @@ pub fn variable(state: &NodeState, index: usize) -> Option<(&Value, &Value)> {
     before.zip(state.after.machine.as_ref()?.variables().get(index))
 }
 
-/// An entry after a line has stated one of its unstated sends, for each such send that fits.
+/// For each unstated send of `entry` that fits, a copy of `entry` in which that send is stated.
 fn stating(wanted: &Described, entry: &Entry) -> Vec<Entry> {
     let unstated = &entry.state.unstated;
     let is_first =
@@ -97,7 +97,7 @@ fn stating(wanted: &Described, entry: &Entry) -> Vec<Entry> {
     fitting.map(without).collect()
 }
 
-/// The actions that a node offers in a state, and that may send a message.
+/// The actions that a node offers in a state, and that may send the wanted message.
 pub fn senders(run: &Run<'_>, node: Loc, state: &NodeState, wanted: &Described) -> Vec<Message> {
     let model = run.model;
     let index = wanted.kind.0;
@@ -112,8 +112,8 @@ pub fn senders(run: &Run<'_>, node: Loc, state: &NodeState, wanted: &Described) 
     distinct(run.offers(node, state).iter().filter(may_send))
 }
 
-/// The messages from outside that fit a description: the input that it gives completely, and those
-/// that the configuration names.
+/// The messages from outside that fit a description: the described input if the description is
+/// complete, and the inputs that the configuration names.
 pub fn inputs(model: &Model, node: Loc, wanted: &Described) -> Vec<Message> {
     if wanted.peer.is_some_and(|peer| model.nodes().any(|node| node == peer)) {
         return Vec::new();
@@ -127,8 +127,8 @@ pub fn inputs(model: &Model, node: Loc, wanted: &Described) -> Vec<Message> {
     distinct(known.chain(&given))
 }
 
-/// The inputs of some kinds that need no line: those without a value, and those of the
-/// configuration.
+/// The inputs of these kinds that are known without a line: inputs without a value, and inputs that
+/// the configuration names.
 pub fn all_inputs(run: &Run<'_>, kinds: &BTreeSet<Kind>, node: Loc) -> Vec<Message> {
     let model = run.model;
     let any = |kind: &Kind| Described {

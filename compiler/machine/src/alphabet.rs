@@ -2,8 +2,8 @@
 //!
 //! If the body of a message has finitely many values, the process can get all of them. Otherwise it
 //! can get the initial messages of the configuration, and what the processes send. To find out what
-//! they send, each is explored on its own, with all messages that it can get, until no new message
-//! appears.
+//! they send, each process is explored on its own, with all messages that it can get, until no new
+//! message appears.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -19,7 +19,8 @@ use crate::refusal::Refusal;
 /// The greatest number of values of a body that are all tried.
 const VALUES_MAX: usize = 64;
 
-/// To determine messages, all processes together may take this part of the limit.
+/// The explorations that determine the messages may together use `1 / SHARE` of the limit on
+/// states.
 const SHARE: usize = 10;
 
 /// How far to explore a process: the greatest number of states, and whether a process is within the
@@ -50,7 +51,7 @@ pub struct Messages<'a> {
     program: &'a Program,
     /// The messages that every process can get, because their bodies have finitely many values.
     finite: Vec<Message>,
-    /// Whether there are others.
+    /// Whether a process may get messages that are not in `finite`.
     has_others: bool,
 }
 
@@ -173,7 +174,7 @@ fn is_allowed(
 /// Enumerates the values of types.
 struct Bodies<'a> {
     system: &'a System,
-    /// The locations that a body can contain; if there are none, there can be any.
+    /// The locations that a body can contain; if this is empty, a body can contain any location.
     locations: &'a [Loc],
 }
 

@@ -4,8 +4,9 @@
 //! it holds. So any engine evaluates the conditions where the specification does, and marks are
 //! removed from the effects of a step before they are used.
 //!
-//! The compiler negates, splits and joins conditions. So a mark is about the text of a condition,
-//! whose truth follows from the [`Origin`] of what is evaluated.
+//! The compiler negates, splits and joins conditions. So a mark refers to the condition as it is
+//! written. Whether that condition holds follows from the value and the [`Origin`] of the evaluated
+//! expression.
 
 use evc_base::{SourceMap, Span};
 use evc_interp::Message;
@@ -24,7 +25,7 @@ const TEXT_MAX: usize = 60;
 pub struct Conditions {
     /// The system that sends marks.
     pub system: System,
-    /// The number of messages of the specification; those that follow are marks.
+    /// The number of messages of the specification. Messages from this index on are marks.
     messages: u32,
     /// For each mark, the condition: its name, or its text.
     texts: Vec<String>,
@@ -116,8 +117,8 @@ impl Marker<'_> {
         }
     }
 
-    /// The marks for a condition that is known to have a value: its own, or those of the parts that
-    /// decide it.
+    /// The marks to send when a condition evaluates to `value`: the condition's own mark, or the
+    /// marks of the operands that decide it.
     fn reasons(&mut self, condition: &Expr, value: bool) -> Vec<Stmt> {
         if let Some(text) = self.text(condition) {
             let holds = value == (condition.origin == Origin::Written);
@@ -159,7 +160,7 @@ impl Marker<'_> {
         Stmt { kind, span }
     }
 
-    /// Whether a condition says something new, and is one of the user.
+    /// Whether a condition adds information (it is not atomic), and is not from the library.
     fn is_shown(&self, condition: &Expr) -> bool {
         let inner = match &condition.kind {
             ExprKind::Unary(Unary::Not, inner) => inner,

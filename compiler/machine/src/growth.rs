@@ -4,7 +4,7 @@ use evc_runtime::Value;
 
 use crate::states::Variable;
 
-/// A measure of a value: the greatest number in it, and the greatest length of a part of it.
+/// The size of a value: the maximum of the magnitudes of its numbers and the lengths of its parts.
 pub fn size(value: &Value) -> u64 {
     let largest = |parts: &[Value]| parts.iter().map(size).max().unwrap_or(0);
     match value {

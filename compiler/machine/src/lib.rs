@@ -1,8 +1,8 @@
 //! Processes of a specification as finite-state machines, for people.
 //!
 //! [`evc_runtime::machine`] explores a process and merges equivalent states. This crate determines
-//! which messages the process can get (`alphabet`), names its states (`states`), finds the variable
-//! that grows if there are infinitely many (`growth`), and prints the machine.
+//! which messages the process can get (`alphabet`), names its states (`states`), finds the growing
+//! variable if there are infinitely many states (`growth`), and prints the machine.
 //!
 //! [`StateMachine::of`] computes a machine; the other functions turn it into text.
 

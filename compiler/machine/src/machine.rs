@@ -34,7 +34,7 @@ pub struct Options {
 pub struct Bound {
     /// Its name; `None` for all variables.
     pub variable: Option<String>,
-    /// The greatest number in it, and the greatest length.
+    /// The upper bound for each number and each length in the variable.
     pub max: u64,
 }
 
@@ -51,7 +51,7 @@ pub struct Letter {
     pub doc: Option<String>,
 }
 
-/// Messages that a step sends: equal ones, in a row, to several locations.
+/// A group of consecutive equal messages that a step sends to several locations.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Sent {
     /// The message.
@@ -92,7 +92,7 @@ pub struct StateMachine {
     pub table: Table<Message>,
     /// For each state, its name.
     pub names: Vec<String>,
-    /// For each state, its variables; of several equivalent states, those of the first.
+    /// For each state, its variables. A merged state has the variables of its first member.
     pub states: Vec<Vec<Variable>>,
     /// The messages of the table.
     pub letters: Vec<Letter>,

@@ -1,9 +1,10 @@
 //! Machines as pictures.
 //!
-//! If a variable counts, the states form a grid: its values are the columns, and all other
-//! variables determine the row. So the structure of the protocol is visible even with hundreds of
-//! states. The colour of an arrow is the message that the process gets, and the dots on it are the
-//! messages that it sends. Other machines are drawn as [graphs](evc_chart::graph).
+//! If a variable is a counter, the states form a grid: the counter's values are the columns, and
+//! all other variables determine the row. So the structure of the protocol is visible even with
+//! hundreds of states. The colour of an arrow shows the message that the process gets, and the dots
+//! on the arrow show the messages that the process sends. Other machines are drawn as
+//! [graphs](evc_chart::graph).
 
 mod arrows;
 mod bundles;

@@ -66,8 +66,8 @@ impl Unmarked {
         Self { table: table.expect("a part of a table is a table"), marks }
     }
 
-    /// For each step of some states, in order, the conditions that decided it. A condition that
-    /// never differs for a message is left out.
+    /// For each step of some states, in order, the conditions that decided it. A condition is left
+    /// out if it has the same value in all steps for that message.
     pub fn reasons(&self, states: &[usize], conditions: &Conditions) -> Vec<Vec<Reason>> {
         let mut steps = Vec::new();
         for state in states {

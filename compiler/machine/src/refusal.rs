@@ -29,7 +29,7 @@ impl Refusal {
     /// A process has too many states.
     pub(crate) fn infinite(deployment: &Deployment, loc: Loc, processes: &[Machine]) -> Self {
         let remembered = deployment.remembered();
-        // Few processes suffice to see what grows, if they are from all distances.
+        // A small sample shows what grows, if it covers all distances from the initial state.
         let every = processes.len().div_ceil(EXAMINED_MAX).max(1);
         let own = processes.iter().step_by(every);
         let own: Vec<_> = own.map(|own| states::variables(&remembered, loc, own)).collect();

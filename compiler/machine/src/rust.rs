@@ -1,5 +1,5 @@
-//! Machines as Rust: a module with the same interface as that of the specification, whose processes
-//! follow tables.
+//! Machines as Rust: a module whose processes follow tables. It has the same interface as the
+//! module that is generated from the specification.
 
 use std::fmt::Write as _;
 

@@ -6,15 +6,15 @@ use evc_chart::Remembered;
 use evc_interp::Machine;
 use evc_runtime::{Loc, Process, Value};
 
-/// The greatest length of a state's name that consists of its values.
+/// The greatest length of a name that is made of a state's values.
 const NAME_MAX: usize = 40;
 
 /// A part of a state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Variable {
-    /// Its name: that of the class, with that of the component if it is a tuple.
+    /// Its name: the name of the class, followed by the name of the component for part of a tuple.
     pub name: String,
-    /// Its value. Of several merged states, it is the value in the first.
+    /// Its value. If several states were merged, this is the value in the first of them.
     pub value: Value,
     /// The common part of the values of all merged states: where they differ, it has a hole.
     pub common: Value,
@@ -32,7 +32,7 @@ impl Variable {
     }
 }
 
-/// The part of a value in which merged states differ. It is printed as `*`, like no other value.
+/// The part of a value in which merged states differ. It is the only value printed as `*`.
 fn hole() -> Value {
     Value::Real("*".into())
 }
@@ -61,7 +61,7 @@ fn common(one: &Value, other: &Value) -> Value {
     joined.unwrap_or_else(hole)
 }
 
-/// The variables of a process, as far as its location can change them.
+/// The variables that a process can change at its location.
 pub fn variables(remembered: &Remembered, loc: Loc, process: &Machine) -> Vec<Variable> {
     let state = remembered.shown(loc, process.state());
     state.into_iter().map(|(name, value)| Variable { common: value.clone(), name, value }).collect()
@@ -83,15 +83,15 @@ pub fn merged(
                     first.common = common(&first.common, &own.value);
                 }
             }
-            // The first process of a class comes before all of the next one.
+            // Classes are numbered in the order of their first processes.
             None => states.push(own),
         }
     }
     states
 }
 
-/// Whether a name of the user means a variable: its whole name, or that of the class or of the
-/// component.
+/// Whether a name that the user gives refers to a variable: by the variable's whole name, its class
+/// or its component.
 pub fn is_named(variable: &str, name: &str) -> bool {
     let parts = variable.split_once('.');
     variable == name || parts.is_some_and(|(class, component)| class == name || component == name)

@@ -120,7 +120,8 @@ pub fn happened(state: &[Variable]) -> Vec<String> {
     lines.map(|(head, line)| format!("{head}{line}")).collect()
 }
 
-/// How many of each message make the process send something or finish, if it gets no others.
+/// For each message, how many copies of it make the process send something or finish, if the
+/// process gets no other message.
 pub fn prospects(machine: &StateMachine, state: usize) -> Vec<String> {
     let mut found = Vec::new();
     for letter in &machine.letters {

@@ -27,7 +27,7 @@ pub struct Spot {
     pub height: i32,
     /// The size of its box; `None` for an arrow.
     pub block: Option<Size>,
-    /// The spots of the previous layer to which arrows join it, once for each arrow.
+    /// Its neighbours in the previous layer, listed once for each arrow.
     pub above: Vec<usize>,
     /// Its neighbours in the next layer.
     pub below: Vec<usize>,
@@ -42,7 +42,7 @@ pub struct Way {
     pub label: Option<usize>,
 }
 
-/// A graph in layers. Its index is the number of a spot.
+/// A graph in layers, indexed by the numbers of its spots.
 #[derive(Clone, Debug, Default)]
 pub struct Layers {
     /// The spots of the boxes in their order, followed by those of arrows.
@@ -147,8 +147,8 @@ impl Layers {
         }
     }
 
-    /// Puts each label into the narrowest layer without boxes that its arrow passes. Short arrows
-    /// choose first.
+    /// Puts each label into a layer without boxes: the narrowest one that its arrow passes. The
+    /// labels of short arrows are placed first.
     fn label(&mut self, graph: &Graph) {
         let mut ways = std::mem::take(&mut self.ways);
         let mut all: Vec<_> = ways.iter_mut().zip(&graph.arrows).collect();
@@ -168,8 +168,8 @@ impl Layers {
         self.ways = ways;
     }
 
-    /// Puts the boxes without arrows to others into separate layers at the bottom, which are no
-    /// wider than the others.
+    /// Puts the unconnected boxes into separate layers at the bottom. These layers are no wider
+    /// than the other layers, or than `LOOSE_WIDTH_MIN` if that is greater.
     fn set_loose(&mut self) {
         let is_loose = |spot: &Spot| spot.above.is_empty() && spot.below.is_empty();
         let width = |spot: &Spot| spot.left + spot.right + GAP;

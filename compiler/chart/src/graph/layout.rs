@@ -42,7 +42,7 @@ pub struct Label {
 /// The place of an arrow.
 #[derive(Clone, Debug)]
 pub struct Route {
-    /// The points from its start to its end, at which it is vertical. A loop has its two ends.
+    /// Its points from start to end. The arrow is vertical at each. A loop has only its two ends.
     pub points: Vec<Point>,
     /// The place of its label, if it has one.
     pub label: Option<Label>,
@@ -93,7 +93,8 @@ struct Band {
     bottom: i32,
 }
 
-/// The bands of all layers. The further arrows move sideways, the further apart they are.
+/// The bands of all layers. The gap between two bands grows with the sideways shift of the arrows
+/// in that gap.
 fn bands(layers: &Layers) -> Vec<Band> {
     let mut bands: Vec<Band> = Vec::new();
     for row in &layers.rows {
@@ -115,8 +116,8 @@ struct Port {
     block: usize,
 }
 
-/// The horizontal positions of the ends of arrows: in the order of the spots that they lead to, and
-/// as close to those as the box allows.
+/// The horizontal positions of the ends of arrows. At each box, the ends are in the order of the
+/// spots that they lead to, and as close to these spots as the box allows.
 fn ports(layers: &Layers) -> BTreeMap<Port, i32> {
     // For each box and adjacent layer, the positions of the spots there with their arrows.
     let mut edges: BTreeMap<(usize, usize), Vec<(i32, usize)>> = BTreeMap::new();
@@ -156,7 +157,7 @@ impl Placed<'_> {
         *self.bands.get(self.layers[spot].layer).expect("each layer has a band")
     }
 
-    /// The upper edge of something of a height that is centred in the layer of a spot.
+    /// The upper edge of an item of this height when it is centred in the layer of a spot.
     fn centred(&self, spot: usize, height: i32) -> i32 {
         let Band { top, bottom } = self.band(spot);
         (top + bottom - height) / 2

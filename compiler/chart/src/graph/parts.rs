@@ -1,4 +1,4 @@
-//! Splits the machine that all locations run into the parts that concern some of them.
+//! Splits the machine that all locations run into parts, one for each group of locations.
 
 use evc_ir::{Action, Expr, ExprKind, Machine, MachineId, System, Trigger, visit};
 
@@ -19,7 +19,7 @@ pub struct Part<'a> {
 }
 
 impl Part<'_> {
-    /// Its actions at events, without what offers actions between them.
+    /// Its actions that handle events. Omits the code that offers actions between events.
     pub fn actions(&self) -> impl Iterator<Item = &Action> {
         self.machine.actions.iter().filter(|action| action.trigger != Trigger::Offer)
     }
@@ -30,7 +30,7 @@ impl Part<'_> {
     }
 
     /// The possible effects of an action at later events. Many machines start something at their
-    /// first event, whatever message it is, which is not a reaction to that message.
+    /// first event, whatever its message is. That start is not a reaction to the message.
     pub fn later(&self, action: &Action) -> Reach {
         reach(action, &|condition| match condition.kind {
             ExprKind::First => Some(false),

@@ -3,7 +3,7 @@
 use super::layers::{Layers, Way};
 use super::sizes::{GAP, PORT};
 
-/// How much more the length of an arrow counts between two of its own spots than at a box.
+/// The weight of an arrow's length between two of its own spots. At a box, the weight is 1.
 const INNER_WEIGHT: i64 = 4;
 
 /// Something that is to be placed on a line, behind its predecessor.
@@ -43,7 +43,7 @@ pub fn apart(wishes: &[Wish]) -> Vec<i32> {
     starts.zip(offsets).map(|(start, offset)| start as i32 + offset).collect()
 }
 
-/// Sets the horizontal positions of all spots. Before, `x` is the index of a spot in its layer.
+/// Sets the horizontal positions of all spots. On entry, `x` is the index of a spot in its layer.
 pub fn position(layers: &mut Layers) {
     choose_sides(layers);
     let rows = layers.rows.clone();
@@ -64,8 +64,8 @@ pub fn position(layers: &mut Layers) {
     layers.ways = ways;
 }
 
-/// Moves labels to the left of their arrows where that brings arrows closer together: that of the
-/// first arrow of a layer, and that of the first of two arrows between the same boxes.
+/// Moves labels to the left of their arrows where that brings arrows closer together. This applies
+/// to the first arrow of a layer, and to the first of two arrows between the same boxes.
 fn choose_sides(layers: &mut Layers) {
     let mut ends = vec![None; layers.spots.len()];
     for way in &layers.ways {
@@ -85,7 +85,7 @@ fn choose_sides(layers: &mut Layers) {
     }
 }
 
-/// Moves the spots of a layer as close to the spots that they are joined to as they can be.
+/// Moves the spots of a layer as close as possible to the spots that arrows join them to.
 fn balance(layers: &mut Layers, row: &[usize]) {
     let mut wishes = Vec::new();
     let mut behind = 0;
@@ -106,7 +106,7 @@ fn balance(layers: &mut Layers, row: &[usize]) {
     row.iter().zip(apart(&wishes)).for_each(|(spot, x)| layers[*spot].x = x);
 }
 
-/// The spots beside one in its layer.
+/// The left and right neighbours of a spot in its layer.
 #[derive(Clone, Copy, Default)]
 struct Neighbours {
     left: Option<usize>,
@@ -138,8 +138,8 @@ impl Room {
     }
 }
 
-/// Gives consecutive spots of an arrow one position where their neighbours leave room, if possible
-/// one at which the arrow meets its boxes without a bend.
+/// Aligns consecutive spots of an arrow vertically where their neighbours leave room. Prefers a
+/// position at which the arrow meets its boxes without a bend.
 fn straighten(layers: &mut Layers, way: &Way, neighbours: &[Neighbours]) {
     let [top, inner @ .., bottom] = &way.spots[..] else { return };
     let mut rest = inner;

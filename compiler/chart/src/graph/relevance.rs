@@ -1,8 +1,8 @@
 //! A dependence analysis that finds the variables that matter at some locations.
 //!
-//! A variable that several roles share may be updated at all locations, also at those where nothing
-//! reads it. It is *relevant* if a message, a spawned machine or the end of the machine depends on
-//! it, through data or through conditions.
+//! A variable that several roles share may be updated at all locations, even where nothing reads
+//! it. A variable is *relevant* if a message, a spawned machine or the end of the machine depends
+//! on it, through data or through conditions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,7 +39,7 @@ struct Walk<'a> {
 }
 
 impl Walk<'_> {
-    /// Visits a block that runs depending on the variables of `context`.
+    /// Visits a block that is control-dependent on the variables of `context`.
     fn block(&mut self, block: &[Stmt], context: &BTreeSet<VarId>) {
         for stmt in block {
             let mut reads = context.clone();

@@ -1,7 +1,7 @@
 //! A flow analysis that finds which messages an action may send, and to which locations.
 //!
-//! Values are abstracted to the sources of the locations in them and to the messages in them. The
-//! parts of a value are not distinguished, so the result may contain more than any run does.
+//! An abstract value records which messages a value contains, and where its locations come from.
+//! The parts of a value are not distinguished, so the result may contain more than any run does.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -71,7 +71,7 @@ impl Value {
         Self { is_left: None, ..self }
     }
 
-    /// The value without what a type cannot contain.
+    /// The value without the locations and messages that a value of type `ty` cannot contain.
     fn typed(mut self, ty: &Ty) -> Self {
         if !may_contain(ty, &Ty::Loc) {
             self.places.clear();
@@ -93,7 +93,7 @@ impl Value {
     }
 }
 
-/// Whether values of a type may contain, or return, values of another one.
+/// Whether values of type `ty` may contain, or return, values of type `wanted`.
 fn may_contain(ty: &Ty, wanted: &Ty) -> bool {
     match ty {
         Ty::Named(_) => true,
@@ -112,7 +112,7 @@ pub struct Analysis<'a> {
     known: Vec<(Expr, bool)>,
     /// Whether the event is known not to be the first one.
     is_later: bool,
-    /// The values of locals; those of the message are missing.
+    /// The values of locals, except for the locals that the received message binds.
     locals: BTreeMap<LocalId, Value>,
     results: BTreeMap<(FunctionId, Vec<Value>), Value>,
     effects: BTreeSet<Effect>,
@@ -328,7 +328,7 @@ impl<'a> Analysis<'a> {
         if let Some(result) = self.results.get(&key) {
             return result.clone();
         }
-        // The result of a recursive call, while that of the outer one is not known.
+        // Recursive calls use this result until the result of the outer call is known.
         let provisional = args.iter().cloned().fold(Value::at(Place::Unknown), Value::with);
         self.results.insert(key.clone(), provisional);
         let outer = std::mem::replace(&mut self.locals, (0..).map(LocalId).zip(args).collect());
@@ -343,7 +343,7 @@ fn is_instruction(expr: &Expr) -> bool {
     expr.ty == Ty::instruction()
 }
 
-/// Whether a function is a parameter, or one that is applied to some arguments.
+/// Whether a function is a parameter, or a parameter applied to some arguments.
 fn is_parameter(function: &Expr) -> bool {
     match &function.kind {
         ExprKind::Call(inner, _) => is_parameter(inner),

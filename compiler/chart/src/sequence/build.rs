@@ -61,7 +61,7 @@ struct Builder {
     drawn: BTreeSet<Cause>,
     /// The numbers of the messages from outside that already have an arrow.
     drawn_first: BTreeSet<u64>,
-    /// For the number of each duplicate, that of its original.
+    /// For the number of each duplicate, the number of the original message.
     originals: BTreeMap<u64, u64>,
     lost: BTreeMap<Cause, usize>,
     /// The delays of delayed messages, in milliseconds.
@@ -107,8 +107,9 @@ impl Builder {
         }
     }
 
-    /// Adds the row of boot events, and returns their numbers. It contains events that precede all
-    /// others, and those without effects that precede all others of their node.
+    /// Adds the row of boot events, and returns their numbers. The row contains the boot events at
+    /// the start of the run, and later boot events that send nothing and are the first event of
+    /// their node.
     fn boots(&mut self, trace: &Trace) -> BTreeSet<u64> {
         let boot_header = Header::boot();
         let mut boots = Vec::new();

@@ -245,7 +245,7 @@ fn gaps(chart: &Chart) -> Vec<Gap> {
     gaps
 }
 
-/// The gap with this number of lanes to its left, with its least width.
+/// The gap that has `number` lanes to its left, at its least width.
 fn gap(chart: &Chart, number: usize) -> Gap {
     let half = |lane: Option<&Lane>| lane.map_or(0, |lane| name_width(&lane.name) / 2);
     let before = number.checked_sub(1).and_then(|lane| chart.lanes.get(lane));

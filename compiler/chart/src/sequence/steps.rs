@@ -11,7 +11,7 @@ use crate::palette::Palette;
 #[cfg(test)]
 mod tests;
 
-/// The greatest width of a line that could be split in two.
+/// The greatest width of a line with both an event and its sends. A wider line is split in two.
 const LINE_COLUMNS_MAX: usize = 78;
 
 /// The steps of a chart with recorded states, on one or more lines each.

@@ -15,7 +15,7 @@ use super::place::{
 use super::{Arrow, Boot, Change, Chart, End, Lane, Row};
 use crate::columns::shortened;
 
-/// The greatest width of a claim's name for an event: that of the event numbers.
+/// The greatest width of a claim's name for an event: the width of the event numbers.
 const MARK_COLUMNS_MAX: usize = 6;
 
 const STYLE: &str = "\

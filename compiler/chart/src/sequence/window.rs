@@ -1,8 +1,8 @@
 //! Selects a part of a chart.
 //!
-//! Each omitted part is replaced by a row that states which events it contains and which actions of
-//! the environment. A message that was sent in an omitted part and received outside it starts at
-//! that row.
+//! Each omitted part is replaced by a row that lists the omitted events and actions of the
+//! environment. A message that was sent in an omitted part and received outside it starts at that
+//! row.
 
 use std::ops::RangeInclusive;
 

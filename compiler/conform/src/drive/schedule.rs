@@ -23,7 +23,7 @@ const MESSAGE_WEIGHT: u64 = 4;
 pub struct Environment {
     /// The probability that a message is lost.
     pub loss: Probability,
-    /// The probability that it arrives once more.
+    /// The probability that a message is duplicated.
     pub duplication: Probability,
     /// Whether messages from one node to another arrive in order, and once.
     pub is_ordered: bool,
@@ -31,7 +31,7 @@ pub struct Environment {
     pub restarts: u32,
     /// The nodes that may restart, each with the state that it then has.
     pub restarting: Vec<(Loc, Recovery)>,
-    /// The clients, each with the greatest number of its requests, and their values.
+    /// The clients, each with its greatest number of requests and the requests that it may send.
     pub clients: Vec<(u32, Vec<(Loc, Message)>)>,
 }
 
@@ -59,7 +59,7 @@ pub struct Schedule {
     rng: Rng,
     /// The node of the program.
     driven: Loc,
-    /// For each message that was seen in flight, how often it arrives.
+    /// For each message that was seen in flight, the number of its remaining deliveries.
     arrivals: BTreeMap<u64, u32>,
 }
 
@@ -114,7 +114,7 @@ impl Schedule {
         })
     }
 
-    /// The messages that may arrive next. Decides the fate of those that are new.
+    /// The messages that may arrive next. Decides whether each new message is lost or duplicated.
     fn in_flight(&mut self, run: &Run<'_>) -> Vec<Rc<Envelope>> {
         let Self { left, rng, arrivals, .. } = self;
         let all = run.model.nodes().flat_map(|node| run.inbox(node).all());

@@ -14,7 +14,7 @@ use crate::json::{self, mismatch, scalar};
 use crate::model::{Model, Named};
 use crate::pattern::{Collection, Pattern, Tag};
 
-/// For paths of members, the templates that replace their values; `*` stands for all others.
+/// For the path of a member, the template that replaces each value; `*` matches any other value.
 pub type Words = BTreeMap<String, BTreeMap<String, Template>>;
 
 type Filled<T = Pattern> = Result<T, Box<Diagnostic>>;
@@ -178,7 +178,7 @@ impl<'a> Filler<'a> {
         found
     }
 
-    /// Runs `fill` with a value in the place of the line, for the template of a word.
+    /// Runs `fill` on the template of a word, with `value` in the place of the line.
     fn within<T>(&mut self, value: Option<&Json>, fill: impl FnOnce(&mut Filler<'_>) -> T) -> T {
         fill(&mut Filler {
             model: self.model,
@@ -198,7 +198,7 @@ impl<'a> Filler<'a> {
         })
     }
 
-    /// The pattern of a hole without a value. Without a line, checks its words.
+    /// The pattern of a hole without a value. If there is no line, checks the words for the hole.
     fn absent(&mut self, path: &str, ty: &Ty) -> Filled {
         let words = self.words.get(path).filter(|_| self.line.is_none());
         for word in words.into_iter().flat_map(BTreeMap::values) {

@@ -211,7 +211,7 @@ impl<'t> Parser<'t> {
         Ok(Template { form, span })
     }
 
-    /// Items up to a closing bracket, to which `span` is extended.
+    /// Parses items up to a closing bracket, and extends `span` to that bracket.
     fn list<T>(
         &mut self,
         separator: &str,

@@ -18,7 +18,8 @@ pub struct Envelope {
     pub from: Option<Loc>,
     pub to: Loc,
     pub message: Message,
-    /// How often the sender had lost its state. A message to itself does not survive that.
+    /// The number of times that the sender had lost its state. A node that loses its state also
+    /// loses its messages to itself.
     pub life: u32,
     /// The number of events that receive it.
     pub receipts: Cell<u32>,
@@ -100,7 +101,7 @@ impl Snapshot {
     }
 }
 
-/// A hash that is the same in every run.
+/// A hash that is the same in every execution of evc.
 pub fn fingerprint(value: &impl Hash) -> u64 {
     let mut hasher = DefaultHasher::new();
     value.hash(&mut hasher);
@@ -117,7 +118,7 @@ pub struct NodeState {
     pub unstated: Vec<Rc<Envelope>>,
     /// How often it has lost its state.
     pub life: u32,
-    /// The actions that have faulted in this state. They do not happen again in it.
+    /// The actions that have faulted in this state. The node no longer offers them in this state.
     pub faulted: Vec<Message>,
 }
 
@@ -144,7 +145,7 @@ impl Entry {
         self.event.as_ref().map_or(&[], |event| &event.sent)
     }
 
-    /// The message from another event or from the configuration that it receives.
+    /// The message that it receives, if that comes from another event or from the configuration.
     pub fn received(&self) -> Option<&Rc<Envelope>> {
         match &self.event.as_ref()?.trigger {
             Trigger::Receipt(envelope) => Some(envelope),

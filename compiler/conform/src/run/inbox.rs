@@ -42,7 +42,7 @@ impl Inbox {
         }
     }
 
-    /// Removes the oldest messages until `count` are left. Returns their number.
+    /// Removes the oldest messages until `count` are left. Returns how many were removed.
     pub fn truncate(&mut self, count: usize) -> usize {
         let excess = self.by_age.len().saturating_sub(count);
         for _ in 0..excess {
@@ -57,8 +57,8 @@ impl Inbox {
         self.by_age.values()
     }
 
-    /// The messages that fit a description and a condition, the oldest first. Of equal ones from
-    /// one sender, only the oldest.
+    /// The messages that fit a description and a condition, the oldest first. If a sender has sent
+    /// equal messages, only the oldest is included.
     pub fn fitting(
         &self,
         wanted: &Described,
@@ -89,7 +89,7 @@ impl Inbox {
     }
 }
 
-/// The part of a message in the fingerprint of its inbox.
+/// The term that a message adds to the fingerprint of its inbox.
 fn term(envelope: &Envelope) -> u64 {
     fingerprint(&(envelope.fingerprint(), envelope.is_local().then_some(envelope.life)))
 }

@@ -1,11 +1,12 @@
 //! Chronological backtracking, for logs that have all events.
 //!
-//! A line that gives only a part of a message may mean one that is sent later. As in dynamic
-//! partial-order reduction (C. Flanagan, P. Godefroid, 2005), such a line waits only if some
-//! continuation has sent another message that fits it.
+//! A line that gives only a part of a message may refer to a message that is sent later. As in
+//! dynamic partial-order reduction (C. Flanagan, P. Godefroid, 2005), such a line waits only if
+//! some continuation has sent another message that fits it.
 //!
-//! The first pass turns back as soon as a line has no way. That can hide such a message, so a
-//! second pass lets the other nodes go on first. A refusal is certain when it has no choice left.
+//! The first pass backtracks as soon as a line has no way, and so can miss such a message. The
+//! second pass therefore lets the other nodes go on first. A refusal is certain when the search has
+//! no choice left.
 
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
@@ -25,7 +26,7 @@ struct Choice {
     others: Option<Vec<Entry>>,
     /// Whether there was more than one way, or the line might wait.
     is_open: bool,
-    /// The least number of a message that the line could receive before.
+    /// The lowest message number that the line could receive before this choice.
     awaited: u64,
 }
 
@@ -37,7 +38,7 @@ pub struct Trail {
     failed: BTreeSet<(usize, u64)>,
     withdrawn: Withdrawn,
     /// The farthest dead end, with the order of its earliest unexplained line, and the number of
-    /// explained ones.
+    /// explained lines.
     farthest: Option<((u64, usize), Refusal)>,
     /// The number of steps at which the search stops.
     deadline: u64,
@@ -96,7 +97,7 @@ impl Search<'_> {
         }
     }
 
-    /// Takes back choices up to one that has an alternative, and takes that.
+    /// Undoes choices back to the latest one that has an alternative, and takes the alternative.
     pub(super) fn backtrack(&mut self) -> Result<(), Box<Refusal>> {
         let earliest = self.heads().first().expect("a dead end has a line").origin.order;
         let progress = (earliest, self.explained());

@@ -1,4 +1,4 @@
-//! The way out of a dead end in a log that may omit events: which past is edited, and how far.
+//! Resolves a dead end in a log that may omit events: chooses whose past to edit, and how far back.
 
 use std::rc::Rc;
 
@@ -10,8 +10,8 @@ use super::supply::Supply;
 use crate::line::{Described, Line, Statement};
 use crate::ways::inputs;
 
-/// The efforts in the order in which they are made. Most holes are close to the line that shows
-/// them, and most others take one edit.
+/// The efforts, in the order in which they are tried. Most missing events are close to the line
+/// that reveals them, and most of the others need one edit.
 const EFFORTS: [Effort; 9] = [
     Effort { lines: 0, messages: 48, states: 0, share: 1 },
     Effort { lines: 6, messages: 24, states: 0, share: 2 },
@@ -30,10 +30,10 @@ const CHEAP: usize = 6;
 /// The number of nodes for which the other efforts are made.
 const COSTLY_NODES_MAX: usize = 2;
 
-/// The number of states of a sender in which an action for a missing message is looked for.
+/// The number of a sender's states that are searched for an action that sends a missing message.
 const SENDER_STATES_MAX: usize = 1_000;
 
-/// The number of entries in which an inferred receipt may have taken the message of a line.
+/// The number of recent entries that are searched for an inferred receipt of a line's message.
 const RECENT_ENTRIES: usize = 100;
 
 impl Search<'_> {
@@ -53,7 +53,7 @@ impl Search<'_> {
     pub(super) fn infer(&mut self, due: u64) -> bool {
         let mut heads = self.heads();
         heads.retain(|line| line.origin.order < due);
-        // A line that waits for another is not helped by guessing what that one will do.
+        // If a line waits for the send of another line, guessing that send does not help.
         heads.retain(|line| !self.is_sent_later(line));
         if self.is_one_file || heads.is_empty() {
             heads = self.heads().into_iter().take(1).collect();
@@ -87,8 +87,8 @@ impl Search<'_> {
         is_found
     }
 
-    /// Whether a line is a receipt, and the next lines of other nodes send as many such messages as
-    /// those of its node receive.
+    /// Whether a line is a receipt, and the next lines of other nodes send at least as many such
+    /// messages as the next lines of its own node receive.
     fn is_sent_later(&self, line: &Line) -> bool {
         let Statement::Receives(wanted) = &line.statement else { return false };
         let next = |node: Loc| {
@@ -113,9 +113,9 @@ impl Search<'_> {
         sends.count() >= receipts.count()
     }
 
-    /// Lets some node send the message of a line, if that is a receipt without one. Returns whether
-    /// the node of the line may now be able to explain it. Unless it `is_late`, a message counts
-    /// that an inferred event has received.
+    /// If a line is a receipt whose message is not available, makes some node send the message.
+    /// Returns whether the line may now be explainable at its node. Unless `is_late` holds, a
+    /// message that an inferred event has received counts as available.
     fn provide(&mut self, line: &Line, effort: &Effort, is_late: bool) -> bool {
         let Statement::Receives(wanted) = &line.statement else { return true };
         if line.is_optional {

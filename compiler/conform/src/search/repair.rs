@@ -1,10 +1,10 @@
 //! Explains the last lines of one node again, with the least change to its inferred events.
 //!
-//! The histories of the other nodes stay. So the new past has to send all messages that they have
-//! received from the old one, and may receive nothing that depends on such a message before it has
-//! sent it. The search is iterative deepening (R. Korf, 1985) on the edit distance: it costs
-//! nothing to repeat an inferred event at its old place, and one to omit it or to add another. An
-//! event costs more if it is unlikely, or comes before a line that has a way without it.
+//! The histories of the other nodes do not change. So the new past has to send every message that
+//! they have received from the old past, and has to send it before receiving anything that depends
+//! on it. The search is iterative deepening (R. Korf, 1985) on the edit distance: repeating an
+//! inferred event at its old place costs 0, and omitting or adding an event costs 1. An event costs
+//! more if it is unlikely, or comes before a line that has a way without it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -22,18 +22,19 @@ use crate::ways::{all_inputs, senders, ways};
 /// The greatest edit distance.
 const DISTANCE_MAX: u32 = 12;
 
-/// The cost of a receipt whose send is missing, too, or whose message a later line needs.
+/// The cost of inferring a receipt if its send is also missing, or if a later line needs its
+/// message.
 const UNLIKELY: u32 = 2;
 
 /// The limits of one attempt.
 pub struct Effort {
     /// The number of lines that are explained again.
     pub lines: usize,
-    /// The number of messages in flight, and of actions, among which an event is inferred.
+    /// The greatest number of messages in flight, and of actions, to try as an inferred event.
     pub messages: usize,
     /// The number of states of each other node in which stuttering actions are inferred.
     pub states: usize,
-    /// Its steps, in thousandths of the limit.
+    /// The steps that the attempt may take, in thousandths of the search's limit.
     pub share: u64,
 }
 
@@ -57,18 +58,19 @@ struct Segment {
 #[derive(Clone, Copy, Hash)]
 struct Place {
     segment: usize,
-    /// The number of its inferred events that are repeated or omitted.
+    /// The number of the segment's inferred events that have been repeated or omitted so far.
     inferred: usize,
 }
 
 /// The causal order between the owed messages and the other nodes.
 #[derive(Default)]
 struct Dependencies {
-    /// The owed messages by their numbers, with their ranks in the order of their sends, from 1.
+    /// For the number of each owed message, its rank: its position in the order of sends, from 1.
     ranks: BTreeMap<u64, usize>,
     /// For other messages, the greatest rank of an owed message in their past.
     messages: BTreeMap<u64, usize>,
-    /// For each other node, positions from which on its entries have a rank, descending in both.
+    /// For each other node, pairs of a position and a rank, descending in both. The entries from
+    /// that position on depend on the owed message with that rank.
     positions: BTreeMap<Loc, Vec<(usize, usize)>>,
 }
 
@@ -143,8 +145,8 @@ impl<'a, 'm> Repair<'a, 'm> {
         is_found
     }
 
-    /// Whether the history can be completed from a place, with at most `distance` edits. If so, it
-    /// is.
+    /// Whether the history can be completed from a place, with at most `distance` edits. If so,
+    /// completes it.
     fn search(&mut self, place: Place, distance: u32) -> bool {
         let segments = Rc::clone(&self.segments);
         let Some(segment) = segments.get(place.segment) else { return self.run.owed.is_empty() };
@@ -222,7 +224,7 @@ impl<'a, 'm> Repair<'a, 'm> {
         })
     }
 
-    /// Infers the receipt of a message at a place, and a stuttering action that has sent it.
+    /// Infers the receipt of a message at a place, and a stuttering action that sends the message.
     fn add_supply(&mut self, segment: &Segment, place: Place, distance: u32) -> bool {
         let Some(rest) = distance.checked_sub(UNLIKELY) else { return false };
         self.supplies().iter().any(|(supply, rank)| {
@@ -335,7 +337,7 @@ impl<'a, 'm> Repair<'a, 'm> {
             || entry.sent().iter().any(is_of_use)
     }
 
-    /// Whether the message of the goal is in flight, if there is one.
+    /// Whether the message of the goal is in flight; true if the goal is not a send.
     fn has_sent(&self) -> bool {
         let Goal::Send(wanted) = self.goal else { return true };
         let to = wanted.peer.expect("the message is for the node of a line");

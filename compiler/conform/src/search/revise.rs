@@ -1,8 +1,9 @@
 //! Replaces a guessed input whose value has reached other nodes before a line contradicts it.
 //!
-//! No edit of one past helps then. For each other input in its place, the events since are repeated
-//! with the same choices. If they still fit their lines, and now fit the state of the next one, the
-//! search takes back everything that depends on the guess, and goes on from there.
+//! Editing the past of one node does not help then. The search tries each other input in place of
+//! the guess, and repeats the later events with the same choices. If these events still fit their
+//! lines, and now fit the state that the next line gives, the search takes back everything that
+//! depends on the guess, and goes on from there.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -20,7 +21,8 @@ use crate::ways::{all_inputs, fits_state};
 /// The number of guessed inputs that are considered.
 const GUESSES_MAX: usize = 30;
 
-/// The number of actions that may come before the state of the line, and of those tried in a state.
+/// The greatest number of actions that may be taken to reach the state that a line gives, and the
+/// greatest number of actions that are tried in each state.
 const ACTIONS_MAX: usize = 2;
 const OFFERS_MAX: usize = 8;
 
@@ -32,8 +34,8 @@ struct Past {
 }
 
 impl Search<'_> {
-    /// Replaces an input, if the state that a line gives is out of reach with it and not with
-    /// another. Returns whether it has.
+    /// Replaces a guessed input if the state that a line gives is unreachable with the guess, but
+    /// reachable with another input. Returns whether an input was replaced.
     pub(super) fn revise_input(&mut self, line: &Line) -> bool {
         let run = &self.run;
         if reaches(run, line, run.state(line.node), ACTIONS_MAX) {
@@ -76,7 +78,7 @@ impl Search<'_> {
     fn replace(&mut self, guess: &Past, input: Message) {
         let node = guess.node;
         let position = self.run.history(node).iter().rposition(|own| Rc::ptr_eq(own, &guess.entry));
-        // The first entry stays, as the state before all that can be revised.
+        // The first entry stays: it holds the state before all entries that can be revised.
         let position = position.expect("the history has its events").max(1);
         for line in self.run.retract(node, position) {
             let queue = self.queue(line.node);
@@ -95,7 +97,7 @@ fn is_guessed_input(entry: &Entry) -> bool {
     is_input && entry.line.as_ref().is_none_or(|line| line.is_optional)
 }
 
-/// Whether the state that a line gives can be reached with so many actions.
+/// Whether the state that a line gives can be reached with at most `actions` actions.
 fn reaches(run: &Run<'_>, line: &Line, state: &NodeState, actions: usize) -> bool {
     let after =
         |action: &Message| run.event(line.node, state, Trigger::Action(action.clone())).state;
@@ -111,8 +113,8 @@ fn may_change(run: &Run<'_>, action: &Message) -> bool {
     Kind::of(action).is_some_and(|kind| run.model.of(kind).summary.may_change)
 }
 
-/// Repeats events with an input in the place of the first. Returns the last state of a node if it
-/// is affected, and no line contradicts its event.
+/// Repeats `events` with `input` in the place of the first event. Returns the final state of the
+/// node `last`, if the change affects that node and no repeated event contradicts its line.
 fn repeat<'p>(
     run: &Run<'_>,
     events: impl Iterator<Item = &'p Past>,

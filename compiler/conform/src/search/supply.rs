@@ -18,15 +18,15 @@ use crate::ways::senders;
 /// A stuttering action that could have happened.
 pub struct Supply {
     pub node: Loc,
-    /// The entry after which it is offered.
+    /// The entry after which the action is offered.
     anchor: Rc<Entry>,
     entry: Rc<Entry>,
-    /// The message that it is good for.
+    /// The message that the action supplies.
     pub envelope: Rc<Envelope>,
 }
 
 impl Supply {
-    /// The latest action among the last `depth` states of a node that sends a message.
+    /// The latest action that sends a wanted message. Searches the last `depth` states of `node`.
     pub fn of(
         run: &Run<'_>,
         omits: &BTreeSet<Kind>,
@@ -41,7 +41,8 @@ impl Supply {
         })
     }
 
-    /// The actions among the last `depth` states of a node that send different messages to another.
+    /// The actions that send to `to`, one for each distinct message. Searches the last `depth`
+    /// states of `node`.
     pub fn all(
         run: &Run<'_>,
         omits: &BTreeSet<Kind>,

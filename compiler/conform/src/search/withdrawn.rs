@@ -1,7 +1,7 @@
 //! The messages that were sent in some continuation and taken back.
 //!
-//! Backtracking over a long log asks about each of its receipts. So there is an index for each
-//! selection of components that lines give.
+//! Backtracking over a long log looks up these messages for each receipt in the log. So there is an
+//! index for each selection of components that lines give.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -13,7 +13,7 @@ use crate::model::Kind;
 use crate::pattern::Pattern;
 use crate::run::entry::{Envelope, fingerprint};
 
-/// The messages, each content once.
+/// The withdrawn messages, without duplicates.
 #[derive(Default)]
 pub struct Withdrawn {
     all: Vec<Rc<Envelope>>,

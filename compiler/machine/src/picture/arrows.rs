@@ -70,8 +70,8 @@ impl Curve {
         Self([(x - 5, y), (x - 9, y - 17), (x + 6, y - 17), (x + 6, y)])
     }
 
-    /// The short arrow out of a box that represents a longer one, at some distance from its left
-    /// edge.
+    /// A stub: a short arrow that stands for a longer one. It leaves the box `offset` from the
+    /// box's left edge.
     pub fn stub(from: Spot, offset: i32) -> Self {
         let x = from.x - from.half + offset;
         let y = from.y + HALF;
@@ -94,7 +94,7 @@ impl Curve {
         }
     }
 
-    /// The point at some part of the curve, in hundredths.
+    /// The point of the curve at the parameter `at`, in hundredths.
     pub fn point(self, at: i64) -> (i32, i32) {
         let rest = 100 - at;
         let weights = [rest * rest * rest, 3 * rest * rest * at, 3 * rest * at * at, at * at * at];

@@ -7,7 +7,7 @@ use evc_runtime::Value;
 use crate::machine::StateMachine;
 use crate::states::{Variable, words};
 
-/// A variable that counts has at least this many values.
+/// The least number of values of the counter that determines the columns.
 const COLUMNS_MIN: usize = 3;
 
 /// A grid has at most this many places for each state.
@@ -27,17 +27,17 @@ pub struct Grid {
 
 /// A row.
 pub struct Row {
-    /// The value of the second variable that counts, if this is the first row with it.
+    /// The value of the second counter, if this is the first row with that value.
     pub band: Option<String>,
     /// The common part of the states of the row.
     pub label: String,
 }
 
-/// The values that determine a row: that of the second variable that counts, and all others.
+/// The values that determine a row: the value of the second counter, and the other values.
 type Key<'a> = (Option<&'a Value>, Vec<&'a Value>);
 
 impl Grid {
-    /// The grid of a machine; `None` if no variable counts, or if most places would be empty.
+    /// The grid of a machine; `None` if no variable is a counter, or if most places would be empty.
     pub fn of(machine: &StateMachine) -> Option<Self> {
         let states = &machine.states;
         let mut counters = counters(states);
@@ -105,7 +105,7 @@ fn counters(states: &[Vec<Variable>]) -> Vec<(usize, BTreeSet<Value>)> {
     (0..count).filter_map(counter).collect()
 }
 
-/// The names of the variables that hold, and the others with their values.
+/// The names of the true Boolean variables, and the non-Boolean variables with their values.
 fn label(names: &[&String], values: &[&Value]) -> String {
     let part = |(name, value): (&&String, &&Value)| match value {
         Value::Bool(false) => None,

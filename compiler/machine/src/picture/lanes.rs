@@ -1,4 +1,4 @@
-//! Lanes: the horizontal lines above a row on which arrows pass columns.
+//! Lanes: the horizontal lines above a row. Arrows that pass columns run along them.
 
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
@@ -56,7 +56,7 @@ impl<'a> Lanes<'a> {
         Self { numbers, counts: taken.into_iter().map(|(row, ends)| (row, ends.len())).collect() }
     }
 
-    /// The number of the lane of some arrows, from the row upwards.
+    /// The number of the lane for this traffic, counted upwards from the row.
     pub fn number(&self, traffic: Traffic<'a>) -> usize {
         *self.numbers.get(&traffic).expect("all arrows have been given")
     }

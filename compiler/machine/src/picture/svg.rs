@@ -34,10 +34,10 @@ const BAND: i32 = 30;
 const MARGIN: i32 = 18;
 /// The height of the legend and of the column headings.
 const HEAD: i32 = 92;
-/// Arrows to a state that has more than this many are drawn as stubs.
+/// If a state has more incoming arrows than this, they are drawn as stubs.
 const ARROWS_MAX: usize = 10;
 
-/// By how much the arrows of different messages are apart.
+/// The vertical offsets that separate the arrows of different messages.
 const SHIFTS: [i32; 5] = [-4, 0, 4, 7, -7];
 
 const STYLE: &str = "\
@@ -84,7 +84,7 @@ struct Drawing<'a> {
     lanes: Lanes<'a>,
     spots: Vec<Spot>,
     rows: Vec<Level>,
-    /// For each state to which arrows are drawn as stubs, its sign.
+    /// For each state, its sign if its incoming arrows are drawn as stubs.
     signs: Vec<Option<String>>,
     /// Where the columns begin.
     left: i32,
