@@ -11,23 +11,24 @@ use crate::state::State;
 pub(crate) enum Aim {
     /// Two continuations have different outcomes. This is the criterion of the proof.
     Bivalent,
-    /// No continuation has an outcome within so many steps. This also finds endless runs with one
-    /// possible outcome, such as those of two leaders with one proposal, but no theorem says so.
+    /// No continuation has an outcome within this number of steps. This aim also finds endless runs
+    /// with one possible outcome, such as those of two leaders with one proposal, but no theorem
+    /// guarantees that.
     Far(u64),
 }
 
 /// Whether a state meets an aim.
 pub(crate) enum Judgement {
     Met,
-    /// It does not. Some continuation has this outcome, unless none has any.
+    /// The state misses the aim. Holds the outcome of some continuation, if any has one.
     Missed(Option<Outcome>),
 }
 
 /// Judges states by an aim.
 pub(crate) struct Judge {
     pub(crate) aim: Aim,
-    /// The continuations, with those first that have decided the last judgements. The order saves
-    /// most of the work, and changes no judgement.
+    /// The continuations; those that decided the latest judgements come first. The order saves most
+    /// of the work, and changes no judgement.
     order: Vec<Continuation>,
 }
 

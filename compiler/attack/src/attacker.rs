@@ -18,7 +18,7 @@ const PERIOD_MAX: usize = 1000;
 /// The number of times that steps have to occur in a row to count as a period.
 const REPETITIONS: usize = 3;
 
-/// The end of a run.
+/// The limits that end a run.
 #[derive(Clone, Copy, Debug)]
 pub struct Limits {
     /// The maximum number of steps.
@@ -71,7 +71,7 @@ pub(crate) struct Attacker<'a> {
     run: &'a mut Run,
     target: &'a mut Target,
     judge: Judge,
-    /// The labels of the steps that were searched for since the last leap ended early.
+    /// The labels of the steps that `search` has chosen since the last leap ended early.
     past: Vec<Label>,
 }
 
@@ -110,9 +110,11 @@ impl<'a> Attacker<'a> {
         Ok(Ok(None))
     }
 
-    /// Repeats some steps so many times, if the aim is met then. Returns whether it is.
+    /// Repeats some steps `times` times, provided that the resulting state meets the aim. Returns
+    /// whether it does.
     ///
-    /// A state from which a bivalent one can be reached is bivalent, so the end stands for all.
+    /// A state from which a bivalent one can be reached is bivalent, so it suffices to judge the
+    /// last state.
     fn leap(&mut self, labels: &[Label], times: usize) -> Result<bool, Refused> {
         let mut next =
             Run::new(self.run.state.clone(), self.run.limits, self.run.schedule.is_some());
@@ -137,7 +139,8 @@ impl<'a> Attacker<'a> {
     }
 
     /// Delivers the most urgent message, at once or after a detour, so that the aim is met. If that
-    /// is impossible, takes any step that meets it. If there is none, returns what each leads to.
+    /// is impossible, takes any step that meets the aim. If no step does, returns the outcome to
+    /// which each step leads.
     fn search(&mut self) -> Result<Option<Vec<Settling>>, Refused> {
         let state = self.run.state.clone();
         let mut allowed: Vec<usize> =
@@ -171,10 +174,11 @@ impl<'a> Attacker<'a> {
         Ok(Some(choices))
     }
 
-    /// A path that ends with a message, and meets the aim.
+    /// A path that ends with the delivery of `message`, in a state that meets the aim.
     ///
     /// This is the one-step lemma of the proof. If the message makes an outcome `certain`, some
-    /// continuation has another one. The path follows it until the message does no harm.
+    /// continuation has another outcome. The path follows that continuation until delivering the
+    /// message meets the aim.
     fn detour(
         &mut self,
         state: &State,
@@ -219,7 +223,8 @@ impl<'a> Attacker<'a> {
     }
 }
 
-/// The least number of steps that have just been repeated.
+/// The length of the shortest sequence of steps that has just occurred `REPETITIONS` times in a
+/// row.
 fn period(past: &[Label]) -> Option<usize> {
     (1..=PERIOD_MAX.min(past.len() / REPETITIONS)).find(|period| {
         let last = &past[past.len() - REPETITIONS * period..];

@@ -23,7 +23,7 @@ pub(crate) enum Continuation {
 }
 
 impl Continuation {
-    /// The continuations by which the attacker judges the states of so many nodes.
+    /// The continuations by which the attacker judges the states of a system with `nodes` nodes.
     pub(crate) fn all(nodes: usize) -> Vec<Self> {
         [Self::Oldest].into_iter().chain((0..nodes).map(Self::Slow)).chain([Self::Newest]).collect()
     }
@@ -52,7 +52,7 @@ impl Continuation {
         next.or_else(|| heard().next())
     }
 
-    /// The outcome to which it leads within so many steps.
+    /// The outcome to which the continuation leads within `steps` steps.
     pub(crate) fn outcome(
         self,
         state: &State,

@@ -12,7 +12,7 @@
 //! | continuation | a rule that completes a run, such as "oldest message first, and `p2` is slow" |
 //! | bivalent state | a state from which two continuations have different outcomes |
 //! | aim | the states in which the attacker keeps the run: bivalent, or far from any outcome |
-//! | leap | many repetitions of the last steps, of which only the end is examined |
+//! | leap | many repetitions of the last steps, after which only the final state is judged |
 //!
 //! Reading order: `obligation` observes the claim, `state` has the processes and what the network
 //! allows, `continuation` and `aim` judge states, `attacker` chooses the steps, and `plan` tries

@@ -141,7 +141,7 @@ impl Target {
         self.first_of(residuals)
     }
 
-    /// The obligation after a step at a location. Removes the observations from what it sends.
+    /// The obligation after a step at a location. Removes the observations from `sends`.
     pub(crate) fn after(
         &mut self,
         obligation: &Obligation,
@@ -195,7 +195,7 @@ impl Target {
         Ok(letter)
     }
 
-    /// The first obligation among the residuals of a run that has had none.
+    /// The first obligation among the residuals, for a run that has had no obligation so far.
     fn first_of(&mut self, residuals: Vec<Formula>) -> Result<Obligation, Refused> {
         Ok(match self.obligations(residuals.clone())?.first() {
             Some(first) => Obligation::Open([*first].into()),

@@ -24,9 +24,9 @@ pub struct Plan {
     /// Whether messages take the time of the network, and timers are exact. Otherwise any message
     /// in flight may come next.
     pub is_timed: bool,
-    /// The end of the run.
+    /// The limits that end the run.
     pub limits: Limits,
-    /// The number of steps that chance chooses before the attack, after the nodes have booted.
+    /// The number of random steps before the attack, after the nodes have booted.
     pub random_steps: u64,
     /// The seed of these steps.
     pub seed: u64,
@@ -34,7 +34,7 @@ pub struct Plan {
     pub keeps_schedule: bool,
 }
 
-/// Attacks a claim in a world of the processes of [`Target::program`] that has taken no step.
+/// Attacks a claim. `world` has the processes of [`Target::program`], and has taken no step.
 ///
 /// # Errors
 /// If it is unknown whether the claim is open after some step.
@@ -72,7 +72,8 @@ pub fn attack(
     Ok(Report { essential, ..report(longest, Some(defeat)) })
 }
 
-/// Takes the steps before the attack: nodes boot, chance chooses, and the claim gets an obligation.
+/// Takes the steps before the attack: the boots, the random steps, and further steps until the
+/// claim has an obligation.
 fn begin(run: &mut Run, plan: &Plan, target: &mut Target) -> Result<(), Refused> {
     while !run.is_cut && run.state.is_booting(target) {
         run.deliver(0, target)?;

@@ -13,8 +13,9 @@ use evc_runtime::{Effects, Header, Loc, Process, Schema, Send};
 
 use crate::obligation::{Obligation, Outcome, Target};
 
-/// The number of steps after which the most urgent message has to come next: without a clock,
-/// since it was sent; with one, since time has last passed. So every message arrives.
+/// The number of steps after which the most urgent message has to come next, so that every message
+/// arrives. Without a clock, steps count from when the message was sent; with a clock, from when
+/// time last passed.
 const WAIT_MAX: u64 = 1000;
 
 /// A step of a run, for the simulator.
@@ -26,11 +27,11 @@ pub struct Delivery {
     pub time_ms: u64,
 }
 
-/// A name for a delivery that recurs when a run repeats itself.
+/// A label of a delivery. The same label recurs when a run repeats itself.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Label {
     from: Option<usize>,
-    /// The number of messages that the sender has sent since.
+    /// The number of messages that the sender has sent since this one.
     age: u64,
     to: usize,
 }
@@ -146,7 +147,7 @@ impl State {
         self.nodes.iter().map(|node| node.loc)
     }
 
-    /// Whether a node has still to boot. Its message is then the first in flight.
+    /// Whether a node has still to boot. Its boot message is then the first in flight.
     pub(crate) fn is_booting(&self, target: &Target) -> bool {
         let first = self.flights.first();
         first.is_some_and(|first| *target.schema.header(&first.msg) == Header::boot())
@@ -184,7 +185,8 @@ impl State {
         }
     }
 
-    /// The messages that may come next, oldest first: all others can still arrive in time.
+    /// The messages that may come next, oldest first. After any of them, all other messages can
+    /// still arrive in time.
     pub(crate) fn enabled(&self) -> impl DoubleEndedIterator<Item = usize> {
         let latest_ms = self.latest_ms();
         (0..self.flights.len()).filter(move |index| {
@@ -297,7 +299,7 @@ impl Flight {
     }
 }
 
-/// The freedom that a network leaves for one message.
+/// The constraints of a network on one message: the range of its delay, and its order.
 #[derive(Default)]
 struct Transit {
     least_ms: u64,

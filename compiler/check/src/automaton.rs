@@ -12,7 +12,7 @@ mod tests;
 /// the first.
 #[derive(Clone, Debug, Default)]
 pub struct Automaton {
-    /// For each state, the number of steps from the states before it.
+    /// For each state, the index of its first step in `steps`.
     starts: Vec<usize>,
     /// The steps of each state, sorted: each action with the state after it.
     steps: Vec<(u32, u32)>,
@@ -53,8 +53,9 @@ impl Automaton {
 
     /// The minimal automaton: one state for all those that allow the same sequences of actions.
     ///
-    /// At first, all states count as one. Then those are told apart whose actions differ or lead to
-    /// states that are told apart already, until nothing changes (E. Moore, 1956).
+    /// At first, all states count as one. Then two states are told apart if their actions differ,
+    /// or lead to states that are told apart already. This repeats until nothing changes (E. Moore,
+    /// 1956).
     pub fn merged(self) -> Self {
         let count = self.starts.len();
         if count == 0 || count > hash_index::CAPACITY as usize {
@@ -77,7 +78,8 @@ impl Automaton {
         merged
     }
 
-    /// Tells states apart that are so already, or whose steps are.
+    /// Refines a partition: two states stay together only if their kinds, their actions and the
+    /// kinds of their successors are equal.
     fn refined(&self, kinds: &[u32]) -> Partition {
         let own = |state: u32| {
             let steps = self.steps(state).iter();
@@ -110,7 +112,7 @@ impl Automaton {
     }
 }
 
-/// States that are not told apart have the same kind.
+/// A partition of the states: those that are not told apart have the same kind.
 #[derive(Default)]
 struct Partition {
     /// The kind of each state.

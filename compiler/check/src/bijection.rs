@@ -22,7 +22,7 @@ impl<I: Id> Pairing<I> {
         Self { there: Vec::new(), back: Vec::new(), ids: PhantomData }
     }
 
-    /// Adds a pair. Returns whether neither of them already has another partner.
+    /// Adds a pair. Returns false if either element already has another partner.
     pub(crate) fn join(&mut self, one: I, other: I) -> bool {
         let one = one.number();
         let other = other.number();
@@ -53,5 +53,5 @@ fn put(all: &mut Vec<u32>, at: u32, number: u32) -> bool {
     is_free
 }
 
-/// The sights of steps, each with those of the image.
+/// Pairs of the sights of a step and the sights of its image.
 pub(crate) type Shown = BTreeSet<(Vec<SightId>, Vec<SightId>)>;

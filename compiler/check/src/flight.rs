@@ -14,8 +14,9 @@ pub enum DeliveryConstraint {
     /// At any time after this many milliseconds.
     Later(u64),
     /// At any time, or never: it is a request of a [client](crate::Client). If the client's
-    /// requests are limited, this is its number, and each of its requests is in flight as often as
-    /// the client may still send one. Otherwise the request stays in flight.
+    /// requests are limited, the field is the client's number, and each request has one copy in
+    /// flight for every request that the client may still send. Otherwise the request stays in
+    /// flight.
     Request(Option<u32>),
 }
 
@@ -50,7 +51,7 @@ pub struct Flight<M> {
     /// Whether the node sent it to itself, so that it cannot be lost or duplicated. Never set if
     /// the network does neither, because then it makes no difference.
     pub local: bool,
-    /// When it can be delivered. Always `Free` with unordered links and untimed delays.
+    /// When it can be delivered. Never `Link` or `Later` with unordered links and untimed delays.
     pub turn: DeliveryConstraint,
     /// Whether it is on a link that may be cut, so that its loss does not count.
     pub lossy: bool,
@@ -69,7 +70,7 @@ impl<M> Flight<M> {
         !self.local && !self.turn.is_request()
     }
 
-    /// The FIFO link on which it is: its receiver and its sender.
+    /// The FIFO link of the message, as its receiver and its sender.
     pub(crate) fn link(&self) -> Option<(Loc, Loc)> {
         match self.turn {
             DeliveryConstraint::Link(from) => Some((self.to, from)),

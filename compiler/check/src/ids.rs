@@ -206,7 +206,7 @@ pub(crate) fn component(row: &[u32], column: ColumnId) -> ComponentId {
     ComponentId(row[column.index()])
 }
 
-/// The messages of a component, which follow its node.
+/// The messages of a component. They follow its `NodeState`.
 pub(crate) fn messages(component: &[u32]) -> impl Iterator<Item = MessageId> {
     component[1..].iter().copied().map(MessageId)
 }
@@ -221,7 +221,7 @@ impl NodeState {
         Self(process.0 << 1 | u32::from(boots))
     }
 
-    /// The node of a component, which begins with it.
+    /// The node of a component, which is the component's first number.
     pub(crate) fn of(component: &[u32]) -> Self {
         Self(component[0])
     }

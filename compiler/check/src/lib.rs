@@ -39,9 +39,9 @@
 //! | component | the part of a state that belongs to one node: its process and its messages |
 //! | local transition | a step of one process, which the `cache` computes once |
 //! | event | a choice of the environment, without the state in which it is made |
-//! | sight | the number of the values that properties observe in a step |
+//! | sight | a number that identifies the values that properties observe in a step |
 //! | mark | a state of a monitor, which a search stores for the paths to a state |
-//! | alarm | a sight after a mark that violates a property |
+//! | alarm | a sight that violates a property if it occurs after a certain mark |
 //! | local analysis | the `reachability` of each process alone, with all messages that can exist |
 //!
 //! # Techniques

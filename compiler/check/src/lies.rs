@@ -27,7 +27,7 @@ pub struct Lie<M> {
     pub msg: M,
 }
 
-/// The number of something that an honest process has signed.
+/// A number that identifies something that an honest process has signed.
 pub type Fact = u32;
 
 /// The facts in a message that a process sends.
@@ -39,7 +39,8 @@ pub struct Lies<M> {
     all: Vec<(Lie<M>, BTreeSet<Fact>)>,
     learns: Arc<Learning<M>>,
     need_facts: bool,
-    /// The messages that have the same effect on a node as a lie, each with that of the lie.
+    /// A map from each message that has the same effect on a node as a lie to the message of that
+    /// lie.
     alike: Arc<BTreeMap<(Loc, M), M>>,
     /// The lies by destination and message, if they replace messages in flight.
     replacing: BTreeSet<(Loc, M)>,
@@ -52,8 +53,8 @@ impl<M> Lies<M> {
         Self { all, learns, need_facts, alike: Arc::default(), replacing: BTreeSet::new() }
     }
 
-    /// The same lies, which also stand for other messages: each of these has the same effect on a
-    /// node, whatever its state is, as the lie whose message belongs to it.
+    /// The same lies, which also stand for other messages. `alike` maps a node and such a message
+    /// to the message of a lie that has the same effect on the node, whatever the node's state is.
     #[must_use]
     pub fn standing_for(self, alike: BTreeMap<(Loc, M), M>) -> Self {
         Self { alike: alike.into(), ..self }
@@ -87,14 +88,14 @@ impl<M> Lies<M> {
         &self.all
     }
 
-    /// Whether some lies need facts, so that states contain those that liars know.
+    /// Whether some lies need facts, so that states contain the facts that liars know.
     pub(crate) fn need_facts(&self) -> bool {
         self.need_facts
     }
 
     /// The same lies, which replace messages in flight: what an honest process has sent, liars can
     /// send, too, at any time and any number of times. So messages need not be in flight, unless
-    /// something is expected of those that are.
+    /// messages in flight are expected to arrive.
     #[must_use]
     pub(crate) fn replacing(self) -> Self
     where

@@ -44,15 +44,15 @@ pub struct Network {
     /// The maximum number of lost messages.
     pub drop: u32,
     /// The maximum number of additional deliveries; several can be of the same message. Messages on
-    /// FIFO links are never duplicated. If the number is [`ANY`](Self::ANY), a delivery takes
-    /// nothing away: messages stay in flight for ever, and equal ones count once.
+    /// FIFO links are never duplicated. If the number is [`ANY`](Self::ANY), a delivery does not
+    /// remove its message: messages stay in flight for ever, and equal ones count once.
     pub duplicate: u32,
     /// The maximum number of crashes with a restart, of all nodes together. A crash cuts the links
     /// of its node. Permanent crashes need no budget: they have the same effect as messages that
     /// are never delivered.
     pub crash: u32,
-    /// With which state a node restarts. If it is fresh, the messages that the node sent to itself
-    /// are lost; otherwise only ordered links notice the crash.
+    /// The state with which a node restarts. If that state is fresh, the messages that the node
+    /// sent to itself are lost; otherwise only ordered links notice the crash.
     pub recovery: Recovery,
     /// The maximum number of equal messages in flight to a node; further ones are not sent. Without
     /// this limit, a node that repeats a message until it is answered has infinitely many states.
@@ -115,7 +115,7 @@ impl Network {
         }
     }
 
-    /// When a message can be delivered that a node sends with a delay.
+    /// The delivery constraint of a message that a node sends with the delay `delay_ms`.
     pub(crate) fn turn(self, from: Loc, delay_ms: u64) -> DeliveryConstraint {
         match self.delays {
             Delays::Timed if delay_ms > 0 => DeliveryConstraint::Later(delay_ms),
@@ -134,11 +134,11 @@ impl Network {
         self.crash == 0 && self.exchanges()
     }
 
-    /// Whether two steps of which neither causes the other can be exchanged in every run.
+    /// Whether any two steps of a run can be exchanged if neither causes the other.
     pub fn exchanges(self) -> bool {
         let is_free = self.links == Links::Unordered && self.duplicate == Self::ANY;
-        // If an equal message in flight replaces another one, it matters when it arrives, unless it
-        // stays in flight.
+        // With a limit on copies, a message in flight suppresses an equal one. So it matters when
+        // the former arrives, unless it stays in flight.
         let is_counted = self.copies < u32::MAX && !is_free;
         // A crash frees the messages that other nodes have put on its links until then.
         let cuts_links = self.crash > 0 && self.links == Links::Fifo;
@@ -157,7 +157,8 @@ impl Network {
 pub struct Failures {
     /// The nodes that may crash; `None` for all.
     pub crashing: Option<BTreeSet<Loc>>,
-    /// The nodes that restart with the state that they had, whatever the network says of others.
+    /// The nodes that restart with the state that they had, whatever the network's `recovery` says
+    /// for other nodes.
     pub kept: BTreeSet<Loc>,
     /// The links that may be cut and repaired at any time, in both directions: any of their
     /// messages may be lost.
@@ -205,7 +206,7 @@ pub enum Outputs {
     /// They are ignored.
     Forgotten,
     /// Their set is part of the state, without senders and counts. Properties of outputs, rather
-    /// than of processes, need it; it costs additional states.
+    /// than of processes, need this set, which costs additional states.
     Kept,
 }
 

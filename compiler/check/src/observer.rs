@@ -27,7 +27,7 @@ pub trait Observer<P: Process> {
     /// depends on.
     fn see(&mut self, loc: Loc, msg: &P::Msg, sends: &mut Vec<Send<P::Msg>>) -> Vec<SightId>;
 
-    /// Whether an action that stays possible happens in the end.
+    /// Whether an action that stays possible eventually happens.
     fn is_fair(&self, _action: &P::Msg) -> bool {
         false
     }
@@ -36,7 +36,7 @@ pub trait Observer<P: Process> {
     /// alarms and the sights that end marks may be added with every new sight.
     fn rules(&self) -> &Monitor;
 
-    /// Adds the step from a stage with a sight to a [lazy](Monitor::lazy) monitor.
+    /// Extends a [lazy](Monitor::lazy) monitor by the step that a sight takes from a stage.
     fn extend(&mut self, _stage: u32, _sight: SightId) {
         panic!("only an observer with a lazy monitor is asked for steps");
     }
@@ -73,8 +73,8 @@ pub struct MonitorState {
 }
 
 impl MonitorState {
-    /// A mark that any of some sights sets if another one is set before. Without such sights, it is
-    /// set initially.
+    /// A mark that any sight in `at` sets if the mark `after` is already set. If `at` is empty, the
+    /// mark is set initially.
     pub fn new(after: Option<usize>, at: BTreeSet<SightId>, until: BTreeSet<SightId>) -> Self {
         let is_first = at.is_empty();
         Self { is_first, from: at.into_iter().map(|at| (after, at)).collect(), until }
@@ -90,7 +90,7 @@ pub struct BadTransition {
     pub at: SightId,
 }
 
-/// Among which other sights the order of a sight matters.
+/// The visibility of a sight: the other sights relative to which its order matters.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Visibility {
     /// No property uses this sight.
@@ -113,11 +113,11 @@ pub struct Monitor {
     due: Vec<usize>,
     /// The specification that the observed one refines.
     refined: Automaton,
-    /// For each sight, the steps that it takes there, in order; `None` stands for a step that is
-    /// never possible.
+    /// For each sight, the steps that it takes in the refined specification, in order; `None`
+    /// stands for a step that is never possible.
     taken: IdVec<SightId, Vec<Option<u32>>>,
-    /// The steps of an automaton that is computed during the search instead, each with the stage
-    /// after it; `None` stands for a step that the automaton refuses.
+    /// The steps of an automaton that is computed during the search and replaces `refined`, each
+    /// with the stage after it; `None` stands for a step that the automaton refuses.
     lazy: Option<BTreeMap<(u32, SightId), Option<u32>>>,
     /// The nodes that may stop for good. A run can be complete although messages to them are in
     /// flight.
@@ -248,7 +248,7 @@ impl Monitor {
         }
     }
 
-    /// Adds a sight that sets a mark if another one is set before.
+    /// Adds a sight that sets `mark` if the mark `after` is already set.
     pub fn enter(&mut self, after: Option<usize>, at: SightId, mark: usize) {
         if self.marks[mark].from.insert((after, at)) {
             self.changes += 1;
@@ -298,8 +298,8 @@ impl Monitor {
         sets.iter().for_each(|mark| put(marks, *mark, true));
     }
 
-    /// Whether steps with these sights change nothing for a path with those marks, wherever on it
-    /// they happen.
+    /// Whether steps with these sights change nothing for a path with those marks, wherever on the
+    /// path they happen.
     pub(crate) fn ignores(&self, sights: &[SightId], marks: &[u64]) -> bool {
         let is_set = |mark: &Option<usize>| mark.is_none_or(|mark| has(marks, mark));
         let ignores = |sight: &SightId| {
@@ -338,7 +338,7 @@ impl Monitor {
         own.map_or(0, |own| own.sets.len() + own.ends.len() + own.alarms.len())
     }
 
-    /// The marks that can lead to a mark, and this one.
+    /// A mark and all marks that can lead to it.
     pub(crate) fn leading_to(&self, mark: usize) -> BTreeSet<usize> {
         let mut found = BTreeSet::from([mark]);
         let mut left = vec![mark];
@@ -351,7 +351,7 @@ impl Monitor {
 }
 
 impl Monitor {
-    /// For each mark, a mark that is set in a state exactly when the former is set in the state's
+    /// For each mark `m`, a mark that is set in a state exactly when `m` is set in the state's
     /// image; `None` if the monitor does not treat sights and their images alike. `shown` contains
     /// the sights of steps with those of their images. Sights that have not occurred yet do not
     /// matter.

@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use evc_runtime::{Effects, Fault, Loc, Process, Send};
 
-/// For so many actions, comparing all of them is faster than sorting.
+/// For up to this number of actions, comparing all of them is faster than sorting.
 const FEW: usize = 32;
 
-/// The actions that a process at a location offers now, each once, in its order.
+/// The actions that a process at a location offers now, each once, in the order of the offers.
 ///
 /// # Errors
 /// If the specification does not say which they are, because a calculation has no value.

@@ -53,8 +53,8 @@ pub enum Violation {
     BadTransition(BadTransition),
     /// The refined specification does not allow the steps that the last choice takes there.
     Refusal,
-    /// No message is in flight after the last choice, but this mark, which must not be set then,
-    /// is.
+    /// No message is in flight after the last choice, but this mark is set, although it must not be
+    /// at the end of a run.
     Due(usize),
 }
 

@@ -56,7 +56,7 @@ impl<M: Ord> InFlight<M> {
 
     /// Adds a message, unless the network has as many copies of it as it allows.
     pub(crate) fn send(&mut self, flight: Flight<M>, network: Network) {
-        // A message that stays is there once with each of its colours.
+        // A message that stays in flight is stored once for each set of colours.
         let stays = network.keeps(&flight);
         let is_same = |own: &Flight<M>| {
             (own.to, own.local, &own.msg) == (flight.to, flight.local, &flight.msg)
@@ -119,7 +119,7 @@ impl<M: Ord> InFlight<M> {
 }
 
 impl<M: Ord + Clone> InFlight<M> {
-    /// Changes when the `index`-th distinct message can be delivered, which stays in flight.
+    /// Changes the delivery constraint of the `index`-th distinct message, which stays in flight.
     pub(crate) fn stay(&mut self, index: usize, turn: DeliveryConstraint) {
         let flight = Flight::clone(&self.0[index].0);
         if flight.turn != turn {
@@ -223,10 +223,10 @@ impl<P: Process> State<P> {
         self.in_flight.iter().map(|(flight, count)| (&**flight, *count))
     }
 
-    /// Renames the colours of the messages in flight. Different sets of them may become equal.
+    /// Renames the colours of the messages in flight. Different sets of colours may become equal.
     pub fn recolour(&mut self, network: Network, renamed: impl Fn(u64) -> u64) {
         let all = std::mem::replace(&mut self.in_flight, InFlight::new()).0;
-        // A message that has to be delivered replaces an equal one that need not.
+        // A message that has to be delivered replaces an equal one that need not be delivered.
         let (again, due): (Vec<_>, Vec<_>) =
             all.into_iter().partition(|(flight, _)| flight.turn == DeliveryConstraint::Again);
         for (flight, count) in again.into_iter().chain(due) {
@@ -258,7 +258,7 @@ impl<P: Process> State<P> {
         self.crashed
     }
 
-    /// The number of lies so far; 0 if it is not limited.
+    /// The number of lies so far; 0 if lies are not limited.
     pub fn lied(&self) -> u32 {
         self.lied
     }

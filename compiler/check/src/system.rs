@@ -31,7 +31,7 @@ pub enum Choice<M> {
     Duplicate(Flight<M>),
     /// A message is lost.
     Lose(Flight<M>),
-    /// A node crashes and restarts in its initial state.
+    /// A node crashes and restarts.
     Crash(Loc),
     /// A liar sends a message, which is handled at once.
     Lie(Lie<M>),
@@ -62,7 +62,8 @@ pub struct Taken<P: Process> {
 /// Sees a step of a process, and returns the colours of the messages that it sends.
 pub type Colouring<'a, M> = dyn FnMut(Loc, &M, &mut Vec<Send<M>>) -> u64 + 'a;
 
-/// A choice, by the node or the index of the message in flight in the state in which it is made.
+/// A choice relative to the state in which it is made: it refers to a node, or to a message in
+/// flight by its index.
 #[derive(Clone, Copy)]
 pub(crate) enum Move {
     /// The node boots.
@@ -99,7 +100,7 @@ impl<P: Process> System<P> {
     ///
     /// # Errors
     /// If two nodes have the same location, an initial message goes to a location that is not a
-    /// node, or timed delays are combined with crashes.
+    /// node, or timed delays are combined with crashes or with any number of duplicates.
     pub fn new(model: Model<P>) -> Result<Self, ModelError> {
         let Model { nodes, initial, boot, network, outputs } = model;
         let mut locs = BTreeSet::new();
@@ -214,7 +215,7 @@ impl<P: Process> System<P> {
         if self.network.delays == Delays::Timed && !lies.all().is_empty() {
             return Err(ModelError::TimedLies);
         }
-        // If lies are counted, the messages of honest processes must not count as such.
+        // If lies are counted, the messages of honest processes must not count as lies.
         let is_free = self.network.lies == Network::ANY && !self.network.expects;
         self.lies = Arc::new(if is_free { lies.replacing() } else { lies });
         if self.lies.need_facts() {
@@ -289,8 +290,9 @@ impl<P: Process> System<P> {
     /// The state after the choice with that index among [`System::choices`].
     ///
     /// If a process takes a step that does not fault, `see` gets its location, its message and what
-    /// it sends. It may remove messages, and returns the *colours* that the others carry: a set of
-    /// bits, by which a search can tell which earlier events are causes of their receipt.
+    /// it sends. It may remove messages, and returns the *colours* of the remaining messages: a set
+    /// of bits, by which a search can tell which earlier events are causes of the receipt of a
+    /// message.
     pub fn take_coloured(
         &self,
         state: &State<P>,
@@ -414,7 +416,7 @@ impl<P: Process> System<P> {
 
     /// Lets time pass in a state, if delays are timed and nothing else can happen.
     fn let_time_pass(&self, state: &mut State<P>) {
-        // An action that can be taken is not late either.
+        // Like a delivery, an action that can be taken happens before time passes.
         let acts = |node: &Node<P>| node.offers().is_ok_and(|actions| !actions.is_empty());
         let is_timed = self.network.delays == Delays::Timed;
         if is_timed && !state.nodes.iter().any(|node| node.boots || acts(node)) {

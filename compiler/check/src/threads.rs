@@ -14,7 +14,8 @@ thread_local! {
     static HELPERS: RefCell<Option<Rc<ThreadPool>>> = const { RefCell::new(None) };
 }
 
-/// Processes items in parallel, on so many threads, or on this one if the system cannot start them.
+/// Processes items in parallel, on `threads` threads, or on the current thread if the system cannot
+/// start them.
 pub(crate) fn at_once<T>(
     threads: usize,
     items: impl Iterator<Item = T> + Send,
@@ -30,7 +31,7 @@ pub(crate) fn at_once<T>(
     });
 }
 
-/// A pool of at least so many threads; `None` for none, or if they cannot be started.
+/// A pool of at least `count` threads; `None` if `count` is 0, or if they cannot be started.
 fn helpers(count: usize) -> Option<Rc<ThreadPool>> {
     if count == 0 {
         return None;

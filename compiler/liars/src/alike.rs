@@ -1,8 +1,8 @@
 //! Lies that have the same effect.
 //!
-//! From a certificate, a process only takes what it certifies. So of all that can be made, liars
-//! need to send one for each effect. If an honest process has signed it, what liars have to know is
-//! that it has signed one of them.
+//! From a certificate, a process only takes what it certifies. So of all certificates that liars
+//! can make, they need to send only one for each effect. If honest processes sign such
+//! certificates, liars only have to know that one with that effect has been signed.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -18,7 +18,7 @@ use super::signatures;
 type Effects = (Option<u32>, Vec<(Loc, usize)>);
 
 /// The messages that liars can send, each with the signed values of others that it needs. Of lies
-/// with the same effect on a node, there is one.
+/// with the same effect on a node, only one is kept.
 pub(super) fn distinct(
     lies: &[Lie<Message>],
     liars: &[Loc],

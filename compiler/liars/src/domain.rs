@@ -2,12 +2,13 @@
 //!
 //! Most types have infinitely many values. Liars use those that occur, as claims do: a place of a
 //! lie, such as the second component of a vote, has the values that this place has in messages of
-//! honest runs. Only messages that never occur there take the values of their types from
-//! everywhere.
+//! honest runs. Only a message that never occurs in these runs takes the values of its types from
+//! all places.
 //!
-//! A signed value has the same domain wherever it is. Liars sign all of them themselves, and pass
-//! on those that others have signed. A digest that occurs stands for a value of some type, and
-//! liars also use the digests of the other values that they can make of this type.
+//! A signed value has the same domain wherever it is. Liars sign all values of that domain
+//! themselves, and pass on the values that others have signed. A digest that occurs stands for a
+//! value of some type, and liars also use the digests of the other values that they can make of
+//! this type.
 
 use std::collections::BTreeMap;
 
@@ -17,7 +18,7 @@ use evc_runtime::{Digest, Loc, Map, Signed, Tok, Value};
 
 mod effective;
 
-/// To what depth a type is followed that contains itself.
+/// The depth to which a recursive type is unfolded.
 const DEPTH_MAX: usize = 6;
 
 /// The values at one place of a message, by their forms.
@@ -25,12 +26,13 @@ const DEPTH_MAX: usize = 6;
 pub(crate) struct Domain {
     /// Values without parts, in the order in which they occurred.
     atoms: Vec<Value>,
-    /// The components of tuples and records, by their number and their fields.
+    /// The components of tuples and records, by the number of components and the names of the
+    /// fields.
     tuples: BTreeMap<(usize, Option<Fields>), Vec<Domain>>,
-    /// The elements of lists and of bags, with their greatest number.
+    /// The elements of lists and of bags, with the greatest length.
     lists: Option<(Box<Domain>, usize)>,
     bags: Option<(Box<Domain>, usize)>,
-    /// The keys and the values of maps, with their greatest number.
+    /// The keys and the values of maps, with the greatest number of entries.
     maps: Option<(Box<[Domain; 2]>, usize)>,
     left: Option<Box<Domain>>,
     right: Option<Box<Domain>>,
@@ -46,7 +48,7 @@ pub(crate) struct Common<'a> {
     pub(crate) liars: &'a [Loc],
     /// The values without parts that occur anywhere, by their types.
     atoms: Vec<(Ty, Vec<Value>)>,
-    /// For each type, what is signed, and the values that others than liars have signed.
+    /// For each type, what is signed, and the values that honest nodes have signed.
     signed: Vec<(Ty, Domain, Vec<Value>)>,
     /// For the digest of each value that occurs, its type.
     digests: BTreeMap<Digest, Ty>,
@@ -78,7 +80,7 @@ impl<'a> Common<'a> {
         self.everywhere[place].1 = domain;
     }
 
-    /// The values among which is the one with this digest, if it occurs.
+    /// The domain that contains the value with this digest, if that value occurs.
     fn digested(&self, digest: &Digest) -> Option<&Domain> {
         let ty = self.digests.get(digest)?;
         self.everywhere.iter().find(|(own, _)| own == ty).map(|(_, domain)| domain)
@@ -128,7 +130,7 @@ impl Domain {
         self.put(value, ty, common, true);
     }
 
-    /// Adds a value; `is_new` unless the value is added to those that occur anywhere.
+    /// Adds a value. `is_new` is false if this domain is one of `Common::everywhere`.
     fn put(&mut self, value: &Value, ty: &Ty, common: &mut Common<'_>, is_new: bool) {
         if is_new {
             common.digest(value, ty);
@@ -197,8 +199,9 @@ impl Domain {
         self.made(common, most, true)
     }
 
-    /// The values that liars can make; `is_outer` unless the value is in another one of which a
-    /// digest is made. A value could contain the digest of one like itself.
+    /// The values that liars can make. `is_outer` is false inside a value that is made for its
+    /// digest. That ends the recursion, as a value could contain the digest of a value of its own
+    /// type.
     fn made(&self, common: &Common<'_>, most: usize, is_outer: bool) -> (Vec<Value>, bool) {
         let (mut values, mut is_all) = self.whole(common, most, is_outer);
         let mut part = |domain: &Self| {
@@ -206,7 +209,7 @@ impl Domain {
             is_all &= is_whole;
             values
         };
-        // One more shows that there are more.
+        // One value beyond the limit shows that the list is incomplete.
         let more = most.saturating_add(1);
         for ((_, fields), places) in &self.tuples {
             let parts: Vec<_> = places.iter().map(&mut part).collect();
@@ -256,7 +259,7 @@ impl Domain {
         (values, is_all)
     }
 
-    /// The values without parts, with the digests of others.
+    /// The values without parts, including the digests of other values that liars can make.
     fn whole(&self, common: &Common<'_>, most: usize, is_outer: bool) -> (Vec<Value>, bool) {
         let mut values = self.atoms.clone();
         let mut is_all = true;
@@ -320,8 +323,8 @@ impl Domain {
     }
 }
 
-/// One value for each place, in all ways, at most `most`. Combinations of earlier values come
-/// first.
+/// The combinations of one value for each place, at most `most`. Combinations of earlier values
+/// come first.
 fn combinations(places: &[Vec<Value>], most: usize) -> Vec<Vec<Value>> {
     let mut all = Vec::new();
     let last: usize = places.iter().map(|own| own.len().saturating_sub(1)).sum();
@@ -333,7 +336,8 @@ fn combinations(places: &[Vec<Value>], most: usize) -> Vec<Vec<Value>> {
     all
 }
 
-/// Appends the combinations that begin with `begun`, whose other values have this rank together.
+/// Appends the combinations that begin with `begun`, and in which the indices of the remaining
+/// values add up to `rank`.
 fn choose(
     places: &[Vec<Value>],
     rank: usize,
@@ -370,7 +374,8 @@ fn multisets<T: Clone>(values: &[T], length: usize, most: usize) -> Vec<Vec<T>> 
     extended(values, length, most, |last| last)
 }
 
-/// The sequences in which `least` returns the first value that may follow each one.
+/// The sequences of up to `length` values, at most `most`. `least` maps the index of a value to the
+/// least index that may follow it.
 fn extended<T: Clone>(
     values: &[T],
     length: usize,

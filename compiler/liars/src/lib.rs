@@ -2,8 +2,8 @@
 //!
 //! A liar has its keys, and knows whatever any process has sent. `evc_check` lets it send any
 //! message that it can make; this crate determines which these are. There are infinitely many, so
-//! liars use the values that occur in runs without liars (`domain`), and those with which honest
-//! processes answer them. Of messages with the same effect, they send one (`alike`).
+//! liars use the values that occur in runs without liars (`domain`), and the values with which
+//! honest processes answer lies. Of messages with the same effect, liars send one (`alike`).
 
 #![expect(
     clippy::indexing_slicing,
@@ -78,8 +78,8 @@ impl<'a> Liars<'a> {
         alike::distinct(&self.all, &self.lying.liars, self.universe.listeners.as_ref()).into()
     }
 
-    /// Adds messages that have occurred in a search. Returns whether there are new lies for another
-    /// search, if one `may_follow`; otherwise records whether there would be.
+    /// Adds messages that have occurred in a search. If another search `may_follow`, returns
+    /// whether there are new lies for it. Otherwise only records whether there would be new lies.
     ///
     /// # Errors
     /// If a condition of `[verify.only]` faults for a lie.
@@ -92,7 +92,7 @@ impl<'a> Liars<'a> {
         let (all, bodies) = self.universe.lies(self.bodies_max)?;
         let is_new = all != self.all;
         self.lying.is_closed = !is_new;
-        // The same lies may not be all any more.
+        // Even if the lies are the same, their list may no longer be complete.
         if may_follow || !is_new {
             self.all = all;
             self.lying.bodies = bodies;
@@ -132,8 +132,8 @@ pub fn lies(
     Ok(lies.into_iter().map(told).collect())
 }
 
-/// The parts of a value that honest nodes have signed. If what they have signed contains further
-/// signed values, these are left out unless `is_deep`.
+/// The parts of a value that honest nodes have signed. Signed values nested in such a part are left
+/// out unless `is_deep`.
 pub fn signatures(value: &Value, liars: &[Loc], is_deep: bool) -> Vec<Value> {
     let mut found = Vec::new();
     let mut left = vec![value.clone()];
@@ -206,7 +206,8 @@ impl<'a> Universe<'a> {
         self.domains[index].get_or_insert_default().add(body, ty, &mut self.common);
     }
 
-    /// All lies with at most so many bodies for each header, and how many there are.
+    /// All lies with at most `bodies_max` bodies for each header, and the number of bodies of each
+    /// header.
     fn lies(&self, bodies_max: usize) -> Outcome<(Vec<Lie<Message>>, Vec<Tried>)> {
         let deployment = self.deployment;
         let system = self.system;
@@ -246,7 +247,7 @@ impl<'a> Universe<'a> {
         Ok((lies, counts))
     }
 
-    /// At most so many bodies of a message, each with the nodes to which liars send it, and whether
+    /// At most `most` bodies of a message, each with the nodes to which liars send it, and whether
     /// these are all that make a difference.
     fn bodies(
         &self,
@@ -263,7 +264,7 @@ impl<'a> Universe<'a> {
         let Some(listening) = listening.filter(|_| !is_all && !self.schema.authenticates()) else {
             return (bodies.into_iter().map(|body| (body, honest.to_vec())).collect(), is_all);
         };
-        // There are so many because most of them are ignored.
+        // There are too many bodies, but processes ignore most of them.
         let mut effective = BTreeMap::<Value, Vec<Loc>>::new();
         let mut is_all = true;
         for (to, listener) in honest.iter().zip(listening) {
@@ -272,7 +273,7 @@ impl<'a> Universe<'a> {
             own.into_iter().for_each(|body| effective.entry(body).or_default().push(*to));
         }
         if !is_all && effective.len() < bodies.len() {
-            // They could not be found out.
+            // The search for the effective bodies did not finish.
             return (bodies.into_iter().map(|body| (body, honest.to_vec())).collect(), false);
         }
         (effective.into_iter().collect(), is_all)

@@ -1,4 +1,4 @@
-//! The processes to which liars speak.
+//! The processes to which liars send messages.
 //!
 //! If a process does the same with two messages, whatever its state is, and claims observe the
 //! same, it makes no difference which of them a liar sends.
@@ -72,8 +72,8 @@ impl<'a> Listeners<'a> {
         })
     }
 
-    /// The process at a node as one that receives a message; `None` if it is not known what it
-    /// ignores.
+    /// The process at a node, as the receiver of the message `index`; `None` if it is not known
+    /// what the process ignores.
     pub fn at(&self, to: Loc, index: usize) -> Option<impl Listener> {
         let (_, process) = self.nodes.iter().find(|(loc, _)| *loc == to)?;
         let own = ListeningNode { listeners: self, process, to, index: index as u32 };

@@ -7,7 +7,7 @@ fn is_observation(stmt: &StmtKind, declared: usize) -> bool {
     matches!(stmt, StmtKind::Send { message: MessageId(id), .. } if *id as usize >= declared)
 }
 
-/// The system without observations, which are messages from the number `declared` on.
+/// The system without observations, which are the messages numbered `declared` or higher.
 pub(super) fn without(system: &System, declared: usize) -> System {
     let mut system = system.clone();
     for action in &mut system.machines[system.root.index()].actions {

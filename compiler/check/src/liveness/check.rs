@@ -4,8 +4,8 @@
 //! visited and every choice is taken. If every run ends, a property is fulfilled or violated by
 //! then, so orders of independent choices can be left out as in a [search](crate::watch): each
 //! omitted run has the same sights as an explored one, and each of its states has the same future
-//! as a state of that one (R. Gerth et al., "A Partial Visibility Approach to Branching Time Logic
-//! Model Checking", 1995).
+//! as a state of the explored run (R. Gerth et al., "A Partial Order Approach to Branching Time
+//! Logic Model Checking", 1995).
 
 use std::ops::ControlFlow;
 
@@ -73,7 +73,7 @@ impl<P: Process> LivenessCheck<P> {
         liveness
     }
 
-    /// Why not every state was visited, if so.
+    /// The limit that kept the search from visiting every state, if any.
     pub fn limit(&self) -> Option<Limit> {
         self.limit
     }
@@ -88,8 +88,8 @@ impl<P: Process> LivenessCheck<P> {
         self.coverage
     }
 
-    /// The shortest run in which from some time on not every state is right, if there is one. Of
-    /// nodes that stop for good, the states do not matter.
+    /// The shortest run that ends in a wrong state or returns to one infinitely often, if there is
+    /// such a run. The states of nodes that stop for good do not matter.
     pub fn divergence(
         &mut self,
         judge: &mut dyn StateJudge<P>,

@@ -19,8 +19,8 @@ mod tests;
 
 /// Says which states of a system are right.
 pub trait StateJudge<P: Process> {
-    /// The number of what is observed of a process at a node, which is the same for equal
-    /// observations; `None` if the node does not matter.
+    /// A number that identifies what is observed of a process at a node: equal observations have
+    /// the same number; `None` if the node does not matter.
     fn observe(&mut self, loc: Loc, process: &P) -> Option<u32>;
 
     /// Whether a state with these observations is right.
@@ -34,7 +34,7 @@ pub(super) struct Standings {
     cache: BTreeMap<(NodeId, ProcessId), Option<u32>>,
     /// The distinct observations of whole states, one for each node, with their numbers.
     all: BTreeMap<Vec<Option<u32>>, u32>,
-    /// For each state, the number of its observations.
+    /// For each state, the number that its observations have in `all`.
     of: Vec<u32>,
 }
 
@@ -62,7 +62,7 @@ impl Standings {
         of.push(*all.entry(observed.collect()).or_insert(next));
     }
 
-    /// For each state, whether it is wrong if these nodes do not matter.
+    /// For each state, whether it is wrong if the `stopped` nodes are ignored.
     pub(super) fn wrong<P: Process>(
         &self,
         judge: &mut dyn StateJudge<P>,

@@ -1,4 +1,4 @@
-//! The product of a state graph and a monitor: the pairs of a state and a mark that some path to
+//! The product of a state graph and a monitor: each state paired with each mark that some path to
 //! the state has set.
 
 use fixedbitset::FixedBitSet;

@@ -3,7 +3,7 @@
 //! A response property says that after some sights, another sight occurs. In a monitor, it is a
 //! [due](crate::Monitor::due) mark, and *open* as long as the mark is set. An open property proves
 //! nothing while more can happen, so only *complete* runs violate it: those that end with no
-//! message in flight, and infinite ones in which every message is delivered that can be. As there
+//! message in flight, and infinite ones that deliver every message that can be delivered. As there
 //! are finitely many states, an infinite run finally stays in a strongly connected component of the
 //! state graph, in which each message is delivered or is not always deliverable.
 
@@ -39,9 +39,9 @@ pub(crate) struct Broken {
     pub(crate) could_keep: bool,
 }
 
-/// The number of edges that the search for shortest cycles reads before it accepts a short one.
-/// Finding a shortest cycle takes time proportional to the states times the sets of delivered
-/// messages.
+/// The number of edges that the search for shortest cycles reads before it settles for a cycle that
+/// may not be the shortest. Finding a shortest cycle takes time proportional to the states times
+/// the sets of delivered messages.
 pub(crate) const WORK_MAX: usize = 400_000;
 
 /// No state and no edge has this number.
@@ -81,8 +81,8 @@ pub(crate) fn broken(
     best
 }
 
-/// Whether an infinite run can have one of some sights again and again. Unless nodes may stop,
-/// every message that can be delivered has to be delivered in it.
+/// Whether an infinite run can have one of `sights` infinitely often. Unless nodes may stop, every
+/// message that can be delivered has to be delivered in that run.
 pub(crate) fn repeats(graph: &Graph, sights: &BTreeSet<SightId>, may_stop: bool) -> bool {
     let is_seen = |edge: Edge| graph.events[edge.event].sights.iter().any(|at| sights.contains(at));
     let open = Open::new(graph);
@@ -130,10 +130,10 @@ impl<'a> Open<'a> {
         (self.has_lies || !event.is_lie) && !self.graph.stopping.contains(&event.node)
     }
 
-    /// The shortest complete run that violates the property, which is open in some pairs of a
-    /// product, nearest first. The run ends in a state, or returns to one for ever, for which
-    /// `could_keep` says whether the property could be fulfilled from there; a state for which it
-    /// says nothing violates nothing.
+    /// The shortest complete run that violates the property. `pairs` are the pairs of the product
+    /// in which the property is open, nearest first. The run ends in a state, or returns to it for
+    /// ever. `could_keep` says whether the property could be fulfilled from that state, or returns
+    /// `None` if the state violates nothing.
     pub(super) fn broken(
         &self,
         product: &Product,
@@ -188,9 +188,9 @@ impl<'a> Open<'a> {
         self.graph.edges(state).filter(move |(_, edge)| self.has(*edge) && is_inside(*edge))
     }
 
-    /// The shortest cycle through a state of a fair component on which every message is delivered
-    /// or is not always deliverable, if it has fewer than `room` edges. Without work left, returns
-    /// a short one.
+    /// The shortest fair cycle through a state of a fair component, if it has fewer than `room`
+    /// edges. On a fair cycle, every message is delivered or is not always deliverable. Once no
+    /// `work` is left, the cycle is short, but perhaps not shortest.
     fn circle(
         &self,
         groups: &SccMap,

@@ -54,8 +54,8 @@ impl<M: Clone> StateGraph<M> {
         Self { graph, choices: IdVec::new(), nodes, work: response::WORK_MAX }
     }
 
-    /// Adds what happens at some transitions, and returns its number. `due` identifies the message
-    /// or action if it has to happen in the end.
+    /// Adds an event, which labels transitions, and returns its number. `due` identifies the
+    /// message or action if it has to happen eventually.
     pub fn add_event(&mut self, choice: Choice<M>, due: Option<u32>, sights: Vec<SightId>) -> u32 {
         let node = self.nodes.iter().position(|loc| *loc == choice.loc());
         let node = NodeId::new(node.expect("choices happen at nodes") as u32);
@@ -78,8 +78,8 @@ impl<M: Clone> StateGraph<M> {
         self.work == 0
     }
 
-    /// Whether an infinite run can have one of some sights again and again, if nodes may stop or
-    /// not.
+    /// Whether an infinite run can have one of `sights` infinitely often. `may_stop` says whether
+    /// nodes may stop.
     pub fn repeats(&mut self, sights: &BTreeSet<SightId>, may_stop: bool) -> bool {
         self.graph.stopping.clear();
         !sights.is_empty() && response::repeats(&self.graph, sights, may_stop)
@@ -101,8 +101,8 @@ impl<M: Clone> StateGraph<M> {
         alarm.into_iter().chain(complete).min_by_key(|breach| breach.choices.len())
     }
 
-    /// The shortest of the violating runs that are found when some nodes stop; of equally short
-    /// ones, that in which the fewest do.
+    /// The shortest violating run that `broken` finds for any set of nodes that may stop. Of
+    /// equally short runs, it returns the one in which the fewest nodes stop.
     pub(super) fn shortest(
         &mut self,
         stops: &Stops,

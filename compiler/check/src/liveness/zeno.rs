@@ -1,8 +1,8 @@
 //! Zeno runs: infinitely many steps while no time passes.
 //!
 //! With timed delays, time passes when nothing else can happen. If nodes send each other messages
-//! without a delay for ever, that is never the case, and delayed messages are never delivered. A
-//! search that finds no violation then has not seen everything.
+//! without a delay for ever, time never passes, and delayed messages are never delivered. A search
+//! that finds no violation then has not seen everything.
 
 use std::ops::ControlFlow;
 
@@ -85,8 +85,7 @@ pub fn has_zeno_run<P: Process>(
 }
 
 impl Steps {
-    /// States such that each cycle contains at least one: those to which a depth-first search comes
-    /// back while they are on its path.
+    /// At least one state of each cycle: the targets of the back edges of a depth-first search.
     fn returns(&self) -> Vec<u32> {
         let start =
             |state: u32| (state as usize).checked_sub(1).map_or(0, |before| self.ends[before]);

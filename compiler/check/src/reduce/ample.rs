@@ -2,8 +2,8 @@
 //!
 //! A message can be handled first if it commutes with everything that may still reach its node:
 //! every run can then be reordered so that this message comes first, and the other choices need not
-//! be explored now (persistent sets, P. Godefroid, "Partial-Visibility Methods for the Verification
-//! of Concurrent Systems", 1996). Independence is computed from the [`LocalReachability`], which
+//! be explored now (persistent sets, P. Godefroid, "Partial-Order Methods for the Verification of
+//! Concurrent Systems", 1996). Independence is computed from the [`LocalReachability`], which
 //! contains everything that a process can do, and needs no declarations.
 //!
 //! - Messages *commute* at a node if, in each state of its process, both orders lead to the same
@@ -13,8 +13,8 @@
 //!   action that another message or action withdraws does not commute with it.
 //! - With FIFO links, two messages do not commute if both make the node send over the same link.
 //!   The first message of a link stays first, and the messages after it follow in every run.
-//! - If a reduced set of choices leads back to a state that the search has left, it explores all
-//!   choices, so that none is postponed for ever.
+//! - If a reduced set of choices leads back to a state that the search has left, the search
+//!   explores all choices, so that none is postponed for ever.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;

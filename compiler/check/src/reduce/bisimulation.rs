@@ -8,8 +8,9 @@
 //! messages, so removing it makes runs shorter but adds no behaviour.
 //!
 //! Both are computed from the [`LocalReachability`]; dead variables need no declaration. Partition
-//! refinement splits classes whose members behave differently until none is left (P. Kanellakis, S.
-//! Smolka, "CCS expressions, finite state processes, and three problems of equivalence", 1983).
+//! refinement splits classes whose members behave differently until no such class is left (P.
+//! Kanellakis, S. Smolka, "CCS expressions, finite state processes, and three problems of
+//! equivalence", 1983).
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -100,8 +101,8 @@ struct Table {
     width: usize,
     /// For each process and each message, the step.
     steps: Vec<Step>,
-    /// For each process, the index of the first one that handles messages if it does, and faults
-    /// alike when it determines its actions.
+    /// For each process, the index of the first process that agrees with it on whether it handles
+    /// messages, and on the fault, if any, of determining its actions.
     firsts: Vec<usize>,
 }
 

@@ -15,9 +15,9 @@ use crate::ids::{IdVec, MessageId, NodeId, SightId};
 use crate::reduce::reachability::LocalReachability;
 use crate::space::steps::Outcome;
 
-/// Each offence is a sight with the sights that excuse it. Returns the sights that never occur
-/// unless one that excuses them has occurred before: at the same location, or at an event that led
-/// to the message being sent.
+/// Each offence is a sight with the sights that excuse it. Returns the sights that only occur after
+/// a sight that excuses them: at the same location, or at an event that led to the message being
+/// sent.
 pub fn excused<P: Process>(
     reachability: &LocalReachability<P>,
     offences: &[(SightId, &BTreeSet<SightId>)],
@@ -28,12 +28,12 @@ pub fn excused<P: Process>(
 /// The excused offences, by index.
 type Excused = FixedBitSet;
 
-/// Where something has always happened before.
+/// A point for which the analysis records what has always happened before.
 #[derive(Clone, Copy)]
 enum Place {
-    /// At a node, when its process with that index is reached.
+    /// A node reaches its process with that index.
     Process(NodeId, usize),
-    /// When a message is sent.
+    /// A message is sent.
     Message(MessageId),
 }
 

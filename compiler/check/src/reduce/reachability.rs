@@ -5,7 +5,7 @@
 //! can be explored alone: its reachable states depend on the set of messages, not on the states of
 //! other processes. This includes everything that can happen in any network, so what does not go
 //! wrong here never does. It is also small: the states of a system are combinations of the states
-//! of its processes, while here their numbers are only added.
+//! of its processes, while here the numbers of states of the processes only add up.
 //!
 //! With these messages, some processes have infinitely many states, for example one that counts
 //! requests, or one that starts something whenever it sends itself a message. In an
@@ -37,7 +37,7 @@ pub(crate) struct Members<I> {
     positions: BTreeMap<I, usize>,
 }
 
-/// The numbers of the rows of a node and of the messages for it.
+/// The number of rows of a node, and the number of messages to it.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
 struct Counts {
     rows: usize,
@@ -193,7 +193,7 @@ impl<P: Process> LocalReachability<P> {
         self.faults
     }
 
-    /// The fault with which a process determines its actions, if it does.
+    /// The fault that occurs when a process determines its actions, if any.
     pub(crate) fn offer_fault(&self, process: ProcessId) -> Option<&Fault> {
         self.cache.offer_fault(process)
     }

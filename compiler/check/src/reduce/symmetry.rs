@@ -1,8 +1,9 @@
 //! Symmetry reduction: finds interchangeable nodes.
 //!
 //! It needs no declarations. All permutations that the initial state allows are tested as
-//! [automorphisms](Automorphism) on the first states. A search uses those that map runs to runs
-//! there and keeps checking them: if one fails, the search starts again without it.
+//! [automorphisms](Automorphism) on the first states. A search uses the permutations that map runs
+//! to runs in these states, and keeps checking them: if one fails, the search starts again without
+//! it.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::ControlFlow;
@@ -39,8 +40,9 @@ const TRIED_MAX: usize = 5_040;
 /// The number of process steps that all candidates have to map before some are selected.
 const FIRST_STEPS: usize = 50;
 
-/// The maximum number of automorphisms that a search uses, as it computes the image of each state
-/// under all of them: as many as five nodes have, without the identity.
+/// The maximum number of automorphisms that a search uses: as many as five nodes have, without the
+/// identity. There is a limit because the search computes the image of each state under all of
+/// them.
 const USED_MAX: usize = 119;
 
 /// Why nodes are not interchangeable.
@@ -262,8 +264,8 @@ fn things<P: Process>(
     nodes.chain(initial.flights.iter().map(message)).collect()
 }
 
-/// All permutations of nodes and messages that map each to a similar one. If there are too many,
-/// the last ones stay fixed.
+/// All permutations of nodes and messages that map each to a similar one. If there are too many
+/// permutations, the last nodes and messages stay fixed.
 fn automorphisms(things: &IdVec<MessageId, Thing>) -> Vec<Automorphism> {
     for moving in (0..=things.len()).rev() {
         let mut found = Vec::new();

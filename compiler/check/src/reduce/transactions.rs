@@ -7,8 +7,8 @@
 //! parallel programs", 1975). A *transaction* is a step that others notice, with the quiet steps of
 //! the same node before it.
 //!
-//! If the last step would have the same effect without one of the quiet steps, that one can be
-//! postponed further. So a transaction has only the quiet steps that it needs. This matters most
+//! If the last step would have the same effect without one of the quiet steps, that quiet step can
+//! be postponed further. So a transaction has only the quiet steps that it needs. This matters most
 //! with liars, who can tell each node anything at any time.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,8 +23,8 @@ use crate::space::component::LocalTransition;
 use crate::space::interner::Pairs;
 use crate::space::steps::TransitionCache;
 
-/// How many components the quiet steps of a node may reach from one. A process can take infinitely
-/// many quiet steps, and many messages can be noted in many combinations.
+/// The maximum number of components that quiet steps may reach from one component. A process can
+/// take infinitely many quiet steps, and many messages can be noted in many combinations.
 const QUIET_MAX: usize = 1 << 14;
 
 /// Whether steps with some sights change nothing for a search, wherever in a run they happen.
@@ -45,7 +45,7 @@ struct Transaction {
 #[derive(Default)]
 struct Known {
     all: Vec<Transaction>,
-    /// The facts without which some lies were left out, because no state had them.
+    /// The facts that no state had, so that the lies that need them were left out.
     lacks: BTreeSet<Fact>,
     /// Whether some state has such a fact now.
     is_outdated: bool,
@@ -75,12 +75,13 @@ struct Passed {
     place: ComponentId,
     /// The facts that the lies before it need, sorted.
     needs: Vec<Fact>,
-    /// The indices of earlier ones from which a quiet step leads here, with the facts of that step.
+    /// The indices of earlier components from which a quiet step leads here, with the facts of that
+    /// step.
     from: Vec<(usize, Vec<Fact>)>,
 }
 
 impl Transactions {
-    /// No transactions, for a system with so many nodes.
+    /// No transactions, for a system with `nodes` nodes.
     pub(crate) fn new(nodes: usize) -> Self {
         Self {
             views: BTreeMap::new(),
@@ -109,7 +110,7 @@ impl Transactions {
         self.are_too_many
     }
 
-    /// Takes the facts into account that liars know in the states that were reached.
+    /// Records the facts that liars know in the states reached so far.
     pub(crate) fn learn(&mut self, collapsed: &CollapsedStates) {
         let (learned, searched) = &mut self.learned;
         let mut new = BTreeSet::new();
@@ -182,7 +183,7 @@ impl Transactions {
             search.run(place, cache, watcher);
             self.are_too_many |= search.passed.len() > QUIET_MAX;
             let all = search.needed(cache, watcher);
-            // A step that was seen for the first time may have added rules for others, which were
+            // A step that was seen for the first time may have added rules for steps that were
             // judged before.
             if watcher.rules().changes() != changes {
                 continue;
@@ -221,7 +222,7 @@ struct Quiet<'s> {
     passed: Vec<Passed>,
     /// The steps that others notice, each with the index of the component before it.
     ended: Vec<(usize, LocalTransition)>,
-    /// The other facts, without which some lies are left out.
+    /// The facts that some lies need but liars know in no state. These lies are left out.
     lacks: BTreeSet<Fact>,
 }
 
@@ -283,7 +284,8 @@ impl Quiet<'_> {
         self.collapsed.stays_inside(event) && (self.ignores)(rules, self.collapsed.sights(event))
     }
 
-    /// The events with sights that change nothing outside the node, which include all quiet ones.
+    /// The events that have sights and change nothing outside the node. They include all quiet
+    /// events with sights.
     fn inside(&self) -> Vec<EventId> {
         let mut events = Vec::new();
         for own in &self.passed {
@@ -299,7 +301,7 @@ impl Quiet<'_> {
         events
     }
 
-    /// The transactions without quiet steps that make no difference to the last one.
+    /// The transactions in which every quiet step makes a difference to the last step.
     fn needed<P: Process>(
         &mut self,
         cache: &mut TransitionCache<'_, P>,
@@ -325,7 +327,7 @@ impl Quiet<'_> {
         made.collect()
     }
 
-    /// Whether a transaction has a quiet step that could as well follow the last one.
+    /// Whether a transaction has a quiet step that could as well follow the last step.
     fn is_postponed<P: Process>(
         &mut self,
         at: usize,

@@ -16,7 +16,7 @@ use crate::system::System;
 /// Why a process has no finite description.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Endless {
-    /// A limit ended the search after so many states.
+    /// A limit ended the search after this number of states.
     Limit(Limit, u64),
     /// One of its steps faults, or it cannot determine its actions.
     Fault(Fault),

@@ -67,8 +67,8 @@ pub struct Reduction<'a, P: Process> {
 pub enum Orders<'a, P: Process> {
     /// All of them, so the first violation has a shortest run.
     All,
-    /// Messages overtake idle ones on ordered links, and partial-order reduction leaves out
-    /// equivalent orders, if it is given. A shorter run than the first one may violate something.
+    /// Messages overtake idle ones on ordered links. If a partial-order reduction is given, it
+    /// leaves out equivalent orders. The first violating run that is found may not be the shortest.
     Reduced(Option<&'a mut Ample<P>>),
     /// The internal steps of a node count as one with its next visible step. The options must
     /// [allow](Options::allow_transactions) that, and there is no symmetry reduction.
@@ -102,9 +102,9 @@ pub fn explore<P: Process<Msg: Sync> + Sync>(
 /// Like [`explore`], but checks what an observer sees: an [alarm](crate::BadTransition) of its
 /// monitor is a violation. With a `reduction`, redundant states are left out.
 ///
-/// This is one search. Its report says if another one is needed: after [`Limit::Misled`] with the
-/// same reduction, and after [`Limit::Reduced`], or a run that need not be the shortest, with
-/// [`Orders::All`].
+/// This is one search. Its report says whether another one is needed. After [`Limit::Misled`],
+/// search again with the same reduction. After [`Limit::Reduced`], or a run that need not be the
+/// shortest, search again with [`Orders::All`].
 ///
 /// # Errors
 /// As [`explore`].
@@ -160,7 +160,7 @@ pub(super) struct Search<'a, P: Process> {
     progress: &'a mut dyn FnMut(&Progress) -> ControlFlow<()>,
     /// The states at the current depth, followed by earlier states that have new marks.
     level: Vec<StateId>,
-    /// The number of them that are explored.
+    /// The number of states in `level` that are explored.
     done: usize,
     /// The number of states in each shard before the current depth, and including it.
     bounds: ([u32; SHARDS], [u32; SHARDS]),
@@ -402,8 +402,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         self.level.extend(self.visited.deepen());
     }
 
-    /// Moves visited states to disk if memory is about to end: those of earlier depths, which are
-    /// rarely read again, or all if that would free little.
+    /// Moves visited states to disk if memory is about to run out: those of earlier depths, which
+    /// are rarely read again, or all states if moving only those would free little.
     fn make_room(&mut self) -> ControlFlow<End> {
         let Some(disk) = &self.options.disk else { return ControlFlow::Continue(()) };
         let max = self.options.memory_max_bytes;
@@ -522,8 +522,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     }
 
     /// With partial-order reduction, for each state a sufficient subset of its choices, or `None`
-    /// if all are needed. On an endless path, no state repeats that would end the postponement of
-    /// a choice, so at some depths all choices are explored.
+    /// if all are needed. On an infinite path on which no state repeats, a choice could be
+    /// postponed for ever. So at some depths all choices are explored.
     fn enough(&mut self, sources: &[StateId], depth: u32) -> Option<Vec<Option<Vec<Chosen>>>> {
         let ample = self.ample.as_mut().filter(|_| !(depth + 1).is_multiple_of(POSTPONED_MAX))?;
         let enough = |source: &StateId| {
@@ -533,8 +533,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         Some(sources.iter().map(enough).collect())
     }
 
-    /// Explores the states that missed cache entries, and computes these. The results can be large,
-    /// so it checks the memory limit each time.
+    /// Explores the states that missed cache entries, and computes these entries. They can be
+    /// large, so it checks the memory limit each time.
     fn explore_late(
         &mut self,
         sources: &[StateId],
@@ -585,7 +585,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                                 cache,
                                 self.watcher,
                             );
-                            // This can take as long as many states.
+                            // This can take as long as exploring many states.
                             let progress =
                                 Progress { states: self.visited.len(), ..self.last_progress };
                             (self.progress)(&progress)

@@ -3,10 +3,9 @@
 #[cfg(test)]
 mod tests;
 
-/// Removes choices that are not needed for a run to do what `does` tests, until no single choice
-/// can be removed. `does` receives some of the choices in their order. If the test succeeds, it
-/// returns the choices that were possible, because removing a choice can make later ones
-/// impossible.
+/// Removes the choices that a run does not need to pass the test `does`, until no single choice can
+/// be removed. `does` receives some of the choices in their order. If the test succeeds, it returns
+/// the choices that were possible, because removing a choice can make later ones impossible.
 ///
 /// Large parts are removed first, then smaller ones (A. Zeller and R. Hildebrandt, "Simplifying and
 /// Isolating Failure-Inducing Input", IEEE TSE 28(2), 2002).
@@ -32,7 +31,7 @@ pub fn shorten<C: Clone, E>(
             }
             end = start.min(left.len());
         }
-        // Choices that only removed ones depended on can now be removed.
+        // A choice can now be removed if only removed choices depended on it.
         let is_done = size == 1 && left.len() == before;
         size = if is_done { 0 } else { (size / 2).max(1) };
     }

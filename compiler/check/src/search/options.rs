@@ -16,8 +16,8 @@ pub struct Options {
     /// The maximum memory, in bytes. The use is estimated: what processes and messages own counts
     /// as the bytes that they write when hashed.
     pub memory_max_bytes: u64,
-    /// Where a breadth-first search puts visited states when memory ends; without it, the search
-    /// ends then.
+    /// Where a breadth-first search puts visited states if memory runs out. Without a disk, the
+    /// search ends at that point.
     pub disk: Option<Arc<dyn Disk>>,
     /// The number of threads. The result does not depend on it.
     pub threads: usize,
@@ -37,7 +37,7 @@ impl Options {
         faults: Faults::Allowed,
     };
 
-    /// Whether the steps of a node can count as one with a later one: the network lets them be
+    /// Whether the steps of a node can be merged with a later step: the network lets them be
     /// postponed, and no limit counts them.
     pub fn allow_transactions(&self, network: Network) -> bool {
         self.depth_max.is_none() && network.postpones()

@@ -1,7 +1,7 @@
 //! Successors, grouped by their shards.
 //!
-//! The thread that has found successors groups them. So the thread of a shard reads its own in
-//! order, and no others.
+//! The thread that has found successors groups them. So the thread of a shard reads only the
+//! successors of that shard, in order.
 
 use crate::search::shard::{Batch, StateId, StateSize};
 use crate::search::visited::{SHARDS, shard_of};
@@ -90,7 +90,7 @@ impl Partition {
     }
 }
 
-/// A buffer with at least so many elements.
+/// A buffer with at least `len` elements.
 fn at_least<T: Clone + Default>(buffer: &mut Vec<T>, len: usize) -> &mut [T] {
     buffer.resize(buffer.len().max(len), T::default());
     buffer

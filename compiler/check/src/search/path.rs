@@ -1,8 +1,8 @@
 //! Paths to states.
 //!
-//! A search stores for each state from which other state it was first reached. The event between
-//! them is found by computing the successors of the latter again. Independent events are then
-//! sorted by node and message: the path is easier to follow, and does not depend on which of
+//! For each state, a search stores its parent: the state from which it was first reached. The event
+//! between them is found by computing the successors of the parent again. Independent events are
+//! then sorted by node and message: the path is easier to follow, and does not depend on which of
 //! several equivalent paths the search took.
 
 use std::collections::BTreeSet;
@@ -94,8 +94,8 @@ impl<P: Process> Path<'_, '_, P> {
         rows.find(|(row, event)| is_it(row, **event)).map(|(_, event)| vec![*event])
     }
 
-    /// The shortest sequence of events of one node of which all but the last change nothing
-    /// elsewhere.
+    /// The shortest sequence of events of one node that ends as `is_last` requires. Only the last
+    /// event may change anything outside the node.
     fn within(
         &self,
         node: NodeId,

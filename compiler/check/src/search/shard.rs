@@ -16,7 +16,7 @@ pub(crate) type StateId = u32;
 /// One part of the visited states.
 pub(crate) struct Shard {
     width: usize,
-    /// The oldest states, if memory has ended.
+    /// The oldest states, which move to disk if memory runs out.
     spilled: Spilled,
     /// The rows of the other states.
     rows: Vec<u32>,
@@ -238,10 +238,12 @@ impl Shard {
         }
     }
 
-    /// A bit for each of the next [`TOGETHER`] states of a batch that may change something.
+    /// A bit mask of the next [`TOGETHER`] states of a batch: a bit is set if adding its state may
+    /// change the shard.
     ///
-    /// Most of them were visited, and change nothing. Loops without unpredictable branches sort
-    /// these out. The shortest loops only read, so that the processor fetches many states at once.
+    /// Most states were visited before, and change nothing. Loops without unpredictable branches
+    /// filter them out. The shortest loops only read, so that the processor fetches many states at
+    /// once.
     #[inline(always)]
     fn uncovered(&self, batch: Batch<'_>, start: usize) -> u64 {
         let mut hashes = [0; TOGETHER];
@@ -264,7 +266,8 @@ impl Shard {
         open
     }
 
-    /// Whether a state is in memory, and has the row and all marks of a state of a batch.
+    /// Whether the state `number` is in memory, and has the row and all marks of the state `index`
+    /// of a batch.
     #[inline(always)]
     fn covers(&self, number: u32, batch: Batch<'_>, index: usize) -> bool {
         let Some(at) = self.in_memory(number).filter(|at| *at < self.parents.len()) else {
@@ -290,8 +293,8 @@ impl Shard {
         Ok(())
     }
 
-    /// Enlarges the hash index. The rows are read in order, which is faster than in that of the
-    /// index, in memory as on disk.
+    /// Enlarges the hash index. The rows are read in order, which is faster than reading them in
+    /// the order of the index, both in memory and on disk.
     #[cold]
     fn enlarge(&mut self) {
         let mut slots = std::mem::replace(&mut self.slots, HashIndex::new()).emptied_and_enlarged();

@@ -1,9 +1,9 @@
 //! Visited states on disk, for searches that outgrow the memory.
 //!
 //! The rows and parents of a shard's oldest states move to a file, in the order of their numbers.
-//! The hash index stays in memory, with two more bytes of each state's hash. So a search reads the
-//! file almost only for a state that it has visited, and still compares the whole row. States keep
-//! their numbers and marks, so the verdict is that of a search with enough memory.
+//! The hash index stays in memory, with two more bytes of each state's hash. So a search rarely
+//! reads the file unless it has visited the state before, and still compares the whole row. States
+//! keep their numbers and marks, so the verdict is that of a search with enough memory.
 
 use std::fmt::Debug;
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -88,7 +88,7 @@ impl Spilled {
         Ok(())
     }
 
-    /// The records of so many states from a number on.
+    /// The records of `count` states, starting with the state `first`.
     ///
     /// # Panics
     /// If the file cannot be read. No verdict is possible without the states.

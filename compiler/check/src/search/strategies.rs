@@ -1,17 +1,17 @@
 //! Searches for systems with too many states for a breadth-first search.
 //!
 //! These searches follow one run at a time, so they reach deep states early. For each state they
-//! store the marks with which it was explored. A state is *open* as long as some run reaches it
-//! with a mark with which it was not explored. If no state is open, everything was visited, and the
-//! verdict is as good as that of any other search.
+//! store the marks with which it was explored. A state is *open* as long as it has not been
+//! explored with every mark with which some run reaches it. If no state is open, everything was
+//! visited, and the verdict is as good as that of any other search.
 //!
 //! - The depth-first search continues while it finds something new, and then goes back to the last
 //!   choice.
 //! - A random walk prefers successors that are open, and events that it has rarely taken, because
 //!   most choices lead to states that it has seen many times. Every other walk begins at an open
 //!   state.
-//! - A swarm begins with a random walk and continues depth first for a while, again and again, so
-//!   that it explores many regions closely (G. Holzmann, R. Joshi, A. Groce, "Swarm Verification
+//! - A swarm repeatedly takes a random walk and then continues depth first for a while, so that it
+//!   explores many regions closely (G. Holzmann, R. Joshi, A. Groce, "Swarm Verification
 //!   Techniques", IEEE TSE 37(6), 2011).
 
 use std::collections::BTreeSet;

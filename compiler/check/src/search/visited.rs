@@ -26,7 +26,7 @@ pub(crate) const SHARDS: usize = 64;
 /// The number of bits of a state's number that select its shard.
 const SHARD_BITS: u32 = SHARDS.ilog2();
 
-/// In how many parts states are counted.
+/// The number of parts in which `distinct` counts states.
 const COUNTED_PARTS: usize = 8;
 
 /// The maximum number of states.

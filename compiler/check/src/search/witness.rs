@@ -1,8 +1,8 @@
 //! Searches for a shortest run to a known violation.
 //!
 //! A search knows that some path to a state sets a mark, but not which path. So a second search
-//! starts at the initial state, and follows one mark at a time among those that lead to the alarm.
-//! This mark is the *stage*, which is appended to each row.
+//! starts at the initial state, and follows the marks that lead to the alarm, one at a time. This
+//! mark is the *stage*, which is appended to each row.
 //!
 //! To check a refinement, the stage is the state of the refined specification.
 

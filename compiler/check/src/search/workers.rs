@@ -71,7 +71,8 @@ pub(crate) struct Tally {
     pub(crate) quiescent: u64,
 }
 
-/// The successors of some states. Each thread writes one all the time, so two share no cache line.
+/// The successors of some states. Each thread writes to its own batch all the time, so no two
+/// batches share a cache line.
 #[derive(Default)]
 #[repr(align(128))]
 pub(crate) struct SuccessorBatch {
@@ -289,8 +290,8 @@ impl SuccessorBatch {
         }
     }
 
-    /// Whether one of some choices leads to a state that the search has left. Then these choices
-    /// are not sufficient, because the others could be postponed for ever.
+    /// Whether one of the choices in `only` leads to a state that the search has left. Then these
+    /// choices are not sufficient, because the others could be postponed for ever.
     fn comes_back(
         &mut self,
         start: usize,

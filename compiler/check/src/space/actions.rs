@@ -1,9 +1,9 @@
 //! Actions of processes that have no messages in flight.
 //!
-//! Where one process has the whole state of an algorithm, nearly every state of the system is
-//! another process, which takes each of its actions once. To store these steps for later use would
-//! only cost memory and time. So they are computed together, on any thread, and only the local
-//! transitions are stored.
+//! Where one process has the whole state of an algorithm, nearly every state of the system has a
+//! different process, which takes each of its actions only once. To store these steps for later use
+//! would only cost memory and time. So they are computed together, on any thread, and only the
+//! local transitions are stored.
 
 use evc_runtime::{Effects, Fault, Process};
 
@@ -26,7 +26,7 @@ pub(crate) type Steps<P> = Result<Vec<Step<P>>, Fault>;
 
 /// A step that an action takes.
 pub(crate) enum Step<P: Process> {
-    /// It leads where the search has been, by a known event.
+    /// It leads to a known component, by a known event.
     Known(LocalTransition),
     /// It is new.
     New(Box<NewStep<P>>),
@@ -60,7 +60,7 @@ impl<P: Process> Actions<'_, P> {
         known.map_or_else(|| Step::New(Box::new(NewStep { action, taken })), Step::Known)
     }
 
-    /// The local transition of a step, if it leads where the search has been, by a known event.
+    /// The local transition of a step, if it leads to a known component, by a known event.
     fn leap(
         &self,
         node: NodeId,

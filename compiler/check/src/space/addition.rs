@@ -8,7 +8,8 @@ use crate::space::packed::BUDGETS;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Addition(u32);
 
-/// The bits that distinguish the changes of nodes; the others are the number of a thing.
+/// The bits that give the kind of a node's change. The other bits are the number of its message,
+/// duration, node or client.
 const KIND: u32 = 0b11 << 30;
 const TIME: u32 = 0b01 << 30;
 const CRASH: u32 = 0b10 << 30;
@@ -81,8 +82,8 @@ impl Addition {
         }
     }
 
-    /// Its number. That of a change of the environment is the index of the budget, or what stands
-    /// for the output or the fact in the environment's component.
+    /// Its number. For a change of the environment, this is the index of the budget, or the number
+    /// that represents the output or the fact in the environment's component.
     pub(crate) fn number(self) -> u32 {
         self.0
     }

@@ -119,8 +119,8 @@ pub(crate) fn later<P: Process>(
     turned(cache, row, |turn| turn.after(ms))
 }
 
-/// The milliseconds until a message becomes deliverable at a node, or 0 if its process offers
-/// actions; `None` if no message is in flight.
+/// The milliseconds until a message becomes deliverable at a node, or 0 if the node has still to
+/// boot or its process offers actions; `None` if no message is in flight.
 pub(crate) fn pause<P: Process>(
     cache: &TransitionCache<'_, P>,
     node: NodeId,

@@ -53,7 +53,7 @@ pub(crate) struct Event {
     facts: (u32, u32),
 }
 
-/// The difference between events of one kind with the same message.
+/// The cause of an event, which distinguishes events of one kind with the same message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Cause {
     /// No process takes a step.
@@ -275,8 +275,8 @@ impl CollapsedStates {
         !self.leaps.is_empty()
     }
 
-    /// The local transition of an action that leaves a process without messages in flight, if it is
-    /// known where it leads.
+    /// The local transition of an action after which no message is in flight to its node, if the
+    /// event and the resulting component are known.
     pub(crate) fn leap(
         &self,
         node: NodeId,
@@ -309,7 +309,7 @@ impl CollapsedStates {
         }
     }
 
-    /// Appends the state after a local transition that can happen in a state.
+    /// Appends the successor of a state by a local transition that is possible there.
     #[inline(always)]
     fn reach(&self, column: ColumnId, step: LocalTransition, row: &[u32], found: &mut Successors) {
         let start = found.rows.len();

@@ -30,8 +30,8 @@ pub(crate) struct ComponentTable {
     /// Where each row ends.
     ends: IdVec<ComponentId, u32>,
     slots: HashIndex,
-    /// For each node without messages in flight, its component; `NONE` if it has none. Such a row
-    /// is found without a search.
+    /// For each `NodeState`, its component without messages in flight; `NONE` if there is none.
+    /// Such a row is found without a search.
     bare: Vec<u32>,
     /// Cached results of adding something to a component.
     added: Pairs,

@@ -1,6 +1,6 @@
 //! Hashes and sizes of values.
 //!
-//! A value passes everything that it consists of to its hasher, wherever that is stored.
+//! A value passes all its parts to its hasher, wherever they are stored.
 
 use std::hash::{Hash, Hasher};
 

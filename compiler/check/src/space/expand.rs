@@ -69,8 +69,8 @@ impl<'s, P: Process> StateExpander<'s, P> {
         turns.any(|turn| matches!(turn, DeliveryConstraint::Later(_)))
     }
 
-    /// The message or action of an event that happens in the end if it stays possible: a boot, a
-    /// delivery, or a fair action.
+    /// The message or action of an event, if the event must eventually happen while it stays
+    /// possible: a boot, a delivery, or a fair action.
     pub(crate) fn due(&self, event: EventId, watcher: &dyn Observer<P>) -> Option<MessageId> {
         let event = self.collapsed.event(event);
         let is_due = match event.kind {

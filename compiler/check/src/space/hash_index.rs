@@ -34,7 +34,7 @@ pub(crate) struct Vacancy {
 pub(crate) struct HashIndex {
     all: Vec<u32>,
     count: usize,
-    /// The bits of a slot that hold the number. No row has the number in which all are set.
+    /// The bits of a slot that hold the number. No row has the number with all these bits set.
     numbers: u32,
 }
 
@@ -74,8 +74,8 @@ impl HashIndex {
         self.all[self.first(hash)]
     }
 
-    /// The number of the row that probably has a hash, from its first slots; 0 if none has. It
-    /// takes no branch, so the processor overlaps the reads of several guesses.
+    /// Guesses the number of the row with a hash from the first slots for that hash; 0 if no tag
+    /// matches. It takes no branch, so the processor overlaps the reads of several guesses.
     #[inline(always)]
     pub(crate) fn guess(&self, hash: u64) -> u32 {
         let tag = self.tag(hash);
@@ -85,7 +85,7 @@ impl HashIndex {
         matches.fold(0, |found, number| found | number)
     }
 
-    /// Adds a row that is not in the index. `hash_of` returns the hashes of the rows that are.
+    /// Adds a row that is not in the index. `hash_of` returns the hashes of the rows already in it.
     pub(crate) fn insert(&mut self, hash: u64, number: u32, hash_of: impl Fn(u32) -> u64) {
         if self.is_full() {
             let larger = vec![FREE; self.all.len() / 2 * 3];
@@ -105,7 +105,7 @@ impl HashIndex {
         (self.count + 1) * 4 > self.all.len() * 3
     }
 
-    /// Adds a row that is not in the index, which is not full.
+    /// Adds a row that is not in the index. The index must not be full.
     #[inline]
     pub(crate) fn insert_into_room(&mut self, hash: u64, number: u32) {
         let mut slot = self.first(hash);
@@ -173,8 +173,8 @@ pub(crate) fn append(rows: &mut Vec<u32>, row: &[u32]) {
     }
 }
 
-/// Calls a function with the length of some rows. For short rows it is a constant, so that an
-/// inlined function copies, hashes and compares them without loops.
+/// Calls a function with the length of some rows. For short rows the length is a constant, so that
+/// an inlined function copies, hashes and compares them without loops.
 #[inline(always)]
 pub(crate) fn with_width(width: usize, mut act: impl FnMut(usize)) {
     match width {

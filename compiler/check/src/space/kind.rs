@@ -19,7 +19,7 @@ pub(crate) enum Kind {
     Lose,
     /// A message is lost on a link that may be cut, which needs no budget.
     Cut,
-    /// A node crashes and restarts in its initial state.
+    /// A node crashes and restarts.
     Crash,
     /// A liar sends a message, which the node handles at once.
     Lie,
@@ -43,6 +43,6 @@ impl Kind {
     }
 }
 
-/// A choice of the environment: its kind, and the message or action concerned. Where no message is,
-/// that is the boot message of the node.
+/// A choice of the environment: its kind, and the message or action concerned. A choice without
+/// either has the boot message of its node instead.
 pub(crate) type Chosen = (Kind, MessageId);

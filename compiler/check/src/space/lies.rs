@@ -12,6 +12,6 @@ pub(crate) type Numbered = (MessageId, usize);
 #[derive(Default)]
 pub(crate) struct KnownLies {
     pub(crate) all: BTreeMap<NodeId, Vec<Numbered>>,
-    /// For each process at a node, those that make a difference to it.
+    /// For each process at a node, the lies that make a difference to it.
     pub(crate) told: BTreeMap<(NodeId, ProcessId), Arc<Vec<Numbered>>>,
 }

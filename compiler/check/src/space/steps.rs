@@ -34,7 +34,7 @@ mod network;
 pub(crate) struct Outcome {
     /// The process after the step.
     pub(crate) process: ProcessId,
-    /// The other effects of the step. Most steps with a message do the same.
+    /// The other effects of the step. Most steps with the same message share them.
     pub(crate) effect: Arc<Effect>,
 }
 
@@ -115,7 +115,7 @@ pub(crate) struct TransitionCache<'a, P: Process> {
     made: IdVec<OutcomeId, (ProcessId, MessageId)>,
     /// For each node, its initial state, if it has a process.
     origins: IdVec<NodeId, Option<NodeState>>,
-    /// The estimated size of what is done in events, in bytes.
+    /// The estimated size of the effects of events, in bytes.
     effects_bytes: u64,
     /// For each process, the actions that it offers, if they were determined.
     offers: IdVec<ProcessId, Option<Arc<Offers>>>,
@@ -392,7 +392,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     }
 
     /// Whether the delivery of a message changes nothing: it stays in flight, and what its receiver
-    /// sends is there.
+    /// sends is in flight already.
     pub(crate) fn changes_nothing(
         &mut self,
         state: &PackedState,
@@ -644,7 +644,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         known.expect("the actions of all processes of a soup are determined")
     }
 
-    /// The fault with which a process determines its actions, if it has done so and faulted.
+    /// The fault that occurred when a process determined its actions, if any.
     pub(crate) fn offer_fault(&self, process: ProcessId) -> Option<&Fault> {
         self.offers.get(process)?.as_ref()?.fault.as_ref()
     }
@@ -652,7 +652,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     /// The number of actions that a process offers.
     ///
     /// # Errors
-    /// If it faults when it determines them.
+    /// If the process faults when it determines its actions.
     pub(crate) fn act_count(&self, node: NodeId, process: ProcessId) -> Result<usize, Fault> {
         let own = Option::as_ref(self.processes.get(process));
         own.map_or(Ok(0), |own| Ok(offers(own, self.loc(node))?.len()))

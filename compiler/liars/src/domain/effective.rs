@@ -1,6 +1,6 @@
 //! The lies to which a process reacts.
 //!
-//! A message with a certificate can be made in millions of ways, and processes believe few of them.
+//! A message with a certificate can be made in millions of ways, and processes accept few of them.
 //! So a liar chooses the parts of a message one after the other, in the order in which a process
 //! looks at them, and stops where the process ignores the message whatever the rest is (C.
 //! Boyapati, S. Khurshid, D. Marinov, "Korat: automated testing based on Java predicates", 2002).
@@ -15,7 +15,7 @@ use evc_runtime::{Loc, Map, Signed, Tok, Value};
 use super::{Common, Domain, extended};
 use crate::listeners::Listener;
 
-/// How many messages are given to a process to see whether it reacts to them.
+/// The maximum number of messages that are given to a process to see whether it reacts to them.
 const TRIES_MAX: usize = 1 << 16;
 
 /// How many sets of keys a map can have.
@@ -55,8 +55,8 @@ struct Chooser<'d> {
 }
 
 impl Domain {
-    /// The values to which a process reacts in some state, with one that it ignores, and whether
-    /// these are all. At most `most` of them have different effects.
+    /// The values to which a process reacts in some state, plus one value that it ignores, and
+    /// whether the list is complete. At most `most` of them have different effects.
     pub(crate) fn effective(
         &self,
         common: &Common<'_>,
@@ -177,12 +177,13 @@ impl<'d> Sketch<'d> {
         if domain.is_unit() { Self::Whole(Value::Unit) } else { Self::Open(domain) }
     }
 
-    /// The value where open parts are unknown, from that number on; `None` if they cannot be.
+    /// The value with an unknown for each open part, numbered from `count` on; `None` if an unknown
+    /// cannot stand for some open part.
     fn value(&self, count: &mut usize) -> Option<Value> {
         let (form, parts) = match self {
             Self::Open(domain) => {
                 *count += 1;
-                // Nothing can stand for a tuple, which may be a value of an abstract type.
+                // No unknown can stand for a tuple, which may be a value of an abstract type.
                 let is_tuple = |atom: &Value| atom.components().is_some();
                 let is_any = domain.atoms.iter().any(is_tuple);
                 return unknown(*count - 1).filter(|_| !is_any);
@@ -204,9 +205,9 @@ impl<'d> Sketch<'d> {
         }
     }
 
-    /// Which open part has to be chosen next, if that with a number is wanted. An element of a set
-    /// is chosen after those before it, unless their order is known. `first` is the number of the
-    /// first open part.
+    /// The open part that has to be chosen next, if the process needs the open part `number`. An
+    /// element of a set is chosen after those before it, unless their order is known. `first` is
+    /// the number of the first open part.
     fn due(&self, number: usize, mut first: usize) -> usize {
         let Self::Parts(form, parts) = self else { return first };
         let mut earlier: Vec<(usize, Option<Loc>)> = Vec::new();
@@ -251,7 +252,7 @@ impl<'d> Sketch<'d> {
             && (!is_set || parts.iter().zip(parts.iter().skip(1)).all(is_ascending))
     }
 
-    /// The domain of the open part with a number.
+    /// The domain of the open part `number`.
     fn open(&self, number: &mut usize) -> Option<&'d Domain> {
         match self {
             Self::Open(domain) if *number == 0 => Some(domain),
@@ -264,7 +265,7 @@ impl<'d> Sketch<'d> {
         }
     }
 
-    /// The value with a choice for the open part with a number.
+    /// The sketch in which `choice` replaces the open part `number`.
     fn with(&self, number: &mut usize, choice: &Self) -> Self {
         match self {
             Self::Open(_) => {

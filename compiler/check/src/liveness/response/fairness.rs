@@ -94,7 +94,7 @@ impl SccMap {
         self.fair.push(is_fair);
     }
 
-    /// Whether a run can stay in a component for ever: some message is delivered again and again,
+    /// Whether a run can stay in a component for ever: some message is delivered infinitely often,
     /// and no message is always deliverable but never delivered.
     fn stays(&self, open: &Open<'_>, members: &[u32]) -> bool {
         let mut inside = members.iter().flat_map(|state| open.inside(self, *state)).peekable();

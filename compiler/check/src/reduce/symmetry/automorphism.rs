@@ -1,12 +1,12 @@
 //! Automorphisms: permutations of nodes that map runs to runs.
 //!
 //! Interchangeable nodes are not recognised in the text of a specification, but by what their
-//! processes do. An automorphism maps each node to a node, and the processes and messages of the
-//! one to those of the other. It starts with the initial state. Whenever a process handles a
-//! message, the image of the process must handle the image of the message, and the result must be
-//! the image of the result. As long as this holds for all steps, the image of a run is a run.
-//! Values are mapped, too: if `a` proposes 1 and `b` proposes 2, then the automorphism that maps
-//! `a` to `b` maps 1 to 2.
+//! processes do. An automorphism maps each node to a node, and the processes and messages of a node
+//! to those of its image. It starts with the initial state. Whenever a process handles a message,
+//! the image of the process must handle the image of the message, and the result must be the image
+//! of the result. As long as this holds for all steps, the image of a run is a run. Values are
+//! mapped, too: if `a` proposes 1 and `b` proposes 2, then the automorphism that maps `a` to `b`
+//! maps 1 to 2.
 
 use evc_runtime::Process;
 
@@ -49,7 +49,7 @@ impl Automorphism {
         });
         self.processes = processes.collect();
         self.messages = Pairing::new();
-        // They have the same numbers in every search.
+        // Boot messages and initial messages have the same numbers in every search.
         for (one, other) in self.first.entries() {
             self.messages.join(one, *other);
         }
@@ -74,7 +74,7 @@ impl Automorphism {
         rest
     }
 
-    /// The sights of steps, each with those of the image.
+    /// Pairs of the sights of a step and the sights of its image.
     pub(crate) fn shown(&self) -> &Shown {
         &self.shown
     }
@@ -114,7 +114,8 @@ impl Automorphism {
             && both.all(|(own, other)| self.messages.join(*own, *other))
     }
 
-    /// Computes the image of a step. Returns whether their results correspond.
+    /// Computes the image of a step. Returns whether the results of the step and its image
+    /// correspond.
     pub(crate) fn follow<P: Process>(
         &mut self,
         number: OutcomeId,

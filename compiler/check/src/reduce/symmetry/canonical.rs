@@ -3,7 +3,8 @@
 //! A search replaces each state by the least of its images, and there may be many automorphisms.
 //! Only some of them compute images directly; each of the others composes two earlier ones.
 //! Automorphisms are not compared one by one either: those with equal images of a component are
-//! compared together, and node by node, only those with the least component remain.
+//! compared together. The comparison goes node by node, and keeps only the automorphisms that give
+//! the least component.
 
 use std::collections::BTreeMap;
 
@@ -25,8 +26,8 @@ pub(crate) struct Images {
     sources: Vec<IdVec<NodeId, NodeId>>,
     /// The nodes in the order in which they are compared: first those that automorphisms move.
     order: Vec<NodeId>,
-    /// For each node in that order, and for each node, the automorphisms that map the latter to it,
-    /// as in `sets`.
+    /// For each target node, in that order, and each source node, the automorphisms that map the
+    /// source to the target, as bits like those of `sets`.
     movers: Vec<IdVec<NodeId, u128>>,
     /// For each node, the images of each of its components under all automorphisms.
     components: IdVec<NodeId, Vec<ComponentId>>,
@@ -95,7 +96,7 @@ impl Images {
                     let start = images.len();
                     let place = images.len() / self.count;
                     let place = collapsed.place(node, ComponentId::new(place as u32)).to_vec();
-                    // Each of them is replaced, here or by `compose`.
+                    // Each placeholder is replaced, here or by `compose`.
                     images.resize(start + self.count, ComponentId::new(u32::MAX));
                     for at in &whole {
                         let automorphism = &automorphisms[*at];

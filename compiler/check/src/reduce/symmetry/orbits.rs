@@ -97,8 +97,8 @@ impl Orbits {
         std::mem::take(&mut self.lost)
     }
 
-    /// Removes the automorphisms that move the last nodes or messages, one of these after the
-    /// other, until at most `max` automorphisms are left.
+    /// Goes through the nodes and messages from the last one, and removes the automorphisms that
+    /// move each, until at most `max` automorphisms are left.
     pub(crate) fn choose(
         &mut self,
         max: usize,

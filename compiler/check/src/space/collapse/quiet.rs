@@ -34,8 +34,8 @@ impl CollapsedStates {
         }
     }
 
-    /// Appends the successors of a state by the local transitions of one node, as far as these are
-    /// known.
+    /// Appends the successors of a state by the local transitions of one node, as far as these
+    /// transitions are known.
     pub(crate) fn successors_at(&self, node: NodeId, row: &[u32], found: &mut Successors) {
         let steps = self.known_steps(node, component(row, node.column())).unwrap_or_default();
         for step in steps.iter().filter(|step| self.are_known(self.needs(step.event), row)) {
@@ -43,8 +43,8 @@ impl CollapsedStates {
         }
     }
 
-    /// Calls `see` with the facts in the components of the environment from that index on. Returns
-    /// how many there are.
+    /// Calls `see` with the facts in the components of the environment from the index `first` on.
+    /// Returns the number of these components.
     pub(crate) fn facts_from(&self, first: usize, see: &mut dyn FnMut(Fact)) -> usize {
         let places = &self.columns[self.environment()];
         for place in (first..places.len()).map(|own| ComponentId::new(own as u32)) {
@@ -53,7 +53,7 @@ impl CollapsedStates {
         places.len() - first
     }
 
-    /// The facts that an event needs, sorted: it may be a lie.
+    /// The facts that an event needs if it is a lie, sorted.
     pub(crate) fn needs(&self, event: EventId) -> &[Fact] {
         let (first, end) = self.events[event].facts;
         &self.facts[first as usize..end as usize]

@@ -49,7 +49,7 @@ impl CollapsedStates {
         }
     }
 
-    /// The components of states whose local transitions are not known, and whose actions can be
+    /// The components in `rows` that have no known local transitions yet, and whose actions can be
     /// [taken on any thread](Actions).
     pub(crate) fn leaping<'r, P: Process>(
         &self,

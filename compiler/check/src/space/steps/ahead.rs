@@ -54,13 +54,13 @@ pub(super) fn taken<P: Process>(mut process: P, msg: P::Msg) -> Taken<P> {
 }
 
 impl<P: Process> TransitionCache<'_, P> {
-    /// From now on, uses so many threads where a process handles many messages.
+    /// From now on, uses `threads` threads where a process handles many messages.
     pub(crate) fn share(&mut self, threads: usize) {
         self.ahead.threads = threads;
     }
 
-    /// Computes the steps of a process with these messages. Steps of no other process may be
-    /// computed until all of them are used.
+    /// Computes the steps of a process with these messages. The caller must use all these steps
+    /// before it computes a step of another process.
     pub(super) fn step_ahead(&mut self, process: ProcessId, messages: &[MessageId]) {
         let is_new = |pending: &&MessageId| self.step_known(process, **pending).is_none();
         let new: Vec<MessageId> = messages.iter().filter(is_new).copied().collect();

@@ -55,7 +55,7 @@ impl<P: Process> TransitionCache<'_, P> {
     }
 
     /// The lies that make a difference to a process at its node, each with the facts that it needs.
-    /// Of several with the same effect, it returns those that need the fewest.
+    /// Of several lies with the same effect, it returns those with minimal sets of facts.
     pub(crate) fn distinct_lies(
         &mut self,
         node: NodeId,
