@@ -62,7 +62,7 @@ pub struct Document {
     pub parameters_at: Span,
     /// Whether there is such a section.
     pub has_parameters: bool,
-    /// Whether it has a reported syntax error, so that the parameters are unknown.
+    /// Whether that section has a reported syntax error, so that the parameters are unknown.
     pub parameters_unread: bool,
     /// The values of the parameters.
     pub parameters: Vec<Parameter>,
@@ -169,7 +169,7 @@ pub enum Given {
     Unread,
 }
 
-/// A message. Missing parts were reported.
+/// A message. An error was reported for each missing part.
 #[derive(Debug)]
 pub struct Message {
     /// Its place.
@@ -184,7 +184,8 @@ pub struct Message {
     pub at: Option<RangeInclusive<u64>>,
 }
 
-/// A client, which may send each of its values to each of its nodes. Missing parts were reported.
+/// A client, which may send each of its values to each of its nodes. An error was reported for each
+/// missing part.
 #[derive(Debug)]
 pub struct Client {
     /// Its place.

@@ -1,4 +1,5 @@
-//! The failures of nodes and links, as `[environment]`, `[verify]` and the command line say them.
+//! The failures of nodes and links, as `[environment]`, `[verify]` and the command line specify
+//! them.
 
 use std::fmt;
 use std::str::FromStr;
@@ -26,7 +27,7 @@ impl Failures {
     /// The keys of a table.
     pub const KEYS: [&str; 7] = ["links", "drop", "dup", "stops", "crashes", "recovery", "cuts"];
 
-    /// These failures, with the keys of `other` that are not set here.
+    /// These failures, where each key that is not set takes its value from `other`.
     #[must_use]
     pub fn or(self, other: &Self) -> Self {
         let other = other.clone();

@@ -41,8 +41,8 @@
 //! start = '\l. l = client'
 //! ```
 //!
-//! Paths are relative to the folder of the configuration, and `{name}` stands for the name of a
-//! location in files. The order of the file is kept: nodes start, and initial messages arrive, in
+//! Paths are relative to the folder of the configuration, and `{name}` in a path stands for the
+//! name of a location. The order of the file is kept: nodes start, and initial messages arrive, in
 //! this order.
 //!
 //! Reading order: `tables` reads the text into a [`Document`], with the rules of TOML in [`syntax`]

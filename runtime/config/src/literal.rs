@@ -6,8 +6,8 @@
 #[cfg(test)]
 mod tests;
 
-/// For each byte of the value of the TOML string `raw`, which includes its quotes, the offset in
-/// the file of its source, and finally the offset of the end. The string begins at `start`.
+/// The offset in the file of each byte of a TOML string's value, followed by the offset of the end.
+/// `raw` is the source of the string with its quotes, and begins at `start`.
 pub(super) fn offsets(raw: &str, start: usize) -> Vec<usize> {
     let mut reader = Reader { rest: raw, at: start, offsets: Vec::new() };
     reader.string();

@@ -48,8 +48,8 @@ pub struct Places {
     pub connections: Vec<Connection>,
     /// The locations that sign messages, in the order of the file.
     pub signers: Vec<Signer>,
-    /// The declared locations, also those whose addresses cannot be read. Each has the place where
-    /// it is declared external, if it is.
+    /// The declared locations, also those whose addresses cannot be read. Each external location
+    /// has the place where it is declared external.
     known: BTreeMap<String, Option<Span>>,
 }
 
@@ -114,9 +114,9 @@ impl Places {
         }
     }
 
-    /// The error in a signed message that no client could have signed. Without signers, the
-    /// configuration can only be used for simulations, which accept it. `signed` is the place where
-    /// the message is marked as signed, if it is.
+    /// The error for a signed message that no client could have signed. Without signers, the
+    /// configuration can only be used for simulations, which accept such a message. `signed` is the
+    /// place where the message is marked as signed, if it is.
     pub fn unsignable(&self, signed: Option<Span>) -> Option<Diagnostic> {
         let signs = |name: &str| self.signers.iter().any(|signer| signer.name == name);
         let mut external = self.locations.iter().filter(|location| location.external);

@@ -367,7 +367,7 @@ impl Tables<'_> {
         None
     }
 
-    /// Reads a table within `[verify]` of headers, each with a function.
+    /// Reads a table within `[verify]` that maps headers to functions.
     fn functions(&mut self, key: &str, value: &Spanned<DeValue<'_>>) -> Vec<(Header, Text)> {
         let Some(table) = value.get_ref().as_table() else {
             self.wrong_form(key, value, "a table").help =

@@ -10,9 +10,9 @@ const COUNT_MAX: u64 = u32::MAX as u64;
 /// Which locations lie.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Byzantine {
-    /// So many, any of them.
+    /// Any locations, as many as this number.
     Any(usize),
-    /// These, by their names, each with its place.
+    /// The locations with these names, each with the place of its name in the file.
     These(Vec<(String, Span)>),
 }
 
@@ -68,7 +68,7 @@ impl Verify {
         ("time", u64::MAX),
     ];
 
-    /// The number of a key.
+    /// The number that the table sets for a key.
     pub fn get(&self, key: &str) -> Option<u64> {
         self.entries.iter().find(|(name, _)| name == key).map(|(_, number)| *number)
     }

@@ -187,7 +187,7 @@ impl Datum for String {
     fn each_signed(&self, _: &mut Visit<'_>) {}
 }
 
-/// A box makes recursive data finite in size; neither values nor bytes show it.
+/// A box makes recursive data finite in size; it changes neither the value nor the bytes.
 impl<T: Datum> Datum for Box<T> {
     fn to_value(&self) -> Value {
         (**self).to_value()

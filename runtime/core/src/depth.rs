@@ -15,8 +15,8 @@ mod tests;
 /// How many applications of recursive functions can nest.
 pub const CALLS_MAX: u32 = 10_000;
 
-/// The limit for function values, which can recur without a name. A recursive function may call
-/// itself through some of them.
+/// The nesting limit for function values, which can recurse without a name. A recursive function
+/// may call itself through several function values.
 const VALUES_MAX: u32 = 40_000;
 
 /// How many applications fit on the caller's stack.
@@ -29,7 +29,7 @@ struct Depth {
     calls: u32,
     /// Those of function values.
     values: u32,
-    /// All on the stack, including other functions.
+    /// All applications on the stack, including those of other functions.
     stacked: u32,
     /// The address at which the stack is nearly full.
     floor: Floor,
@@ -119,7 +119,7 @@ pub fn beneath<T: Send>(apply: impl FnOnce() -> T + Send) -> T {
     inside(DEPTH.get(), apply)
 }
 
-/// Applies a function at a depth, to which it adds one application.
+/// Applies a function at `depth`, and counts one more application on the stack.
 #[inline]
 fn inside<T: Send>(depth: Depth, apply: impl FnOnce() -> T + Send) -> T {
     let outside = DEPTH.get();

@@ -28,8 +28,8 @@ impl Site {
         Self { file, line, column }
     }
 
-    /// A place in a file whose name is only known now. The names of files are kept for the life of
-    /// the program, each once.
+    /// A place in a file whose name is only known at run time. The names of files are kept for the
+    /// life of the program, each once.
     pub fn of(file: &str, line: u32, column: u32) -> Self {
         static FILES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
         let mut files = FILES.lock().unwrap_or_else(PoisonError::into_inner);

@@ -1,5 +1,5 @@
-//! Data that no event can change: shared by all processes of a run, and values that a process
-//! computes once from it.
+//! Data that no event can change: the data that all processes of a run share, and the values that a
+//! process computes from it once.
 
 use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
@@ -69,8 +69,8 @@ impl<T> Hash for Fixed<T> {
 }
 
 /// The result of a parameter's function for the location of a process. It is computed when the
-/// process is installed; if that faults, the fault occurs where the value is read. All are equal as
-/// parts of states.
+/// process is installed; if that faults, the fault occurs where the value is read. All constants
+/// compare as equal when states are compared.
 #[derive(Clone, Debug)]
 pub struct Constant<T>(Result<T, Fault>);
 

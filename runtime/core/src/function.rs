@@ -15,7 +15,8 @@ type Body<A, B> = dyn Fn(A) -> Result<B, Fault> + Send + Sync;
 /// states that contain functions can be stored and compared within one run.
 pub struct Function<A, B> {
     body: Arc<Body<A, B>>,
-    /// The function, if it is the equality of `A`, which needs no function per value.
+    /// A direct comparison, if the function is the equality of `A`. It avoids creating a function
+    /// for each first argument.
     equality: Option<fn(&A, &A) -> bool>,
 }
 
@@ -33,8 +34,7 @@ impl<A, B> Function<A, B> {
         (self.body)(argument)
     }
 
-    /// Applies it at a place in the specification, which becomes the place of a fault that has
-    /// none.
+    /// Applies it at `site`, a place in the specification. A fault without a place gets `site`.
     ///
     /// # Errors
     /// As [`Function::call`].

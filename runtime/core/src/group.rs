@@ -1,10 +1,10 @@
 //! Machines that a machine of generated code has spawned.
 //!
 //! They handle events in the order in which they were spawned. An event changes all machines or,
-//! after a fault, none. So if something can still fault after a machine has changed, which its code
-//! says, its old state is kept. Machines with a key are found by it, so that a message for one of
-//! many does not involve the others. If nothing can fault behind that one, the event ends for it at
-//! once.
+//! after a fault, none. So the old state of a machine is kept if something can still fault after
+//! the machine has changed; its code says whether that is possible. Machines are looked up by their
+//! key if they have one, so that a message for one machine does not involve the others. If nothing
+//! can fault after that machine has handled the message, the event ends for the machine at once.
 
 use std::cmp::Ordering;
 use std::fmt::Debug;
@@ -28,20 +28,20 @@ pub use slots::{Index, Slots};
 pub enum Concerned<K = ()> {
     /// None of them.
     None,
-    /// Those with a key.
+    /// The machines with this key.
     Key(K, Risk),
-    /// Perhaps any.
+    /// Possibly any machine.
     Any(Risk),
 }
 
 /// The faults that are possible in an event after a machine has handled it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Risk {
-    /// Nothing.
+    /// No fault.
     None,
-    /// Other machines of its group.
+    /// Faults of other machines of its group.
     Group,
-    /// Anything.
+    /// Any fault.
     Any,
 }
 
@@ -57,7 +57,7 @@ pub trait Spawned<K = ()>: Clone + Eq + Ord + Hash {
     /// Receives the values that it produces.
     type Out;
 
-    /// Its key, which never changes. All machines of a group have one, or none has.
+    /// Its key, which never changes. Either all machines of a group have a key, or none has.
     fn key(&self) -> Option<K> {
         None
     }
@@ -139,7 +139,7 @@ impl<M: Spawned<K>, K: Key> Group<M, K> {
         self.0.as_ref().is_none_or(|living| living.machines.len() == living.halted)
     }
 
-    /// Lets those machines handle a message that have not handled the current event yet.
+    /// Passes a message to the machines that have not yet handled the current event.
     ///
     /// # Errors
     /// The first fault.
@@ -173,7 +173,7 @@ impl<M: Spawned<K>, K: Key> Group<M, K> {
         }
     }
 
-    /// Reads machines, each with a function that gets the number of its kind.
+    /// Reads a group. `read` reads each machine, given the number of its kind.
     ///
     /// # Errors
     /// If the bytes are not a stored group.
@@ -224,8 +224,8 @@ impl<M: Spawned<K>, K: Key> Living<M, K> {
         }
     }
 
-    /// Lets the machines with a key handle a message, where no machine is new and only machines of
-    /// the group can fault. If there is only one, no rollback can follow.
+    /// Passes a message to the machines with `key`. Requires that no machine is new and that only
+    /// machines of the group can fault. If only one machine has the key, no rollback can follow.
     #[inline(always)]
     fn step_keyed(
         &mut self,

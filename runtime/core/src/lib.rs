@@ -7,12 +7,12 @@
 //! Reading order: [`loc`], [`header`], [`value`], [`signed`] and [`digest`] define the data;
 //! [`process`], [`effects`] and [`fault`] define processes; [`mod@schema`], [`datum`], [`wire`],
 //! [`text`] and [`json`] convert messages; [`trace`] records a run, [`ordering`] provides its
-//! causal order, and [`sim`] simulates one; [`encoding`] decodes files of users, [`saved`]
-//! stores states, and [`upgrade`] gives them to other versions. Generated code also uses [`group`],
-//! [`depth`], [`list`], [`map`] and [`num`]; deep recursion uses [`stack`].
+//! causal order, and [`sim`] simulates one; [`encoding`] decodes users' files, [`saved`] stores
+//! states, and [`upgrade`] passes stored states to other versions. Generated code also uses
+//! [`group`], [`depth`], [`list`], [`map`] and [`num`]; deep recursion uses [`stack`].
 //!
 //! The crate needs no dependencies, so that generated code is self-contained. Nodes and the
-//! compiler enable the feature `sha2`, which adds one for faster hashes.
+//! compiler enable the feature `sha2`, which adds one dependency for faster hashes.
 //!
 //! - Maps are persistent trees, because the old state must exist until a step has ended without a
 //!   fault.

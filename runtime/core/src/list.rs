@@ -1,4 +1,4 @@
-//! List functions of the library for generated code that have no equivalent in Rust.
+//! The library's list functions that have no equivalent in Rust, for generated code.
 
 use crate::fault::{Fault, Site};
 use crate::function::Function;

@@ -10,13 +10,13 @@ use std::fmt;
 use std::hash::{Hash, Hasher};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
-/// The kept form of a name.
+/// An interned name.
 #[derive(Debug)]
 struct Entry {
     name: Box<str>,
     /// Hash of the name, so that hashing a location is the same in every run.
     digest: u64,
-    /// The first eight bytes of the name, as a number with their order.
+    /// The first eight bytes of the name, as a number that sorts like these bytes.
     prefix: u64,
 }
 

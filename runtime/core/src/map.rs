@@ -28,8 +28,8 @@ use node::unshared;
 use tree::Tree;
 use window::Window;
 
-/// From how many entries on a map may have a window. For fewer, its slots would take too much
-/// memory, and too long to copy.
+/// The least number of entries for which a map may have a window. For fewer, the slots would take
+/// too much memory, and too long to copy.
 const WINDOW_FROM: usize = 32;
 
 /// A finite map, ordered by key. Cloning takes constant time, and changing an entry at most
@@ -104,8 +104,8 @@ impl<K: Ord + Clone + 'static, V: Clone> Map<K, V> {
         before
     }
 
-    /// Inserts into a large tree with integer keys. The greatest move to a window first, if they
-    /// are close to each other.
+    /// Inserts into a large tree with integer keys. The greatest keys move to a window first, if
+    /// they are close to each other.
     #[inline(never)]
     fn insert_into_large(&mut self, key: K, value: V) -> Option<V> {
         let Root::Tree(tree) = &mut self.root else { unreachable!("the map has no window") };
@@ -142,7 +142,8 @@ impl<K, V> Default for Map<K, V> {
 }
 
 impl<K: Clone, V: Clone> Clone for Map<K, V> {
-    // Most values are no maps. As a part of their `clone`, this would make each take twice as long.
+    // Most values are not maps. Inlined into their `clone`, this would double the time of each
+    // clone.
     #[inline(never)]
     fn clone(&self) -> Self {
         let root = match &self.root {

@@ -6,8 +6,8 @@
 //! Mattern, "Virtual time and global states of distributed systems", 1989), so two events are
 //! compared in constant time, with one number stored for each event and location.
 //!
-//! Liars tell each other and pass on what they hear. They may do so at any time, so each lie
-//! follows all events that have sent a message to a liar before.
+//! Liars share the messages that they receive and pass them on. They may do so at any time, so each
+//! lie follows all earlier events that have sent a message to a liar.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -25,7 +25,8 @@ pub struct EventOrdering {
     events: Vec<Event>,
     locations: Vec<Location>,
     /// The clocks of all events, one after the other: for each location, how many of its events
-    /// precede the event or are equal to it. Locations that occur later are missing at the end.
+    /// precede the event or are equal to it. A clock omits the last locations if they first occur
+    /// after its event.
     clocks: Vec<Vec<u32>>,
 }
 
@@ -122,7 +123,7 @@ impl EventOrdering {
         Ok(ordering)
     }
 
-    /// Adds the next event, which follows its cause and those that the clock `heard` counts.
+    /// Adds the next event, which follows its cause and the events that the clock `heard` counts.
     fn push(
         &mut self,
         location: usize,
@@ -214,7 +215,7 @@ impl EventOrdering {
     }
 }
 
-/// Makes a clock count what another one counts, too.
+/// Sets `clock` to the pointwise maximum of itself and `other`.
 fn join(clock: &mut Vec<u32>, other: &[u32]) {
     for (location, count) in other.iter().enumerate() {
         match clock.get_mut(location) {

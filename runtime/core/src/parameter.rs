@@ -12,10 +12,10 @@ use crate::value::Value;
 
 /// A Rust type that a parameter may have: data, functions, or tuples of them.
 pub trait Parameter: Sized {
-    /// The parameter of which `value` is the value, if it is of this type.
+    /// Converts `value`, if it is of this type.
     fn from_value(value: &Value) -> Option<Self>;
 
-    /// Converts it back to a value: the argument of a function that is a parameter.
+    /// Converts it back to a value, to be passed to a parameter that is a function.
     fn into_value(self) -> Value;
 }
 
@@ -169,8 +169,9 @@ tuple!(A a, B b, C c, D d, E e, F f, G g, H h, I i, J j);
 tuple!(A a, B b, C c, D d, E e, F f, G g, H h, I i, J j, K k);
 tuple!(A a, B b, C c, D d, E e, F f, G g, H h, I i, J j, K k, L l);
 
-/// Only the results of a function can be checked, when it is applied: a result that is not of type
-/// `B` is a fault of kind [`FaultKind::IllTyped`]. The caller adds its place (see [`Fault::at`]).
+/// The type of a function can be checked only by its results, when it is applied: a result that is
+/// not of type `B` is a fault of kind [`FaultKind::IllTyped`]. The caller adds its place (see
+/// [`Fault::at`]).
 impl<A: Parameter + 'static, B: Parameter + 'static> Parameter for Function<A, B> {
     fn from_value(value: &Value) -> Option<Self> {
         let Value::Function(function) = value else { return None };

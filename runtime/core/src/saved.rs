@@ -19,8 +19,8 @@ pub struct Storage {
 }
 
 impl Storage {
-    /// For processes that say nothing about it, such as those of modules that an older evc has
-    /// generated.
+    /// The description for processes that do not describe their states, such as those of modules
+    /// that an older evc has generated.
     pub fn unknown() -> Self {
         let why = "an older version of evc has generated its module";
         Self::none(0, why)

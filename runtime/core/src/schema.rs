@@ -1,7 +1,7 @@
 //! Describes the messages of a specification: headers, bodies, bytes.
 //!
-//! Headers may depend on parameters, and an interpreter knows types only at run time, so this is an
-//! object beside the processes rather than part of the message type.
+//! Headers may depend on parameters, and an interpreter knows types only at run time, so a schema
+//! is an object beside the processes rather than part of the message type.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -117,7 +117,7 @@ pub fn fingerprint<'a>(messages: impl IntoIterator<Item = (&'a Header, &'a str)>
     digest.value()
 }
 
-/// The parts of a text between the semicolons that are not in a record type.
+/// Splits a text at each semicolon outside a record type.
 pub fn sections(text: &str) -> impl Iterator<Item = &str> {
     let mut depth = 0_usize;
     text.split(move |sign| {
@@ -159,10 +159,10 @@ pub(crate) fn other_types<Types: 'static>() -> Option<&'static str> {
     others.any(|other| !other.is_empty() && other != value).then_some(name)
 }
 
-/// The header of a message that is computed from parameters; `message` is its name.
+/// A header that is computed from parameters; `message` is the name of its message.
 ///
 /// # Errors
-/// Says why there is none.
+/// The reason why the header cannot be computed.
 pub fn header(message: &str, tokens: Result<Vec<Tok>, Fault>) -> Result<Header, String> {
     match tokens {
         Ok(tokens) => Ok(Header::new(tokens.iter().map(Tok::as_str))),
@@ -175,7 +175,7 @@ pub fn header(message: &str, tokens: Result<Vec<Tok>, Fault>) -> Result<Header, 
 /// Checks that the headers of the given messages are distinct.
 ///
 /// # Errors
-/// Names two that have not.
+/// The names of two messages with the same header.
 pub fn distinct(messages: &[(&str, &Header)]) -> Result<(), String> {
     let mut seen = BTreeMap::new();
     for (name, header) in messages {

@@ -1,5 +1,5 @@
-//! SHA-256: with the processor's own instructions in programs with nodes, which hash all that they
-//! sign and check.
+//! SHA-256. Programs with nodes use the processor's own instructions, because nodes hash everything
+//! that they sign and check.
 
 #[cfg(any(test, not(feature = "sha2")))]
 mod portable;

@@ -1,9 +1,10 @@
-//! Signed values: values with the location that signed them, which can be passed on.
+//! Signed values: values with the location that signed them. They can be passed on.
 //!
 //! Inside a program a signed value is only a pair of its signer and its content; the simulator and
-//! the checker need no more, because no environment can make one up. Between nodes it also carries
-//! a [`Proof`]: a signature of the [digest](crate::digest) of its content. Nodes sign the values of
-//! their own process and verify those of others, so no process changes because of a false proof.
+//! the checker need no more, because no environment can forge a signed value. Between nodes it also
+//! carries a [`Proof`]: a signature of the [digest](crate::digest) of its content. Nodes sign the
+//! values of their own process and verify those of others, so no process changes because of a false
+//! proof.
 
 use std::cmp::Ordering;
 use std::fmt;
@@ -27,7 +28,8 @@ pub const SALT_BYTES: usize = 16;
 pub struct Proof {
     /// The signature.
     pub signature: [u8; SIGNATURE_BYTES],
-    /// The place of the value if the signature is for several; `None` if it is for this one alone.
+    /// The place of the value if the signature covers several values; `None` if it covers only this
+    /// value.
     pub place: Option<Arc<Place>>,
 }
 
@@ -36,7 +38,7 @@ pub struct Proof {
 pub struct Place {
     /// The salt, which is hashed with the digest of the value.
     pub salt: [u8; SALT_BYTES],
-    /// The hash beside each node on the way to the root.
+    /// The sibling hash of each node on the path to the root.
     pub beside: Vec<[u8; HASH_BYTES]>,
 }
 
@@ -60,8 +62,8 @@ struct Parts<T> {
 }
 
 /// The facts about a signed value that a program has computed so far. Order and equality do not
-/// depend on it, so signed values can be keys of maps. It is behind a trait because lints take any
-/// other form of it for a part of the key.
+/// depend on these facts, so signed values can be keys of maps. The facts are behind a trait
+/// because lints would otherwise treat them as a part of the key.
 trait Known: Send + Sync {
     fn proof(&self) -> MutexGuard<'_, Option<Proof>>;
     fn digest(&self) -> &OnceLock<Digest>;
@@ -116,7 +118,7 @@ impl<T> Signed<T> {
         self.0.known.digest().get_or_init(|| compute(self.content()))
     }
 
-    /// Another form of the content, of which the same is known.
+    /// The signed value with another form of its content. Both values share their proof and digest.
     pub(crate) fn with<U>(&self, content: U) -> Signed<U> {
         let Parts { signer, known, .. } = &*self.0;
         Signed(Arc::new(Parts { signer: *signer, content, known: Arc::clone(known) }))

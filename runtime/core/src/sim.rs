@@ -104,7 +104,7 @@ pub struct World<P: Process, S: Schema<Msg = P::Msg>> {
     nodes: Vec<Node<P>>,
     places: Places,
     in_flight: InFlight<P::Msg>,
-    /// The messages of nodes that are about to boot, in order.
+    /// The boot messages of nodes that are about to boot, in order.
     boots: VecDeque<Ticket>,
     /// The messages that are about to be duplicated.
     copies: VecDeque<Ticket>,
@@ -128,9 +128,9 @@ pub struct World<P: Process, S: Schema<Msg = P::Msg>> {
 impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
     /// Creates a world of those nodes and external locations.
     ///
-    /// A node without a process, because the specification does not place one there, behaves like
-    /// one whose process has halted. Locations must be distinct: of equal ones, the first counts,
-    /// and nodes precede external ones. Crashes of other locations are ignored.
+    /// If the specification places no process at a node, the node behaves as if its process had
+    /// halted. Locations must be distinct: of equal ones, the first counts, and nodes precede
+    /// external ones. Crashes of other locations are ignored.
     pub fn new(
         schema: S,
         nodes: Vec<(Loc, Option<P>)>,
@@ -346,8 +346,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         Advance::Event
     }
 
-    /// Advances the time: to the given one, or by a millisecond per step for schedules that ignore
-    /// it.
+    /// Advances the time to `ms`, or by a millisecond per step for schedules that ignore time.
     fn tick(&mut self, ms: u64) {
         if !self.following {
             self.now_ms = self.now_ms.max(if self.is_timed() { ms } else { self.steps });
@@ -448,7 +447,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
             self.dispatch(to, Cause { event, send: index }, send, sends);
         }
         self.fx = fx;
-        // After a fault, the state is as before. An action that faulted is not taken again in it.
+        // After a fault, the state is as before. An action that faulted is not taken again in this
+        // state.
         if has_changed {
             let offer_fault = self.offer(to, action.is_some());
             made.iter_mut().for_each(|made| made.offer_fault.clone_from(&offer_fault));
@@ -486,7 +486,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         }
     }
 
-    /// Puts a boot message in flight, where nodes boot.
+    /// Puts a boot message in flight, if nodes boot.
     fn boot(&mut self, node: NodeId) {
         if self.boot {
             let mut flight = self.flight(0, Some(node), node, None, self.schema.boot());
@@ -495,7 +495,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         }
     }
 
-    /// A delayed message when it is sent, before it enters the network.
+    /// Builds a message that departs after `delay_ms`, before the network has affected it.
     #[inline]
     fn flight(
         &self,

@@ -3,9 +3,10 @@
 //! The system reserves address space for a whole stack, but provides memory only for the used part.
 //! If there is no space for a large stack, several smaller ones are used, one after the other.
 //!
-//! Values are read, written, compared and dropped by recursion, so the stack says how deep they may
-//! be nested. The one that a thread usually has is enough for some hundred levels. The command and
-//! generated programs run on an [`ample`] one, which is enough for all that a specification makes.
+//! Values are read, written, compared and dropped by recursion, so the size of the stack limits how
+//! deep they may be nested. The usual stack of a thread is enough for a few hundred levels. The
+//! command and generated programs run on an [`ample`] stack, which is enough for every value that a
+//! specification builds.
 
 use std::cell::Cell;
 use std::sync::OnceLock;
@@ -24,7 +25,7 @@ const BYTES_MAX: usize = 1 << 28;
 /// The size of the smallest one.
 const BYTES_MIN: usize = 1 << 24;
 
-/// How many of the largest stacks have room at once, beside all else that the process holds.
+/// How many stacks of the largest size must fit at once, beside the other memory of the process.
 const STACKS_MAX: usize = 16;
 
 /// The limit at which a stack counts as nearly full: a quarter of it is left.
@@ -35,14 +36,14 @@ impl Floor {
     /// An unknown position.
     pub const UNKNOWN: Self = Self(0);
 
-    /// Whether the caller is beyond that limit, on that stack.
+    /// Whether the caller, running on the stack of this limit, has passed the limit.
     #[inline]
     pub fn is_reached(self) -> bool {
         here() < self.0
     }
 }
 
-/// The end of the stack of this thread: it grows downwards.
+/// The current end of this thread's stack, which grows downwards.
 #[inline]
 fn here() -> usize {
     let mark = 0_u8;
@@ -64,7 +65,7 @@ struct Stack {
 }
 
 impl Stack {
-    /// Where three quarters of it are full.
+    /// The address at which the stack is three quarters full.
     fn floor(self) -> Floor {
         Floor(self.top.saturating_sub(self.bytes / 4 * 3))
     }
@@ -75,8 +76,8 @@ impl Stack {
     }
 }
 
-/// Does something on the largest stack that is asked for, or on a smaller one, which is not ample,
-/// where the system has no room for that.
+/// Runs a function on a stack of the largest size. If the system has no room for that size, the
+/// stack is smaller and does not count as ample.
 ///
 /// # Panics
 /// As [`elsewhere`].
@@ -87,15 +88,15 @@ pub fn ample<T: Send>(act: impl FnOnce() -> T + Send) -> T {
     })
 }
 
-/// How deep something may be nested that takes recursion: the first on the stack that a thread
-/// usually has, the second on an ample one.
+/// The nesting limit for recursive code: `usual` on the stack that a thread usually has, and
+/// `ample` on an ample stack.
 pub fn limit(usual: u32, ample: u32) -> u32 {
     if IS_AMPLE.get() { ample } else { usual }
 }
 
-/// Runs a function on a nearly empty stack, and passes the address at which it is nearly full. The
-/// function can then continue on another one. To make a stack takes longer than most evaluations,
-/// so a caller whose own one is nearly empty keeps it.
+/// Runs a function on a nearly empty stack, and passes it the address at which that stack is nearly
+/// full. The function can then continue on another stack. Creating a stack takes longer than most
+/// evaluations, so the caller's stack is reused if it is nearly empty.
 ///
 /// # Panics
 /// With [`NO_ROOM`] if there is no space for a stack, or if the function panics.
@@ -106,8 +107,8 @@ pub fn elsewhere<T: Send>(act: impl FnOnce(Floor) -> T + Send) -> T {
     }
 }
 
-/// The size of the largest stack where the user limits the address space of the process: the first
-/// ones must leave room for others.
+/// The size of the largest stack. If the user limits the address space of the process, the first
+/// stacks must leave room for later ones.
 fn largest() -> usize {
     static BYTES: OnceLock<usize> = OnceLock::new();
     *BYTES.get_or_init(|| {
@@ -132,7 +133,7 @@ fn within(limit: Option<usize>) -> usize {
     bytes
 }
 
-/// Does something on a stack of its own, and tells it how many bytes that has.
+/// Runs a function on a new stack, and passes it the size of that stack in bytes.
 fn sized<T: Send>(act: impl FnOnce(usize) -> T + Send) -> T {
     let mut act = Some(act);
     let mut bytes = largest();

@@ -15,7 +15,7 @@ pub struct Takeover<'t> {
     pub plan: &'t Plan<'t>,
     /// The state with which the old process was installed, if it is known.
     pub initial: Option<&'t [u8]>,
-    /// Whether the parameter of a name had the value that it has now.
+    /// Whether the parameter with a given name has the same value as in the old version.
     pub is_unchanged: &'t dyn Fn(&str) -> bool,
 }
 

@@ -27,11 +27,11 @@
 //! without a process to handle the message has `"halted":true`; one that faulted has the reason in
 //! `fault`. Values are written as in [`json`](crate::json).
 //!
-//! An action is an event without a sender: after its cause, which is `null`, it has its place among
-//! the actions that the process offered, from 0, such as `"action":1`. Its message gets the next
-//! number when it happens. If the event leads to a state in which the process cannot say which
-//! actions may happen, the fault is in `offering`. The process then offers none until its next
-//! event.
+//! An action is an event without a sender, so its cause is `null`. The cause is followed by the
+//! action's place among those that the process offered, from 0, such as `"action":1`. Its message
+//! gets the next number when it happens. If the event leads to a state in which the process cannot
+//! say which actions may happen, the fault is in `offering`. The process then offers none until its
+//! next event.
 //!
 //! The other steps are not events. They name the message or the node:
 //!
@@ -57,12 +57,12 @@
 //! {"posted":"n1","header":["ask"],"text":"(user, 3)"}
 //! ```
 //!
-//! A signed one has `"signed":true` at the end.
+//! A signed posted message has `"signed":true` at the end.
 //!
 //! Some locations may be *liars*: they run no process, and send what they like. The first line then
-//! contains their names, and the event of a message that one of them sent contains its name and the
-//! body as an evml expression, after its cause, which is `null`. Its message gets the next number
-//! when it happens:
+//! contains their names. An event that receives a liar's message has the cause `null`, followed by
+//! the liar's name and the body as an evml expression. The message gets the next number when the
+//! event happens:
 //!
 //! ```text
 //! {"trace":{"version":6,"liars":["r4"]}}
@@ -79,8 +79,8 @@
 //! Lines with a `claim`, the verdicts on the properties of the specification, may follow; they are
 //! not part of the trace.
 //!
-//! Version 2 did not record signatures; its traces are replayed without comparing them. Version 1,
-//! which had no first line, recorded only events.
+//! Version 2 did not record signatures; its traces are replayed without comparing signatures.
+//! Version 1, which had no first line, recorded only events.
 
 use crate::fault::Fault;
 use crate::header::Header;
@@ -105,7 +105,7 @@ const ACTIONS_VERSION: u64 = 5;
 /// The version of traces with posted messages, but without actions.
 const POSTED_VERSION: u64 = 4;
 
-/// The version of traces without both.
+/// The version of traces with neither actions nor posted messages.
 const PLAIN_VERSION: u64 = 3;
 
 /// The oldest version that is read.
@@ -170,11 +170,11 @@ pub struct Record {
     pub signed: bool,
     /// The sent messages, in order.
     pub sends: Vec<SendRecord>,
-    /// Whether no process handled it: it had halted or crashed, or never existed.
+    /// Whether no process handled the message: the process had halted or crashed, or never existed.
     pub halted: bool,
     /// The fault, if there was one.
     pub fault: Option<Fault>,
-    /// The fault with which the process failed to say which actions may happen after the event.
+    /// The fault that occurred when the process computed its actions after the event.
     pub offer_fault: Option<Fault>,
 }
 
@@ -185,7 +185,7 @@ pub struct Incident {
     pub step: u64,
     /// When it happened, in virtual milliseconds.
     pub time_ms: u64,
-    /// The event.
+    /// What happened.
     pub happening: Happening,
 }
 
@@ -224,7 +224,7 @@ pub enum Recovery {
     /// Its initial state: it boots again if nodes boot, and messages that it had sent to itself are
     /// lost.
     Fresh,
-    /// The one it crashed with.
+    /// The state that it had when it crashed.
     Kept,
 }
 
@@ -280,7 +280,7 @@ impl Record {
 }
 
 impl Incident {
-    /// The choice that it was.
+    /// The choice that led to this step.
     pub fn choice(&self) -> Choice {
         match self.happening {
             Happening::Lost { message, .. } => Choice::Lose(message),
@@ -349,8 +349,8 @@ impl Trace {
         Self { posted, ..self }
     }
 
-    /// The trace with a note on whether a limit has ended the run, so that it shows no violation of
-    /// a liveness property.
+    /// The trace with a note on whether a limit has ended the run. Such a run violates no liveness
+    /// property.
     #[must_use]
     pub fn with_cut(self, is_cut: bool) -> Self {
         Self { is_cut, ..self }
@@ -361,7 +361,7 @@ impl Trace {
         self.is_cut
     }
 
-    /// The trace of a run and its continuation, whose totals include both.
+    /// The trace of a run followed by its continuation, `later`. The totals of `later` cover both.
     #[must_use]
     pub fn followed_by(mut self, later: Self) -> Self {
         self.records.extend(later.records);

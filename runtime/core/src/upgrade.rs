@@ -4,8 +4,8 @@
 //! need only descriptions: the [`Layout`] of stored states, and the [`Table`] of messages.
 //!
 //! Reading order: `ty` and `layout` read a description, `state` reads the bytes that it describes;
-//! `plan` matches the parts of two layouts, `crate::takeover` follows the plan with a state, and
-//! `report` has the words for both. `messages` compares two tables.
+//! `plan` matches the parts of two layouts, `crate::takeover` applies the plan to a state, and
+//! `report` describes the changes and refusals of both. `messages` compares two tables.
 
 pub(crate) mod layout;
 mod messages;

@@ -97,7 +97,7 @@ impl Value {
         }
     }
 
-    /// The same, to be changed. They are copied if another value shares them.
+    /// The components, as a mutable slice. They are copied if another value shares them.
     pub fn components_mut(&mut self) -> Option<&mut [Value]> {
         match self {
             Self::Tuple(components) => Some(Arc::make_mut(components)),
@@ -148,8 +148,8 @@ impl Value {
     }
 
     /// The equality `=` of evml: it ignores the order of bags, unlike `==`, which distinguishes
-    /// values that are printed differently. `None` if it depends on functions, which evml cannot
-    /// compare.
+    /// values that are printed differently. `None` if the result depends on functions, which evml
+    /// cannot compare.
     pub fn equals(&self, other: &Self) -> Option<bool> {
         match (self, other) {
             (Self::Function(_), _) | (_, Self::Function(_)) => None,

@@ -1,9 +1,9 @@
 //! The bytes of messages.
 //!
-//! Both engines use one encoding. A message consists of its number among the messages of the
-//! specification, counted from 0 in the order of declaration (included texts count where they are
-//! included), and its body. The type of the body is not encoded: both sides know it, because they
-//! have compared their [tables](crate::upgrade::Table).
+//! Both engines use one encoding. A message consists of its number and its body. The messages of a
+//! specification are numbered from 0 in the order of declaration (included texts count where they
+//! are included). The type of the body is not encoded: both sides know it, because they have
+//! compared their [tables](crate::upgrade::Table).
 //!
 //! Lengths and the numbers of messages and constructors are *varints*: seven bits per byte, lowest
 //! first; every byte but the last has its highest bit set.
@@ -52,10 +52,10 @@ mod tests;
 /// has.
 pub const DEPTH_MAX: u32 = 500;
 
-/// The limit in bytes that are trusted: as far as that stack goes.
+/// The depth limit for trusted input: as deep as the usual stack allows.
 const TRUSTED_DEPTH_MAX: u32 = 2_500;
 
-/// How deep they may nest on an [ample](stack::ample) stack.
+/// How deep values may nest on an [ample](stack::ample) stack.
 pub const AMPLE_DEPTH_MAX: u32 = 50_000;
 
 /// How many more elements than bytes the lists of a message may have in total. Only elements
@@ -88,7 +88,7 @@ pub enum WireError {
     TooMany,
     /// Values nest deeper than [`DEPTH_MAX`], or than [`AMPLE_DEPTH_MAX`] on an ample stack.
     TooDeep,
-    /// This number of bytes follows the value.
+    /// Extra bytes follow the value; contains their number.
     TrailingBytes(usize),
 }
 
@@ -146,7 +146,7 @@ impl<'a> Reader<'a> {
         Self { rest: bytes, elements_left, levels_left, knows_all: true, has_signed: false }
     }
 
-    /// Whether signed values were read, whose proofs have to be verified.
+    /// Whether signed values were read. Their proofs have to be verified.
     pub fn has_signed(&self) -> bool {
         self.has_signed
     }
@@ -278,8 +278,8 @@ impl<'a> Reader<'a> {
         Ok(length)
     }
 
-    /// For how many of `length` elements of type `T` memory may be reserved at once: never more
-    /// than the size of the remaining input.
+    /// The capacity to reserve for `length` elements of type `T`. It never takes more memory than
+    /// the size of the remaining input.
     pub fn capacity<T>(&self, length: usize) -> usize {
         length.min(self.rest.len() / size_of::<T>().max(1))
     }

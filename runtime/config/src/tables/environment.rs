@@ -10,7 +10,8 @@ use super::{Tables, entries};
 use crate::document::Client;
 use crate::failures::{Cuts, Failures, Order, Recoveries, Selection};
 
-/// The greatest number of requests of a client, if it has a limit: each state counts them.
+/// The greatest number of requests of a client, if the client has a limit: each state counts the
+/// requests.
 const TIMES_MAX: u64 = 1_000;
 
 type Value<'t> = Spanned<DeValue<'t>>;
@@ -72,8 +73,8 @@ impl Tables<'_> {
         Some(selection)
     }
 
-    /// A value as the command line has it. An array stands for its strings with commas between
-    /// them, and a table for `key=string` with commas.
+    /// Parses a value in the syntax of the command line. An array stands for its strings joined by
+    /// commas, and a table for its `key=string` entries joined by commas.
     fn parsed<T: FromStr<Err = String>>(
         &mut self,
         key: &str,
@@ -175,7 +176,7 @@ impl Tables<'_> {
         self.document.clients.push(client);
     }
 
-    /// The elements of an array, which must have some, or a value that is no array.
+    /// The elements of an array, or the value itself if it is not an array. Reports an empty array.
     fn several<'v, 't>(&mut self, key: &str, value: &'v Value<'t>) -> &'v [Value<'t>] {
         let DeValue::Array(items) = value.get_ref() else { return std::slice::from_ref(value) };
         if items.is_empty() {

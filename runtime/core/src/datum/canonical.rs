@@ -1,10 +1,11 @@
-//! The canonical form of values: the bytes of which digests are computed.
+//! The canonical form of values: the bytes from which digests are computed.
 //!
 //! It is the encoding of values of unknown type (see [`Datum`] for `Value`), in which the form of
 //! each part precedes it, with two differences: a bag is the sorted digests of its elements,
 //! because bags are equal in any order, and a signed value is its signer with the digest of its
-//! content. So signatures are no part of it, and the time is linear however deep such values nest.
-//! A record is the tuple of its values, so signatures stay valid when a tuple becomes a record.
+//! content. So the canonical form contains no signatures, and takes linear time however deep such
+//! values nest. A record is the tuple of its values, so signatures stay valid when a tuple becomes
+//! a record.
 
 use crate::datum::Datum;
 use crate::datum::any::form;
@@ -27,14 +28,15 @@ impl Digest {
 }
 
 impl Value {
-    /// Its digest, which is equal exactly for equal values. `None` if it contains functions, which
-    /// evml cannot compare.
+    /// Its digest. Two digests are equal exactly if their values are. `None` if it contains
+    /// functions, which evml cannot compare.
     pub fn digest(&self) -> Option<Digest> {
         self.equals(self).map(|_| Digest::of(self))
     }
 }
 
-/// A visitor of each signed value, without its content, and the digest of that.
+/// A visitor of signed values. It gets each value without its content, and the digest of the
+/// content.
 pub type Visit<'v> = dyn FnMut(&Signed<()>, &Digest) + 'v;
 
 /// Calls `visit` with each signed value in a value, inner ones first, and the digest of its

@@ -6,7 +6,7 @@ use crate::map::Map;
 use crate::value::Value;
 use crate::wire::{self, Reader, WireError};
 
-/// A map of evml. Its keys must be ordered like their values.
+/// A map of evml. Its keys must have the same order in Rust as when they are converted to `Value`.
 impl<K: Datum, V: Datum> Datum for Map<K, V> {
     fn to_value(&self) -> Value {
         let entries = self.iter().map(|(key, value)| (key.to_value(), value.to_value()));

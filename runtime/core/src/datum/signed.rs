@@ -18,9 +18,9 @@ const ALONE: u8 = 1;
 const AMONG: u8 = 2;
 
 impl<T> Signed<T> {
-    /// Appends the wire form, where `write` appends that of the content: the signer, the content,
-    /// and a byte that says which proof follows: 0 for none, 1 for a signature, 2 for a signature
-    /// of several values with the place of this one among them.
+    /// Appends the wire form: the signer, the content, which `write` appends, and a byte that says
+    /// which proof follows. The byte is 0 for no proof, 1 for a signature, and 2 for a signature of
+    /// several values with the place of this value among them.
     pub fn write(&self, out: &mut Vec<u8>, write: impl FnOnce(&T, &mut Vec<u8>)) {
         self.signer().encode(out);
         write(self.content(), out);
@@ -34,8 +34,8 @@ impl<T> Signed<T> {
         }
     }
 
-    /// Reads the wire form, where `read` reads that of the content. It does not verify the proof,
-    /// but makes the reader [remember](Reader::has_signed) that there is one to verify.
+    /// Reads the wire form; `read` reads the content. Does not verify the proof, but makes the
+    /// reader [remember](Reader::has_signed) that there is a proof to verify.
     ///
     /// # Errors
     /// If the bytes are not of this form.

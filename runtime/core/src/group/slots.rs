@@ -10,7 +10,8 @@ mod tests;
 /// An ordered collection whose items are accessed by position.
 ///
 /// Positions are assigned in increasing order. A removed item leaves a gap, and positions change
-/// only when [`Slots::close`] closes the gaps. The oldest items usually go first, and leave no gap.
+/// only when [`Slots::close`] closes the gaps. The oldest items are usually removed first, and
+/// leave no gap.
 #[derive(Clone, Debug)]
 pub struct Slots<T> {
     /// The position of the first slot.

@@ -1,4 +1,4 @@
-//! JSON texts, read.
+//! The JSON parser.
 
 use std::fmt;
 
@@ -45,7 +45,7 @@ impl Json {
     /// Reads a text that is one JSON value.
     ///
     /// # Errors
-    /// If it is none.
+    /// If the text is not one JSON value.
     pub fn parse(text: &str) -> Result<Self, JsonError> {
         let mut reader = Reader { rest: text };
         let value = reader.value()?;
@@ -258,7 +258,7 @@ impl Reader<'_> {
                 '-' | '0'..='9' => self.number()?,
                 c => return Err(JsonError::Unexpected(c)),
             };
-            // This value may be the last one of its parent, and that the last one of its own.
+            // This value may complete its parent, which may complete its own parent, and so on.
             loop {
                 value = match open.pop() {
                     None => return Ok(value),

@@ -36,14 +36,14 @@ pub struct Unfinished<P> {
     pub processes: Vec<P>,
 }
 
-/// Visits all states to which a process can come with these messages.
+/// Visits all states that a process can reach with these messages.
 ///
-/// States outside a bound are not visited: a step to a process that is not `within` it leads to
+/// States outside a bound are not visited: a step to a process for which `within` is false leads to
 /// [`Step::BEYOND`].
 ///
 /// # Errors
-/// If there are more than `states_max` states, or so many messages that trying each in each state
-/// would take more than [`STEPS_MAX`] times as many steps.
+/// If there are more than `states_max` states, or so many messages that trying each message in each
+/// state would take more than [`STEPS_MAX`] times `states_max` steps.
 pub fn explore<P: Process>(
     process: P,
     alphabet: Alphabet<P::Msg>,
@@ -92,7 +92,7 @@ struct Search<P: Process, W> {
 
 impl<P: Process, W: Fn(&P) -> bool> Search<P, W> {
     /// Lets the process handle its first message. If this changes or sends something, the state
-    /// before it is one of its own, in which nothing else can arrive.
+    /// before the message is a separate state, in which no other message can arrive.
     fn begin(&mut self, process: P, boot: Option<P::Msg>) {
         let boot = boot.map(|boot| (boot.clone(), self.number(boot)));
         if let Some((boot, number)) = boot {

@@ -1,11 +1,11 @@
 //! Merges equivalent states.
 //!
 //! Two states are equivalent if they have steps for the same messages, with the same effects, to
-//! equivalent states. A message that a state ignores differs from one that only changes it.
+//! equivalent states. Ignoring a message is not equivalent to a step that only changes the state.
 //!
 //! The algorithm refines two partitions in turn, that of the states and that of the steps. Its time
-//! is proportional to the number of steps and its logarithm (A. Valmari, P. Lehtinen, "Efficient
-//! minimization of DFAs with partial transition functions", 2008).
+//! is proportional to the number of steps times the logarithm of that number (A. Valmari, P.
+//! Lehtinen, "Efficient minimization of DFAs with partial transition functions", 2008).
 
 #![expect(
     clippy::indexing_slicing,
@@ -63,7 +63,8 @@ impl<M: Clone> Table<M> {
             (step.message, step.effect, step.next == Step::BEYOND)
         });
         let before = Incoming::of(self);
-        // The first class of states needs no turn, because the others together say the same.
+        // The first class of states need not split the steps: the other classes together split them
+        // in the same way.
         let mut step_class = 0;
         let mut state_class = 1;
         while step_class < steps.len() {
@@ -119,7 +120,7 @@ impl Incoming {
     }
 }
 
-/// A partition of the first numbers into classes, which can only become finer.
+/// A partition of the numbers below a bound into classes. It can only be refined.
 struct Partition {
     /// The numbers, class by class. Marked ones are the first of their class.
     order: Vec<u32>,

@@ -39,10 +39,10 @@ impl Step {
 /// A state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct State {
-    /// The index after that of its last step. Its first step follows the last one of the state
-    /// before it.
+    /// The end of its range of steps, exclusive. The range begins where that of the previous state
+    /// ends.
     pub end: u32,
-    /// The index of the effect whose messages are the actions that it offers.
+    /// The index of the effect that lists the actions that the state offers.
     pub offers: u32,
     /// Whether it is the state of a process that has halted.
     pub halted: bool,
@@ -136,7 +136,8 @@ impl<M: Ord> Table<M> {
 
     /// The index of a message.
     pub(super) fn place(&self, message: &M) -> Option<u32> {
-        // Comparing is quicker than halving for the few messages that most processes have.
+        // A linear search is quicker than a binary search for the few messages that most processes
+        // have.
         let place = match self.messages.len() {
             0..=8 => self.messages.iter().position(|own| own == message),
             _ => self.messages.binary_search(message).ok(),

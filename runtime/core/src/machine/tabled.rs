@@ -13,7 +13,7 @@ use crate::saved::Storage;
 use crate::value::Value;
 use crate::wire::{self, Reader, WireError};
 
-/// A process that follows a [`Table`]: it does what the process does from which the table was made.
+/// A process that follows a [`Table`]: it behaves like the process from which the table was made.
 ///
 /// A message that is not among the messages of the table is a fault, and so is a step to a state
 /// beyond the bound of the table.

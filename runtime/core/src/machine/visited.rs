@@ -7,16 +7,17 @@ const FREE: u32 = u32::MAX;
 
 /// Finds the indices of processes, which the caller stores.
 pub struct Visited {
-    /// The index of a process, or [`FREE`]. Their number is a power of two, or 0.
+    /// The slots, each with the index of a process or [`FREE`]. The number of slots is a power of
+    /// two, or 0.
     slots: Vec<u32>,
     /// For each process, its hash.
     hashes: Vec<u64>,
-    /// How many of the first processes are never found.
+    /// The number of processes at the start that a lookup never finds.
     hidden: usize,
 }
 
 impl Visited {
-    /// The set in which the first processes are never found.
+    /// A set in which a lookup never finds the first `hidden` processes.
     pub fn hiding(hidden: usize) -> Self {
         Self { slots: Vec::new(), hashes: vec![0; hidden], hidden }
     }
@@ -44,7 +45,8 @@ impl Visited {
         (index, true)
     }
 
-    /// The first slot from the one of a hash on that is free or has the index sought.
+    /// Probes from the slot of `hash`, and returns the first slot that is free or has the index
+    /// sought.
     fn probe(&self, hash: u64, is_same: impl Fn(u32) -> bool) -> usize {
         let mask = self.slots.len() - 1;
         let mut slot = hash as usize & mask;

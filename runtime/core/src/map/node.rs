@@ -4,10 +4,11 @@ use std::cmp::Ordering;
 use std::sync::Arc;
 
 /// How many entries a leaf has at most, and how many children a branch. A change of a shared map
-/// copies one node of each level, so larger nodes would cost more than their fewer levels save.
+/// copies one node of each level, so larger nodes would cost more in copying than they save in
+/// levels.
 pub const FULL: usize = 16;
 
-/// Up to how many entries a linear search is faster than a binary one.
+/// The number of entries up to which a linear search is faster than a binary one.
 pub const SHORT: usize = 8;
 
 /// A node. All leaves are equally deep.
@@ -15,8 +16,8 @@ pub const SHORT: usize = 8;
 pub enum Node<K, V> {
     /// Entries in the order of their keys.
     Leaf(Vec<(K, V)>),
-    /// Children, each with a key that separates it from the one before: all keys in it are greater
-    /// or equal, all keys before it are smaller. The key of the first child is unused.
+    /// Children, each with a separator key: all keys in the child are at least the separator, and
+    /// all keys in earlier children are smaller. The key of the first child is unused.
     Branch(Vec<(K, Arc<Node<K, V>>)>),
 }
 
@@ -43,8 +44,8 @@ fn copied<T: Clone>(items: &[T]) -> Vec<T> {
     copy
 }
 
-/// A value that is changed next: a copy of it if others share it. Unlike [`Arc::make_mut`], this
-/// needs no call if they do not.
+/// A mutable reference to a value, which is copied first if it is shared. Unlike [`Arc::make_mut`],
+/// this needs no call if the value is not shared.
 #[inline(always)]
 pub fn unshared<T: Clone>(value: &mut Arc<T>) -> &mut T {
     #[cold]
@@ -130,7 +131,7 @@ impl<K, V> Node<K, V> {
         Self::Branch(children)
     }
 
-    /// The child of a branch that has no other.
+    /// The only child of a branch, if it has exactly one.
     pub fn only_child(&self) -> Option<Arc<Self>> {
         match self {
             Self::Branch(children) if let [(_, only)] = &children[..] => Some(Arc::clone(only)),
@@ -146,7 +147,7 @@ impl<K, V> Node<K, V> {
     }
 }
 
-/// Which child of a branch has a key, if any.
+/// The index of the only child of a branch that can contain `key`.
 fn child_of<K: Ord, T>(children: &[(K, T)], key: &K) -> usize {
     match children {
         // Protocols work on their greatest keys.
@@ -213,7 +214,8 @@ impl<K: Ord + Clone, V: Clone> Node<K, V> {
     }
 }
 
-/// Adds a node that was split off a child to a branch, and splits the branch if it is too large.
+/// Adds to a branch the node that was split off one of its children, and splits the branch if it is
+/// too large.
 fn adopt<K: Clone, V>(
     children: &mut Vec<(K, Arc<Node<K, V>>)>,
     place: usize,

@@ -2,8 +2,8 @@
 //!
 //! The window is a ring buffer with a slot for each of some consecutive integers, so it finds an
 //! entry without a search. A key beyond its end moves it forward, a page at a time, and the entries
-//! of a page that it leaves become a leaf of a tree. So a window has a constant size, however far
-//! the keys are apart.
+//! of a page that leaves the window become a leaf of a tree. So a window has a constant size,
+//! however far apart the keys are.
 
 use std::any::{Any, TypeId};
 use std::mem;
@@ -25,7 +25,7 @@ pub type Slot<K, V> = Option<(K, V)>;
 pub struct Window<K, V> {
     /// The least key that has a slot. It begins a page.
     pub first: i64,
-    /// The slots. Each key has that of its remainder.
+    /// The slots. The index of a key's slot is the key modulo the number of slots.
     slots: Box<[Slot<K, V>]>,
     /// The entries with lesser keys.
     pub older: Tree<K, V>,
@@ -43,7 +43,7 @@ fn integer<K: 'static>(key: &K) -> Option<i64> {
     (key as &dyn Any).downcast_ref().copied()
 }
 
-/// The first key of the window whose last page has a key.
+/// The first key of the window whose last page contains `key`.
 fn first_before(key: i64) -> i64 {
     (key - key.rem_euclid(PAGE)).saturating_sub(SLOTS as i64 - PAGE)
 }
@@ -60,7 +60,7 @@ impl<K, V> Window<K, V> {
         [earlier, later]
     }
 
-    /// The tree, and the entries behind it.
+    /// The tree of the older entries, and the entries in the slots.
     pub fn into_parts(mut self) -> (Tree<K, V>, Vec<(K, V)>) {
         self.slots.rotate_left(position(self.first));
         (self.older, self.slots.into_iter().flatten().collect())

@@ -5,9 +5,9 @@ use crate::header::Header;
 use crate::schema::{SchemaError, sections};
 use crate::value::Value;
 
-/// Declares the schema of a specification's messages: a struct with the header of each, its
-/// constructor, and its [`Schema`](crate::Schema). Generated code uses it to describe its messages,
-/// one per line:
+/// Declares the schema of a specification's messages: a struct with the header of each message, the
+/// struct's constructor, and its [`Schema`](crate::Schema). Generated code uses it to describe its
+/// messages, one per line:
 ///
 /// ```
 /// use evc_runtime::{Header, Schema, Value};
@@ -36,12 +36,12 @@ use crate::value::Value;
 /// A specification with type parameters lists them after both names: `struct Messages<Cmd> of Msg`.
 ///
 /// After the message type, `foreign` and `signed` name the variants for undeclared and for signed
-/// messages, and `actions(Vote, Tick)` those that processes take by themselves, if there are such.
+/// messages, and `actions(Vote, Tick)` names the variants for actions, which processes take by
+/// themselves. Each clause is optional.
 ///
-/// If headers depend on parameters, `with params: Params` follows. The constructor then takes the
-/// parameters and reports headers without a value and duplicate headers, and expressions can
-/// replace literal headers. `as` gives the name in the specification if it differs from the Rust
-/// name:
+/// If headers depend on parameters, `with params: Params` follows. Expressions can then replace
+/// literal headers. The constructor takes the parameters, and reports duplicate headers and headers
+/// without a value. `as` gives the name in the specification if it differs from the Rust name:
 ///
 /// ```
 /// use evc_runtime::{Fixed, Header, Schema, Tok};
@@ -353,7 +353,7 @@ impl<'v> Parts<'v> {
 
 /// The error for a body that is not of the declared type.
 pub fn ill_typed(header: &Header, expected: &str) -> SchemaError {
-    // The declaration of the data types that the type uses.
+    // Omits the declarations of the data types that the type uses.
     let expected = sections(expected).next().unwrap_or(expected).to_owned();
     SchemaError::BodyType { header: header.clone(), expected }
 }

@@ -37,7 +37,8 @@ pub struct Pending {
 }
 
 impl Pending {
-    /// Whether an earlier message is on the same link, which it could overtake in this world.
+    /// Whether `other` is an earlier message on the same link, which this message could overtake in
+    /// this world.
     pub fn is_behind(&self, other: &Self) -> bool {
         let is_same = self.linked && other.linked && (self.from, self.to) == (other.from, other.to);
         is_same && other.message < self.message
@@ -174,8 +175,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
     /// Takes the chosen step, regardless of the schedule. If the network copies a message that is
     /// sent, the copy is a separate step of [`World::settle`].
     ///
-    /// In timed order, a message can be delivered before it is due, without advancing the time, or
-    /// after others that were due earlier, which does.
+    /// In timed order, messages can be delivered in any order. Delivering a message that is not yet
+    /// due advances the time; delivering an overdue message does not.
     ///
     /// # Errors
     /// If the choice is impossible; nothing has changed then.
@@ -245,8 +246,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
         Ok(Step::Event(record.expect("every event is recorded when asked")))
     }
 
-    /// Takes a message out of flight, unless `check` refuses it, given the message and whether its
-    /// node has restarted since.
+    /// Takes a message out of flight, unless `look` refuses it. `look` gets the message, and
+    /// whether its node sent it to itself and has restarted since.
     fn find(
         &mut self,
         message: u64,
@@ -293,7 +294,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
     /// network and crashes of its options have no effect.
     ///
     /// # Errors
-    /// If it goes another way.
+    /// If the run diverges from the trace.
     pub fn replay(&mut self, written: &Written<'_>) -> Result<Trace, Box<Divergence>> {
         let mut records = Vec::new();
         let mut incidents = Vec::new();

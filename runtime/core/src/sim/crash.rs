@@ -1,4 +1,4 @@
-//! Crashes and recoveries: the plan of them, and how they happen.
+//! Crashes and recoveries: how they are planned and carried out.
 
 use std::collections::{BTreeSet, VecDeque};
 
@@ -52,7 +52,7 @@ pub(super) struct Plan {
     by_time: BTreeSet<(u64, Deed)>,
     /// The number of pending recoveries.
     recoveries: usize,
-    /// The crashes of nodes that had already crashed.
+    /// The planned crashes that had no effect, because the node had already crashed.
     vain: Vec<usize>,
 }
 
@@ -86,7 +86,7 @@ impl Plan {
         self.by_step.pop_front_if(|(at, _)| *at <= step).map(|(_, number)| number)
     }
 
-    /// The next thing that is planned for that time or one before it, and for when.
+    /// The next crash or recovery that is planned for that time or earlier, with its time.
     pub(super) fn by_time(&mut self, ms: u64) -> Option<(u64, Deed)> {
         self.by_time.first().filter(|(at, _)| *at <= ms)?;
         let (at, deed) = self.by_time.pop_first()?;

@@ -39,7 +39,7 @@ pub struct Layer {
 pub enum Effect {
     /// Delays it. Only the timed schedule uses this.
     Delay(Delay),
-    /// It is lost, that likely.
+    /// Loses it with that probability.
     Loss(Probability),
     /// Duplicates it with that probability. Copies are delayed and lost independently, and are not
     /// duplicated again.

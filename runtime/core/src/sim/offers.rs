@@ -58,7 +58,8 @@ struct Moment {
 /// The actions of all nodes.
 #[derive(Clone)]
 pub(super) struct Offers<M> {
-    /// Those of each node, in its order. Empty until a node offers an action.
+    /// The actions of each node, in the order in which the node offers them. Empty until a node
+    /// offers an action.
     nodes: Vec<Vec<Offer<M>>>,
     /// How many nodes offer any.
     offering: usize,
@@ -80,9 +81,10 @@ impl<M: Clone + Ord> Offers<M> {
         self.offering == 0
     }
 
-    /// Replaces the actions of a node. Of equal ones, the first counts. `from` is the place in the
-    /// schedule of a new one without a delay. If the node has `acted`, all of them wait for their
-    /// next turn: at most one happens in a millisecond, and messages are not kept waiting.
+    /// Replaces the actions of a node. Of equal actions, the first counts. `from` is the place in
+    /// the schedule that a new action without a delay gets. If the node has `acted`, all its
+    /// actions wait for their next turn: at most one happens in a millisecond, and messages are not
+    /// kept waiting.
     fn replace(
         &mut self,
         node: NodeId,
@@ -99,7 +101,7 @@ impl<M: Clone + Ord> Offers<M> {
         }
         let own = self.nodes.get_mut(node.index()).expect("there is a list for each node");
         self.offering -= usize::from(!own.is_empty());
-        // With the time of those that the node has offered before.
+        // Actions that the node has offered before keep their place in the schedule.
         let mut known: BTreeMap<M, (bool, Moment)> =
             own.drain(..).map(|offer| (offer.msg, (false, offer.moment))).collect();
         for Send { delay_ms, msg, .. } in sends {
@@ -117,20 +119,20 @@ impl<M: Clone + Ord> Offers<M> {
         self.offering += usize::from(!own.is_empty());
     }
 
-    /// Lets all actions come after the messages that have been put in flight so far: those of the
-    /// configuration wait at their nodes when these start.
+    /// Schedules all actions after the messages that have been put in flight so far, because the
+    /// messages of the configuration are already waiting when the nodes start.
     pub(super) fn wait_for(&mut self, messages: u64) {
         let all = self.nodes.iter_mut().flatten();
         all.for_each(|offer| offer.moment.messages = messages);
     }
 
-    /// The nodes that offer actions, with these.
+    /// The nodes that offer actions, each with its actions.
     fn of_nodes(&self) -> impl Iterator<Item = (NodeId, &[Offer<M>])> {
         let all = self.nodes.iter().enumerate().filter(|(_, own)| !own.is_empty());
         all.map(|(index, own)| (NodeId::new(index), &own[..]))
     }
 
-    /// The first one in an order of the schedule.
+    /// The first action in the order of `key`.
     fn first_by<K: Ord>(&self, key: impl Fn(&Moment) -> K) -> Option<(Next, Moment)> {
         let all = self.of_nodes().flat_map(|(node, own)| {
             own.iter().enumerate().map(move |(index, offer)| ((node, index), offer.moment))
@@ -154,7 +156,7 @@ impl<M: Clone + Ord> Offers<M> {
         (node, *due.get(chosen).expect("the first action of the schedule is due"))
     }
 
-    /// One of a random node.
+    /// A random action of the node with index `node` among the nodes that offer actions.
     fn random(&self, node: usize, rng: &mut Rng) -> Option<Next> {
         let (node, own) = self.of_nodes().nth(node)?;
         Some((node, rng.below(own.len() as u64) as usize))
@@ -186,8 +188,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
     }
 
     /// Replaces the actions of a node by those that its process offers now, unless it has crashed.
-    /// A fault counts as one of the run, and the node then offers none. `acted` says whether the
-    /// node has just taken an action.
+    /// A fault is counted in the totals of the run, and the node then offers no action. `acted`
+    /// says whether the node has just taken an action.
     #[inline]
     pub(super) fn offer(&mut self, node: NodeId, acted: bool) -> Option<Fault> {
         let own = self.nodes.get(node.index())?;

@@ -1,5 +1,5 @@
-//! The kinds of locations in a world. This is looked up for every message, so it is a hash table
-//! with open addressing that does not compare names.
+//! The kinds of locations in a world. Every message needs a lookup, so they are kept in a hash
+//! table with open addressing that does not compare names.
 
 use crate::loc::Loc;
 

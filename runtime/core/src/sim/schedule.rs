@@ -11,8 +11,8 @@ use crate::trace::Cause;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Schedule {
     /// The one due first in virtual time; of those due at the same time, the one sent first.
-    /// Actions come after the messages that are due at the same time; of several actions of a node,
-    /// chance decides.
+    /// Actions come after the messages that are due at the same time; among several actions of a
+    /// node, the choice is random.
     Timed,
     /// A uniformly random one, regardless of delays. All actions of a node count as one message.
     Random,
@@ -34,7 +34,8 @@ pub(super) struct Flight<M> {
     pub(super) departs_ms: u64,
     /// When it arrives, in milliseconds, for the timed schedule.
     pub(super) due_ms: u64,
-    /// If its node sent it to itself: how often the node had restarted.
+    /// For a message from a node to itself: how often the node had restarted before it sent the
+    /// message.
     pub(super) life: u32,
     /// Whether it bypasses the network.
     pub(super) local: bool,
@@ -61,7 +62,7 @@ pub(super) struct InFlight<M> {
     free: Vec<usize>,
     puts: u64,
     order: Order,
-    /// Slots by the numbers of messages, kept from the first lookup by number on.
+    /// The index from message numbers to slots. The first lookup by number creates it.
     index: Option<BTreeMap<u64, usize>>,
 }
 
@@ -125,12 +126,13 @@ impl<M> InFlight<M> {
         flights
     }
 
-    /// The messages in any order, to be changed.
+    /// Mutable references to the messages, in any order.
     pub(super) fn flights_mut(&mut self) -> impl Iterator<Item = &mut Flight<M>> {
         self.slots.iter_mut().flatten()
     }
 
-    /// Puts a message in flight that is taken by its ticket, not in order. Assigns its number.
+    /// Puts a message in flight and assigns its number. The message is taken by its ticket, not by
+    /// the schedule.
     #[inline]
     pub(super) fn keep(&mut self, mut flight: Flight<M>) -> Ticket {
         let slot = self.free.pop().unwrap_or_else(|| {
@@ -193,7 +195,7 @@ impl<M> InFlight<M> {
         }
     }
 
-    /// Takes the one of that ticket, unless it was taken before.
+    /// Takes the message with that ticket, unless it was taken before.
     #[inline]
     pub(super) fn redeem(&mut self, ticket: Ticket) -> Option<Flight<M>> {
         let flight = self.slots.get_mut(ticket.slot)?.take_if(|flight| flight.id == ticket.id)?;

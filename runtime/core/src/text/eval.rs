@@ -13,7 +13,7 @@ use crate::stack;
 use crate::value::Value;
 
 /// How deep evaluation may recurse. A well-typed expression of sensible size stays far below;
-/// `(\x. x x) (\x. x x)` does not. The second holds on an ample stack.
+/// `(\x. x x) (\x. x x)` does not. The second limit applies on an ample stack.
 const DEPTH_MAX: (u32, u32) = (200, 24_000);
 
 /// How many characters of a value an error shows.
@@ -47,8 +47,8 @@ impl Problem {
         Self::new(position, FaultKind::IllTyped, message)
     }
 
-    /// A fault of a function only has a kind; the message for ill-typed ones is meant for users of
-    /// the specification.
+    /// A fault of a function only has a kind; the standard message for ill-typed faults is meant
+    /// for users of the specification.
     fn from_fault(fault: Fault) -> Box<Self> {
         let message = match &fault.kind {
             FaultKind::IllTyped => "the types do not fit here".to_owned(),

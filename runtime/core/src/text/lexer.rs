@@ -52,15 +52,15 @@ impl fmt::Display for Word<'_> {
 pub struct LocForm {
     /// The name of the location.
     pub name: String,
-    /// The bytes in which it is written.
+    /// The byte range of the name in the text.
     pub at: Range<usize>,
     /// Where the form ends.
     pub end: usize,
 }
 
 impl LocForm {
-    /// The form that a text begins with, if it does. The name is written as it is, or as a string
-    /// if it has parentheses or quotes, or blanks at its ends.
+    /// The form at the start of a text, if there is one. The name is written as it is, or as a
+    /// string if it has parentheses or quotes, or blanks at its ends.
     pub fn at_start(text: &str) -> Option<Self> {
         Lexer::new(text).loc().map(|(form, _)| form)
     }
@@ -271,7 +271,7 @@ impl<'a> Lexer<'a> {
         }
     }
 
-    /// After the two quotes that start it.
+    /// Reads a token list after its two opening backquotes.
     fn token_list(&mut self, start: Position) -> Result<Word<'a>, TextError> {
         let mut tokens = Vec::new();
         loop {

@@ -74,8 +74,8 @@ pub const RESERVED: &[&str] = &[
     "with",
 ];
 
-/// How a value names a location: by the name alone where that is a name of evml, and as `LOC(name)`
-/// otherwise.
+/// How a value names a location: by its name alone if that is a valid name in evml, and as
+/// `LOC(name)` otherwise.
 pub fn named(location: &str) -> String {
     let is_name = location.starts_with(|c: char| c.is_ascii_alphabetic())
         && location.chars().all(is_name)

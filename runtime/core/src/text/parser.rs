@@ -2,8 +2,8 @@
 //!
 //! A name is resolved to the number of a local variable or to its value, so evaluation needs no
 //! lookup, and misspelt names are found even in functions that are never called. Chains of
-//! operators with equal precedence are one node, so the depth of the tree is limited by the limited
-//! recursion here.
+//! operators with equal precedence are one node, so the parser's recursion limit also bounds the
+//! depth of the tree.
 
 use std::sync::Arc;
 
@@ -41,7 +41,8 @@ pub(super) enum Expr {
     Lambda(Arc<Lambda>),
     /// `f a b`, with the place of `f`
     Apply(Box<Expr>, Vec<Expr>, Position),
-    /// `if a then b else if c then d else e`: conditions with what holds for them, and the rest
+    /// `if a then b else if c then d else e`: the conditions with their branches, and the last
+    /// branch
     If(Vec<(Expr, Expr)>, Box<Expr>, Position),
     /// `let p = a in b`
     Let(Box<(Pattern, Expr, Expr)>, Position),
@@ -419,7 +420,7 @@ impl<'a> Parser<'a, '_> {
     fn negative(&mut self) -> Result<Expr, TextError> {
         let position = self.position();
         self.next += 1;
-        // As a part of the literal, so that the least integer can be written.
+        // The sign is read as a part of the literal, so that the least integer can be written.
         if let Word::Int(magnitude) = self.peek().0 {
             self.next += 1;
             return 0_i64
@@ -550,7 +551,7 @@ impl<'a> Parser<'a, '_> {
         self.further(vec![first], close)
     }
 
-    /// The elements with those behind the first.
+    /// Parses the remaining elements up to `close`, and appends them to `elements`.
     fn further(&mut self, mut elements: Vec<Expr>, close: &str) -> Result<Vec<Expr>, TextError> {
         while !self.accept(close) {
             if !self.accept(";") {

@@ -58,9 +58,9 @@ fn put() -> Value {
     })
 }
 
-/// The function `signed` of a location and a value that it has signed, for the names in scope of a
-/// text. A text cannot forge the signatures of others, so the text may only name locations for
-/// which `may` holds.
+/// The function `signed`, to be put in the scope of a text. It takes a location and a value that
+/// the location has signed. A text cannot forge the signatures of others, so the text may only name
+/// locations for which `may` holds.
 pub fn signed(may: impl Fn(Loc) -> bool + Send + Sync + 'static) -> Value {
     function(move |signer| match signer {
         Value::Loc(signer) if may(signer) => {
@@ -118,7 +118,7 @@ fn ordered_map() -> Value {
     ])
 }
 
-/// The implementation of the library's `ordered-set`: maps to the unit.
+/// The implementation of the library's `ordered-set`: a set is a map whose values are `()`.
 fn ordered_set() -> Value {
     let add = |key: &Value, set| Value::Map(map::put(key.clone(), Value::Unit, set));
     Value::tuple([

@@ -8,8 +8,8 @@ use crate::map::Map;
 use crate::value::{Msg, Value};
 
 impl Display for Value {
-    /// The value as an evml expression. A function has none and is printed as `<function>`; an
-    /// authentic message, which cannot be written, is marked `signed`.
+    /// The value as an evml expression. A function has no expression and is printed as
+    /// `<function>`; an authentic message, which cannot be written, is marked `signed`.
     ///
     /// `{:#}` prints maps and sets as literals for people, `{1 -> true}` and `{| 1 |}`, and
     /// `LOC(main)` for a location whose name alone has no meaning in evml. `{}` prints maps with

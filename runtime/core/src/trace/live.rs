@@ -6,29 +6,30 @@
 //! if the sender was killed. A restarted program appends to its file. [`join`] joins the files of
 //! all programs.
 //!
-//! The first line of a program contains the number of its run, which its messages carry over the
-//! network, and the time in milliseconds since 1970:
+//! The first line of a program contains the time in milliseconds since 1970, and the number of its
+//! run. The program's messages carry the number of the run over the network:
 //!
 //! ```text
 //! {"live":{"version":1,"run":9162,"time":1766000000000}}
 //! ```
 //!
 //! A line for each event follows, with the milliseconds since that time. It identifies the received
-//! message by its sender, the sender's run, and the number of earlier messages from there to here
-//! in that run. The rest is as in a trace:
+//! message by its sender, the sender's run, and the number of earlier messages on the same link in
+//! that run. The rest is as in a trace:
 //!
 //! ```text
 //! {"loc":"n2","time":12,"from":"n1","run":9162,"number":3,"header":["ping"],"value":3,"sends":[…]}
 //! ```
 //!
-//! For a message from a client or the configuration, it contains the body as an evml expression
-//! instead, because no other program has recorded it; for the latter, `from` is `null`:
+//! For a message from a client or the configuration, the line contains the body as an evml
+//! expression instead, because no other program has recorded the message. For a message from the
+//! configuration, `from` is `null`:
 //!
 //! ```text
 //! {"loc":"n1","time":40,"from":"user","text":"(user, 3)","header":["ask"],"value":["user",3],…}
 //! ```
 //!
-//! For an action, it contains the place among the actions that the process offered instead:
+//! For an action, the line instead contains its place among the actions that the process offered:
 //!
 //! ```text
 //! {"loc":"n1","time":60,"action":0,"header":["vote"],"value":3,"sends":[…]}
@@ -40,9 +41,9 @@
 //! {"loc":"n1","time":0,"offering":"vote.evml:7:3: division by zero"}
 //! ```
 //!
-//! Messages are sent in the order of the sends of an event, and delayed ones when a line says so.
-//! There is also a line for a message that cannot be sent. Both contain the number of the event,
-//! from 0 at each node of a run, and the send:
+//! Messages are sent in the order of the sends of an event. A delayed message gets a line when it
+//! is sent, and a message that cannot be sent also gets a line. Both lines contain the number of
+//! the event, from 0 at each node of a run, and the index of the send:
 //!
 //! ```text
 //! {"loc":"n1","time":90,"departed":4,"send":1}
@@ -75,7 +76,7 @@ const HONEST_VERSION: u64 = 1;
 /// The origin of a message that a node has received.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Origin {
-    /// The configuration: the node had it when it started.
+    /// The configuration: the node had the message when it started.
     Start,
     /// No sender: it is an action, at this place among those that the process offered.
     Action(usize),
@@ -106,7 +107,7 @@ pub fn write_start(run: u64, time_ms: u64, out: &mut String) {
     start(HONEST_VERSION, run, time_ms, out);
 }
 
-/// Appends the line with which a program begins some of whose nodes lie.
+/// Appends the first line of a program in which some nodes lie.
 pub fn write_start_with_liars(run: u64, time_ms: u64, out: &mut String) {
     start(VERSION, run, time_ms, out);
 }
@@ -119,8 +120,8 @@ fn start(version: u64, run: u64, time_ms: u64, out: &mut String) {
     out.push_str("}}\n");
 }
 
-/// Appends the line of an event. Ignores the numbers of `record`, its cause and place; its
-/// time is relative to the start of the program.
+/// Appends the line of an event. Ignores the numbers, the cause and the action's place in `record`.
+/// The time of `record` is relative to the start of the program.
 pub fn write_event(record: &Record, origin: Origin, out: &mut String) {
     write_origin(record, origin, out);
     write_outcome(record, out);
@@ -161,7 +162,7 @@ fn write_origin(record: &Record, origin: Origin, out: &mut String) {
     }
 }
 
-/// Appends the line of a process that faults in its first state when it says what it offers.
+/// Appends the line of a process that faults when it computes the actions of its first state.
 pub fn write_offer_fault(at: Loc, time_ms: u64, fault: &Fault, out: &mut String) {
     write_place(at, time_ms, out);
     out.push_str(",\"offering\":");

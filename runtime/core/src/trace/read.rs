@@ -46,12 +46,12 @@ pub struct Line<'t> {
 pub(crate) struct RecordedLie {
     /// The liar.
     pub(crate) by: Loc,
-    /// Where it is received, with that header and body.
+    /// The message: its destination, header and body.
     pub(crate) message: Posted,
 }
 
 impl Line<'_> {
-    /// The lie that is received, if the step is one.
+    /// The lie that this step receives, if any.
     pub(crate) fn lie(&self) -> Option<RecordedLie> {
         let json = Json::parse(self.text).ok()?;
         let loc = |name| Loc::lookup(json.get(name)?.as_str()?);

@@ -1,6 +1,7 @@
 //! The description of stored states, which the compiler writes and data folders keep.
 //!
-//! It consists of these lines. The parts of a machine follow it, in the order of their bytes:
+//! It consists of these lines. The parts of a machine follow its `machine` line, in the order of
+//! their bytes:
 //!
 //! | line | describes |
 //! |---|---|
@@ -178,7 +179,8 @@ impl Typed {
 pub(crate) struct Carry {
     /// The name of the old part.
     pub from: String,
-    /// The number of its function among all of the specification, and the type of the argument.
+    /// The number of its function among all `carry` functions of the specification, and the type of
+    /// the argument.
     pub function: Option<(usize, Typed)>,
 }
 

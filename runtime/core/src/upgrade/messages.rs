@@ -68,7 +68,7 @@ impl Table {
         self.messages.iter().any(|message| mentions_signed(&message.body))
     }
 
-    /// For each message, its number in another table, if that has it with the same body.
+    /// For each message, its number in `other`, if `other` has the message with the same body.
     pub fn numbers_in(&self, other: &Self) -> Vec<Option<u32>> {
         let number = |message| other.messages.iter().position(|own| own == message);
         self.messages.iter().map(|message| number(message).map(|number| number as u32)).collect()
@@ -101,7 +101,8 @@ impl Table {
         Comparison { same, only_here, only_there, conflicts }
     }
 
-    /// The rest of a header that begins with the name of a specification that this table lacks.
+    /// The tokens of a header after the first, if the first is a specification name that this table
+    /// lacks.
     fn unknown_name<'h>(&self, header: &'h Header) -> Option<&'h [Tok]> {
         let (name, rest) = header.tokens().split_first().filter(|(_, rest)| !rest.is_empty())?;
         let is_known =
@@ -165,7 +166,8 @@ pub enum Conflict {
         /// The message in the other one.
         there: Declaration,
     },
-    /// The specifications have different names, with which the headers of internal messages begin.
+    /// The specifications have different names. The headers of internal messages begin with the
+    /// name.
     Name {
         /// A header in this version.
         here: Header,

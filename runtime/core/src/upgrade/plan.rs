@@ -26,7 +26,7 @@ pub(crate) struct Pairing {
     /// The numbers of the old parts that must have their initial values, with their full names.
     pub gone: Vec<(usize, String)>,
     pub changes: Vec<Change>,
-    /// Why no such machine can be taken over.
+    /// The reasons why no machine of the old kind can be taken over.
     pub refusals: Vec<Refusal>,
 }
 
@@ -54,15 +54,16 @@ impl<'l> Plan<'l> {
         plan
     }
 
-    /// The changes of the parts of the machine of a location, and to those of spawned machines that
-    /// are not just kept.
+    /// The changes to the parts of a location's machine, then the changes to the parts of spawned
+    /// machines. Parts of spawned machines that are simply kept are omitted.
     pub fn changes(&self) -> Vec<Change> {
         let spawned = self.pairings.values().skip(1).flat_map(|pairing| &pairing.changes);
         let spawned: BTreeSet<_> = spawned.filter(|own| !matches!(own, Change::Kept(_))).collect();
         self.root().changes.iter().chain(spawned).cloned().collect()
     }
 
-    /// The classes that only the new version has at the first event, which is long past.
+    /// The classes that act at the first event in the new version only. They miss that event,
+    /// because it has already happened.
     pub fn missed(&self) -> impl Iterator<Item = &str> {
         let firsts = self.new.firsts.iter().filter(|_| !self.is_one_version());
         firsts.filter(|class| !self.old.firsts.contains(class)).map(String::as_str)
@@ -93,7 +94,8 @@ impl<'l> Plan<'l> {
         self.pairings.get(&(0, 0)).expect("the machines of the location are paired")
     }
 
-    /// The new kind for a machine of an old kind, with their pairing, if it can go on.
+    /// The new kind for a machine of an old kind, with the pairing of the two kinds, if the machine
+    /// can continue.
     pub(crate) fn successor(
         &self,
         old_group: &Part,
@@ -121,8 +123,8 @@ impl<'l> Plan<'l> {
         }
     }
 
-    /// The kind of a new group that has the name of an old kind. Kinds of one name are told apart
-    /// by their order, if that is the same.
+    /// The kind in a new group that has the same name as an old kind. Kinds that share a name are
+    /// told apart by their order, if both layouts have the same version.
     fn namesake(&self, old_group: &Part, new_group: &Part, kind: usize) -> Option<usize> {
         let name = &self.old.kind(kind).name;
         let namesakes = |layout: &Layout, group: &Part| -> Vec<usize> {
@@ -189,7 +191,8 @@ impl Matcher<'_> {
         format!("{}{}", self.prefix, part.name)
     }
 
-    /// The source of a new part: the old part of its name, or else that of its `carry`.
+    /// The source of a new part: the old part with the same name, or else the old part that its
+    /// `carry` names.
     fn source(&mut self, part: &Part) -> Source {
         let mut names =
             part.names().filter(|name| !is_ambiguous(name) || self.plan.is_one_version());
@@ -230,7 +233,8 @@ impl Matcher<'_> {
         self.initial(part, &format!("it has no value for `{}`", part.name))
     }
 
-    /// The initial value as a source. That of a spawned machine is known only if it is a literal.
+    /// The initial value as a source. In a spawned machine, the initial value is known only if it
+    /// is a literal.
     fn initial(&mut self, part: &Part, why: &str) -> Source {
         if !self.is_root() && part.typed.is_some() && part.initial.is_none() {
             let kind = self.old.name.clone();
@@ -281,7 +285,7 @@ impl Matcher<'_> {
         }
     }
 
-    /// Whether a new part is refused because the old one of its name has another type.
+    /// Whether a new part is refused because the old part with the same name has another type.
     fn is_retyped(&self, new: &Part) -> bool {
         let mut refusals = self.pairing.refusals.iter();
         refusals.any(|own| matches!(own, Refusal::Type { part, .. } if *part == self.name(new)))

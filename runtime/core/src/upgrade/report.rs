@@ -5,8 +5,8 @@ use std::fmt;
 use crate::fault::Fault;
 use crate::value::Value;
 
-/// The change of a part. Parts of spawned machines have the name of their kind and a dot before
-/// their own.
+/// The change of a part. The name of a part of a spawned machine is prefixed with the machine's
+/// kind and a dot.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Change {
     /// It keeps its value.
@@ -39,7 +39,7 @@ pub enum Change {
 }
 
 impl Change {
-    /// Whether it depends on the state if a node accepts it.
+    /// Whether a node accepts the change only for some states.
     pub fn is_conditional(&self) -> bool {
         matches!(self, Self::Gone(_) | Self::Narrowed { .. })
     }
@@ -101,7 +101,7 @@ pub enum Refusal {
         part: String,
         /// The old part with its type.
         from: String,
-        /// The type that it would need.
+        /// The type that the old part would need.
         expected: String,
     },
     /// The function of a `carry` has no value.
@@ -130,7 +130,7 @@ pub enum Refusal {
     Unreadable(String),
 }
 
-/// A name as a `carry` has it after `from`.
+/// A name as it is written after `from` in a `carry`.
 fn source(name: &str) -> String {
     let is_plain = |c: char| c.is_alphanumeric() || "_-'() ".contains(c);
     let is_plain = name.chars().all(is_plain) && !name.contains(" in ");

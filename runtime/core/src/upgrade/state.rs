@@ -1,8 +1,8 @@
 //! Stored states as values.
 //!
 //! The bytes of a state are: whether the machine of the location has handled an event, whether it
-//! has halted, and its parts. A group is the number of its machines, and of each the number of its
-//! kind, its location and its parts.
+//! has halted, and its parts. A group is stored as the number of its machines, followed by the kind
+//! number, the location and the parts of each machine.
 
 use super::layout::{Kind, Layout};
 use crate::loc::Loc;

@@ -104,7 +104,7 @@ fn parenthesised(words: &mut Words<'_>) -> Option<Ty> {
     Some(Ty::Map(first.into(), second.into()))
 }
 
-/// The bytes of a Rust type that stands for a type parameter of a specification.
+/// The encoder and decoder of a Rust type that stands for a type parameter of a specification.
 #[derive(Clone, Debug)]
 pub struct Codec {
     /// The name of the type parameter.
@@ -126,7 +126,7 @@ impl Codec {
         }
     }
 
-    /// The codec of a built-in type without arguments, or else that of values of any type.
+    /// The codec of a built-in type without arguments, or else the codec for values of any type.
     fn built_in(name: &str) -> Self {
         match name {
             "Unit" => Self::of::<()>(""),
@@ -257,8 +257,8 @@ pub(crate) struct Widening<'t> {
 }
 
 impl<'t> Widening<'t> {
-    /// The constructors that keep values of an old type from being values of a new one; `None` if
-    /// the types differ in more than their constructors.
+    /// The constructors of an old type that a new type lacks; `None` if the types differ in more
+    /// than their constructors.
     pub fn lacks(old: (&'t Types, &'t Ty), new: (&'t Types, &'t Ty)) -> Option<Vec<String>> {
         let (assumed, lacking) = Default::default();
         let mut widening = Self { old: old.0, new: new.0, assumed, lacking };
@@ -304,7 +304,8 @@ impl<'t> Widening<'t> {
     }
 }
 
-/// Whether a field has another place among the new fields. One may get a new name in its place.
+/// Whether an old field has another position among the new fields. A field that is renamed in place
+/// does not count.
 fn is_reordered(old: &[String], new: &[String]) -> bool {
     old.iter().enumerate().any(|(at, field)| new.get(at) != Some(field) && new.contains(field))
 }

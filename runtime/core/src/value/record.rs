@@ -51,7 +51,8 @@ impl Fields {
     }
 }
 
-/// A value for each of some [`Fields`]. Records with the same fields are ordered like tuples.
+/// A record: one value for each of its [`Fields`]. Records with the same fields are ordered like
+/// tuples.
 ///
 /// The list of the names follows the values in one allocation, so that a record costs as much as a
 /// tuple and does not make a [`Value`] larger.
@@ -66,7 +67,7 @@ impl Record {
         values
     }
 
-    /// The same, to be changed.
+    /// The values, as a mutable slice.
     pub(super) fn values_mut(&mut self) -> &mut [Value] {
         let all = Arc::make_mut(&mut self.0);
         let (_, values) = all.split_last_mut().expect("a record ends in its names");
@@ -88,7 +89,8 @@ impl Record {
         self.entries().find(|(own, _)| *own == field).map(|(_, value)| value)
     }
 
-    /// The values of exactly these fields, in their order, whatever its own order is.
+    /// The values in the order of `fields`; `None` unless the record has exactly these fields, in
+    /// any order.
     pub fn in_order<'r>(&'r self, fields: &[impl AsRef<str>]) -> Option<Vec<&'r Value>> {
         let values = fields.iter().map(|field| self.get(field.as_ref()));
         if fields.len() == self.values().len() { values.collect() } else { None }

@@ -1,4 +1,4 @@
-//! Joins the trace files of several programs to the trace of one run.
+//! Joins the trace files of several programs into the trace of one run.
 //!
 //! The events of a node stay in order, and an event follows the one that sent its message;
 //! otherwise the clocks of the programs decide. The joined trace has the numbers that a simulated
@@ -88,9 +88,9 @@ struct Life<'t> {
     at: Loc,
     run: u64,
     begin_ms: u64,
-    /// Whether the process could not say at first which actions may happen.
+    /// Whether the process faulted when it computed the actions of its first state.
     is_faulty: bool,
-    /// Whether the node is a liar. A trace does not contain its events, but what it sends.
+    /// Whether the node is a liar. A trace contains the messages of a liar, but not its events.
     lies: bool,
     events: Vec<Event<'t>>,
     /// The sends to each node, in the order in which they were transmitted.
@@ -105,7 +105,8 @@ struct Event<'t> {
     /// The members at the end of its line in a trace, as text.
     outcome: Vec<(&'static str, Cow<'t, str>)>,
     sends: Vec<Send>,
-    /// How many faults it led to: in the event, and when the process said what it offers.
+    /// How many faults it led to: in the event, and when the process computed the actions that it
+    /// offers.
     faults: u64,
 }
 
@@ -130,7 +131,7 @@ enum Source {
     Action(usize),
     /// An event of that life sent it.
     Sent(usize, Sent),
-    /// The sender's file ends before it.
+    /// The sender's file ends before the send.
     Unrecorded,
 }
 
@@ -139,8 +140,8 @@ enum Source {
 pub struct Joined {
     /// Its trace.
     pub trace: String,
-    /// How many events are omitted because their message is missing in the sender's file: it was
-    /// read while the sender ran, or could not be written completely.
+    /// How many events are omitted because their message is missing in the sender's file: that file
+    /// was read while the sender ran, or could not be written completely.
     pub left_out: u64,
 }
 
@@ -271,7 +272,7 @@ impl File<'_> {
         if let Some(sent) = sent("lost") {
             let Some(send) = life.send_mut(sent) else { return Ok(()) };
             send.lost = true;
-            // It was not transmitted, so later messages count one less.
+            // It was not transmitted, so the numbers of later messages on its link are one lower.
             if let Some(left) = send.to.and_then(|to| life.links.get_mut(&to))
                 && let Some(index) = left.iter().rposition(|other| *other == sent)
             {
@@ -450,7 +451,7 @@ fn sources(
     Ok((all, posted))
 }
 
-/// Records messages as lost that were not received although a later one on the same link was.
+/// Records a message as lost if it was not received but a later message on the same link was.
 fn note_losses(lives: &mut [Life<'_>], sources: &[Vec<Source>]) {
     let mut received: BTreeMap<(usize, Loc), BTreeSet<Sent>> = BTreeMap::new();
     for (life, sources) in lives.iter().zip(sources) {
@@ -627,7 +628,7 @@ impl<'j, 't> Joiner<'j, 't> {
         let told = self.told.get_mut(index).expect("it was found there");
         let lies = self.lives.get(told.life).is_some_and(|life| life.lies);
         match next {
-            // An event of a liar is no step, but may come before one.
+            // An event of a liar is not a step, but a step may have to wait for it.
             Next::Event(_) if lies => {
                 told.events += 1;
                 let numbers = self.numbers.get_mut(told.life).expect("it is one of the lives");
