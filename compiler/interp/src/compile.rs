@@ -28,7 +28,7 @@ use crate::execution::open::unusable;
 use crate::execution::{Code, Frame, Out};
 use crate::typed::Types;
 
-/// The context of compilation besides the system.
+/// The context that compilation needs in addition to the system.
 pub(crate) struct Compiler<'a> {
     sources: &'a SourceMap,
     types: &'a Types,

@@ -33,7 +33,7 @@ pub(crate) struct Event<'a> {
     pub first: bool,
     /// Whether values may contain [open](open) parts.
     pub is_open: bool,
-    /// Whether the message does.
+    /// Whether the message contains open parts.
     pub is_vague: bool,
     /// The cached results of functions, in a search.
     pub calls: Option<&'a Calls>,

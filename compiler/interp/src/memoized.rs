@@ -1,14 +1,14 @@
-//! A process that computes what it does once for all states in which that is the same.
+//! A process that computes an effect once for all states in which the effect is the same.
 //!
 //! Each state of an algorithm occurs once, but its parts recur in many states: the variables, the
-//! components of those that hold tuples, and those of the entries of maps. The effect of an event
-//! depends on the message and on few parts, so each value of a part has a number, and a state is a
-//! row of numbers.
+//! components of variables that hold tuples, and the components of map entries. The effect of an
+//! event depends on the message and on few parts, so each value of a part has a number, and a state
+//! is a row of numbers.
 //!
 //! Actions are divided into [slices](evc_ir::slices) and their
-//! [factors](evc_ir::slices::factors). For each of these, a decision tree says at which part of
-//! the state to look next, and in the end what happens. Where it does not know, the interpreter
-//! runs the code with everything else [open](crate::execution::open).
+//! [factors](evc_ir::slices::factors). For each of these, a decision tree says which part of the
+//! state to read next, and its leaves say what happens. Where the tree has no node yet, the
+//! interpreter runs the code with all unread parts [open](crate::execution::open).
 
 mod change;
 mod contents;
@@ -40,11 +40,11 @@ use tables::Values;
 
 pub use reaction::{Reaction, unknown};
 
-/// The numbers of the values of the parts of a state. Few processes have more.
+/// The numbers of the values of the parts of a state. Few processes have more than 8 parts.
 type Row = SmallVec<[u32; 8]>;
 
 /// A [`Machine`] without spawned machines that remembers what its steps depend on. All processes
-/// that result from its steps share what it knows.
+/// that result from its steps share its cache.
 #[derive(Clone)]
 pub struct Memoized {
     shared: Arc<Shared>,
@@ -73,7 +73,7 @@ impl Shared {
         plan.expect("a machine without a plan is not memoized")
     }
 
-    /// Adds the messages of a deed.
+    /// Adds the messages that a change sends.
     fn send(&self, change: u32, fx: &mut Effects<Message>) {
         let Some(sends) = self.changes.with(change, |change| change.sends) else { return };
         self.sends.with(sends, |sends| {
@@ -149,7 +149,7 @@ impl Process for Memoized {
         if let Some(action) = action {
             let evaluation = self.evaluation(&msg, self.shared.messages.number(&msg));
             let Some(changes) = evaluation.changes(action) else {
-                // The whole action says which fault is the first one.
+                // Run the whole action to find out which fault comes first.
                 let mut machine = self.machine();
                 machine.step(msg, fx)?;
                 self.become_like(&machine);

@@ -1,8 +1,8 @@
 //! The response of a process to a message, independent of its state.
 //!
-//! Many messages have the same effect: from a certificate, for example, a process takes what it
-//! proves, regardless of the signers. To find these out, an action runs with a known message and an
-//! unknown state. Everything that follows from the message alone is computed, and a list of
+//! Many messages have the same effect: for example, a process uses only the fact that a certificate
+//! proves, regardless of the signers. To find such messages, an action runs with a known message
+//! and an unknown state. Everything that follows from the message alone is computed, and a list of
 //! operations on the state remains (N. Jones, C. Gomard, P. Sestoft, "Partial Evaluation and
 //! Automatic Program Generation", 1993). If two messages leave the same operations, no state
 //! distinguishes them.
@@ -35,8 +35,8 @@ struct Operation {
     operands: Vec<Operand>,
 }
 
-/// Which part of an action it is: the address of an expression or statement, and a number that
-/// distinguishes what is done there.
+/// The place of an operation in an action: the address of an expression or statement, and a number
+/// that distinguishes the operations there.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Place {
     Expr(usize, usize),
@@ -81,8 +81,8 @@ impl<'s> Responses<'s> {
         Self { system: Arc::new(system), known }
     }
 
-    /// The response of the process at a location to a message. `None` if it spawns others, or does
-    /// too much.
+    /// The response of the process at a location to a message. `None` if the process spawns others,
+    /// or the response has too many operations.
     pub fn of(&self, at: Loc, message: &Message) -> Option<Response> {
         let root = &self.system[self.system.root];
         let Some(action) = root.on(MessageId(message.index?)) else {
@@ -91,7 +91,7 @@ impl<'s> Responses<'s> {
         Residue::new(&self.system, &self.known, at).of(action, message)
     }
 
-    /// Whether what the process at a location does with a message can depend on its body.
+    /// Whether the response of the process at a location to a message can depend on the body.
     pub fn look_at(&self, at: Loc, message: MessageId) -> bool {
         let action = self.system[self.system.root].on(message);
         action.is_some_and(|own| Residue::new(&self.system, &self.known, at).looks_at_message(own))

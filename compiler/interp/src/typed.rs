@@ -43,8 +43,8 @@ impl Types {
         Some(self.fields.get(names).cloned().unwrap_or_else(|| Fields::new(names)))
     }
 
-    /// A value from outside as one of a type, if it is one. A text may give the fields of a record
-    /// in any order.
+    /// Converts a value from outside to the type `ty`; `None` if it does not fit. A text may give
+    /// the fields of a record in any order.
     pub fn fitted(&self, value: &Value, ty: &Ty) -> Option<Value> {
         if self.has(value, ty) {
             return Some(value.clone());

@@ -1,9 +1,9 @@
 //! Converts between the evaluator's values ([`Meaning`](crate::meaning::Meaning)) and values from
 //! outside.
 //!
-//! Both directions follow the type, which has no variables where values cross: in parameters and
-//! message bodies. Values of a type parameter, and those of an implementation of sets or maps, are
-//! converted without type information.
+//! Both directions follow the type. Values cross only in parameters and message bodies, whose types
+//! have no variables. Values of a type parameter, and those of an implementation of sets or maps,
+//! are converted without type information.
 
 use std::sync::Arc;
 

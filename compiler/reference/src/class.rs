@@ -6,7 +6,7 @@
 //! specification; all engines keep the order in which the equations list elements, so that runs can
 //! be compared.
 //!
-//! Expressions inside a class are evaluated where its equation names them, for each event again. A
+//! Expressions inside a class are evaluated where its equation names them, anew at each event. A
 //! class that has halted (see `halting`) produces nothing and evaluates nothing. Its parts may also
 //! belong to another class, and are then evaluated for that one.
 
@@ -82,8 +82,8 @@ impl Here<'_> {
         Ok(bag)
     }
 
-    /// Whether `X` can produce at `e`: at external locations, only classes that contain the base
-    /// class of an output observe it.
+    /// Whether `X` can produce at `e`: at external locations, a class observes an output only if it
+    /// contains the base class of that output.
     fn hears(&self, class: &Class, o: &Order, e: usize) -> bool {
         let hears = |msg: &Msg| self.reference.hears(class, &msg.header);
         !self.past.is_outside || self.past.info(o, e).is_none_or(hears)
@@ -252,8 +252,8 @@ impl Here<'_> {
         Ok(copies)
     }
 
-    /// The sub-processes from before an event that have not halted. `F v` starts with that of `v`
-    /// itself.
+    /// The sub-processes from before an event that have not halted. A recursive class `F v` starts
+    /// with the sub-process for `v`.
     pub fn copies_before(
         &mut self,
         class: &Class,
@@ -296,9 +296,9 @@ impl Here<'_> {
         Ok(started)
     }
 
-    /// Recursive classes: `F v` is the least solution of `F v = X[v] || (Skip(Y[v]) >>= F)`. These
-    /// are the sub-processes for the `w ∈ Y[v](eo.e', e)`, for every sub-process for a `v` that
-    /// some `e' <loc e` started, oldest first.
+    /// Recursive classes: `F v` is the least solution of `F v = X[v] || (Skip(Y[v]) >>= F)`.
+    /// Returns the sub-processes that `e` starts: each sub-process for a `v`, started by some
+    /// `e' <loc e`, starts one for each `w ∈ Y[v](eo.e', e)`, oldest first.
     fn recur(
         &mut self,
         function: &Arc<Closure>,

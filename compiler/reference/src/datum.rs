@@ -130,7 +130,7 @@ impl Datum {
         self.meaning.as_bool()
     }
 
-    /// So many components of a tuple, the last of which has all remaining ones.
+    /// Splits a tuple into `count` components, the last of which holds the rest of the tuple.
     pub fn components(&self, count: usize) -> Option<Vec<Self>> {
         let Meaning::Tuple(parts) = &self.meaning else { return None };
         let (firsts, rest) = parts.split_at_checked(count.checked_sub(1)?)?;
@@ -180,8 +180,8 @@ impl Reference {
         stack::ample(|| evaluate(self))
     }
 
-    /// Keeps an expression that is no part of the specification as long as the specification. Only
-    /// such expressions can be evaluated.
+    /// Keeps an expression alive as long as the specification. An expression that is no part of the
+    /// specification can be evaluated only if it is kept in this way.
     pub fn adopt(&self, expr: Expr) -> Arc<Expr> {
         let expr = Arc::new(expr);
         let mut adopted = self.program.adopted.lock().unwrap_or_else(PoisonError::into_inner);
@@ -288,8 +288,8 @@ impl Reference {
         Some(locations.iter().map(|loc| Datum::loc(*loc)).collect())
     }
 
-    /// Whether a type has a value with which a variable of it is compared; `None` if the value is
-    /// [fresh](Datum::fresh), and stands for some that it has and some that it has not.
+    /// Whether `ty` contains `value`, with which a variable of that type is compared. `None` if
+    /// `value` is [fresh](Datum::fresh) and stands for values both inside and outside the type.
     pub fn has_value(&self, ty: TyId, value: &Datum) -> Option<bool> {
         (!self.is_nat(ty) || !value.is_fresh()).then(|| self.contains(ty, &value.meaning))
     }

@@ -7,19 +7,20 @@ use evc_runtime::Tok;
 use crate::Reference;
 use crate::meaning::Meaning;
 
-/// Up to how many values of a type are all tried.
+/// The maximum size of a type whose values are all tried.
 const FEW_MAX: usize = 64;
 
 /// The size of an infinite domain.
 const INFINITE: usize = usize::MAX;
 
 impl Reference {
-    /// A lower bound on the number of values of a type. Only below it is there always another one.
+    /// A lower bound on the number of values of a type. A set of values is certain to miss one only
+    /// if it is smaller than this bound.
     pub fn size(&self, ty: TyId) -> usize {
         self.size_within(ty, &[])
     }
 
-    /// The size of a type in the declarations of some others.
+    /// The size of a type that occurs inside the declarations of the types `outer`.
     fn size_within(&self, ty: TyId, outer: &[TypeDefId]) -> usize {
         let hir = &self.program.hir;
         let View::Con(con, args) = hir.types.view(ty) else { return 1 };
@@ -100,8 +101,8 @@ impl Reference {
         Some(rows)
     }
 
-    /// Whether a type contains a value that a variable of it is compared with. A `Nat` can be
-    /// compared with any `Int`.
+    /// Whether `ty` contains `value`, with which a variable of that type is compared. A `Nat` can
+    /// be compared with any `Int`.
     pub(crate) fn contains(&self, ty: TyId, value: &Meaning) -> bool {
         !self.is_nat(ty) || value.as_int().is_none_or(|value| value >= 0)
     }

@@ -285,7 +285,8 @@ impl Reference {
 
     fn application(&self, function: &Expr, argument: &Expr, env: &Env, span: Span) -> Evaluated {
         let function = match self.eval(function, env)? {
-            // The first argument of `m''send` is the delay; its place is that of a fault.
+            // The first argument of `m''send` is the delay; a negative delay is reported at its
+            // place.
             Meaning::Operator(Operator::Sender(sender), args) if args.is_empty() => {
                 let sender = Sender { delay_span: argument.span, ..sender };
                 Meaning::Operator(Operator::Sender(sender), args)
@@ -316,12 +317,12 @@ impl Reference {
                         (_, false) => {
                             stack::applied_at(self.own_place(span), || self.eval(body, &env))
                         }
-                        // It is evaluated when it has all its arguments.
+                        // The body is evaluated only when the function has all its arguments.
                         (ExprKind::Lambda(..), true) => {
                             let code = self.program.shared(body);
                             Ok(Meaning::Closure(Arc::new(Closure { code, env, recurs: true })))
                         }
-                        // Only specifications define them.
+                        // Only specifications define recursive functions.
                         (_, true) => stack::recur(|| self.eval(body, &env))
                             .unwrap_or_else(|| Err(self.fault(FaultKind::TooDeep, span))),
                     }
@@ -378,7 +379,7 @@ fn operator(operator: Operator) -> Meaning {
 impl crate::Program {
     /// A copy of an expression that outlives the traversal of its tree. Each is created once and
     /// identified by its address, which is stable: everything that is evaluated is a part of the
-    /// program or of such a copy, and these are never dropped or changed earlier.
+    /// program or of such a copy, and neither is dropped or changed while the program exists.
     pub(crate) fn shared(&self, expr: &Expr) -> Arc<Expr> {
         let address = std::ptr::from_ref(expr).addr();
         let mut shared = self.shared.lock().unwrap_or_else(PoisonError::into_inner);

@@ -35,7 +35,7 @@ impl Here<'_> {
         Ok(halted)
     }
 
-    /// The same by the form of `X`=>Whether `X` halts, by its form
+    /// Whether `X` has halted before `e`, by the rule for its form.
     fn halts(
         &mut self,
         class: &Class,
@@ -107,8 +107,8 @@ impl Here<'_> {
 
 impl Reference {
     /// Evaluates the initial states of a class when a process for it is installed, so that a
-    /// process that cannot start is never installed. Those of sub-processes are evaluated at their
-    /// first event.
+    /// process that cannot start is never installed. The initial states of sub-processes are
+    /// evaluated at their first event.
     pub(crate) fn install(&self, class: &Class, loc: Loc) -> Result<(), Fault> {
         let all = |parts: &[Part]| parts.iter().try_for_each(|part| self.install(part, loc));
         match &class.form {

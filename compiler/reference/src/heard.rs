@@ -34,7 +34,7 @@ pub(crate) fn named_messages<'e>(
     heard.messages
 }
 
-/// Whether the class of an expression is made of one of some definitions.
+/// Whether the class of an expression uses any of the definitions `defs`.
 pub(crate) fn uses_any(hir: &Hir, class: &Expr, env: &Env, defs: &BTreeSet<DefId>) -> bool {
     let mut heard = Heard::default();
     heard.expr(hir, class, env);

@@ -5,15 +5,17 @@
 //! observes classes at the events of a [`Run`], each class in one pass over the history of a
 //! location.
 //!
-//! - `property` has the statements of the kinds of property, `supposition` what they all suppose,
-//!   `proposition` decides propositions, and `linearizable` the one of the library.
-//! - `prefix` decides whether a violation in a cut run is final. Only then is it one.
-//! - `range` says over which values a quantifier goes. If the proposition itself bounds a variable,
-//!   as `X observes n @ e => …` does, its values are those that are observed there. Otherwise it
-//!   has all events of the run, or all values of a type with few. Of other types only the values
-//!   that occur in the run are tried, and the verdict says so. `related` finds the events that have
-//!   something in common with those that are known, so that not all pairs are tried. `compared`
-//!   finds the values of a variable that is only compared, and `call` looks into helpers for both.
+//! - `property` has the statement of each kind of property, and `supposition` the hypotheses that
+//!   all kinds share. `proposition` decides propositions, and `linearizable` decides the library's
+//!   proposition of that name.
+//! - `prefix` decides whether a violation in a cut run is final. Only a final violation counts.
+//! - `range` determines the values over which a quantifier ranges. If the proposition itself bounds
+//!   a variable, as `X observes n @ e => …` does, its values are those that are observed there.
+//!   Otherwise the variable ranges over all events of the run, or over all values of a small type.
+//!   For other types, only the values that occur in the run are tried, and the verdict says so.
+//!   `related` finds the events that have values in common with known events, so that not all pairs
+//!   are tried. `compared` finds the values of a variable that is only compared, and `call` lets
+//!   `range` and `compared` look into the bodies of helpers.
 //!
 //! The work for each property is limited. A property that exceeds the limit is not evaluated.
 
@@ -380,7 +382,7 @@ type ClassKey = (usize, Vec<Option<Value>>);
 /// Whether an assumption is true, the samples on which that depends, and its violation.
 type Assumed = (Truth, BTreeMap<String, usize>, Violation);
 
-/// Whether a proposition is true that says nothing of events.
+/// Decides a proposition that says nothing of events.
 ///
 /// # Errors
 /// If it cannot be decided.
@@ -407,9 +409,9 @@ struct Judge<'a> {
     seen: BTreeMap<(u32, usize), Arc<Seen>>,
     /// The classes of expressions.
     classes: BTreeMap<ClassKey, Part>,
-    /// The numbers of those that produce nothing at the events of an older version.
+    /// The numbers of the classes that produce nothing at the events of an older version.
     changed: BTreeSet<u32>,
-    /// The local variables in class expressions, by the addresses of these.
+    /// The local variables in each class expression, by the expression's address.
     locals: BTreeMap<usize, Arc<[LocalId]>>,
     /// Indexes of events by common values.
     relations: Relations,
@@ -427,7 +429,7 @@ struct Judge<'a> {
     has_answers: bool,
     /// The results of the assumptions.
     assumed: BTreeMap<DefId, Assumed>,
-    /// Whether only the values of the observed classes are known of the run.
+    /// Whether the run is an excerpt: only the values of the observed classes are known.
     is_excerpt: bool,
     /// The values of the class of a convergence at each location, if only these are known.
     states: Option<Vec<(Loc, Bag)>>,
@@ -503,7 +505,8 @@ impl<'a> Judge<'a> {
     }
 
     /// Whether a proposition says nothing of the run: it is even true with `false` as conclusion.
-    /// If finding that out takes too much work, or values that do not occur, it says something.
+    /// If that check takes too much work, or needs values that do not occur, the proposition does
+    /// not count as vacuous.
     fn is_vacuous(&mut self, expr: &Expr) -> Decided<bool> {
         let Program { hir, hypotheses, .. } = &*self.reference.program;
         if linearizability(hir, expr).is_some() {

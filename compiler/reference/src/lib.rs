@@ -19,18 +19,19 @@
 //!   that did not fault. A fault names the innermost expression under evaluation that is not
 //!   written in the library.
 //! - **When a fault happens.** Every class that the main class is made of is evaluated at every
-//!   event until it halts, inputs before what uses them, as if each were a process that is stepped:
-//!   a transition of a state faults at the event it handles, even if nothing looks at that state
-//!   there. Where several parts of one event have no value, the first in that order is reported,
-//!   and negative delays after everything else; the language leaves that choice open, and other
-//!   engines may report another of them.
+//!   event until it halts, inputs before the classes that use them, as if each were a process that
+//!   is stepped: a transition of a state faults at the event it handles, even if nothing looks at
+//!   that state there. Where several parts of one event have no value, the first in that order is
+//!   reported, and negative delays after everything else; the language leaves that choice open, and
+//!   other engines may report another of them.
 //! - **Expressions.** Arguments are evaluated before the functions applied to them; `&`, `or`, `if`
 //!   and `case` evaluate only what they need; definitions without arguments are evaluated once.
 //!   Recursive functions that are applied within each other more than 10,000 times are a fault.
-//! - **Signatures.** Whether a message is authentic is a part of it that only `m'sign` and
-//!   `m'bsign` can set. What comes from outside the system is not authentic.
-//! - **Propositions.** No run evaluates them: a definition of one denotes the proposition itself.
-//!   [`judge`] decides them, and the properties of a specification, over a finished [`run`].
+//! - **Signatures.** A message has a flag that says whether it is authentic, which only `m'sign`
+//!   and `m'bsign` can set. Messages from outside the system are not authentic.
+//! - **Propositions.** No run evaluates them: the definition of a proposition denotes the
+//!   proposition itself. [`judge`] decides them, and the properties of a specification, over a
+//!   finished [`run`].
 
 mod boundary;
 mod class;
@@ -148,16 +149,17 @@ struct Program {
     locations: OnceLock<Vec<Loc>>,
     /// Propositions with `false` as their conclusions, by the addresses of the original ones.
     hypotheses: Mutex<BTreeMap<usize, Arc<Expr>>>,
-    /// The parameters on which propositions depend, by the addresses of those that were checked.
+    /// The parameters on which each checked proposition depends, by the proposition's address.
     depended: Mutex<BTreeMap<usize, Arc<[ParamId]>>>,
 }
 
 impl Reference {
-    /// Creates it from a specification without errors, with a value for each parameter, in order.
-    /// `sources` contains its places; faults name a text by the last part of its path.
+    /// Creates the evaluator of a specification without errors, with a value for each parameter, in
+    /// order. `sources` contains the specification's texts; faults name a text by the last part of
+    /// its path.
     ///
     /// # Errors
-    /// If there is no main class, a parameter has no value of its type, or a header no value.
+    /// If there is no main class, a parameter has no value of its type, or a header has no value.
     pub fn new(hir: &Hir, sources: &SourceMap, params: &[Value]) -> Result<Self, Unusable> {
         if hir.main.is_none() {
             return Err(Unusable::NoMain);
@@ -318,8 +320,8 @@ impl Reference {
         self.program.sources.is_library(span)
     }
 
-    /// A place as messages cite it: for one in the library, the place where the specification calls
-    /// it.
+    /// A place as messages cite it. For a place in the library, they cite the call in the
+    /// specification.
     pub fn site(&self, span: Span) -> Site {
         let cited = self.program.sources.cited(self.own_place(span));
         cited.map_or(Site::UNKNOWN, |(file, at)| Site::of(file, at.line, at.column))
@@ -356,8 +358,8 @@ impl Evaluation<'_> {
     pub fn main_at(&mut self, event: EventId) -> Result<Vec<Instruction>, Fault> {
         let mut pending: Vec<&Event> = Vec::new();
         let mut next = Some(event);
-        // The earlier events have to be evaluated first, because faulty ones do not count: oldest
-        // first.
+        // The earlier events have to be evaluated first, oldest first, because those that fault do
+        // not count.
         while let Some(id) = next.filter(|id| !self.outcomes.contains_key(id)) {
             let event = self.ordering.event(id);
             pending.push(event);

@@ -3,10 +3,10 @@
 //!
 //! A history is read in order. It keeps the set of *linearizations* that explain it so far: each is
 //! a state of the object, with the results of the open calls that have taken effect. A call must
-//! have taken effect when it is answered, and only then are effects tried: its own, and those of
-//! other open calls before it (G. Lowe, "Testing for linearizability", 2017). So the work grows
-//! with the length of the history, but exponentially with the number of calls that are open
-//! together.
+//! have taken effect when it is answered, so effects are tried only at an answer: the effect of the
+//! answered call, and those of other open calls that may precede it (G. Lowe, "Testing for
+//! linearizability", 2017). So the work grows with the length of the history, but exponentially
+//! with the number of calls that are open together.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -68,7 +68,7 @@ pub struct Effect<T> {
 pub type Object<'a, T, E> = dyn FnMut(&T, &T, &T) -> Result<Option<Effect<T>>, E> + 'a;
 
 impl<T: Clone + Ord> History<T> {
-    /// The history without calls of an object in that state.
+    /// The empty history of an object in that state.
     pub fn new(state: T) -> Self {
         let linearizations = [Linearization { state, results: BTreeMap::new() }].into();
         Self { open: BTreeMap::new(), answered: BTreeMap::new(), linearizations }
@@ -89,7 +89,8 @@ impl<T: Clone + Ord> History<T> {
     /// Adds an answer. One that is repeated must have the same result.
     ///
     /// # Errors
-    /// If no linearization explains it, or that is not known. The history cannot be used then.
+    /// If no linearization explains the answer, or it is unknown whether one does. The history
+    /// cannot be used then.
     pub fn answer<E>(
         &mut self,
         call: &T,

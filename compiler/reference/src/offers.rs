@@ -1,8 +1,8 @@
 //! The actions that a process offers.
 //!
-//! `a'base observes v @ e` implies that the class behind `from` of an `enable a from X` observes
-//! `v` at `e`. This class sees only what was before `e`, so it can be evaluated before `e` has
-//! happened, and even before it is known what `e` will be.
+//! `a'base observes v @ e` implies that the class `X` of an `enable a from X` observes `v` at `e`.
+//! `X` depends only on the events before `e`, so it can be evaluated before `e` has happened, and
+//! even before it is known what `e` will be.
 
 use std::sync::Arc;
 
@@ -46,7 +46,8 @@ impl Here<'_> {
         classes.iter().try_for_each(|class| self.memories(class, &o, e, update))
     }
 
-    /// Evaluates their initial states when a process is installed.
+    /// Evaluates the initial states of the memories on which offers depend, when a process is
+    /// installed.
     pub fn install_for_offers(&mut self) -> Result<(), Fault> {
         let o = self.past.order();
         let loc = self.past.loc;

@@ -31,8 +31,8 @@ pub(crate) struct Past {
     pub takeover: Option<Takeover>,
 }
 
-/// An ordering in which a class runs, restricted to its location: the events from a certain one on,
-/// and inside simulated locations only theirs.
+/// An ordering in which a class runs, restricted to its location: the events from `from` on. Inside
+/// a simulated location, it has only the events of that location.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Order {
     /// The first possible event.
@@ -75,8 +75,8 @@ pub(crate) enum Known {
     Truth(bool),
 }
 
-/// A copy of a class that runs on an ordering of its own: of a delegation, `F x` as `x` started
-/// it; of a recursive class `F v`, the `X[v]` and the `Y[v]` of a value.
+/// A copy of a class that runs on an ordering of its own. For a delegation, it is the `F x` that a
+/// value `x` started. For a recursive class `F v`, it is the `X[v]` and the `Y[v]` of a value.
 #[derive(Clone, Debug)]
 pub(crate) struct Copy {
     /// The class that produces the values.
@@ -211,7 +211,7 @@ impl Past {
         Some(msg)
     }
 
-    /// `pred(e)`: the last event of an ordering before one; `None` if there is none.
+    /// `pred(e)`: the last event of an ordering before `e`; `None` if there is none.
     pub fn pred(&self, order: &Order, e: usize) -> Option<usize> {
         (order.from..e).rev().find(|e| self.info(order, *e).is_some())
     }

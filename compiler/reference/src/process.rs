@@ -92,7 +92,7 @@ impl<M: Carrier> Process for ReferenceProcess<M> {
         if self.past.halted || self.reference.offering()?.is_empty() {
             return Ok(());
         }
-        // The past stores results.
+        // Computing offers stores results in the past, so it needs a clone.
         for Instruction { delay_ms, to, message, content } in
             self.past.clone().offers(&self.reference)?
         {

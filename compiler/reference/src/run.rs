@@ -154,8 +154,8 @@ impl Run {
         Ok(run)
     }
 
-    /// The same run, of which it is known where nodes were started. Otherwise only the locations
-    /// with events are known.
+    /// The same run, with the locations at which nodes were started. Without this call, only the
+    /// locations with events are known.
     #[must_use]
     pub fn among(mut self, nodes: impl IntoIterator<Item = Loc>) -> Self {
         self.end.nodes.extend(nodes);
@@ -169,8 +169,8 @@ impl Run {
         self
     }
 
-    /// The same run, as the beginning of longer ones if it `is_cut`. Then it violates a claim only
-    /// if no later event can fulfil it.
+    /// The same run, as the beginning of longer ones if it `is_cut`. A cut run violates a claim
+    /// only if no later event can fulfil the claim.
     #[must_use]
     pub fn with_cut(mut self, is_cut: bool) -> Self {
         self.end.is_cut = is_cut;
@@ -182,8 +182,8 @@ impl Run {
         self.end.is_cut
     }
 
-    /// The same run as one that stays as it is, or returns to its last state for ever. The messages
-    /// in flight never arrive there, because these nodes have stopped.
+    /// The same run, marked as ended: it stays as it is, or returns to its last state for ever. The
+    /// messages in flight never arrive, because the nodes `stopped` have stopped.
     #[must_use]
     pub fn ended(mut self, stopped: impl IntoIterator<Item = Loc>) -> Self {
         self.end.pending = 0;
@@ -202,7 +202,7 @@ impl Run {
         self.end.pending
     }
 
-    /// The nodes that go on at the end, each with the messages that its process has received. A
+    /// The nodes that still run at the end, each with the messages that its process has received. A
     /// location is not a node if no process was started there.
     pub(crate) fn at_the_end(&self) -> Vec<(Loc, &[Msg])> {
         let End { nodes, stopped, lives, .. } = &self.end;

@@ -1,9 +1,9 @@
 //! Limits on recursion and work, and the place where the library was called.
 //!
-//! The evaluator recurses where the specification does. It runs on its own stacks, and continues on
-//! another one when one is full. As in all engines, applications of recursive functions can nest up
-//! to [`CALLS_MAX`] times; more are a fault, so that no specification exhausts the memory. Outside
-//! of runs, the work can also be limited.
+//! The evaluator recurses where the specification does. It runs on its own stacks, and switches to
+//! a new stack when the current one is full. As in all engines, applications of recursive functions
+//! can nest up to [`CALLS_MAX`] times; more are a fault, so that no specification exhausts the
+//! memory. Outside of runs, the work can also be limited.
 
 use std::cell::Cell;
 
@@ -16,7 +16,7 @@ use evc_runtime::stack::Floor;
 /// approach this limit.
 const LEVELS_MAX: u32 = 1_000_000;
 
-/// How many of them fit on the stack of a caller from outside.
+/// How many nested evaluations fit on the stack of a caller from outside.
 const LEVELS_HERE: u32 = 64;
 
 /// The state of the evaluation. Functions from outside call back without it, so it cannot be an

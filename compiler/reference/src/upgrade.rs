@@ -22,7 +22,7 @@ pub struct Upgrade {
     pub changed: BTreeSet<DefId>,
     /// The records that no process has handled, and that are no events.
     pub unhandled: BTreeSet<u64>,
-    /// The records before which a node takes over, with its states then.
+    /// The takeovers: the node's states at each, by the number of the record that follows it.
     pub takeovers: BTreeMap<u64, States>,
 }
 

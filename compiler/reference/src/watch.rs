@@ -51,8 +51,8 @@ pub struct StateValues {
 }
 
 impl Reference {
-    /// Creates it from a specification without errors, whose main class is ignored. A parameter may
-    /// lack a value if no evaluation needs it.
+    /// Creates the evaluator of a specification without errors, whose main class is ignored. A
+    /// parameter may lack a value if no evaluation needs it.
     ///
     /// # Errors
     /// If a value is not of the type of its parameter.
@@ -170,7 +170,7 @@ impl Watch {
     }
 }
 
-/// Collects states; those of inputs precede those that use them.
+/// A traversal that collects states. The states in the inputs of a class precede its own.
 struct Walk<'w> {
     watch: &'w Watch,
     /// The event after which the states are collected.

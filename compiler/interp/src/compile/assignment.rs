@@ -12,7 +12,8 @@ use crate::execution::edit::{Edit, Target};
 use crate::execution::open::unusable;
 
 impl Compiler<'_> {
-    /// A statement, after the deferred changes of the variables whose new values it reads.
+    /// Compiles a statement. If it reads the new values of variables, its code first applies their
+    /// deferred changes.
     pub(super) fn after_edits(&self, stmt: &Stmt) -> Code<()> {
         let mut read = Vec::new();
         let mut exprs = visit::exprs(stmt);
@@ -39,7 +40,8 @@ impl Compiler<'_> {
         })
     }
 
-    /// An assignment. It replaces the value of an earlier one, with its deferred changes.
+    /// An assignment. It discards the value and the deferred changes of an earlier assignment to
+    /// the variable.
     pub(super) fn assignment(&self, var: VarId, value: &Expr) -> Code<()> {
         let value = self.deferring(value, Target { var, component: None });
         Box::new(move |frame| {

@@ -104,7 +104,7 @@ impl Compiler<'_> {
                 _ => return Err(unusable(&function, &ill_typed)),
             };
             let result = function.call_at(argument(frame)?, ill_typed.site)?;
-            // A parameter's function is never told of open parts, so it cannot return any.
+            // A parameter's function never receives open parts, so it cannot return any.
             let is_right =
                 types.has(&result, &ty) || frame.event.is_open && contents(&result).open.is_some();
             if is_right { Ok(result) } else { Err(ill_typed.clone()) }

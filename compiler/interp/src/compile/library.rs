@@ -8,7 +8,7 @@ use super::{Code, Compiler};
 use crate::execution::Frame;
 use crate::execution::open::{entries_of, unusable, wants};
 
-/// An application of `map-find`. Its users need no sum for the result.
+/// An application of `map-find`. Code that uses it need not build a sum for the result.
 pub(super) struct Lookup {
     key: Operand,
     map: Operand,
@@ -182,7 +182,7 @@ pub(super) fn keys_seen(
 
 /// The fault of a primitive that cannot use one of its arguments.
 fn neither(args: &[Value], ill_typed: &Fault) -> Fault {
-    // Notes the first one that is open.
+    // Notes the first argument that is open.
     args.iter().any(wants);
     ill_typed.clone()
 }

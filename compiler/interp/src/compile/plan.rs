@@ -8,8 +8,8 @@ use crate::execution::layout::Layout;
 use crate::execution::plan::{Code, Part, Plan, SHORT_MAX, Sliced};
 
 impl Compiler<'_> {
-    /// Divides the actions of the installed machine. Returns `None` if it spawns others. Without
-    /// actions that it offers, a search takes so few steps that this is not worthwhile.
+    /// Divides the actions of the installed machine. Returns `None` if it spawns others, or if it
+    /// offers no actions: a search then takes so few steps that dividing is not worthwhile.
     pub fn plan(&self, system: &System) -> Option<Plan> {
         let root = &system[system.root];
         root.action(Trigger::Offer).filter(|_| root.groups.is_empty())?;
@@ -55,7 +55,7 @@ impl Compiler<'_> {
         let reads = slices::reads(&action.body);
         let reads_all = |slice: &Slice| slice.reads.is_empty() || slice.reads == reads;
         if slices.len() > 1 && slices.iter().all(reads_all) {
-            // They would compute the same several times.
+            // Separate slices would repeat the same computation.
             let effects = slices.iter().map(|slice| slice.effect).collect();
             let whole = part(reads, Code::Effects(effects, self.block(&action.body)));
             return Some(Sliced {

@@ -1,7 +1,8 @@
 //! The cached results of functions for signed values.
 //!
 //! A search gives the same messages to many processes, which then check the same signed values: a
-//! certificate, for example. This says nothing about a process, so it is done once.
+//! certificate, for example. The check does not depend on the state of a process, so it is done
+//! once.
 
 use std::sync::{Mutex, PoisonError};
 
@@ -32,7 +33,7 @@ impl Calls {
     pub fn result(&self, function: FunctionId, loc: Loc, argument: &Value) -> Option<Value> {
         let place = place(argument)?;
         let call = self.slot(function, place).lock().unwrap_or_else(PoisonError::into_inner);
-        // The argument is still there, so nothing else is at its place.
+        // The cache keeps the argument alive, so no other value can have its address.
         let is_it = |call: &&Call| {
             call.function == function
                 && call.loc == loc

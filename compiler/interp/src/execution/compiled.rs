@@ -13,7 +13,7 @@ use crate::stored::Stored;
 /// A compiled system with the values of its parameters.
 pub(crate) struct Compiled {
     pub params: Vec<Value>,
-    /// The same where values may be [open](super::open).
+    /// The parameters for code whose values may be [open](super::open).
     pub guarded: Vec<Value>,
     /// The header of each declared message.
     pub headers: Vec<Header>,
@@ -27,7 +27,7 @@ pub(crate) struct Compiled {
     pub asks_first: bool,
     /// How states are stored, if they are.
     pub stored: Option<Stored>,
-    /// The actions of that machine in parts, for searches that remember them.
+    /// The actions of the root machine, divided into parts for searches that cache their results.
     pub plan: Option<Plan>,
 }
 

@@ -2,7 +2,8 @@
 //!
 //! The old state must outlast every statement that may fault, and it shares its maps with the new
 //! one. A change would copy a path of the map's tree. So the new value of a variable gets the old
-//! map, and the change follows when the old state is dropped, or when a statement reads it.
+//! map, and the change is applied when the old state is dropped, or when a statement reads the new
+//! value.
 
 use evc_ir::VarId;
 use evc_runtime::Value;

@@ -1,8 +1,8 @@
 //! A machine at a location, with its state.
 //!
-//! An event changes the state of a machine and of those that it spawned together or, if anything
-//! faults, not at all. So every machine except the root keeps its old state until the event is
-//! over.
+//! An event is atomic: it changes the states of a machine and of its spawned machines together or,
+//! if anything faults, changes none of them. So every machine except the root keeps its old state
+//! until the event is over.
 
 pub(crate) mod group;
 
@@ -90,7 +90,7 @@ impl Instance {
     /// Records the actions that may happen now, each as a send to its own location.
     ///
     /// # Errors
-    /// A fault in what decides that.
+    /// A fault in the code that computes the offers.
     pub fn offer(&self, event: Event<'_>, fx: &mut Effects<Message>) -> Result<(), Fault> {
         let action = event.compiled.kind(self.kind).offers.as_ref().filter(|_| !self.stopped);
         let Some(action) = action else { return Ok(()) };

@@ -25,8 +25,8 @@ enum Shape {
 }
 
 impl Shape {
-    /// How values of a type are divided. Those of abstract types may be tuples, but not all of them
-    /// have to be.
+    /// How values of a type are divided. An abstract type may have both values that are tuples and
+    /// values that are not.
     fn of(ty: &Ty) -> Self {
         match ty.components() {
             Some(parts) => {
@@ -85,7 +85,8 @@ impl Layout {
         self.vars.len()
     }
 
-    /// The parts of a variable. The variables behind those of the process have one each.
+    /// The parts of a variable. The factors, which follow the variables of the process, have one
+    /// part each.
     pub fn parts(&self, var: usize) -> Range<usize> {
         match self.vars.get(var) {
             Some((first, shape)) => *first..first + shape.count(),
@@ -106,7 +107,7 @@ impl Layout {
     /// The value of a variable, from its parts.
     ///
     /// # Errors
-    /// If there is no value for one.
+    /// If a part has no value.
     pub fn join<E>(
         &self,
         var: usize,
@@ -122,7 +123,7 @@ impl Layout {
         !matches!(self.vars.get(var), Some((_, Shape::Tuple(..))))
     }
 
-    /// Whether a variable is none of the process, but a factor.
+    /// Whether a variable is a factor rather than a variable of the process.
     pub fn is_factor(&self, var: usize) -> bool {
         var >= self.vars.len()
     }

@@ -2,7 +2,8 @@
 //!
 //! The step of a process depends on few parts of its state. To find out which these are, a search
 //! first runs code with *open* parts: values that only say which part they stand for. Code may pass
-//! them on. If it looks at one, the run ends with a fault, and is repeated with this part.
+//! them on. If the code looks at one, it ends with a fault, and runs again with the real value of
+//! that part.
 
 use std::cell::Cell;
 use std::sync::LazyLock;
@@ -36,7 +37,8 @@ pub(crate) struct Contents {
     pub has_function: bool,
 }
 
-/// The value that stands for the open part of a state with a number. Those of a message follow.
+/// The value that stands for the open part with this number. The parts of a message are numbered
+/// after those of a state.
 pub(crate) fn open(part: usize) -> Value {
     Value::Function(OPEN.get(part).expect("few parts are open").clone())
 }
@@ -68,8 +70,9 @@ fn look(value: &Value, found: &mut Contents) {
     value.each_inside(&mut |inner| look(inner, found));
 }
 
-/// The entries of a map in the order of their keys. Of keys with the same signer, those with open
-/// parts come last, in the order of these parts, and keys of which nothing is known come after all.
+/// The entries of a map in the order of their keys. Among keys with the same signer, those with
+/// open parts come last, in the order of these parts. Keys that are entirely open come after all
+/// others.
 pub(crate) fn entries_of(map: &Map<Value, Value>) -> Vec<(&Value, &Value)> {
     let mut entries: Vec<_> = map.iter().collect();
     entries.sort_by_key(|(key, _)| {
@@ -79,7 +82,7 @@ pub(crate) fn entries_of(map: &Map<Value, Value>) -> Vec<(&Value, &Value)> {
     entries
 }
 
-/// Notes the open part in a value at which code has to look. Returns whether there is one.
+/// Notes that code has to look at an open part in `value`. Returns whether `value` has one.
 pub(crate) fn wants(value: &Value) -> bool {
     let part = contents(value).open;
     if part.is_some() {
@@ -108,7 +111,8 @@ pub(crate) fn take_wanted() -> Option<usize> {
     WANTED.take()
 }
 
-/// A parameter as code with open parts sees it: its function is only applied to what is known.
+/// A parameter as code with open parts sees it: if it is a function, it is applied only to fully
+/// known values.
 pub(crate) fn guarded(value: Value) -> Value {
     let Value::Function(function) = value else { return value };
     Value::Function(Function::new(move |argument| {
@@ -120,8 +124,8 @@ pub(crate) fn guarded(value: Value) -> Value {
     }))
 }
 
-/// Ensures that others can use a value. A function in it may have captured any open part, or get
-/// one as its argument.
+/// Ensures that a value has no open part and no function. A function may have captured any open
+/// part, or get one as its argument.
 fn known(value: &Value) -> Result<(), Fault> {
     let contents = contents(value);
     if contents.open.is_none() && !contents.has_function {

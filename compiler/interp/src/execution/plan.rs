@@ -19,7 +19,7 @@ pub(crate) struct Plan {
     pub offers: Option<Sliced>,
     /// The parts of the variables of the machine.
     pub stored: Layout,
-    /// The same parts, as those of the [variables](evc_ir::slices::Scattered) of the actions.
+    /// The same parts, grouped by the [variables](evc_ir::slices::Scattered) that the actions use.
     pub layout: Layout,
     /// Whether its code can run with [open](super::open) parts of the state.
     pub opens: bool,
@@ -31,7 +31,7 @@ pub(crate) struct Sliced {
     /// The number of its locals.
     pub locals: usize,
     pub guard: Option<Part>,
-    /// The values that the parts read besides variables: each sets one more.
+    /// The factors: values that the parts read besides variables. Each sets one extra variable.
     pub factors: Vec<Part>,
     pub parts: Vec<Part>,
 }
@@ -42,7 +42,7 @@ pub(crate) struct Part {
     pub number: u32,
     /// The variables and factors that it reads.
     pub reads: Vec<usize>,
-    /// Whether these are few, and a single part each.
+    /// Whether it reads few variables and factors, each of which is a single part.
     pub is_short: bool,
     pub code: Code,
 }

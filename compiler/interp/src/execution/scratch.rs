@@ -20,7 +20,7 @@ pub(crate) struct Buffers {
     owners: Vec<LocalId>,
     /// The new values of the variables that the event has set.
     pub after: Vec<Option<Value>>,
-    /// The changes that these values still lack, in order.
+    /// The deferred changes of the values in `after`, in order.
     pub edits: Vec<Edit>,
     /// The locals that hold a fault instead of a value.
     pub faulty: Vec<(LocalId, Fault)>,

@@ -9,7 +9,7 @@ use super::{Row, Shared};
 pub(super) struct Change {
     /// The parts of the state that it sets, and to what.
     pub sets: Vec<(usize, Source)>,
-    /// The number of the messages that it sends, if there are any.
+    /// The number that identifies the list of messages that it sends, if there are any.
     pub sends: Option<u32>,
     /// Whether it halts the machine.
     pub stops: bool,
@@ -39,7 +39,7 @@ impl Source {
     }
 }
 
-/// The state after some deeds, and whether the machine has halted.
+/// The state after some changes, and whether the machine has halted.
 pub(super) fn after(before: &[u32], changes: &[u32], shared: &Shared) -> (Row, bool) {
     let Shared { contents, changes: known, .. } = shared;
     let mut parts = Row::from(before);

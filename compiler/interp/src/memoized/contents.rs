@@ -35,7 +35,7 @@ impl Contents {
         Self { all: Values::new(), divides, divided: Table::new(), joined: Table::new() }
     }
 
-    /// The number of a value, which it gets if it has none.
+    /// The number of a value. A new value gets a new number.
     pub fn number(&self, value: &Value) -> u32 {
         let number = self.all.number(value);
         let is_divided = self.divides && matches!(value, Value::Map(map) if !map.is_empty());
@@ -52,7 +52,7 @@ impl Contents {
         self.all.get(number & !DIVIDED)
     }
 
-    /// Whether values of this kind are many, as a rule.
+    /// Whether the value is a list, bag or map: kinds that usually have many distinct values.
     pub fn is_large(&self, number: u32) -> bool {
         let is_large =
             |value: &Value| matches!(value, Value::List(_) | Value::Bag(_) | Value::Map(_));

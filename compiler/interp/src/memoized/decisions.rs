@@ -25,8 +25,8 @@ pub(super) enum Next {
     Result(u32),
 }
 
-/// The numbers that decide about a short part of an action: its own, that of the message, and those
-/// of all that it reads.
+/// The key of the result of a short part of an action: the numbers of the part, of the message, and
+/// of all values that the part reads.
 pub(super) type Short = [u32; SHORT_MAX + 2];
 
 /// Decision trees for the parts of actions.
@@ -35,10 +35,10 @@ pub(super) struct Decisions {
     pub short: Table<Short, u32>,
     /// The decision trees.
     pub all: Table<Known, Next>,
-    /// Where each part of an action has looked at the first occasion for a message: where it
-    /// usually has to look.
+    /// The places that each part of an action read when it first ran for a message. It usually has
+    /// to read the same places again.
     pub usual: Table<(u32, u32), Arc<[Place]>>,
-    /// How many numbers for what is known were given.
+    /// The number of inner nodes so far; they are numbered.
     known: AtomicU32,
 }
 

@@ -62,7 +62,7 @@ impl Evaluation<'_> {
     }
 
     /// The result of a part of an action, computed if necessary: for a test whether it holds, for a
-    /// factor the number of its value, and otherwise that of what it does.
+    /// factor the number of its value, and otherwise the number of its change.
     fn result(self, action: &Sliced, part: &Part) -> u32 {
         let Shared { decisions, contents, .. } = self.shared;
         if let Some(row) = self.row(part) {
@@ -149,7 +149,7 @@ impl Evaluation<'_> {
         Pool::with(|pool| self.run(action, part, &when, &opened, pool))
     }
 
-    /// The value of a part of the state, where everything is open that was not seen.
+    /// The value of a part of the state, with an open value for each place that was not seen.
     fn value(self, part: usize, seen: Seen<'_>, opened: &mut Opened) -> Result<Value, Needed> {
         let place = Place::part(part);
         let contents = &self.shared.contents;
@@ -211,13 +211,13 @@ impl Evaluation<'_> {
         result
     }
 
-    /// The number of what code has done.
+    /// The result of a part of an action as a number, after its code has run.
     fn noted(self, part: &Part, done: &Done<'_>, opened: &Opened) -> Result<u32, Needed> {
         let Shared { contents, sends, changes, .. } = self.shared;
         let layout = &self.shared.plan().layout;
         let holds = match done.returns {
             Ok(holds) => holds,
-            // The fault may be that code had to look at something that is open.
+            // The fault may only mean that the code had to look at an open part.
             Err(_) => {
                 let wanted = open::take_wanted().map(|number| opened.place(number));
                 return wanted.map_or(Ok(FAULT), |place| Err(Needed(place)));

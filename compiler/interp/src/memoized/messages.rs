@@ -23,13 +23,13 @@ impl Messages {
         Self { all: Values::new(), recent: (0..RECENT).map(|_| Mutex::default()).collect() }
     }
 
-    /// The number of a message, which it gets if it has none.
+    /// The number of a message. A new message gets a new number.
     pub fn number(&self, message: &Message) -> u32 {
         let Some(place) = place(&message.body) else { return self.all.number(message) };
         // Allocations are at least 16 bytes apart.
         let recent = self.recent.get(place / 16 % RECENT).expect("the rest is smaller");
         let mut recent = recent.lock().unwrap_or_else(PoisonError::into_inner);
-        // Values at one place are equal, which is seen at once.
+        // Values at the same address are equal, so this comparison is fast.
         let known = recent.as_ref().filter(|(known, _)| known == message);
         if let Some((_, number)) = known {
             return *number;

@@ -25,7 +25,7 @@ impl Place {
         Self { component: u32::MAX, part: number as u32 }
     }
 
-    /// The number of the open part of the message that it is, if it is one.
+    /// The number of this place as an open part of the message; `None` for a place in a state.
     pub fn as_unknown(self) -> Option<usize> {
         (self.component == u32::MAX).then_some(self.part as usize)
     }
@@ -49,7 +49,8 @@ impl Place {
         }
     }
 
-    /// The number of what one sees there: of a divided map only the outline.
+    /// The number of the value that code sees at this place; for a divided map, that of its
+    /// outline.
     pub fn seen(self, parts: &[u32], contents: &Contents) -> u32 {
         let number = self.of(parts, contents).expect("one only looks at what is there");
         match self.component {

@@ -1,8 +1,8 @@
 //! Finds out whether a process reacts to a message in any state.
 //!
 //! Participants that lie can send countless messages, most of which every process ignores: one
-//! without a valid signature, for example. To find these out, code runs with an open state and a
-//! message of which only parts are known. If it looks at nothing else and does nothing, all
+//! without a valid signature, for example. To find the ignored messages, code runs with an open
+//! state and a partly known message. If the code looks at nothing else and does nothing, all
 //! messages with these parts are ignored.
 
 use evc_runtime::Value;
@@ -20,14 +20,15 @@ use crate::execution::plan::Code;
 pub enum Reaction {
     /// Nothing, whatever its state and these parts are.
     Never,
-    /// That depends first on the unknown part with this number.
+    /// The reaction depends first on the unknown part with this number.
     Unknown(usize),
-    /// That depends on its state, or it always does something.
+    /// The reaction depends on the state, or the process always does something.
     Perhaps,
 }
 
-/// A value that stands for the unknown part of a message with this number; `None` if so many cannot
-/// be unknown. It must not stand for a tuple, because code takes tuples apart without looking.
+/// A value that stands for the unknown part of a message with this number; `None` if the number
+/// exceeds the limit on unknown parts. The value must not stand for a tuple, because code takes
+/// tuples apart without looking.
 pub fn unknown(number: usize) -> Option<Value> {
     (number < UNKNOWN_MAX).then(|| open::open(OPEN_MAX + number))
 }

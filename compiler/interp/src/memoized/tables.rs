@@ -8,13 +8,13 @@ use std::sync::{PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use foldhash::fast::FixedState;
 use hashbrown::HashTable;
 
-/// Each table has so many parts with locks of their own, so that threads seldom wait.
+/// The number of parts of a table. Each part has its own lock, so that threads seldom wait.
 const PARTS: usize = 1 << PART_BITS;
 
 /// The number of bits of a value's number that select its part.
 const PART_BITS: u32 = 6;
 
-/// Greater numbers than those of values have other meanings.
+/// The maximum number of values in a part. The numbers above those of values have other meanings.
 const PLACES_MAX: u32 = (1 << (31 - PART_BITS)) - 1;
 
 fn read<T>(part: &RwLock<T>) -> RwLockReadGuard<'_, T> {
@@ -68,7 +68,7 @@ impl<T: Clone + Eq + Hash> Values<T> {
         Self { parts: (0..PARTS).map(part).collect() }
     }
 
-    /// The number of a value, which it gets if it has none. Its highest bit is 0.
+    /// The number of a value, whose highest bit is 0. A new value gets a new number.
     pub fn number(&self, value: &T) -> u32 {
         let hash = hash(&Some(value));
         let (at, part) = part_of(&self.parts, hash);
@@ -94,7 +94,7 @@ impl<T: Clone + Eq + Hash> Values<T> {
     }
 }
 
-/// Results by what they depend on.
+/// A cache of results, keyed by the inputs that they depend on.
 pub(super) struct Table<K, V>(Vec<RwLock<HashTable<(K, V)>>>);
 
 impl<K: Eq + Hash, V: Clone> Table<K, V> {

@@ -9,7 +9,8 @@ use super::Place;
 use super::part::{Closure, Env, Part, chosen};
 use super::residue::{Residue, expr_at};
 
-/// The place of the question whether a result is a left value, beside its components.
+/// The key under which the test whether a result is a left value is cached, beside the keys of the
+/// result's components.
 const IS_LEFT: usize = usize::MAX;
 
 impl<'a> Residue<'a> {
@@ -161,7 +162,7 @@ impl<'a> Residue<'a> {
         result
     }
 
-    /// A conjunction, if `neutral` holds, or a disjunction.
+    /// A conjunction if `neutral` is true, otherwise a disjunction.
     fn logic(
         &mut self,
         expr: &'a Expr,

@@ -35,7 +35,7 @@ pub(super) struct Known<'s> {
     recursion: Recursion,
     sources: &'s SourceMap,
     calls: Calls,
-    /// Those that were looked at, by their addresses.
+    /// The expressions that were looked at, by their addresses.
     expressions: RefCell<BTreeMap<usize, Rc<Expression>>>,
 }
 

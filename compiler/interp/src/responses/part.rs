@@ -44,8 +44,8 @@ impl Part<'_> {
     }
 }
 
-/// The match of a value with some parts: its patterns, each with the part that it binds, and the
-/// arm.
+/// The arm that matches a partly known value: its patterns, each with the part that it binds, and
+/// its body.
 pub(super) type Chosen<'a, T> = (Vec<(&'a Pat, Part<'a>)>, &'a T);
 
 /// The arm for a value, if the form of the value is known.

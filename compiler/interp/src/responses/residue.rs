@@ -19,7 +19,8 @@ pub(super) struct Residue<'a> {
     pub known: &'a Known<'a>,
     pub at: Loc,
     operations: Vec<Operation>,
-    /// The variables and the components of results that were read, with the operations that did.
+    /// The variables and the components of results that were read, each with the operation that
+    /// read it.
     read: BTreeMap<(Option<usize>, usize), usize>,
     /// The path condition of the branch that is run: the truth of conditions around it.
     pub holds: BTreeMap<usize, bool>,

@@ -17,7 +17,7 @@ pub(super) struct Call<'e> {
 
 impl Judge<'_> {
     /// Applies a function to the body of the helper that an expression calls; `None` if the helper
-    /// is not known, is recursive, or takes an argument without a value apart.
+    /// is not known, is recursive, or destructures an argument that has no value.
     pub(super) fn in_call<T: Send>(
         &mut self,
         expr: &Expr,

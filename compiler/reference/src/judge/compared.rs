@@ -1,8 +1,8 @@
 //! The range of a variable that a proposition only compares.
 //!
-//! Nothing tells apart the values with which it is never compared, so one stands for all of them.
-//! This decides `exists v. forall e w. C observes w @ e => w = v`, although there are infinitely
-//! many `v`.
+//! The proposition cannot distinguish the values with which the variable is never compared, so one
+//! fresh value stands for all of them. This decides
+//! `exists v. forall e w. C observes w @ e => w = v`, although there are infinitely many `v`.
 
 use evc_hir::ty::{Con, View};
 use evc_hir::{Builtin, Expr, ExprKind, LocalId, Quantifier};
@@ -25,9 +25,9 @@ struct Comparisons<'e> {
 }
 
 impl Judge<'_> {
-    /// All values with which a variable of a type with many can be compared, and another one.
-    /// `None` if the body computes with the variable, or these values are not known. The `others`
-    /// have no values yet.
+    /// The range of a variable of a large type: all values with which it can be compared, and one
+    /// fresh value. `None` if the body computes with the variable, or these values are not known.
+    /// The `others` have no values yet.
     pub(super) fn compared(
         &mut self,
         variable: LocalId,
@@ -50,7 +50,8 @@ impl Judge<'_> {
         if values.len() < self.reference.size(ty) {
             values.push(fresh);
         } else {
-            // There may be no other value, so the range is complete only if none would do.
+            // There may be no other value, so the range is complete only if a fresh value makes the
+            // body false.
             let inner = env.clone().with(variable, fresh);
             let truth = self.quantified(Quantifier::Exists, others, body, &inner).ok()?;
             if truth != Truth::certainly(false) {

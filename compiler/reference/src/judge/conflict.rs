@@ -1,8 +1,9 @@
-//! Which of many values make the body of a property false together with another one.
+//! Finds the first values that make the body of a property false for a given second value.
 //!
-//! An ordering says something of each two values that a class has, of which a long run has
-//! millions. Mostly it compares a part of one with a part of the other (`n < m`). Then those that
-//! make it false are found by that part, and the others need not be tried one by one.
+//! An ordering property is about every pair of values of a class, and a long run has millions of
+//! pairs. Usually its body compares a part of the first value with a part of the second (`n < m`).
+//! Then an index on that part finds the values that make the body false, and the other values need
+//! not be tried one by one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -17,28 +18,29 @@ use crate::Reference;
 use crate::equality::structure;
 use crate::meaning::Env;
 
-/// The values that were seen first, by all that a body compares of them.
+/// An index of the first values of pairs, by each part of them that a body compares.
 pub(super) struct Conflicts<'p> {
-    /// If the body is false, one of those is true by which values are sought.
+    /// The comparisons. If the body is false, at least one comparison with `is_sought` is true.
     clauses: Vec<Clause<'p>>,
     /// How many values there are.
     len: usize,
 }
 
-/// A comparison of something of the first value with something of the second one.
+/// A comparison of a part of the first value with a part of the second value.
 struct Clause<'p> {
     first: &'p Expr,
     comparison: Comparison,
     second: &'p Expr,
-    /// Whether values are sought by it. The others are only there because they could fault.
+    /// Whether values are looked up by this clause. The other clauses are kept only because they
+    /// could fault.
     is_sought: bool,
-    /// The first values, by what is compared of them.
+    /// The first values, by their compared part.
     values: BTreeMap<Value, Vec<usize>>,
 }
 
 impl<'p> Conflicts<'p> {
-    /// The comparisons of a body, where the variables of the first and of the second value are
-    /// known by these; nothing if that does not tell when it is false.
+    /// The comparisons of a body. `first` and `second` bind the variables of the two values. `None`
+    /// if the comparisons do not determine when the body is false.
     pub fn of(reference: &Reference, body: &'p Expr, first: &Env, second: &Env) -> Option<Self> {
         let clauses = Sides { reference, first, second }.clauses(body, false)?;
         Some(Self { clauses, len: 0 })
@@ -49,7 +51,7 @@ impl<'p> Conflicts<'p> {
         self.len
     }
 
-    /// Adds the next first value; nothing if something that is compared of it has no value.
+    /// Adds the next first value; `None` if one of its compared parts has no value.
     pub fn add(&mut self, reference: &Reference, env: &Env) -> Option<()> {
         for clause in &mut self.clauses {
             let part = structure(&reference.eval(clause.first, env).ok()?)?;
@@ -61,8 +63,8 @@ impl<'p> Conflicts<'p> {
         Some(())
     }
 
-    /// The first values in a range among which are all that make the body false with a second one;
-    /// nothing if something that is compared of that has no value.
+    /// The candidates in `range`: they include every first value that makes the body false with the
+    /// second value in `env`. `None` if a compared part of the second value has no value.
     pub fn with(
         &self,
         reference: &Reference,
@@ -72,7 +74,7 @@ impl<'p> Conflicts<'p> {
         let mut found = BTreeSet::new();
         for clause in &self.clauses {
             let part = structure(&reference.eval(clause.second, env).ok()?)?;
-            // Those that are only there because they could fault have no values.
+            // Clauses that are kept only because they could fault have no values.
             for values in clause.comparison.select(&clause.values, &part) {
                 let from = values.partition_point(|value| *value < range.start);
                 found.extend(values.iter().skip(from).take_while(|value| **value < range.end));
@@ -97,8 +99,8 @@ struct Sides<'a> {
 }
 
 impl Sides<'_> {
-    /// Comparisons of which one is true if an expression has that truth. These comparisons are
-    /// evaluated before any part that may fault.
+    /// Comparisons such that at least one is true if `expr` has the value `truth`. These
+    /// comparisons are evaluated before any part that may fault.
     fn clauses<'p>(&self, expr: &'p Expr, truth: bool) -> Option<Vec<Clause<'p>>> {
         let (mut a, b, both) = match &expr.kind {
             ExprKind::Holds(inner) => return self.clauses(inner, truth),
@@ -120,7 +122,7 @@ impl Sides<'_> {
         };
         let Some(mut b) = b else { return both.then_some(a) };
         if both {
-            // One of them is enough: rather one that tells which of the values it is.
+            // The clauses of one operand are enough. Prefer clauses that relate both values.
             let joins = |clauses: &[Clause<'_>]| clauses.iter().all(Clause::joins);
             let others = if joins(&b) && !joins(&a) { &mut a } else { &mut b };
             others.iter_mut().for_each(|clause| clause.is_sought = false);
@@ -137,7 +139,7 @@ impl Sides<'_> {
         let types = &self.reference.program.hir.types;
         let is_ordered = match comparison {
             Comparison::Equal | Comparison::Unequal => {
-                // The equality of a declared type may be another one than that of structures.
+                // The equality of a declared type may differ from that of structures.
                 !types.any(a.ty, &|view: View<'_>| matches!(view, View::Con(Con::Named(..), _)))
             }
             _ => matches!(types.view(a.ty), View::Con(Con::Int | Con::Nat, _)),

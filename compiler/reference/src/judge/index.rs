@@ -1,10 +1,10 @@
-//! Events, found by what a class has there and by when they happen.
+//! An index of events, by the values of a class at them and by their order.
 //!
-//! A claim asks of an event that some parts of a value are those of a known one, that another part
-//! is less or more, and that the event is earlier or later. The first is a key; where a location
-//! has events with the same key, they are in order, so that those before or behind a known event
-//! stand side by side; and a tree over them has the least and the greatest of the parts that are
-//! compared. So events are found in a time that hardly depends on how many others there are.
+//! A claim requires three things of an event: some parts of its value equal those of a known value,
+//! another part is less or greater, and the event is earlier or later. The equal parts are the key.
+//! The events of a location with the same key are stored in order, so those before or after a known
+//! event are contiguous. A tree over these events holds the least and the greatest of the compared
+//! parts. So the time of a look-up hardly depends on the number of other events.
 
 #![allow(clippy::indexing_slicing, reason = "a wrong index would leave out events")]
 
@@ -32,13 +32,13 @@ pub(super) enum Comparison {
 pub(super) struct Moment {
     /// The place of the known event.
     pub known: usize,
-    /// Whether the event that is sought comes behind it, and not before it.
+    /// Whether the sought event comes after the known one, rather than before it.
     pub is_later: bool,
     /// Whether it happens at the same location.
     pub is_local: bool,
 }
 
-/// Events, by parts of what a class has there.
+/// An index of events, by parts of the values of a class at them.
 #[derive(Debug, Default)]
 pub(super) struct Index {
     of: BTreeMap<Vec<Value>, BTreeMap<Loc, Track>>,
@@ -51,7 +51,7 @@ struct Track {
     /// The parts that are compared, if any are.
     parts: Vec<Value>,
     /// The places of the least and the greatest part of a range, then of its halves and so on: the
-    /// halves of the one at `n` are at `2 n + 1` and `2 n + 2`.
+    /// halves of the range at `n` are at `2 n + 1` and `2 n + 2`.
     bounds: Vec<(usize, usize)>,
 }
 
@@ -107,8 +107,8 @@ impl Comparison {
         found.map(|(_, own)| own).collect()
     }
 
-    /// Whether some value from the least to the greatest may compare with a known one like that; if
-    /// they are the same value, whether it does.
+    /// Whether some value from `least` to `greatest` may have this relation to `known`. The answer
+    /// is exact if `least` equals `greatest`.
     fn is_among(self, least: &Value, greatest: &Value, known: &Value) -> bool {
         match self {
             Self::Less => least < known,
@@ -122,14 +122,14 @@ impl Comparison {
 }
 
 impl Index {
-    /// Adds an event, behind all that are there, with the part that is compared, if one is.
+    /// Appends an event, with its compared part if there is one.
     pub fn add(&mut self, key: Vec<Value>, loc: Loc, event: usize, part: Option<Value>) {
         let track = self.of.entry(key).or_default().entry(loc).or_default();
         track.events.push(event);
         track.parts.extend(part);
     }
 
-    /// Makes it ready to be asked, when all events are there.
+    /// Prepares the index for look-ups, after all events have been added.
     pub fn finish(&mut self) {
         for track in self.of.values_mut().flat_map(BTreeMap::values_mut) {
             if !track.parts.is_empty() {
@@ -140,8 +140,8 @@ impl Index {
         }
     }
 
-    /// Adds the events with that key to those found that stand like that to known events, and of
-    /// which a part may compare like that with a known value.
+    /// Adds to `found` the events that have `key`, have the relations `moments` to known events,
+    /// and whose compared part may satisfy `compared`.
     pub fn find(
         &self,
         run: &Run,
@@ -180,7 +180,7 @@ impl Track {
         bounds
     }
 
-    /// Where the events are that stand like that to known ones.
+    /// The range of the events that have the relations `moments` to known events.
     fn range(&self, run: &Run, loc: Loc, moments: &[Moment]) -> Range<usize> {
         let mut from = 0;
         let mut to = self.events.len();
@@ -206,8 +206,8 @@ impl Track {
         from..to.max(from)
     }
 
-    /// Adds the events of a range of which the part may compare like that with a known value. The
-    /// node of the tree has the bounds of `own`.
+    /// Adds the events in `range` whose part may have the relation `comparison` to `known`. `node`
+    /// is the node of the tree with the bounds of the range `own`.
     fn find(
         &self,
         node: usize,

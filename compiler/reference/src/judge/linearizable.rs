@@ -63,8 +63,9 @@ impl Judge<'_> {
                 },
             )
         };
-        // Few linearizations have the results that calls get later. Without this knowledge, the
-        // conflict is at the first answer that is wrong, and has all results that were possible.
+        // The first pass knows the results that calls get later, which leaves few linearizations.
+        // After a conflict, a second pass runs without these results: its conflict is at the first
+        // wrong answer, and lists all results that were possible.
         let (index, conflict) = match follow(&results) {
             Ok(()) => return Ok(true),
             Err((_, Stop::TooMany)) => return Err(Trouble::Spent),

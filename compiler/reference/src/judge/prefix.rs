@@ -2,8 +2,9 @@
 //!
 //! Atoms about the events of the run keep their truth values. So only a quantifier over events can
 //! change, when a future event is a witness of `exists` or refutes `forall`. Its body is evaluated
-//! with a [`Placeholder`] for this event, of which only one thing is known: it is neither one of
-//! the run nor a cause of one. Where that is not enough to tell, a truth value is not final.
+//! with a [`Placeholder`] for this event. Only one thing is known about it: it is neither an event
+//! of the run nor a cause of such an event. Where that is not enough to tell, a truth value is not
+//! final.
 
 use evc_base::Span;
 use evc_hir::ty::{Con, View};
@@ -49,8 +50,8 @@ impl Goal {
 type Subgoal<'e> = (Goal, &'e Expr);
 
 impl Judge<'_> {
-    /// Whether the truth value that a proposition has just had is final. If it is finally false,
-    /// the counterexample is one that no later event mends.
+    /// Whether `truth`, to which a proposition has just been evaluated, is final. If it is false
+    /// and final, no later event invalidates the stored counterexample.
     pub(super) fn is_final(&mut self, truth: bool, expr: &Expr, env: &Env) -> Decided<bool> {
         let goal = Goal { truth: !truth, is_symbolic: true };
         if !self.run.is_cut() || self.prospect(goal, expr, env, &[])? != Prospect::Open {
@@ -148,7 +149,7 @@ impl Judge<'_> {
         }
     }
 
-    /// The prospect of meeting all of two goals, or any of them.
+    /// The prospect of meeting both goals if `needs_all`, and otherwise either goal.
     fn join(&mut self, needs_all: bool, parts: [Subgoal; 2], env: &Env) -> Decided<Prospect> {
         let mut best = Prospect::Never;
         for (goal, expr) in parts {
@@ -257,7 +258,7 @@ impl Judge<'_> {
             return now(goal, self.quantified(quantifier, variables, body, env));
         }
         if needs_all {
-            // A value that refutes the goal for good refutes it now.
+            // A value that refutes the goal in every continuation refutes it now.
             for value in self.range(*variable, others, body, !goal.truth, env)?.values.iter() {
                 self.counterexample.clear();
                 if with(self, goal, value)? == Prospect::Never {
@@ -286,7 +287,8 @@ impl Judge<'_> {
         Ok(Prospect::Never)
     }
 
-    /// The value of an expression; a placeholder if it needs the value of one, or faults.
+    /// The value of an expression; a placeholder if the expression faults or needs the value of a
+    /// placeholder.
     fn symbolic(&self, expr: &Expr, env: &Env) -> Meaning {
         if let ExprKind::Local(id, _) = expr.kind
             && let Some(placeholder @ Meaning::Placeholder(_)) = env.get(id)

@@ -1,9 +1,9 @@
 //! Evaluates the statements of properties (`properties.md` of the manual).
 //!
-//! An invariant speaks of one event, all others of two events of one location, `e1 <loc e2`, and of
-//! what the class has there. Whether the body is true depends on the values alone, so it is
-//! evaluated once for each pair of different ones at a location: at the first `e2` where the pair
-//! comes about. Of pairs of which it is known that they do not make it false, none is tried
+//! An invariant is about the values of the class at one event. The other properties are about its
+//! values at two events of one location, `e1 <loc e2`. Whether the body is true depends on the
+//! values alone, so it is evaluated once for each distinct pair of values at a location: at the
+//! first `e2` where the pair occurs. Pairs that are known not to make the body false are skipped
 //! ([`Conflicts`]).
 
 use std::collections::BTreeMap;
@@ -56,8 +56,8 @@ struct Sight {
 struct Sights<'p> {
     all: Vec<Sight>,
     known: BTreeMap<Value, usize>,
-    /// By what the body compares of them, once that was asked for; nothing if that does not tell
-    /// which of them make it false.
+    /// The index of the values by the parts that the body compares, built on first use. The inner
+    /// option is `None` if these parts do not determine which values make the body false.
     conflicts: Option<Option<Conflicts<'p>>>,
 }
 
@@ -176,7 +176,7 @@ impl Judge<'_> {
         let mut witnesses = witnesses.iter().peekable();
         let mut witness = None;
         let mut firsts = Sights::default();
-        // With how many of the first events each value was compared.
+        // For each value, the number of first events that it has been compared with.
         let mut compared: BTreeMap<Value, usize> = BTreeMap::new();
         for (place, at) in events.iter().enumerate() {
             let reach = place + usize::from(property.is_state);
@@ -223,8 +223,8 @@ impl Judge<'_> {
         Ok(())
     }
 
-    /// The first values in a range among which are all that may make the body false with a second
-    /// one, in order.
+    /// The candidates in `range`, in order: they include every first value that may make the body
+    /// false with the second value.
     fn conflicting<'p>(
         &self,
         applied: &Applied<'p>,
@@ -392,12 +392,12 @@ impl Judge<'_> {
 }
 
 impl Sights<'_> {
-    /// How many of them precede the event at that position.
+    /// The number of values that first occur before the position `end`.
     fn before(&self, end: usize) -> usize {
         self.all.partition_point(|sight| sight.at.first().is_some_and(|first| *first < end))
     }
 
-    /// Adds one. A value without a structure counts as different from all others.
+    /// Adds a value. A value without a structure counts as different from all others.
     fn enter(&mut self, sight: Sight) {
         let input = sight.input.as_ref().map(structure);
         let key = match (input, structure(&sight.value)) {

@@ -42,7 +42,7 @@ impl Judge<'_> {
             ExprKind::Observes(class, value, event) => {
                 self.observes(class, value, event, env).map(Truth::certainly)
             }
-            // Evaluated in place, like the next one, so that the observed classes are those of the
+            // Evaluated in place, like the next arm, so that the observed classes are those of the
             // specification's text.
             ExprKind::Apply(function, operand)
                 if matches!(function.kind, ExprKind::Builtin(Builtin::Negation)) =>

@@ -98,8 +98,8 @@ impl Judge<'_> {
         Ok(Range { values, complete: false })
     }
 
-    /// The possible values of the first of some unbound variables if an expression has that truth
-    /// value, by structure; `None` if the expression does not determine them.
+    /// The values that the first variable of `unbound` can have if `expr` has the value `truth`, by
+    /// structure; `None` if `expr` does not determine them.
     fn candidates(
         &mut self,
         expr: &Expr,
@@ -207,8 +207,8 @@ impl Judge<'_> {
         Some(found)
     }
 
-    /// The values for a true expression of type `Bool`: an equation with a side without unbound
-    /// variables.
+    /// The candidates that make an expression of type `Bool` true, if it is an equation and one
+    /// side has no unbound variables.
     fn equated(
         &mut self,
         expr: &Expr,
@@ -246,7 +246,7 @@ impl Judge<'_> {
         None
     }
 
-    /// The values for which a value is an element of a list without unbound variables.
+    /// The candidates that make `value` an element of `list`, if `list` has no unbound variables.
     fn members(
         &mut self,
         value: &Expr,
@@ -449,7 +449,8 @@ pub(super) fn locals(expr: &Expr) -> Arc<[LocalId]> {
     found.into()
 }
 
-/// Whether an expression that only combines values contains a variable, and the path to it.
+/// Whether an expression that only combines values contains `variable`. Appends the path to the
+/// variable to `steps`.
 pub(super) fn leads(expr: &Expr, variable: LocalId, steps: &mut Vec<Step>) -> bool {
     let mut into = |part: &Expr, step: Step| {
         steps.push(step);

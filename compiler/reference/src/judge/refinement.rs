@@ -1,8 +1,8 @@
-//! Refinements: whether a run is one of another specification.
+//! Refinements: whether a run is also a run of another specification.
 //!
 //! The other specification takes the steps that the classes of this one see, in the order of the
-//! run. It is one process, which the definition evaluates like any other; or, if some steps are
-//! receipts of messages, a process at each location.
+//! run. It runs as one process, which the definition evaluates like any other. If some steps are
+//! receipts of messages, it runs as one process at each location instead.
 
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -133,7 +133,7 @@ impl Refined {
         Ok(())
     }
 
-    /// The states on which its offers depend, with their names in the text.
+    /// The states on which the offers at a location depend, with their names in the text.
     fn state(&mut self, loc: Loc) -> Decided<Vec<(String, Shown)>> {
         let (reference, node) = self.node(loc);
         let states = reference.remembered(&node.past)?;

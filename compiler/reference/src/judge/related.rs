@@ -1,13 +1,14 @@
 //! Finds events by the values that they have in common with known ones.
 //!
-//! "No number twice" is about all pairs of events, of which a long run has millions, but it can be
-//! false only of those that have the same number. So where a claim asks of an event what a class
-//! has there, the event is found by the parts of that which are known already, by how others
-//! compare with known ones, and by whether it is earlier or later than a known event. Of events at
-//! which all is the same that a claim asks of them, the first one is enough.
+//! "No number twice" is about all pairs of events, and a long run has millions of pairs. But only a
+//! pair with the same number can make it false. So where a claim observes the value of a class at
+//! an event, an index finds the event: by the parts of the value that are already known, by how
+//! other parts compare with known values, and by whether the event is earlier or later than a known
+//! event. If several events agree in everything that the claim asks of them, the first one is
+//! enough.
 //!
-//! An event is skipped only if the claim would certainly not get the deciding truth value there,
-//! without a possible fault. So verdicts and counterexamples are the same as when trying all events
+//! An event is skipped only if it is certain that the claim would neither get the deciding truth
+//! value nor fault there. So verdicts and counterexamples are the same as when trying all events
 //! one by one; a test compares them.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -40,7 +41,7 @@ struct Sought {
     class: u32,
     /// The paths to each part.
     parts: Vec<Vec<Step>>,
-    /// The steps that lead to the part that is compared, if one is.
+    /// The path to the compared part, if there is one.
     compared: Option<Vec<Step>>,
     /// The required values, if they are completely known.
     asked: Option<Asked>,
@@ -55,8 +56,8 @@ struct Asked {
     location: bool,
 }
 
-/// The premises that a proposition needs to have the deciding truth value, as far as it is
-/// evaluated first and cannot fault.
+/// The premises that must hold for a proposition to have the deciding truth value. They come only
+/// from the parts of the proposition that are evaluated first and cannot fault.
 #[derive(Default)]
 pub(super) struct Premises {
     /// The unbound variables.
@@ -64,7 +65,7 @@ pub(super) struct Premises {
     pub observed: Vec<Observed>,
     /// Comparisons that are true.
     pub compared: Vec<(Leaf, Comparison, Leaf)>,
-    /// Events of which the first comes before the second, and whether at the same location.
+    /// Pairs of events, the first before the second, and whether both are at the same location.
     pub ordered: Vec<(LocalId, LocalId, bool)>,
 }
 
@@ -93,14 +94,14 @@ enum Source<'a> {
 /// Parts of a value, by path.
 type Shared<'a> = Vec<(&'a [Step], Source<'a>)>;
 
-/// A part of what is sought, by the steps that lead to it, and what it is compared with.
+/// The path to a part of the sought value, a comparison, and the value to compare the part with.
 type Compared<'a> = (&'a [Step], Comparison, Source<'a>);
 
-/// By what an event is found.
+/// The criteria by which an event is looked up.
 struct Link<'a> {
-    /// An observation there.
+    /// An observation at the sought event.
     own: &'a Observed,
-    /// One at a known event.
+    /// An observation at a known event.
     other: Option<&'a Observed>,
     /// The parts that are known.
     shared: Shared<'a>,
@@ -114,7 +115,7 @@ impl Observed {
         self.parts.iter().find(|(_, leaf)| is_it(leaf)).map(|(steps, _)| &steps[..])
     }
 
-    /// The parts that are known if another observation is.
+    /// The parts that are known, given the observation `other`.
     fn shared<'a>(&'a self, other: Option<&'a Self>) -> Shared<'a> {
         let source = |leaf: &'a Leaf| match leaf {
             Leaf::Known(value) => Some(Source::Known(value)),
@@ -124,7 +125,7 @@ impl Observed {
         parts.filter_map(|(steps, leaf)| Some((&steps[..], source(leaf)?))).collect()
     }
 
-    /// The first part that is compared with something that is known if another observation is.
+    /// The first part that is compared with a known value, given the observation `other`.
     fn compared<'a>(
         &'a self,
         other: Option<&'a Self>,
@@ -157,8 +158,8 @@ impl Source<'_> {
 }
 
 impl Judge<'_> {
-    /// All events that can give a proposition the deciding truth value as the value of the first
-    /// unbound variable; `None` if the indexes do not help.
+    /// The candidates for the first unbound variable: all events that can give a proposition the
+    /// deciding truth value; `None` if the indexes do not help.
     pub(super) fn related(
         &mut self,
         unbound: &[LocalId],
@@ -397,8 +398,8 @@ impl Judge<'_> {
         matches!(view, View::Con(Con::Event | Con::Loc | Con::Int | Con::Nat | Con::Bool, _))
     }
 
-    /// The conditions of a proposition on the event of a variable, if that is only values of known
-    /// classes and its location.
+    /// The conditions of a proposition on the event of a variable, if they concern only the event's
+    /// location and the values of known classes there.
     fn asked(
         &mut self,
         variable: LocalId,
@@ -513,8 +514,8 @@ impl Premises {
         self.observed.iter().filter(move |own| own.event == event)
     }
 
-    /// The observation at the required event of which most is known, using another one at a known
-    /// event if that helps.
+    /// The observation at the sought event that has the most known parts. An observation at a known
+    /// event may supply some of these parts.
     fn closest(&self, variable: LocalId) -> Option<Link<'_>> {
         let mut best: Option<Link<'_>> = None;
         for own in self.at(variable) {

@@ -35,7 +35,7 @@ pub struct Violation {
     /// The other variables of the violation: arguments of classes, and variables of `forall`.
     pub variables: Vec<(String, Shown)>,
     /// For a refinement: the action that is not enabled, and the specification that declares it.
-    /// The variables are the state of this specification.
+    /// `variables` then holds the state of that specification.
     pub disabled: Option<(String, String)>,
 }
 

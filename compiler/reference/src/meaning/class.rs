@@ -12,17 +12,17 @@ use super::{Closure, Env, Meaning};
 /// An event class.
 #[derive(Debug)]
 pub(crate) struct Class {
-    /// Tells it from all others.
+    /// A number that is unique to this class.
     pub id: u32,
     pub form: Form,
     /// The values of the free variables of its expressions.
     pub env: Env,
     pub span: Span,
-    /// The messages that it is made of, once that was asked.
+    /// The messages whose base classes it contains, computed on first use.
     pub heard: OnceLock<Vec<MessageId>>,
 }
 
-/// A part of a class that is one itself.
+/// A class that is a part of another class.
 pub(crate) type Part = Arc<Class>;
 
 /// The forms of class.

@@ -2,7 +2,7 @@
 //!
 //! They are stored in the order in which they were spawned, which determines the order of their
 //! results. Machines whose actions have keys can also be looked up by their arguments, so a message
-//! for one of many machines concerns only this one.
+//! for one of many machines is handled by that machine alone.
 
 use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};

@@ -1,7 +1,7 @@
 //! Evaluates convergences: what holds from some time on.
 //!
 //! A run that has ended stays as it is, so its last states decide. They are the values that the
-//! class would have at one more event of each location, at which nothing happens that it observes.
+//! class would have if each location had one more event, which the class does not observe.
 
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Expr, Property};
@@ -117,8 +117,8 @@ impl Judge<'_> {
         Ok(last)
     }
 
-    /// Stores a violation by values at some locations. They are those of the last events there; if
-    /// a location has none, the value is the initial one.
+    /// Stores a violation by values at some locations. Each value is shown at the last event of its
+    /// location; if the location has no events, the value is the initial one.
     fn blame_states(&self, applied: &Applied, chosen: &[(Loc, Meaning)], tally: &mut Tally) {
         let Applied { property, env, .. } = applied;
         let own = property.variables.iter();
@@ -152,7 +152,8 @@ fn element(judge: &Judge<'_>, class: &Expr) -> TyId {
 
 impl Reference {
     /// Checks a convergence for the values that its class has at some locations, as if they stayed
-    /// so for ever. For infinite types, the values are tried that occur in them or in `messages`.
+    /// so for ever. Quantifiers over infinite types try the values that occur in `states` or in
+    /// `messages`.
     ///
     /// Must run inside [`Reference::at_ease`].
     ///
