@@ -19,7 +19,7 @@ use tokio::time::Instant;
 /// How many actions happen without a pause if no message of another location arrives in between.
 const IN_A_ROW: u32 = 64;
 
-/// The pause before each further one.
+/// The pause before each action after the first `IN_A_ROW`.
 const PAUSE: Duration = Duration::from_millis(1);
 
 /// The longest delay: about a hundred years. Longer ones are reduced to it, because clocks are
@@ -39,7 +39,7 @@ pub(crate) struct Actions<M> {
     rng: Rng,
     /// How many actions have happened since the last message of another location.
     in_a_row: u32,
-    /// When the next one may happen.
+    /// The earliest time of the next action.
     ready: Option<Instant>,
 }
 
@@ -55,7 +55,7 @@ struct Offer {
 }
 
 impl<M: Clone + Ord> Actions<M> {
-    /// No actions of the process at `at`, in that run of its program.
+    /// Creates an empty set of actions for the process at `at`, in the run `run` of its program.
     pub fn new(at: Loc, run: u64) -> Self {
         let mix = |seed: u64, byte: u8| seed.rotate_left(8) ^ u64::from(byte);
         let seed = at.name().bytes().fold(run, mix);
@@ -65,7 +65,8 @@ impl<M: Clone + Ord> Actions<M> {
         Self { offered, fx, rng, in_a_row: 0, ready: None }
     }
 
-    /// Replaces the actions by those that the process offers now. Of equal ones, the first counts.
+    /// Replaces the actions by those that the process offers now. If several actions are equal, the
+    /// first counts.
     ///
     /// # Errors
     /// If the process faults. There are no actions then.

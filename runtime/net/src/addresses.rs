@@ -56,11 +56,11 @@ impl Addresses {
 pub struct Moves {
     /// The locations that have another address now.
     pub moved: Vec<Loc>,
-    /// Locations that the nodes do not know. They would have to start again.
+    /// Locations that the nodes do not know. The nodes would have to restart to learn of them.
     pub unknown: Vec<Loc>,
 }
 
-/// Whether an address is one of the machine that uses it, whichever that is.
+/// Whether an address always refers to the machine on which it is used.
 pub fn is_of_this_machine(address: &str) -> bool {
     if unix_socket(address).is_some() {
         return true;

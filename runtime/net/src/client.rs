@@ -127,7 +127,7 @@ pub(crate) struct Errand<'e> {
     pub to: Loc,
     pub versions: &'e Arc<Versions>,
     pub purpose: Purpose,
-    /// How long the client tries to reach the node, and how long it then waits for it.
+    /// How long the client tries to reach the node, and how long it then waits for a confirmation.
     pub patience: Duration,
 }
 
@@ -138,7 +138,7 @@ pub struct Client<S: Schema> {
     versions: Arc<Versions>,
     /// Its private key.
     signer: LazySigner,
-    /// The public keys of all.
+    /// The public keys of all signers.
     signers: Arc<Signers>,
     security: Security,
     pub(crate) schema: Arc<S>,
@@ -220,8 +220,8 @@ impl<S: Schema> Client<S> {
         self.deliver(errand, msg, true).await
     }
 
-    /// Signs the values in a message that the client has signed, and checks that it has the key for
-    /// a signed message.
+    /// Adds signatures to the signed values in `msg` whose signer is this client. If `is_signed`,
+    /// also checks that the client has its private key.
     pub(crate) fn check_signatures(
         &self,
         msg: &S::Msg,
@@ -266,7 +266,7 @@ impl<S: Schema> Client<S> {
         hand_over(errand, stream, &frame).await
     }
 
-    /// Connects to a node without a message, and returns what it says about itself.
+    /// Connects to a node without a message, and returns the node's introduction.
     pub(crate) async fn ask(&self, errand: Errand<'_>) -> Result<Introduction, ClientError> {
         let (stream, met) = self.connect(errand).await?;
         hand_over(errand, stream, &[]).await.map(|()| met.introduction)

@@ -57,8 +57,9 @@ pub struct Options {
     pub until: Option<Header>,
     /// The observer of the nodes.
     pub observer: Arc<dyn Observer>,
-    /// Where the node listens, `host:port`, instead of its address in the configuration: the only
-    /// node of the run. It does not follow [changes](Cluster::addresses) then.
+    /// The address, `host:port`, at which the node listens instead of its address in the
+    /// configuration. The run must have only one node, which then does not follow
+    /// [changes](Cluster::addresses).
     pub listen: Option<String>,
     /// The address for [metrics] over HTTP: `host:port`.
     pub metrics: Option<String>,
@@ -123,8 +124,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         Self::bind_with(config, schema, nodes, options, None, &[]).await
     }
 
-    /// Does the same for nodes that take over from another version: they repeat its events, and
-    /// speak with nodes of an older evc that still run it.
+    /// Does the same for nodes that take over from another version: they repeat the events of that
+    /// version, and communicate with nodes that still run it on an older evc.
     ///
     /// # Errors
     /// As for [`Cluster::bind`].
@@ -138,7 +139,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         Self::bind_with(config, schema, nodes, options, Some(predecessor), &[]).await
     }
 
-    /// Does the same for nodes of which some lie.
+    /// Binds the addresses of `nodes`, of which those in `liars` lie.
     async fn bind_with(
         config: &Config,
         schema: S,
@@ -295,8 +296,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         Ok(Prepared { node, listener, local_dialer, routes, first, forgotten })
     }
 
-    /// The requirements of the node at `at` on its peers. It has met some before this program
-    /// started.
+    /// The requirements of the node at `at` on its peers. `met` has the peers that the node met
+    /// before this program started.
     fn policy(&self, config: &Config, at: Loc, met: &BTreeMap<Loc, MessageId>) -> AcceptPolicy {
         let restart_guard = RestartGuard::new(config.internal(), config.restart);
         met.iter().for_each(|(peer, next)| restart_guard.remember(*peer, *next));
@@ -497,8 +498,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     }
 }
 
-/// The initial messages, signed for the nodes `here`. Reports which of them have no effect, and
-/// whether keys are missing.
+/// The initial messages, signed for the nodes `here`. Warns about messages that have no effect, and
+/// about missing keys.
 fn initial<S: Schema>(
     config: &Config,
     schema: &S,
@@ -542,7 +543,7 @@ fn routes<P: Process>(
     speaker: &Speaker,
     start: &Start<P>,
 ) -> Vec<(Route, bool)> {
-    // Peers have to know the node to notice if it forgets something.
+    // Peers can notice that the node has lost its state only if they have met it before.
     let is_lasting = !config.restart || start.journal.is_some();
     let route = |place: &Place| {
         let number = start.contacts.sent.get(&place.loc).copied().unwrap_or(0);

@@ -1,4 +1,4 @@
-//! A client in the program of a node that belongs to this node, and keeps its state with it.
+//! A client that belongs to one node: it runs in the node's program, and the node stores its state.
 //!
 //! A server that applies commands in the order of a protocol is such a client. Unlike an
 //! [`EmbeddedClient`](crate::EmbeddedClient), it receives messages only from its own node. If nodes
@@ -30,7 +30,7 @@ pub struct Companion<S: Schema> {
     /// How many messages it has received from the node, in all runs.
     pub(crate) received: u64,
     pub(crate) requests: mpsc::UnboundedReceiver<Request>,
-    /// A request whose turn has not come.
+    /// A request for the state, which waits until the client has received the messages before it.
     pub(crate) request: Option<Request>,
 }
 
@@ -38,12 +38,12 @@ pub struct Companion<S: Schema> {
 pub enum Turn<M> {
     /// The node has sent a message.
     Message(M),
-    /// The node needs the state of the client: what follows from all messages so far.
+    /// The node needs the state of the client after all messages so far.
     Save(Save),
 }
 
-/// The request of a node for the state of its client. If it is dropped, the node keeps all events
-/// until the next one.
+/// The request of a node for the state of its client. If the request is dropped, the node keeps all
+/// events until the next request.
 pub struct Save(Request);
 
 impl Save {

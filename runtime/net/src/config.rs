@@ -68,7 +68,7 @@ pub struct PublicKey {
 }
 
 impl PublicKey {
-    /// The key of a location whose key is given in this line of the configuration.
+    /// The public key of `signer`, which the configuration gives in the line `line`.
     pub fn of(signer: &evc_config::Signer, line: usize) -> Self {
         Self { loc: Loc::new(&signer.name), bytes: signer.key, line }
     }
@@ -79,7 +79,8 @@ impl PublicKey {
     }
 }
 
-/// The path of the private keys for a configuration in `folder`, which may contain a path, `given`.
+/// The path of the private keys for a configuration in `folder`. `given` is the path that the
+/// configuration sets, if any.
 pub fn keys(folder: &Path, given: Option<&str>) -> PathBuf {
     folder.join(given.unwrap_or(evc_config::KEYS))
 }
@@ -407,7 +408,7 @@ impl Config {
     /// parameters of the file, such as the types of type parameters, are ignored.
     ///
     /// # Errors
-    /// All that have no value, and all values that cannot be evaluated.
+    /// Lists every parameter that has no value, and every value that cannot be evaluated.
     pub fn values(&self, names: &[&str]) -> Result<Vec<Value>, ConfigError> {
         let mut known: Vec<(&str, Value)> = Vec::new();
         let mut unknown = BTreeSet::new();

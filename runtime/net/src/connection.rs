@@ -95,7 +95,7 @@ impl AsyncWrite for Connection {
         }
         // TLS may send some records of a write and then fail, without saying how many. So each
         // write is one record, which the peer can read only if it is complete. Only an empty buffer
-        // certainly takes it in one piece.
+        // is certain to take the record in one piece.
         ready!(Pin::new(&mut self.stream).poll_flush(context))?;
         Pin::new(&mut self.stream).poll_write(context, bytes.get(..RECORD_BYTES).unwrap_or(bytes))
     }

@@ -1,7 +1,7 @@
 //! The counters of a node.
 //!
-//! Every error is counted by cause. The tally also decides whether it is logged, so that neither a
-//! hostile nor an unreachable peer can fill a disk.
+//! Every error is counted by cause. The counters also decide whether the error is logged, so that
+//! neither a hostile nor an unreachable peer can fill a disk.
 
 #[cfg(test)]
 mod tests;
@@ -74,7 +74,7 @@ pub struct Counters {
     connections: AtomicUsize,
     /// Messages received and sent by header, if metrics are enabled.
     headers: Option<Mutex<BTreeMap<Header, (u64, u64)>>>,
-    /// By cause, and by the location that it concerns, if any.
+    /// The counts of errors by cause, and by the location concerned, if any.
     causes: Mutex<Causes>,
 }
 
@@ -93,7 +93,7 @@ struct Entry {
 
 impl Counters {
     /// Counters that start at 0 for everything known, because monitoring does not see an increase
-    /// in a counter that appears later. They are separated by header, which takes some time per
+    /// in a counter that appears later. Messages are counted by header, which takes some time per
     /// message.
     pub(crate) fn from_zero<'h>(
         headers: impl IntoIterator<Item = &'h Header>,
@@ -125,7 +125,7 @@ impl Counters {
         self.connections.load(Ordering::Relaxed) as u64
     }
 
-    /// How many messages of each header the node has received and sent, ordered by header; `None`
+    /// How many messages of each header the node has received and sent, ordered by header; empty
     /// unless [`Options::metrics`](crate::Options::metrics) is set.
     pub fn headers_counted(&self) -> Vec<(Header, (u64, u64))> {
         let headers = self.headers.as_ref().map(locked);

@@ -1,4 +1,4 @@
-//! The ways from a node to the other locations.
+//! The destinations of a node: how its messages reach the other locations.
 
 use evc_runtime::Loc;
 
@@ -7,14 +7,14 @@ use crate::link::Link;
 
 /// Where messages to another location go.
 pub(crate) struct Destination<M> {
-    /// The link. It shakes hands with a node of this program also if it carries no messages.
+    /// The link. It does the handshake with a node of this program even if it carries no messages.
     pub link: Link,
     pub shortcut: Option<Shortcut<M>>,
     /// Whether messages to it are outputs.
     pub external: bool,
 }
 
-/// A way within the program, on which messages are not decoded.
+/// A path within the program that delivers messages without decoding them.
 pub(crate) enum Shortcut<M> {
     Client(LocalClient<M>),
     Node(Neighbour<M>),
@@ -27,7 +27,7 @@ pub(crate) struct Destinations<M> {
     all: Vec<Destination<M>>,
 }
 
-/// Up to how many locations a linear search is faster than a binary one.
+/// The greatest number of locations for which a linear search is faster than a binary search.
 const FEW: usize = 16;
 
 impl<M> Destinations<M> {

@@ -1,4 +1,4 @@
-//! Frames for a peer whose version has other messages, or the same in another order.
+//! Frames for a peer whose version has other messages, or the same messages in another order.
 
 use std::sync::Arc;
 
@@ -20,7 +20,8 @@ pub(crate) struct Dialect<'d> {
 }
 
 impl<'d> Dialect<'d> {
-    /// The translation between two tables of the frames to a location; `None` if they are the same.
+    /// The translation of the frames for `to` from one table to another; `None` if the tables are
+    /// the same.
     pub fn new(
         from: &Arc<Table>,
         table: &Table,

@@ -29,7 +29,7 @@ use crate::signing::{PublicKeys, Signer, Signers};
 use crate::stop::Stopping;
 use crate::versions::Versions;
 
-/// An external location within the program of some nodes, while these run; created by
+/// An external location within the program of running nodes; created by
 /// [`Cluster::client`](crate::Cluster::client).
 pub struct EmbeddedClient<S: Schema> {
     sender: Sender<S>,

@@ -17,8 +17,8 @@
 //! 41+n+m     33  introduction
 //! ```
 //!
-//! An *introduction* is one byte for how far a node has come in a switch, the digest of its
-//! specification's version, and that of the version before it. 0 is an unknown version.
+//! An *introduction* has three parts: one byte for the node's stage in a switch, the digest of its
+//! specification's version, and the digest of the version before. 0 is an unknown version.
 //!
 //! Messages are counted from 0 without gaps, so the run and the number identify every message.
 //! Traces use this, and a node skips the messages of another node that it has already received. If
@@ -36,23 +36,23 @@
 //! ```
 //!
 //! If the fingerprints differ, the accepting side sends its [table](Table) of messages, and the
-//! connecting side its own, each behind its length in 4 bytes. Then the accepting side answers
-//! again. Frames have the numbers and the fingerprint of the accepting side.
+//! connecting side sends its own. Each table is preceded by its length in 4 bytes. Then the
+//! accepting side answers again. Frames have the numbers and the fingerprint of the accepting side.
 //!
 //! The *plain* handshake of the versions 2 and 3 has no purpose, introductions or tables. Nodes
-//! accept it with their own fingerprint and with that of their
-//! [predecessor](crate::Predecessor), and try both if a peer refuses the version 4.
+//! accept a plain handshake with their own fingerprint or with that of their
+//! [predecessor](crate::Predecessor), and try both fingerprints if a peer refuses version 4.
 //!
 //! A connection that does not start with the magic is closed without an answer. After an
 //! acceptance, the connecting side sends [frames](crate::frame), and the accepting side sends
 //! nothing until the connecting side ends its half of the connection. When the node has accepted
 //! every frame, the accepting side answers with the byte [`TAKEN`] and closes. A connection that
-//! ends without it may have lost messages. Both sides limit the handshake to five seconds.
+//! ends without this byte may have lost messages. Both sides limit the handshake to five seconds.
 //!
 //! The fingerprint distinguishes honest nodes with different specifications. It is no protection:
 //! anyone who can connect can impersonate any location, unless the configuration has a table
 //! `[tls]`. Then all this is sent inside TLS 1.3, both sides show a certificate, and the name in a
-//! hello must be one of the certificate. A node with TLS answers a plain hello with a refusal; one
+//! hello must be in the certificate. A node with TLS answers a plain hello with a refusal; one
 //! without TLS answers a TLS handshake with the alert `handshake_failure`.
 
 mod error;
@@ -84,8 +84,8 @@ pub const MAGIC: [u8; 4] = *b"evml";
 /// The version of the protocol that nodes speak.
 pub const VERSION: u16 = 4;
 
-/// The version of the plain handshake, for messages that can contain signed values, or cannot. In
-/// version 2, such a value had a signature of its own.
+/// The version of the plain handshake, which depends on whether messages can contain signed values.
+/// In version 2, each signed value had its own signature.
 #[must_use]
 pub const fn version(has_signed_values: bool) -> u16 {
     if has_signed_values { 3 } else { 2 }
@@ -146,7 +146,8 @@ pub struct AcceptPolicy {
 }
 
 impl AcceptPolicy {
-    /// The hello of this side, whose next message is `first`. Still without another place to reach.
+    /// The hello of this side, whose next message is `first`. The caller still has to set the
+    /// destination, `to`.
     pub(crate) fn hello(&self, first: MessageId) -> Hello {
         let Self { version, fingerprint, at, .. } = *self;
         Hello { version, fingerprint, from: at, to: at, first }
@@ -240,7 +241,7 @@ async fn send(stream: &mut (impl AsyncWrite + Unpin), bytes: &[u8]) -> std::io::
     stream.flush().await
 }
 
-/// Reads the start of an answer that is no refusal.
+/// Reads the start of an answer. A refusal is an error.
 async fn read_answer(
     stream: &mut (impl AsyncRead + Unpin),
     hello: Hello,
@@ -304,7 +305,7 @@ pub(crate) async fn greet(
 }
 
 /// Waits until a refused peer has read the reason. Closing the connection with unread bytes would
-/// reset it, and the peer would see that instead.
+/// reset it, and the peer would see the reset instead of the reason.
 pub(crate) async fn linger(stream: &mut (impl AsyncRead + AsyncWrite + Unpin)) {
     let end = async {
         stream.shutdown().await?;
@@ -486,8 +487,8 @@ fn hello_bytes(hello: Hello) -> Vec<u8> {
     bytes
 }
 
-/// Names in configurations are not longer. A longer one from a program is truncated, and the peer
-/// refuses it as unknown.
+/// Appends the name of a location, of at most 255 bytes. Names in configurations are not longer. A
+/// longer name from a program is truncated, and the peer refuses it as unknown.
 pub(crate) fn push_name(bytes: &mut Vec<u8>, loc: Loc) {
     let name = loc.name().as_bytes();
     let length = u8::try_from(name.len()).unwrap_or(u8::MAX);

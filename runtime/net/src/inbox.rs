@@ -8,8 +8,9 @@
 //! of its encoding. So a connection waits for room before it decodes, and a message counts until
 //! the node has handled it.
 //!
-//! Nodes of the same program hand their messages over, which need no decoding. Each of them has its
-//! own limits, so that neither they nor connections can keep the others out.
+//! Nodes of the same program hand their messages over directly, without decoding. Each such node
+//! has separate limits, so that it cannot crowd out other senders, and connections cannot crowd it
+//! out.
 
 #[cfg(test)]
 mod tests;
@@ -35,7 +36,7 @@ pub const INBOX_MAX: usize = 1024;
 /// to each other in one event lose some, so this is far more than a link's queue holds.
 pub(crate) const HANDED_OVER_MAX: usize = 32 * INBOX_MAX;
 
-/// The total size of the messages for one node from which it stops reading.
+/// The total size of a node's messages at which the node stops reading.
 pub(crate) const SIZE_MAX: usize = 1 << 20;
 
 /// A message with its sender and number; `None` for initial messages.
@@ -189,7 +190,7 @@ impl<M> Drop for Slot<M> {
     }
 }
 
-/// An unbounded sender, for those that must neither wait nor lose messages.
+/// An unbounded sender, for callers that must neither wait nor lose messages.
 pub(crate) struct LocalClient<M>(Arc<Shared<M>>);
 
 impl<M> LocalClient<M> {
@@ -220,21 +221,22 @@ pub(crate) struct Neighbour<M> {
     shared: Arc<Shared<M>>,
     /// How often the receiver had taken its deliveries at the last message.
     refills: u64,
-    /// How many messages were handed over since it last did, and the length of their encodings.
+    /// How many messages were handed over since the receiver last took its deliveries, and the
+    /// length of their encodings.
     messages: usize,
     bytes: usize,
 }
 
 /// Why a message is not handed over.
 pub(crate) enum Refusal<M> {
-    /// Too many messages of the sender wait already, or too long ones.
+    /// The waiting messages of the sender are too many or too long.
     Full(M),
     /// The receiver has stopped.
     Closed,
 }
 
 impl<M> Neighbour<M> {
-    /// Delivers a message whose encoding has so many bytes.
+    /// Delivers a message whose encoding is `bytes` long.
     #[inline]
     pub fn push(&mut self, from: (Loc, MessageId), msg: M, bytes: usize) -> Result<(), Refusal<M>> {
         let mut waiting = self.shared.lock();
@@ -260,8 +262,8 @@ impl<M> Neighbour<M> {
         Ok(())
     }
 
-    /// Delivers a message. While there is no room, other tasks run, at most for so many turns: the
-    /// receiver may be waiting for the sender.
+    /// Delivers a message. While there is no room, yields to other tasks, but at most `turns`
+    /// times, because the receiver may be waiting for the sender.
     pub async fn send(
         &mut self,
         from: (Loc, MessageId),
@@ -293,12 +295,13 @@ pub(crate) struct Inbox<M> {
     shared: Arc<Shared<M>>,
     /// The messages that the node has taken but not handled.
     taken: VecDeque<Delivery<M>>,
-    /// The size of all that it took last.
+    /// The total size of the messages that the node took last.
     taken_size: usize,
 }
 
 impl<M> Inbox<M> {
-    /// The next message, if there is one. Leaves out those that follow a refused one.
+    /// The next message, if there is one. Skips messages that follow a refused message on their
+    /// connection.
     #[inline]
     pub fn take(&mut self) -> Option<Delivery<M>> {
         loop {

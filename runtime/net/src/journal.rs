@@ -1,11 +1,11 @@
 //! The journal of a node with a data folder, from which it continues after a kill.
 //!
-//! The node notes each event before its process handles it (`entry`), and threads write the
-//! notes to a store (`writer`). Messages that follow from an event are held back until the
-//! event would survive a crash; the node goes on in the meantime. Only messages to itself need not
-//! wait. When the log has become long, the state of the node (`past`) replaces it. When the node
-//! starts again, `restore` reads that state, and `replay` lets the process handle the events since
-//! then. Each log begins with a `head`, by which another version recognises it for a `takeover`.
+//! The node notes each event before its process handles it (`entry`), and threads write the notes
+//! to a store (`writer`). Messages that follow from an event are held back until the event would
+//! survive a crash; the node goes on in the meantime. Only messages to itself need not wait. When
+//! the log has become long, the state of the node (`past`) replaces it. When the node starts again,
+//! `restore` reads that state, and `replay` lets the process handle the events since then. Each log
+//! begins with a `head`, which describes the log to another version for a `takeover`.
 
 pub(crate) mod entry;
 mod error;
@@ -46,15 +46,15 @@ const LAZY_BYTES_MAX: usize = 1 << 16;
 /// How many bytes of notes a busy node collects before it gives them to the writer.
 const NOTES_BYTES_MAX: usize = 1 << 20;
 
-/// How long a received message may wait from which nothing has followed yet. Syncing it at once
-/// would delay the next one, from which something follows.
+/// How long the note of a received message may stay unwritten if no outgoing message waits for it.
+/// Syncing the note at once would delay the next note that a message does wait for.
 const LAZY_TIME_MAX: Duration = Duration::from_millis(20);
 
 /// A log that has this many events and is longer than the last state is replaced by a state.
 const EVENTS_MAX: u64 = 20_000;
 
-/// The length of the log in bytes at which that happens after fewer events. While the state is
-/// written, the next log can become as long; then the node waits. So the time in which a node
+/// The length in bytes at which a state replaces the log even after fewer events. While the state
+/// is written, the next log can become as long; then the node waits. So the time in which a node
 /// starts does not depend on its age.
 pub(crate) const BYTES_MAX: usize = 16 << 20;
 
@@ -65,11 +65,11 @@ const HELD_MAX: usize = 1 << 16;
 pub(crate) enum Held<M> {
     /// A message leaves.
     Message(Loc, M, Sent),
-    /// The client of the node should say what its state is.
+    /// The node asks its client for the client's state.
     Client(Box<dyn FnOnce() + Send>),
 }
 
-/// The memory of a running node.
+/// The journal of a running node.
 pub(crate) struct Journal<M> {
     writer: Writer,
     /// Notes that the writer does not have yet.
@@ -78,11 +78,11 @@ pub(crate) struct Journal<M> {
     entries: u64,
     /// The number of the notes that the writer has.
     appended: u64,
-    /// The length of the notes that it got since it had synced all earlier ones.
+    /// The length of the notes that the writer has received since it was last fully synced.
     backlog_bytes: usize,
-    /// Whether a message waits for notes that it does not have.
+    /// Whether a message waits for notes that the writer does not have.
     is_urgent: bool,
-    /// When they have to be written in any case.
+    /// When the notes have to be written in any case.
     due: Option<Instant>,
     /// The waiting messages, each with the number of the last note before it.
     held: VecDeque<(u64, Held<M>)>,
@@ -99,7 +99,7 @@ pub(crate) struct Journal<M> {
     bytes: usize,
 }
 
-/// A node that goes on.
+/// A node that continues from its data folder.
 pub(crate) struct Reopened<P: Process> {
     pub journal: Journal<P::Msg>,
     pub past: Past<P, P::Msg>,
@@ -204,8 +204,8 @@ impl<M> Journal<M> {
         self.entries += 1;
         self.since += 1;
         match entry {
-            // The sender of a message relies on it. The node alone can repeat what it does by
-            // itself.
+            // The sender relies on its message being kept. Events that the node causes itself need
+            // no deadline, because it can repeat them.
             Entry::Received(from, message_id, _) => {
                 self.due.get_or_insert_with(|| Instant::now() + LAZY_TIME_MAX);
                 self.contacts.meet(*from, *message_id);
@@ -228,7 +228,7 @@ impl<M> Journal<M> {
         self.held.push_back((self.entries, Held::Message(to, msg, sent)));
     }
 
-    /// The next thing that may happen now.
+    /// Takes the next held item, if the events before it would survive a crash.
     pub fn release(&mut self) -> Option<Held<M>> {
         let (entry, _) = self.held.front()?;
         if *entry > self.writer.synced() {
@@ -298,7 +298,8 @@ impl<M> Journal<M> {
     }
 
     /// Replaces the log by the state of the node after all events so far. `state` computes it from
-    /// the states of clients. If a client keeps its state with the node, it is asked in its turn.
+    /// the states of clients. If a client keeps its state with the node, the node asks the client
+    /// after sending the messages that are held now.
     pub fn save(
         &mut self,
         client: Option<&Asked>,
@@ -330,7 +331,7 @@ impl<M> Journal<M> {
         self.writer.state().0 != Progress::Written
     }
 
-    /// Whether a state waits for that of the node's client.
+    /// Whether storing the node's state waits for the state of its client.
     pub fn awaits_client(&self) -> bool {
         self.writer.state().0 == Progress::Expected
     }
@@ -345,7 +346,7 @@ impl<M> Journal<M> {
         self.writer.has_ended()
     }
 
-    /// Writes everything and ends. Returns what may happen now.
+    /// Writes everything and ends. Returns the held items, which may now be released.
     ///
     /// # Errors
     /// If not everything could be written; then no message may leave.
@@ -362,7 +363,7 @@ pub(crate) struct Asked {
     pub ask: mpsc::UnboundedSender<Request>,
 }
 
-/// The question of a node for the state of its client.
+/// A node's request for the state of its client.
 pub(crate) struct Request {
     /// How many messages from the node the client has received in that state.
     pub after: u64,

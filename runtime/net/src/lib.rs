@@ -7,11 +7,11 @@
 //! Reading order: [`config`] describes a deployment; [`frame`] and [`handshake`] are the protocol
 //! of a connection; [`link`] and [`listener`] are its two ends; `inbox` and `node` connect them to
 //! a process; [`cluster`] runs nodes, [`client`] communicates with them, [`embedded`] and
-//! [`companion`] do so from within their program, a [`gateway`] for programs in other languages,
-//! and [`mod@program`] is the `main` of a generated program, whose processes a simulator may step
-//! through [`remote`]. [`observe`], [`counters`] and [`metrics`] report what happens. In an upgrade,
-//! `versions` says which peers a node works with, `dialect` translates frames for them, and
-//! [`switch`] leaves the old ones behind.
+//! [`companion`] are clients within the nodes' program, and a [`gateway`] is a client for programs
+//! in other languages; [`mod@program`] is the `main` of a generated program, whose processes a
+//! simulator may step through [`remote`]. [`observe`], [`counters`] and [`metrics`] report what
+//! happens. In an upgrade, `versions` says which peers a node works with, `dialect` translates
+//! frames for those peers, and [`switch`] makes nodes refuse older versions.
 //!
 //! Bytes from the network are validated before they reach a process, and never stop a node. Without
 //! TLS, anyone who can connect to a node can impersonate any location. With a table `[tls]` in the
@@ -36,8 +36,9 @@
 //! | signals and health pages on a thread of their own | `background` |
 //!
 //! The nodes of a program step on one thread, which never waits for a file. A process is a
-//! deterministic function of its events, so a data folder needs only their log. The handshake
-//! transfers the number of the first message, so a trace can say which message each event received.
+//! deterministic function of its events, so a data folder needs only a log of the events. The
+//! handshake transfers the number of the first message, so a trace can say which message each event
+//! received.
 
 mod actions;
 pub mod addresses;

@@ -3,7 +3,8 @@
 use evc_runtime::Storage;
 use evc_runtime::wire::{self, Reader, WireError};
 
-/// The version of a peer or a module that does not say it: an older evc has made it.
+/// The version of a peer or a module that does not state its version, because an older evc has made
+/// it.
 pub(crate) const UNKNOWN: u128 = 0;
 
 /// The version of a node without a process, which fits every other one.
@@ -26,7 +27,7 @@ pub(crate) struct Lineage {
     pub older_evc: Option<u128>,
 }
 
-/// How far a node has come in leaving older versions behind.
+/// The stage of a node in a switch, after which it refuses older versions.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Stage {
     /// It works with its predecessor.
@@ -34,7 +35,7 @@ pub(crate) enum Stage {
     Open,
     /// It refuses older versions, unless a client withdraws this.
     Agreed,
-    /// It refuses them for good, and may have received the message for which it has agreed.
+    /// It refuses older versions permanently, and may have received the message of the switch.
     Switched,
 }
 
@@ -52,7 +53,7 @@ pub(crate) struct Agreement {
     pub version: u128,
     pub predecessor: u128,
     pub stage: Stage,
-    /// The versions that earlier agreements have left behind.
+    /// The versions that the node refuses because of earlier agreements.
     pub retired: Vec<u128>,
 }
 

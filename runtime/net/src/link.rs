@@ -3,27 +3,28 @@
 //! A link connects when there is something to send, or at once if the peer has to recognise
 //! restarts. It keeps its connection. When the connection is cut, it connects again: after 20 ms at
 //! first, then after twice as long each time, up to a second, and as soon as the peer has another
-//! address. To another node it does so also without a message, so that the log tells when the peer
-//! is back. A connection also counts as cut when the peer is [silent](PEER_TIMEOUT) for too long.
-//! Between two nodes of one program, the connection is in memory, and carries messages only if
-//! there are logs, traces or signatures. Messages that are sent while a connection or the program
-//! is busy are written together; a link never delays a write to collect more.
+//! address. A link to another node reconnects even if it has nothing to send, so that the log tells
+//! when the peer is back. A connection also counts as cut when the peer is [silent](PEER_TIMEOUT)
+//! for too long. Between two nodes of one program, the connection is in memory, and carries
+//! messages only if there are logs, traces or signatures. Messages that are sent while a connection
+//! or the program is busy are written together; a link never delays a write to collect more.
 //!
 //! Guarantees:
 //! - a message arrives at most once;
 //! - messages arrive in the order they were sent, and the next connection continues with what is
 //!   sent next;
-//! - a message is lost only if the queue is full (it holds [so many](QUEUE_MAX) messages, and
-//!   [fewer long ones](QUEUE_BYTES_MAX)), if it is longer than a frame, if the node stops, if the
-//!   connection was cut after the system had taken the whole message, or if the peer refuses it,
-//!   such as one that names a location the peer's configuration does not have: then the peer closes
-//!   the connection, and what was sent behind it is lost with it;
+//! - a message is lost only if the queue is full (it holds [a limited number](QUEUE_MAX) of
+//!   messages, and [fewer long ones](QUEUE_BYTES_MAX)), if it is longer than a frame, if the node
+//!   stops, if the connection was cut after the system had taken the whole message, or if the peer
+//!   refuses it, for example because it names a location that is not in the peer's configuration:
+//!   then the peer closes the connection, and the messages sent behind the refused one are lost
+//!   too;
 //! - a message that the peer's version of the specification lacks is counted, and not sent.
 //!
 //! The loss in a cut connection cannot be detected without acknowledgements, which the protocol
 //! leaves to the specification; the cut itself is counted and reported. A message that was written
 //! only partly has certainly not arrived, because only complete frames are accepted, so it is sent
-//! again on the next connection. To detect a cut early, an idle link listens for the peer's end of
+//! again on the next connection. To detect a cut early, an idle link watches for the peer to close
 //! the connection.
 
 use std::io;
@@ -157,8 +158,8 @@ pub(crate) async fn dial(route: &Route, purpose: Purpose) -> Result<(Connection,
     Ok(dialled)
 }
 
-/// Connects to a node of an older evc, which accepts only its own messages: as the predecessor, or
-/// else as this version.
+/// Connects to a node of an older evc, which accepts only the messages of its own version. Tries
+/// the handshake of the predecessor first, then that of this version.
 async fn dial_plainly(route: &Route) -> Result<(Connection, Met), DialError> {
     let versions = &route.speaker.versions;
     let admitted = versions.admit(route.hello.to, Introduction::default());
@@ -376,8 +377,8 @@ impl Worker {
         self.in_time(connection.flush()).await
     }
 
-    /// Waits for a write, unless the peer reads nothing for too long. A node of this program may,
-    /// because it cannot fail alone.
+    /// Waits for a write, unless the peer reads nothing for too long. There is no time limit for a
+    /// node of this program, because it cannot fail alone.
     async fn in_time<T>(&self, written: impl Future<Output = io::Result<T>>) -> io::Result<T> {
         if self.route.local_dialer.is_some() {
             return written.await;

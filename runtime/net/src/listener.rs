@@ -44,14 +44,15 @@ use crate::unverified::ConnectionState;
 use crate::versions::Versions;
 
 /// The greatest number of connections to one node, or two for each location of the configuration if
-/// that is more. Each location has an equal share; beyond it, its oldest connections are closed.
+/// that is more. Each location has an equal share; if a location exceeds its share, its oldest
+/// connections are closed.
 pub const CONNECTIONS_MAX: usize = 256;
 
 /// How long the listener pauses when the system cannot accept connections, for example for lack of
 /// descriptors.
 pub(crate) const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 
-/// The size from which further messages of a connection go into the next batch.
+/// The size at which a batch is full: further messages of the connection go into the next batch.
 const BATCH_SIZE_MAX: usize = SIZE_MAX / 16;
 
 /// The listener of one location.
@@ -160,8 +161,8 @@ struct Handshake {
     task: AbortHandle,
 }
 
-/// Listens at each new address of a location, and sends the sockets. If the machine does not have
-/// an address yet, it tries again.
+/// Listens at each new address of a location, and sends the sockets. Retries if the new address is
+/// not assigned to the machine yet.
 async fn move_along(at: Loc, mut address: Address, mut here: Peer, moves: mpsc::Sender<Acceptor>) {
     let mut failing = None;
     loop {
@@ -191,7 +192,7 @@ async fn move_along(at: Loc, mut address: Address, mut here: Peer, moves: mpsc::
     }
 }
 
-/// Binds an address, unless it is that of a socket that listens already.
+/// Binds an address, unless the socket at `here` already listens there.
 async fn bind_elsewhere(address: &str, here: &Peer) -> io::Result<Option<Acceptor>> {
     if here.is_at(address).await? {
         return Ok(None);
@@ -221,7 +222,8 @@ struct Shared<S: Schema> {
     defers_verification: bool,
 }
 
-/// Waits until the node has refused a message, for ever if it does not verify messages.
+/// Waits until the node has refused a message. Never completes if the node does not verify
+/// messages.
 async fn refusal(origin: Option<&ConnectionState>) -> SignatureError {
     match origin {
         Some(origin) => origin.refusal().await,
@@ -298,11 +300,11 @@ impl<S: Schema> Shared<S> {
             let read = tokio::select! {
                 biased;
                 read = reassembly.read(&mut stream, &mut payload) => read,
-                () = lease.over() => return Ok(()),
+                () = lease.expired() => return Ok(()),
                 error = refusal(origin.as_deref()) => return Err(Rejection::Signature(error)),
             };
             let Some(share) = read.map_err(Rejection::Frame)? else { break };
-            lease.used();
+            lease.mark_used();
             self.inbox.room().await;
             // Messages that arrived together are delivered together, before waiting for more.
             let mut size = 0;
@@ -354,8 +356,8 @@ impl<S: Schema> Shared<S> {
         ended.await.map_err(|error| Rejection::Frame(FrameError::Cut(error)))
     }
 
-    /// Verifies the signed values of a batch, or leaves that to the node. The messages before an
-    /// invalid one remain in it.
+    /// Verifies the signed values of a batch, or leaves that to the node. The messages before the
+    /// first invalid one remain in the batch.
     async fn verify(
         &self,
         claims: &mut Vec<(usize, Claim)>,

@@ -1,13 +1,13 @@
 //! The main loop of a node, which drives one process.
 //!
 //! Events are handled one at a time: the message of a takeover and the boot message if there are
-//! such, the initial messages in the order of the configuration, then arriving messages. Resulting
+//! any, the initial messages in the order of the configuration, then arriving messages. Resulting
 //! messages go to the links. A message to the node itself goes to a separate unbounded queue, so
 //! that a node never waits for itself, even if its inbox is full. The node alternates between that
-//! queue and the inbox, so neither blocks the other; while that queue is long, it handles all of it
-//! between two messages from the inbox, so that peers cannot make it grow. If no message waits, the
-//! node takes an action that the process offers (`actions`); a busy node does so after each
-//! [`EVENTS_IN_A_ROW`] events.
+//! queue and the inbox, so neither blocks the other; while that queue is long, the node handles the
+//! whole queue between two messages from the inbox, so that peers cannot make the queue grow. If no
+//! message waits, the node takes an action that the process offers (`actions`); a busy node does so
+//! after each [`EVENTS_IN_A_ROW`] events.
 //!
 //! A fault is reported, and the node continues with the state before the step. A process that has
 //! halted, or a location without one, consumes its messages without effect.
@@ -44,15 +44,16 @@ use crate::unverified::{ProcessCopier, Unverified};
 /// After this number of consecutive events, a node takes an action and writes its log.
 const EVENTS_IN_A_ROW: u32 = 64;
 
-/// After this number, a node without log or signatures lets other tasks of the program run; other
-/// nodes do so after [`EVENTS_IN_A_ROW`]. Links write then, so a longer turn saves system calls.
+/// After this number of events, a node without log or signatures lets other tasks of the program
+/// run; other nodes do so after [`EVENTS_IN_A_ROW`]. Links write then, so a longer turn saves
+/// system calls.
 const EVENTS_IN_A_TURN: u32 = 4 * EVENTS_IN_A_ROW;
 
-/// How often other tasks may run before a message for a node of this program is lost. In so many
-/// turns, the receiver handles all that it has taken from its inbox.
+/// How often other tasks may run before a message for a node of this program is lost. This many
+/// turns let the receiver handle all the messages that it has taken from its inbox.
 const TURNS_WHEN_FULL: u32 = 4 * HANDED_OVER_MAX as u32 / EVENTS_IN_A_TURN;
 
-/// The length from which the queue of a node's messages to itself slows down its inbox.
+/// The number of waiting messages to itself at which a node prefers them to its inbox.
 pub(crate) const OWN_MAX: usize = 1024;
 
 /// One node.
@@ -63,7 +64,7 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub schema: Arc<S>,
     /// Its private key, if it signs.
     pub signer: Option<Arc<Signer>>,
-    /// The public keys of all; `None` if its messages contain no signed values.
+    /// The public keys of all signers; `None` if the node's messages contain no signed values.
     pub signers: Option<Arc<Signers>>,
     pub copier: ProcessCopier,
     pub inbox: Inbox<P::Msg>,
@@ -86,7 +87,7 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub actions: Actions<P::Msg>,
     /// The last frame that was written; the next one reuses its memory.
     pub frame: Vec<u8>,
-    /// Its memory on disk, if it has a data folder.
+    /// Its journal, if it has a data folder.
     pub journal: Option<Journal<P::Msg>>,
     /// The client that belongs to it. Its inbox ends with the node.
     pub companion: Option<(Asked, Slot<P::Msg>)>,
@@ -133,7 +134,7 @@ impl<M> From<Delivery<M>> for Input<M> {
 
 /// The result of an event.
 enum Step {
-    /// The process has changed; perhaps it could not say what it offers now.
+    /// The process has changed. Contains the fault, if computing its new offers faulted.
     Done(Option<Fault>),
     /// The message was consumed without effect.
     Halted,
@@ -160,8 +161,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// Handles `first`, then arriving messages, until the run stops; then writes queued messages.
     ///
     /// # Errors
-    /// If the node cannot keep its state on disk any more. It then sends nothing that follows from
-    /// what it would forget.
+    /// If the node cannot keep its state on disk any more. It then sends no message that follows
+    /// from an event that it would forget.
     pub async fn run(mut self, first: Vec<P::Msg>) -> Result<(), StoreError> {
         let mut fx = Effects::new();
         if let (Some(fault), Some(recorder)) = (self.offer(), &self.watch.recorder) {
@@ -197,7 +198,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         kept
     }
 
-    /// Writes what the node has handled to its log, and sends what has waited for that.
+    /// Writes the events that the node has handled to its log, and sends the messages held for
+    /// them.
     async fn keep(&mut self) -> Result<(), StoreError> {
         if self.saved().await && self.journal.as_ref().is_some_and(Journal::is_open) {
             // So that another version of the specification can go on.
@@ -283,7 +285,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    /// Sends a message as soon as the node will not forget why.
+    /// Sends a message as soon as the events that caused it would survive a crash.
     #[inline(always)]
     fn send(&mut self, to: Loc, msg: P::Msg, sent: Sent) -> Result<(), Box<Blocked<P::Msg>>> {
         match &mut self.journal {
@@ -628,7 +630,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         let signed = self.signers.as_ref().map_or(Ok(()), |signers| {
             signers.prove(&*self.schema, &msg, || signer.ok_or(signers.nobody()))
         });
-        // Only logs and traces need the number of a message, and they have no shortcuts to nodes.
+        // Only logs and traces need the number of a message, and nodes with either use no shortcuts
+        // to other nodes.
         let from = (self.watch.at, self.message_id);
         let posted = match (signed, &mut destination.shortcut) {
             (Err(error), _) => Err(Loss::Signature(error)),
@@ -647,7 +650,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 };
                 match (written, shortcut) {
                     (Err(error), _) => Err(Loss::TooLong(error)),
-                    // The frame only measures the message, so that the limits are those of links.
+                    // The frame only gives the message's length, so that the limits of links apply.
                     (Ok(()), Some(Shortcut::Node(node))) => {
                         match node.push(from, msg, self.frame.len()) {
                             Ok(()) => {
@@ -673,7 +676,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         Ok(())
     }
 
-    /// Signs several new values in what the process sends with one signature.
+    /// Makes one signature for all new values in the messages that the process sends, if there are
+    /// several.
     fn sign_together(&self, fx: &Effects<P::Msg>) {
         let (Some(signers), Some(signer)) = (&self.signers, &self.signer) else { return };
         if fx.sends().len() > 1 {

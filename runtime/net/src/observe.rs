@@ -65,8 +65,8 @@ pub trait Observer: Send + Sync + 'static {
         let _ = (from, to, error);
     }
 
-    /// The node `at` closed a connection because of what `peer` did. If that is a program of this
-    /// machine that uses a Unix socket, its address is `127.0.0.1:0`.
+    /// The node `at` closed a connection because of what `peer` did. If the peer is a program of
+    /// this machine that uses a Unix socket, its address is `127.0.0.1:0`.
     fn rejected(&self, at: Loc, peer: SocketAddr, rejection: &Rejection) {
         let _ = (at, peer, rejection);
     }
@@ -173,7 +173,7 @@ impl Rejection {
     }
 }
 
-/// Reports of one node: to its tally, the log and the observer.
+/// Reports of one node: to its counters, the log and the observer.
 #[derive(Clone)]
 pub(crate) struct Watch {
     pub at: Loc,
@@ -223,7 +223,8 @@ impl Watch {
         self.observer.lost(self.at, to, loss);
     }
 
-    /// Reports a message that this version lacks, from a peer that could not know that.
+    /// Reports a message that this version lacks, from a peer that could not know that it is
+    /// lacking.
     pub fn skipped(&self, from: Loc, header: &Header) {
         if let Some(suppressed) = self.count(Loss::Version(header.clone()).cause(), Some(from)) {
             let at = self.at;
@@ -256,7 +257,7 @@ impl Watch {
         }
     }
 
-    /// `from` is the accepted location of the peer.
+    /// Reports a closed connection. `from` is the peer's location, if the handshake accepted it.
     pub fn rejected(&self, peer: &Peer, from: Option<Loc>, rejection: &Rejection) {
         if let Some(suppressed) = self.count(rejection.cause(), None) {
             let at = self.at;

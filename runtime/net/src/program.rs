@@ -28,8 +28,8 @@ use crate::streams::LogWriter;
 
 pub use crate::specification::{Instance, Program, Specification};
 
-/// For parameters whose module lists no constructors: there are none, or an older evc has generated
-/// it.
+/// The fallback for parameters whose module lists no constructors, either because there are none or
+/// because an older evc has generated the module.
 #[doc(hidden)]
 pub trait WithoutConstructors {
     /// The names that values in a configuration may use besides those of locations.
@@ -45,8 +45,9 @@ impl<Params> WithoutConstructors for Params {}
 /// evc_net::program!(Ring, "leader-ring", spec);
 /// ```
 ///
-/// The messages as the parameters determine them, and the constructors of data types, may follow
-/// the module. Current modules provide both, so this is only for modules of an older evc:
+/// Two more arguments may follow the module: a function from the parameters to the messages, and
+/// the constructors of data types. Current modules provide both, so this is only for modules of an
+/// older evc:
 ///
 /// ```text
 /// evc_net::program!(Ring, "leader-ring", spec, |_| Ok(spec::Messages::new()));
@@ -134,7 +135,7 @@ where
     }
 }
 
-/// A function that gives the version that a program takes over from, for its configuration.
+/// A function from a program's configuration to the version that the program takes over from.
 type Before<'f> = Option<&'f (dyn Fn(&Config) -> Predecessor + Sync)>;
 
 fn run(
@@ -161,7 +162,7 @@ fn run_here(specification: &impl Specification, usual: Option<&str>, from: Befor
     ExitCode::from(code)
 }
 
-/// The exit status of a program, which has finished or reports an error here.
+/// The exit status for the result of a program. Also prints the error, if there is one.
 fn ended(name: &str, result: Result<(), ProgramError>) -> u8 {
     match result {
         Ok(()) => 0,
@@ -175,7 +176,7 @@ pub const LOG_LEVELS: [&str; 6] = ["off", "error", "warn", "info", "debug", "tra
 /// How a program logs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Log {
-    /// From which level up.
+    /// The least severe level that is logged.
     pub level: LevelFilter,
     /// Whether lines start with the time (UTC).
     pub time: bool,

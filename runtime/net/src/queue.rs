@@ -1,4 +1,4 @@
-//! The messages that wait for a link to write them, and why others are lost instead.
+//! The queue of messages that wait for a link to write them, and the reasons why messages are lost.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
@@ -130,7 +130,7 @@ impl Queue {
         waiting.messages = 0;
     }
 
-    /// Notes that the messages that were taken and not written have another length now.
+    /// Notes the new length of the messages that were taken but are not written yet.
     pub fn resized(&self, bytes: usize) {
         self.lock().in_writing = bytes;
     }

@@ -2,8 +2,8 @@
 //!
 //! The format is that of [`evc_runtime::trace::live`]. A [`Spool`] writes the lines, and a message
 //! leaves the program only when the lines before it are written. So the file contains every message
-//! that others have received from the program, even if it was killed. Only for a disk that hangs
-//! the nodes do not wait.
+//! that others have received from the program, even if it was killed. The exception is a disk that
+//! hangs: the nodes do not wait for it.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -34,7 +34,7 @@ pub(crate) struct Recorder {
 }
 
 impl Recorder {
-    /// Starts to record the run of that number, in which these nodes lie, appending to the file.
+    /// Starts to record the run `run`, appending to the file. `liars` are the nodes that lie.
     ///
     /// # Errors
     /// If the file cannot be written, is not a trace, or another program is writing to it.
@@ -89,7 +89,7 @@ impl Recorder {
         });
     }
 
-    /// Records that a process faults in its first state when it says what it offers.
+    /// Records that a process faults while it computes the offers of its first state.
     pub fn offer_fault(&self, at: Loc, fault: &Fault) {
         self.write(|out| live::write_offer_fault(at, self.time_ms(), fault, out));
     }

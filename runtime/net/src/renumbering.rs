@@ -10,7 +10,7 @@ use evc_runtime::{Header, Schema};
 #[derive(Clone, Debug)]
 pub(crate) struct Renumbering {
     from: Arc<Table>,
-    /// The number in the other table of each message, if that has it.
+    /// For each message, its number in the other table, if that table has the message.
     numbers: Vec<Option<u32>>,
 }
 
@@ -40,8 +40,8 @@ impl Renumbering {
         Ok(Renumbered::Written)
     }
 
-    /// Reads a message of a log, for the schema of the other table. Its end is not known before it
-    /// is read, so ever longer beginnings of the input are tried.
+    /// Reads a message of a log, for the schema of the other table. The end of the message is not
+    /// known in advance, so this tries longer and longer prefixes of the input.
     pub fn decode<S: Schema>(
         &self,
         schema: &S,

@@ -1,8 +1,8 @@
 //! How the connections of a location are secured: not at all, or with mutual TLS.
 //!
 //! With a table `[tls]` in the configuration, both ends show a certificate of the cluster's
-//! authority, and may act only as the location that it names. A program without the cargo feature
-//! `tls` refuses such a configuration.
+//! authority, and each end may act only as the location that its certificate names. A program
+//! without the cargo feature `tls` refuses such a configuration.
 
 use evc_runtime::Loc;
 

@@ -58,7 +58,7 @@ use keys::{Checker, Secret};
 use scopes::{EVERY_VERSION, Scopes};
 use values::Values;
 
-/// The first byte of a signed message's payload.
+/// The first two bytes of a signed message's payload.
 const MARK: [u8; 2] = [0x80, 0];
 
 /// A prefix of the signed bytes, so that signatures for other purposes are not valid here.
@@ -176,7 +176,7 @@ impl LazySigner {
     }
 }
 
-/// Signs the values in an initial message, as the clients that it represents.
+/// Signs the values in an initial message with the keys of the clients that are their signers.
 ///
 /// # Errors
 /// If a client does not sign, or its private key cannot be used here.

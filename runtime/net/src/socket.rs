@@ -77,7 +77,7 @@ impl Acceptor {
         }
     }
 
-    /// Where it accepts them.
+    /// The address at which it accepts connections.
     pub fn here(&self) -> Peer {
         match self {
             Self::Tcp(_, here) => Peer::Tcp(*here),

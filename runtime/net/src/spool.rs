@@ -1,8 +1,8 @@
 //! Spools: bounded buffers of lines, each with a thread that writes them.
 //!
 //! A pipe without a reader or a disk that hangs then blocks that thread, not the nodes. A slow
-//! reader slows the nodes down when the buffer is full. If it takes less than a chunk within
-//! [`WAIT_MAX`], the spool drops lines until its buffer is empty.
+//! reader slows the nodes down when the buffer is full. If the reader takes less than a chunk
+//! within [`WAIT_MAX`], the spool drops lines until its buffer is empty.
 
 #[cfg(test)]
 mod tests;
@@ -15,7 +15,7 @@ use std::{io, thread};
 /// The capacity of a spool in bytes. A single line may be longer.
 const BUFFER_BYTES_MAX: usize = 8 << 20;
 
-/// The length from which lines go into the next write.
+/// The length at which a chunk is full: further lines go into the next write.
 const CHUNK_BYTES: usize = 1 << 16;
 
 /// The longest time for which a spool blocks the nodes.
@@ -26,7 +26,7 @@ pub(crate) trait Sink: Send + 'static {
     /// Writes complete lines, and reports its own errors.
     fn write(&mut self, lines: &[u8]);
 
-    /// Reports that so many lines are missing after those that were written.
+    /// Reports the number of lines that were dropped after the written ones.
     fn dropped(&mut self, lines: u64);
 }
 
@@ -84,7 +84,7 @@ impl Spool {
     /// Appends a line, which includes its line break.
     ///
     /// # Errors
-    /// If the buffer stays full, or has not become empty since it was.
+    /// If the buffer stays full, or has not become empty since it was last full.
     pub fn push(&self, line: &[u8]) -> Result<(), Dropped> {
         let mut buffer = self.0.lock();
         if buffer.dropped == 0 && !buffer.has_room(line) {

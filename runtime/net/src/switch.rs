@@ -2,10 +2,12 @@
 //!
 //! A client takes these steps with every node, each on a connection of its own:
 //!
-//! 1. It asks for the node's version. If one does not answer or has another, nothing has changed.
+//! 1. It asks for the node's version. If a node does not answer or has another version, nothing has
+//!    changed.
 //! 2. It asks the node to *agree*: to refuse older versions, also after a restart with its data
-//!    folder. If one does not, the others withdraw.
-//! 3. It sends the message. Before the node receives it, its agreement becomes final.
+//!    folder. If a node does not agree, the others withdraw.
+//! 3. It sends the message. The node's agreement becomes final before the node receives the
+//!    message.
 //!
 //! So a node that has received the message never exchanges messages with an old one. If the client
 //! ends between two steps, it can begin again; nodes that have the message then get it once more.

@@ -18,7 +18,7 @@ pub(crate) struct Queues<M> {
     pub delayed: BinaryHeap<Reverse<Delayed<M>>>,
     /// How many messages have been delayed so far; orders those that are due at the same time.
     pub delays: u64,
-    /// Wakes the node when one is due, or something else.
+    /// The timer that wakes the node when a delayed message or anything else is due.
     pub wakeup: Wakeup,
     /// How many messages to itself the node handles before the next one from the inbox.
     pub own_first: usize,

@@ -108,7 +108,8 @@ impl Identity {
         known: &[Loc],
     ) -> Result<(Connection, Proof), HandshakeError> {
         let secure = async {
-            // Lets the node see the first byte before TLS reads it. All others go past the buffer.
+            // Lets the node see the first byte before TLS reads it. All later bytes bypass the
+            // buffer.
             let mut stream = BufReader::with_capacity(1, stream);
             if stream.fill_buf().await? != [FIRST_BYTE] {
                 return Ok((Connection::over(stream), Proof::Missing));

@@ -1,13 +1,13 @@
 //! Messages whose signatures a node verifies only if they have an effect.
 //!
-//! Where three of four votes are enough, the last one changes nothing, and to verify it would take
-//! longer than to handle it. So a copy of the process handles a message with a few signatures. If
-//! the copy is then as before and sends nothing, the signatures do not matter. Otherwise the node
-//! verifies them, and takes over the copy. If to copy a process takes longer than a signature, the
-//! node verifies all for a while.
+//! Where three of four votes are enough, the last one changes nothing, and verifying it would take
+//! longer than handling it. So if a message has only a few signatures, a copy of the process
+//! handles it first. If the copy is unchanged and sends nothing, the signatures do not matter.
+//! Otherwise the node verifies them, and replaces the process by the copy. If copying the process
+//! takes longer than verifying a signature, the node verifies all signatures for a while.
 //!
-//! To verify several signatures together takes less time for each. So a busy node that has to
-//! verify one also verifies those of messages that wait.
+//! Verifying several signatures together takes less time for each. So when a busy node has to
+//! verify a signature, it also verifies the signatures of waiting messages.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, OnceLock};
@@ -23,13 +23,13 @@ use crate::signing::{SignatureError, Signers};
 /// How long it may take to copy a process.
 const COPY_TIME_MAX: Duration = Duration::from_micros(10);
 
-/// For how many messages a process is not copied if that took longer.
+/// The number of messages for which copying is skipped after a copy took too long.
 const PAUSE: u32 = 1000;
 
 /// Copies a process, unless that takes too long.
 #[derive(Default)]
 pub(crate) struct ProcessCopier {
-    /// For how many messages it does not.
+    /// The remaining number of messages for which copying is skipped.
     pub pause: u32,
 }
 
@@ -48,22 +48,22 @@ impl ProcessCopier {
     }
 }
 
-/// A connection, as far as the node has to tell it about the messages that it brought.
+/// The state through which the node tells a connection what became of the connection's messages.
 #[derive(Default)]
 pub(crate) struct ConnectionState {
-    /// How many messages with signatures to verify the node has not handled.
+    /// The number of unhandled messages that have signatures to verify.
     waiting: AtomicUsize,
-    /// Why the node has refused one.
+    /// Why the node has refused a message.
     refused: OnceLock<SignatureError>,
-    /// Notifies the connection of that.
+    /// Notifies the connection of the refusal.
     refusal: Notify,
-    /// Notifies the connection that no such message waits.
+    /// Notifies the connection that no message with signatures to verify waits.
     done: Notify,
 }
 
 impl ConnectionState {
     /// The signatures that the node still has to verify for a message, perhaps none. The node
-    /// ignores the message if it has refused one before it.
+    /// ignores the message if it has refused an earlier message of the connection.
     pub fn unverified(self: &Arc<Self>, claims: Vec<Claim>) -> Unverified {
         if !claims.is_empty() {
             self.waiting.fetch_add(1, Ordering::Relaxed);
@@ -114,8 +114,9 @@ impl Unverified {
         &self.claims
     }
 
-    /// Lets a process handle the message. `None` if the node refuses the message, which has then no
-    /// effect. If it verifies signatures, it also takes some `ahead`, of messages that wait.
+    /// Lets a process handle the message. `None` if the node refuses the message, which then has no
+    /// effect. If the node verifies the signatures, it also verifies some from `ahead`, which
+    /// belong to waiting messages.
     pub fn step<'c, P: Process>(
         &'c self,
         signers: &Signers,
@@ -149,7 +150,7 @@ impl Unverified {
     fn verify<'c>(&'c self, signers: &Signers, ahead: impl Iterator<Item = &'c Claim>) -> bool {
         signers.verify_ahead(self.claims.iter().chain(ahead));
         let Err(error) = signers.verify_here(&self.claims) else { return true };
-        // There is no earlier one: after that, no message of this connection is handled.
+        // There is no earlier refusal: after a refusal, no message of this connection is handled.
         self.origin.refused.get_or_init(|| error);
         self.origin.refusal.notify_one();
         false

@@ -1,9 +1,9 @@
 //! The versions of a specification with which a node works.
 //!
-//! A node works with every version whose messages fit its own, with two exceptions. If it was told
-//! its predecessor, it refuses what is neither that nor its own version nor its successor. And once
-//! it has agreed to a [switch](crate::switch), it refuses what is older than itself. Clients are
-//! never refused for their version.
+//! A node works with every version whose messages fit its own, with two exceptions. If the node was
+//! told its predecessor, it accepts only that predecessor, its own version and its successor. And
+//! once it has agreed to a [switch](crate::switch), it refuses older versions. Clients are never
+//! refused for their version.
 
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -49,7 +49,7 @@ impl Purpose {
 pub(crate) struct Versions {
     /// Its messages.
     pub table: Arc<Table>,
-    /// Those of its predecessor, if that is named.
+    /// The messages of its predecessor, if one is named.
     pub old: Option<Arc<Table>>,
     /// The locations whose versions count: the other nodes, for a node.
     nodes: BTreeSet<Loc>,
@@ -73,7 +73,7 @@ pub(crate) struct Knowledge {
 }
 
 impl Versions {
-    /// Those of a node.
+    /// The versions of a node.
     pub fn new(knowledge: Knowledge) -> Self {
         let Knowledge { table, old, is_told, nodes, agreement, notes } = knowledge;
         let old = old.filter(|old| old.fingerprint != table.fingerprint).map(Arc::new);
@@ -82,13 +82,13 @@ impl Versions {
         Self { table: Arc::new(table), old, nodes, is_told, agreement, notes }
     }
 
-    /// Those of a client, which may know the messages of the version before.
+    /// The versions of a client, which may know the messages of the version before.
     pub fn of_client(table: Table, old: Option<Table>) -> Self {
         let (nodes, agreement) = Default::default();
         Self::new(Knowledge { table, old, is_told: false, nodes, agreement, notes: None })
     }
 
-    /// Those of a client that asks nodes to agree on a version.
+    /// The versions of a client that asks nodes to agree on a version.
     pub fn of_coordinator(table: Table, version: u128) -> Self {
         let versions = Self::of_client(table, None);
         versions.agreement().version = version;
@@ -132,7 +132,8 @@ impl Versions {
         Err(format!("`{loc}` {why}"))
     }
 
-    /// Does what a peer has connected for. When this returns, a crash does not undo it.
+    /// Carries out the purpose of a peer's connection. Once this returns, the effect survives a
+    /// crash.
     pub async fn serve(
         &self,
         purpose: Purpose,

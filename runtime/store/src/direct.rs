@@ -1,8 +1,8 @@
-//! Writes past the system's cache.
+//! Direct writes, which bypass the system's cache.
 //!
 //! The system syncs a file by writing its changed pages and then having the disk empty its cache.
-//! If the file does not grow, one write can do both, which is faster. It has to consist of whole
-//! blocks.
+//! If the file does not grow, one write can do both, which is faster. Such a write has to consist
+//! of whole blocks.
 
 use std::fs::{File, OpenOptions};
 use std::io::{self, Seek, SeekFrom, Write};
@@ -22,7 +22,7 @@ pub(crate) const BLOCK: usize = 4096;
 /// How much memory is kept for later writes.
 const KEPT_BYTES_MAX: usize = 1 << 18;
 
-/// A file of which whole blocks are written.
+/// A file that is written in whole blocks.
 #[derive(Debug)]
 pub(crate) struct Direct {
     file: File,
@@ -34,7 +34,7 @@ impl Direct {
     /// Opens a file.
     ///
     /// # Errors
-    /// Also if the file system does not support this.
+    /// If the file cannot be opened, or the file system does not support direct writes.
     pub fn open(path: &Path) -> io::Result<Self> {
         let flags = FLAGS.ok_or(io::ErrorKind::Unsupported)?;
         Ok(Self { file: open(path, flags)?, buffer: Vec::new() })

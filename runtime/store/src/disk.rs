@@ -16,13 +16,13 @@ const LOCK: &str = "lock";
 #[derive(Debug)]
 pub struct Disk {
     folder: PathBuf,
-    /// The one that is being written.
+    /// The file that is being written.
     open: Option<(String, File)>,
     /// The open file for writes of whole blocks.
     direct: Option<(String, Direct)>,
-    /// Whether the file system does not support that; the same for all clones.
+    /// Whether the file system does not support direct writes; the same for all clones.
     is_indirect: Arc<AtomicBool>,
-    /// Keeps the lock while it or a clone lives; `None` for readers.
+    /// The lock, which is held while this value or a clone lives; `None` for readers.
     lock: Option<Arc<File>>,
 }
 
@@ -77,7 +77,7 @@ impl Disk {
 }
 
 impl Disk {
-    /// Writes blocks past the system's cache; `false` if that is not possible.
+    /// Writes blocks, bypassing the system's cache; `false` if that is not possible.
     fn bypass(&mut self, name: &str, place: u64, blocks: &[u8]) -> io::Result<bool> {
         let direct = match self.direct.take().filter(|(open, _)| open == name) {
             Some((_, direct)) => direct,
@@ -96,7 +96,7 @@ impl Disk {
     }
 }
 
-/// Creates a folder with those above it, all of which survive a crash.
+/// Creates a folder and its parents, so that they all survive a crash.
 fn create(folder: &Path) -> io::Result<()> {
     if folder.is_dir() {
         return Ok(());

@@ -7,12 +7,12 @@ use std::io;
 /// Nothing is certain to survive a crash before it is synced: neither the bytes of a file
 /// ([`sync`](Self::sync)) nor its name ([`sync_folder`](Self::sync_folder)).
 pub trait Files: Clone + Send + 'static {
-    /// The length of the file that is given up when the disk is full: how much can still be written
-    /// then.
+    /// The length of the reserve: a file that is removed when the disk is full, so that this many
+    /// bytes can still be written.
     const RESERVE_BYTES: usize;
 
-    /// How much space a log gets ahead of what is written to it, at least and at most. It is
-    /// cheaper to sync bytes in space that a file has than a file that has grown.
+    /// The least and the greatest space that is preallocated for a log. Syncing bytes in
+    /// preallocated space is cheaper than syncing a file that has grown.
     const SPACE_BYTES: (usize, usize);
 
     /// Writes in different blocks of this length do not affect each other.

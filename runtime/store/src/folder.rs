@@ -21,8 +21,8 @@ pub(crate) struct Folder<F> {
     pub run: u64,
     /// Notices for the user.
     pub notices: Vec<Notice>,
-    /// How often the reserve was given up, here or by [`Folder::another`], and how often this one
-    /// knows of.
+    /// How often the reserve was given up, here or by [`Folder::another`]. `known` is the count
+    /// that this handle saw last.
     given_up: Arc<AtomicU64>,
     known: u64,
 }
@@ -85,7 +85,7 @@ impl<F: Files> Folder<F> {
             if !self.names()?.iter().any(|name| name == RESERVE) {
                 return Ok(false);
             }
-            // Before it is gone, so that the others do not miss it.
+            // Counted before the reserve is removed, so that other handles do not miss the removal.
             self.given_up.fetch_add(1, Ordering::AcqRel);
         }
         self.known = self.given_up.load(Ordering::Acquire);
@@ -95,7 +95,7 @@ impl<F: Files> Folder<F> {
                 let megabytes = F::RESERVE_BYTES >> 20;
                 self.notices.push(Notice::Full { path: path.clone(), megabytes });
             }
-            // Another one was quicker.
+            // Another handle has removed the reserve first.
             Err(error) if error.kind() == io::ErrorKind::NotFound => {}
             Err(error) => return Err(system("remove", path)(error)),
         }

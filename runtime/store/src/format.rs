@@ -7,7 +7,7 @@
 //! | `log-N` | the frames from the number N on; the first one describes who writes the log |
 //! | `state-N` | one frame, which replaces all frames before the number N |
 //! | `note` | one frame with the number 0, which the caller replaces as it likes |
-//! | `reserve` | zeros, which are given up when the disk is full |
+//! | `reserve` | pseudo-random bytes, which are given up when the disk is full |
 //! | `lock` | nothing; locked by the program that uses the folder |
 //!
 //! A file whose name ends in `.new` is incomplete, and ignored. Every log, state or note starts
@@ -32,17 +32,18 @@
 //!
 //! A compressed content is its length in 4 bytes, followed by one block of the format LZ4.
 //!
-//! In a log, any number of zeros may be before and behind a frame: a frame starts in a new block
-//! of the disk if the one before it was still being written, and behind the last one is space for
-//! further frames.
+//! In a log, any number of zeros may precede and follow a frame: a frame starts in a new block of
+//! the disk if the previous frame was still being written, and the last frame is followed by space
+//! for further frames.
 //!
 //! Several frames may be written at the same time. So after a crash, the last frames of the last
-//! log can be incomplete, and intact ones can be behind them. Nothing has followed from any of
-//! these. But a damaged frame that was synced when an intact one was written is a damaged disk.
+//! log can be incomplete, and intact frames can follow them. The node has not relied on any of
+//! these frames. But if an intact frame says that a damaged frame was already synced, the disk is
+//! damaged.
 //!
-//! Version 2 has the same frames, but no note, and nodes have put less into its frames.
-//! In version 1, frames have neither a character nor `synced`, and are not compressed. Each was
-//! synced before the next one was written, directly behind it.
+//! Version 2 has the same frames, but no note, and nodes have put less into its frames. In version
+//! 1, frames have neither a character nor `synced`, and are not compressed. Each frame was synced
+//! before the next was written, and the next follows it directly.
 
 use std::borrow::Cow;
 
@@ -73,7 +74,7 @@ const DIGEST_BYTES: usize = 8;
 /// The greatest length of a frame's content.
 pub const CONTENT_BYTES_MAX: usize = u32::MAX as usize;
 
-/// How many damaged frames may precede an intact one for it to be found.
+/// The greatest number of damaged frames after which an intact frame is still found.
 const DAMAGED_MAX: u64 = 1 << 16;
 
 /// The header of an intact file.
@@ -184,8 +185,8 @@ fn decompress(content: &[u8]) -> Option<Vec<u8>> {
     block::decompress(block, u32::from_be_bytes(*length) as usize).ok()
 }
 
-/// Appends a frame. All frames before the number `synced` are. The content is compressed if that
-/// makes it shorter.
+/// Appends a frame. All frames before the number `synced` are synced. The content is compressed if
+/// that makes it shorter.
 pub fn put(run: u64, number: u64, synced: u64, content: &[u8], out: &mut Vec<u8>) {
     let length = u32::try_from(content.len()).expect("callers check the length");
     let compressed = [&length.to_be_bytes(), &*block::compress(content)].concat();

@@ -1,13 +1,13 @@
-//! Keeps what a node has handled on disk, so that the node survives a crash.
+//! Stores the events that a node has handled on disk, so that the node survives a crash.
 //!
 //! A [`Store`] is a folder with a *log*, to which batches of bytes are appended, and from time to
 //! time a *state*, which replaces all batches before it. The caller gives the bytes their meaning.
 //! [`format`](mod@format) describes the files.
 //!
 //! Guarantees, however a program or a machine ends:
-//! - a batch is there if it and all before it are [written](BatchWriter::write);
+//! - a batch survives if it and all earlier batches are [written](BatchWriter::write);
 //! - batches come back whole and in order, and none is missing before another one;
-//! - of the others, only those come back before which none is missing;
+//! - any other batch comes back only if no earlier batch is missing;
 //! - damage is an error, never an omission, unless it concerns the end of the log: damaged last
 //!   batches look like those that a crash has interrupted, so they are cut off and
 //!   [reported](Notice).

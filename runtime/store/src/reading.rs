@@ -52,9 +52,9 @@ pub struct Kept {
     pub notices: Vec<Notice>,
 }
 
-/// Reads the contents of a folder and changes nothing, so another program may be writing there.
-/// Then files disappear and are incomplete while they are read. So a problem only counts if it is
-/// still there when the folder is read again.
+/// Reads the contents of a folder and changes nothing, so another program may be writing there. In
+/// that case, files may disappear or be incomplete while they are read. So a problem only counts if
+/// it is still there when the folder is read again.
 ///
 /// # Errors
 /// If something is damaged or missing, or the system refuses something.
@@ -112,7 +112,8 @@ impl Reading {
         Ok(found)
     }
 
-    /// The start of a file, whose run has to be that of the others, and the bytes behind it.
+    /// The start of a file, and the bytes behind it. The file must have the same run as the other
+    /// files.
     fn open<F: Files>(&mut self, files: &F, name: &str) -> Result<(Start, Vec<u8>), StoreError> {
         let path = files.path(name);
         let mut bytes = files.read(name).map_err(system("read", path.clone()))?;

@@ -8,8 +8,8 @@ use crate::format::{self, CONTENT_BYTES_MAX};
 use crate::problems::{Notice, StoreError, is_full, system};
 use crate::reading::{Kept, NOTE, Reading, log, numbers, state};
 
-/// A folder to which batches are appended. The store gives each its place, and a [`BatchWriter`]
-/// writes it. Several can write at the same time.
+/// A folder to which batches are appended. The store gives each batch its place, and a
+/// [`BatchWriter`] writes the batch. Several writers can write at the same time.
 #[derive(Debug)]
 pub struct Store<F> {
     folder: Folder<F>,
@@ -99,7 +99,7 @@ impl<F: Files> Store<F> {
     /// [Reads](Untouched::read) a folder and [opens](Untouched::open) it.
     ///
     /// # Errors
-    /// As for these.
+    /// As for those two functions.
     pub fn open(files: F, run: u64) -> Result<(Self, Kept), StoreError> {
         let (folder, kept) = Untouched::read(files)?;
         Ok((folder.open(run)?, kept))
@@ -140,7 +140,7 @@ impl<F: Files> Store<F> {
         self.under_way.first().copied().unwrap_or(self.next)
     }
 
-    /// Cuts off what is behind the log in its file, and syncs it.
+    /// Truncates the file to the length of the log, and syncs the file.
     fn end(&mut self) -> Result<(), StoreError> {
         let Self { folder: Folder { files, .. }, log, length, .. } = self;
         let path = files.path(log);
@@ -149,7 +149,7 @@ impl<F: Files> Store<F> {
     }
 
     /// Begins another log, and returns its number; `head` describes who writes it. The store must
-    /// be [calm](Self::is_idle).
+    /// be [idle](Self::is_idle).
     ///
     /// # Errors
     /// If the system refuses something.
@@ -173,7 +173,7 @@ impl<F: Files> Store<F> {
     /// the store has to be [told](Self::written).
     ///
     /// Returns nothing if the file has to grow first, for which the store must be
-    /// [calm](Self::is_idle).
+    /// [idle](Self::is_idle).
     ///
     /// # Errors
     /// If the system refuses something.
@@ -255,7 +255,7 @@ impl<F: Files> BatchWriter<F> {
     pub fn write(&mut self, placed: &Placed) -> Result<(), StoreError> {
         let Placed { log, place, blocks, .. } = placed;
         while let Err(error) = self.0.files.fill(log, *place, blocks) {
-            // Some systems need room also for what replaces other bytes.
+            // Some file systems need free space even to overwrite bytes.
             if !self.0.makes_room(&error)? {
                 return Err(system("write to", self.0.files.path(log))(error));
             }

@@ -84,7 +84,7 @@ pub enum RunError {
     Panicked {
         /// The node's location.
         loc: Loc,
-        /// The error of the data folder.
+        /// The error of the task that ended.
         source: JoinError,
     },
 }

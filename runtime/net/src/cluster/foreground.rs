@@ -1,4 +1,4 @@
-//! Runs nodes as the main work of a program, which signals stop and reconfigure.
+//! Runs nodes as the main work of a program. Signals stop and reconfigure the nodes.
 
 use std::sync::Arc;
 
@@ -18,8 +18,8 @@ use crate::streams;
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     /// Does the same as [`Cluster::run`] until a signal (SIGINT, or SIGTERM where it exists) ends
-    /// the run. If that takes more than two seconds besides storing states, or a second signal
-    /// comes, the program exits.
+    /// the run. The program exits if stopping takes more than two seconds, not counting the time to
+    /// store states, or if a second signal comes.
     ///
     /// # Errors
     /// As for [`Cluster::run`], and if the system provides no signals.

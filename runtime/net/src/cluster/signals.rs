@@ -1,7 +1,7 @@
 //! The signals that end a run or change it.
 //!
-//! A thread of their own receives them. So they take effect also during a long step, while a data
-//! folder is read, and while the reader of the output does not read.
+//! A separate thread receives the signals. So they take effect also during a long step, while a
+//! data folder is read, and while the reader of the output does not read.
 
 use std::io;
 use std::sync::{Arc, OnceLock};
@@ -14,14 +14,14 @@ use tracing::warn;
 use crate::background::Background;
 use crate::stop::Stopper;
 
-/// How long the program has after the first signal to end by itself, besides the time in which
-/// nodes store their state. Links need most of it.
+/// The time limit for the program to end by itself after the first signal, not counting the time in
+/// which nodes store their state. Links need most of this time.
 const STOP_TIME_MAX: Duration = Duration::from_millis(1400);
 
-/// How long it has after a second signal.
+/// The time limit after a second signal.
 const EXIT_TIME_MAX: Duration = Duration::from_millis(200);
 
-/// The interval in which the thread looks whether nodes store their state.
+/// The interval at which the thread checks whether nodes are storing their state.
 const TICK: Duration = Duration::from_millis(100);
 
 /// The signals since this was created.
@@ -32,8 +32,8 @@ pub(crate) struct Signals {
 }
 
 impl Signals {
-    /// Begins to receive signals. One that ends the run exits the program, unless this is dropped
-    /// in time.
+    /// Begins to receive signals. After a signal that ends the run, the program exits unless this
+    /// value is dropped in time.
     ///
     /// # Errors
     /// If the system provides no signals or no thread.
@@ -95,8 +95,8 @@ async fn stop_time(stopper: &OnceLock<Stopper>) {
     }
 }
 
-/// Lets a write beyond the limit on the size of files fail with an error, instead of killing the
-/// program without a word.
+/// Makes a write beyond the file size limit fail with an error, instead of silently killing the
+/// program.
 ///
 /// # Errors
 /// If the system provides no signals.
@@ -110,7 +110,7 @@ pub(crate) fn survive_file_size_limit() -> io::Result<()> {
 /// A signal to a run.
 #[derive(Clone, Copy)]
 pub(crate) enum Signal {
-    /// It ends the run, and is called this.
+    /// A signal that ends the run, with its name for the log.
     End(&'static str),
     /// The configuration has changed.
     #[cfg_attr(not(unix), expect(dead_code, reason = "only Unix has it"))]
@@ -145,7 +145,7 @@ impl Source {
     }
 }
 
-/// The signals of the system: here there is one.
+/// The signals of the system: only Ctrl-C on this platform.
 #[cfg(not(unix))]
 struct Source;
 

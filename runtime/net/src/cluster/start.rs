@@ -1,4 +1,4 @@
-//! How a node starts: for the first time, or with what it was doing when it ended.
+//! How a node starts: for the first time, or from the state in which it ended.
 
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, VecDeque};
@@ -27,7 +27,7 @@ pub(crate) struct Start<P: Process> {
     pub contacts: Contacts,
     /// Its initial messages that it has not handled.
     pub first: Vec<P::Msg>,
-    /// Its memory on disk, if it has a data folder.
+    /// Its journal, if it has a data folder.
     pub journal: Option<Journal<P::Msg>>,
     /// The states and messages that clients in this program have to restore.
     pub forgotten: Forgotten<P::Msg>,

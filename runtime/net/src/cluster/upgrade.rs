@@ -20,7 +20,8 @@ pub(super) struct Node<'n> {
 }
 
 impl Node<'_> {
-    /// The versions with which it works. `keys` learns for which of them values may be signed.
+    /// The versions with which the node works. Also tells `keys` for which versions values may be
+    /// signed.
     ///
     /// # Errors
     /// If neither the configuration nor the folder says which version `--from` names.
@@ -45,7 +46,7 @@ impl Node<'_> {
 
         let fingerprints = signed_for.into_iter().chain(old.as_ref().map(|old| old.fingerprint));
         fingerprints.for_each(|fingerprint| keys.scopes.accept(fingerprint));
-        // Until the other nodes have been met, they are taken to be as this one was.
+        // Until this node meets the others, it assumes that they run the older evc that it ran.
         if older_evc.is_some() {
             config
                 .internal()

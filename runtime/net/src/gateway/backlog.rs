@@ -1,7 +1,7 @@
 //! The backlog of a gateway: the messages of nodes that wait for its subscriber.
 //!
-//! Nodes never wait for it. A message for which it has no room is dropped, and the subscriber is
-//! told so at the place of the gap.
+//! Nodes never wait for the subscriber. If the backlog has no room for a message, it drops the
+//! message and tells the subscriber so at the place of the gap.
 
 use std::collections::VecDeque;
 

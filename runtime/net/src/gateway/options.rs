@@ -28,7 +28,8 @@ pub struct GatewayError {
 impl Gateways {
     /// Reads the values of the option `--gateway`: each is `NAME=ADDR`, or `ADDR` if the
     /// configuration has one external location. `type_parameters` has the type of each type
-    /// parameter as evml text, without which no value of it can be read from JSON.
+    /// parameter as evml text; the gateway needs that type to read the parameter's values from
+    /// JSON.
     ///
     /// # Errors
     /// If an address is not a loopback address, or a location is not external or named twice.

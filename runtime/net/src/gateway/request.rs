@@ -73,7 +73,8 @@ impl<S: Schema> Parser<S> {
         if self.schema.is_action(&msg) {
             return Err(format!("header: expected a message, found the action `{header}`"));
         }
-        // A node closes the link of a message that it cannot decode, which loses those behind it.
+        // If a node cannot decode a message, it closes the link, and the messages behind that one
+        // are lost.
         let mut bytes = Vec::new();
         self.schema.encode(&msg, &mut bytes);
         let decoded = self.schema.decode(&mut Reader::new(&bytes));

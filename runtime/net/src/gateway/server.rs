@@ -59,8 +59,8 @@ impl<S: Schema> Server<S> {
         Ok(Self { socket, schema, receiver, shared: Arc::new(shared) })
     }
 
-    /// Serves clients until the nodes have stopped, and then writes what waits for them, for at
-    /// most [`FLUSH_TIME_MAX`].
+    /// Serves clients until the nodes have stopped, and then writes the lines that wait for the
+    /// clients, for at most [`FLUSH_TIME_MAX`].
     pub async fn run(self) {
         let Self { socket, schema, mut receiver, shared } = self;
         let mut sessions = JoinSet::new();

@@ -1,7 +1,7 @@
 //! The session of one connection to a gateway.
 //!
-//! A session waits for its client, but nothing else does. It takes messages from the backlog only
-//! when it has written the last ones, and it stops reading while too many replies are unwritten.
+//! Only the session waits for its client. A session takes messages from the backlog only when it
+//! has written the previous ones, and it stops reading while too many replies are unwritten.
 
 use std::io;
 use std::net::SocketAddr;
@@ -26,10 +26,11 @@ use crate::embedded::Sender;
 use crate::observe::{Loss, Suppressed};
 use crate::socket::PEER_TIMEOUT;
 
-/// The length from which a session adds no further messages, or replies, to its unwritten ones.
+/// The length of unwritten output at which a session stops adding messages, and of unwritten
+/// replies at which it stops adding replies.
 const BATCH_BYTES: usize = 64 << 10;
 
-/// The number of lines after which the nodes, which share the thread, have their turn.
+/// The number of lines after which a session yields to the nodes, which share its thread.
 const LINES_IN_A_ROW: u64 = 32;
 
 /// The shared data of the sessions of one gateway.
@@ -38,7 +39,7 @@ pub(super) struct Shared<S: Schema> {
     pub at: Loc,
     pub parser: Parser<S>,
     pub state: Mutex<State<S>>,
-    /// The signal for sessions that the state has news for them.
+    /// The signal that tells sessions that the state has changed.
     pub news: watch::Sender<()>,
     /// The counters that limit the lines of the log.
     pub counters: Counters,

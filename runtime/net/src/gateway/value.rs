@@ -19,7 +19,7 @@ const QUOTED_MAX: usize = 40;
 
 /// A part of a JSON value that does not have its type.
 pub(super) struct Mismatch {
-    /// The way to the part, such as `[1].inl`.
+    /// The path to the part, such as `[1].inl`.
     pub path: String,
     /// The message, with the expected and the found value.
     pub problem: String,
@@ -218,7 +218,8 @@ fn digest(digits: &str) -> Option<Value> {
     Some(Value::Digest(<[u8; DIGEST_BYTES]>::try_from(bytes).ok()?.into()))
 }
 
-/// The location among `known` that a string names. `nouns` calls one of them, and several.
+/// The location among `known` that a string names. `nouns` has the singular and the plural by which
+/// an error refers to these locations.
 pub(super) fn location(json: &Json, known: &[Loc], nouns: (&str, &str)) -> Result<Loc, Mismatch> {
     let found = known.iter().find(|loc| Some(loc.name()) == json.as_str());
     found.copied().ok_or_else(|| {
@@ -227,7 +228,7 @@ pub(super) fn location(json: &Json, known: &[Loc], nouns: (&str, &str)) -> Resul
     })
 }
 
-/// The mismatch of a JSON value that is none of some names.
+/// The mismatch of a JSON value that is not one of `names`.
 pub(super) fn unknown_name(json: &Json, names: &[&str], (one, many): (&str, &str)) -> Mismatch {
     let help = alternatives(&shortened(json.as_str().unwrap_or_default()), one, many, names);
     Mismatch::new(format!("expected a known {one}, found {}; {help}", describe(json)))

@@ -78,7 +78,7 @@ pub enum HandshakeError {
          can come back only with that folder"
     )]
     FolderLost(Loc),
-    /// The peer keeps its state on disk, and was started with an old one.
+    /// The peer keeps its state on disk, and was started with an old copy of that state.
     #[error(
         "`{0}` was started with an old copy of its data folder, and has forgotten what it did since \
          then; it can come back only with the newest one"

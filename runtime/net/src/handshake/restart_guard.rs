@@ -8,7 +8,7 @@ use evc_runtime::Loc;
 
 use super::error::HandshakeError;
 
-/// The bit in the number of a run that says that the node keeps its state on disk.
+/// The bit that is set in the number of a run if the node keeps its state on disk.
 const LASTING: u64 = 1 << 53;
 
 /// Identifies one of the messages from one location to another.
@@ -29,16 +29,16 @@ impl MessageId {
         Self { run: chance >> 11, number: 0 }
     }
 
-    /// The first message of a node that keeps its state on disk. Others recognise this by the
-    /// number.
+    /// The first message of a node that keeps its state on disk. Peers recognise such a node by the
+    /// number of its run.
     pub fn restart_guard() -> Self {
         let Self { run, number } = Self::begin();
         Self { run: run | LASTING, number }
     }
 }
 
-/// Detects nodes that have forgotten their state: the run of each location that was seen, and the
-/// number of its next message.
+/// Detects nodes that have forgotten their state. For each location that it has seen, it stores the
+/// run and the number of the next message.
 #[derive(Clone, Debug, Default)]
 pub struct RestartGuard {
     runs: Arc<BTreeMap<Loc, Mutex<Option<MessageId>>>>,
@@ -47,7 +47,7 @@ pub struct RestartGuard {
 }
 
 impl RestartGuard {
-    /// Creates it for those locations.
+    /// Creates a guard for the locations `locs`.
     pub fn new(locs: impl IntoIterator<Item = Loc>, may_restart: bool) -> Self {
         let runs = Arc::new(locs.into_iter().map(|loc| (loc, Mutex::default())).collect());
         Self { runs, may_restart }

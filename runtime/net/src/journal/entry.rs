@@ -2,7 +2,8 @@
 //!
 //! A process is a deterministic function of its events, so these entries suffice to restore its
 //! state, its messages to itself and its timers. A batch contains the entries of some consecutive
-//! events. Each starts with the milliseconds since the one before it and a number for its form:
+//! events. Each entry starts with the milliseconds since the previous entry and a number for its
+//! form:
 //!
 //! | number | event | followed by |
 //! |---|---|---|
@@ -12,8 +13,9 @@
 //! | 3 | an action | the message |
 //! | 4 | a delayed message leaves, or comes back | its number among the delayed ones |
 //!
-//! A message is 0 for the boot message, otherwise 1, or 2 if it is signed, and its bytes. Numbers
-//! are varints, and everything has the form of [`evc_runtime::wire`].
+//! The boot message is written as 0. Any other message is written as 1, or 2 if it is signed,
+//! followed by its bytes. Numbers are varints, and everything has the form of
+//! [`evc_runtime::wire`].
 
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Loc, Schema};

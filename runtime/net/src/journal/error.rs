@@ -27,7 +27,7 @@ pub enum DataError {
         /// Its node.
         owner: String,
     },
-    /// The folder does not name the parts of its state, and they differ from those here.
+    /// The folder does not name the parts of its state, and the parts differ from this version's.
     #[error(
         "the state in the folder `{folder}` does not fit this version of the specification:\n\
          {difference}\nName the old version with `--from`, or start that one"
@@ -93,7 +93,7 @@ impl DataError {
         Self::Unreadable { folder: folder.to_owned(), problem: problem.to_string() }
     }
 
-    /// The exit status for this error: that of all problems with files.
+    /// The exit status for this error, which is the same for all problems with files.
     pub fn exit_code(&self) -> u8 {
         2
     }

@@ -142,7 +142,7 @@ impl Head {
         }
     }
 
-    /// Whether the parameter of a name certainly has the same value in both. A value can name
+    /// Whether the parameter `name` certainly has the same value in both heads. A value can name
     /// other parameters.
     pub fn agrees_on(&self, other: &Self, name: &str) -> bool {
         let (Some(these), Some(those)) = (&self.details, &other.details) else {
@@ -159,13 +159,15 @@ impl Head {
         let (Some(these), Some(those)) = (&self.details, &other.details) else {
             return self.parameters == other.parameters;
         };
-        // One that only one of them has is not used by both: programs get the whole configuration.
+        // A parameter in only one head is not used by both versions: programs get the whole
+        // configuration.
         let is_same =
             |(name, text): &(String, String)| those.parameter(name).is_none_or(|it| it == text);
         these.signs == those.signs && these.parameters.iter().all(is_same)
     }
 
-    /// The difference that would give the events of this log other effects at another node, if any.
+    /// How the head `now` differs from this one, if that would change the effects of this log's
+    /// events.
     pub fn difference(&self, now: &Self) -> Option<&'static str> {
         let has_messages = match (&self.details, &now.details) {
             _ if self.messages == now.messages => true,

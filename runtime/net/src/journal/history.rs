@@ -77,7 +77,7 @@ pub struct Node<'n, P, S> {
 /// there would be one.
 ///
 /// # Errors
-/// Those with which the node would not start.
+/// The errors that would keep the node from starting.
 pub fn replay<P: Process, S: Schema<Msg = P::Msg>>(
     folder: &Path,
     node: Node<'_, P, S>,

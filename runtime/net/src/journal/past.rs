@@ -76,7 +76,8 @@ pub(crate) struct Past<P, M> {
     pub outputs: BTreeMap<Loc, VecDeque<M>>,
 }
 
-/// A past as any version can read it: the bytes of the process, and messages as values.
+/// A node's state in a form that any version can read: the bytes of the process, and messages as
+/// values.
 pub(crate) type Stored<'b> = Past<&'b [u8], Arc<Msg>>;
 
 impl<P, M> Past<P, M> {

@@ -40,8 +40,8 @@ pub(crate) struct Replay<'a, 's, P: Process, S> {
 }
 
 impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
-    /// Repeats the events of a batch. `numbers` are the numbers here of its messages, if they
-    /// differ.
+    /// Repeats the events of a batch. `numbers` translates the batch's message numbers to this
+    /// version's, if they differ.
     pub fn batch(&mut self, batch: &[u8], numbers: Option<&Renumbering>) -> Result<(), String> {
         let mut input = Reader::trusting(batch);
         while input.remaining() > 0 {

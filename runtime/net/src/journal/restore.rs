@@ -1,6 +1,6 @@
 //! Restores a node from what its folder contains, without changing the folder.
 //!
-//! Only the version that has handled events may repeat them. If that is not the node's own, its
+//! Only the version that has handled events may repeat them. If the node runs another version, its
 //! [`Predecessor`] restores the folder, and the node takes over the state that results.
 
 use std::sync::Arc;
@@ -23,7 +23,7 @@ use crate::specification::{Generated, Instance, Program, Specification};
 #[derive(Clone)]
 pub struct Predecessor {
     name: String,
-    /// The configuration with its parameters, as far as the current one has them.
+    /// The current configuration, with only the parameters of the old version.
     config: Config,
     install: Arc<Install>,
 }
@@ -31,8 +31,9 @@ pub struct Predecessor {
 type Install = dyn Fn(&Config, Loc) -> Result<Box<dyn Installed>, String> + Send + Sync;
 
 impl Predecessor {
-    /// The version of a name. `install` gives its schema and its process at a location, for the
-    /// parameters of a configuration: those of `config`, or those that a data folder has kept.
+    /// Creates the version called `name`. `install` gives its schema and its process at a location,
+    /// for the parameters of a configuration: those of `config`, or those that a data folder has
+    /// kept.
     pub fn new<P: Process, S: Schema<Msg = P::Msg>>(
         name: &str,
         config: Config,
@@ -72,8 +73,8 @@ impl Predecessor {
         (self.install)(config, at).map_err(failed)
     }
 
-    /// The old node with the parameters of a log. An older format has only their digest, which may
-    /// be that of all in the configuration `now`.
+    /// The old node with the parameters of a log. An older format has only a digest of the
+    /// parameters, which may cover all parameters of the configuration `now`.
     fn as_in(&self, head: &Head, now: &Config, at: Loc) -> Result<Box<dyn Installed>, DataError> {
         let parameters = match &head.details {
             Some(details) => {
@@ -93,7 +94,7 @@ impl Predecessor {
     }
 }
 
-/// A configuration with the constructors of an old version, and only with its parameters.
+/// A configuration with the constructors of an old version, and only that version's parameters.
 fn own_config(old: &impl Specification, config: &Config) -> Config {
     let mut config = config.clone();
     let parameters = old.parameters();
@@ -183,7 +184,7 @@ pub(crate) struct Restorer<'a, P, S> {
     pub predecessor: Option<&'a Predecessor>,
 }
 
-/// A node as its folder has left it.
+/// A node as restored from its folder.
 pub(crate) struct Restored<P: Process> {
     pub past: Past<P, P::Msg>,
     /// The head of its next log.
@@ -210,8 +211,8 @@ impl Folder<'_> {
         logs.filter(|(_, batches)| !batches.is_empty())
     }
 
-    /// The node that has written the state. In an older format, the head does not describe it: it
-    /// is found among `known` by the digest of its texts.
+    /// The node that has written the state. In an older format, the head does not describe that
+    /// node, so it is looked up among `known` by the digest of its specification's texts.
     fn author(
         &self,
         now: &Head,
@@ -223,7 +224,7 @@ impl Folder<'_> {
             let is_same_version = first.is_version_of(now);
             return Ok(Author { head: first.clone(), is_same_version, knows_parameters: true });
         }
-        // Such versions went on with a state of the same shape, and did not write it anew.
+        // Versions with the older format reused a state of the same shape without rewriting it.
         let last = self.heads.iter().rfind(|head| head.described().is_none()).unwrap_or(first);
         let mut described = [now].into_iter().chain(known).chain(&self.heads);
         let found = described.find(|head| {
@@ -252,7 +253,8 @@ impl Folder<'_> {
         Err(DataError::Shape { folder: self.name.to_owned(), difference })
     }
 
-    /// The history of the node that starts now, which `head` describes and then contains.
+    /// The history of the starting node, which `head` describes. Also records the history in
+    /// `head`.
     fn lineage(&self, head: &mut Head, named: Option<u128>) -> Result<Lineage, DataError> {
         let version = head.version();
         let details = self.heads.iter().filter_map(|head| head.details.as_ref());

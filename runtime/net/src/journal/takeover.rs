@@ -1,6 +1,5 @@
-//! Gives a stored state to a process: as it is, or by the [rules for
-//! upgrades](evc_runtime::upgrade) if another version has written it, or the same with other
-//! parameters.
+//! Gives a stored state to a process. The [rules for upgrades](evc_runtime::upgrade) apply if the
+//! state was written by another version or with other parameters; otherwise it is used as it is.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -18,14 +17,14 @@ use crate::journal::past::{Past, Stored};
 /// The report of a takeover.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Report {
-    /// The writer of the state: the name of a version, or words for it.
+    /// The writer of the state: the name of a version, or a description of it.
     pub from: String,
     /// How many events the old version has repeated.
     pub repeated: u64,
     /// The changes of the parts of the state.
     pub changes: Vec<Change>,
-    /// The classes of the first event that do not act here, unless the specification reacts to the
-    /// takeover instead.
+    /// The classes that act at the first event, and so do not act here. Empty if the specification
+    /// reacts to the takeover instead.
     pub missed: Vec<String>,
 }
 
@@ -94,7 +93,7 @@ impl<S: Schema> Heir<'_, S> {
         let unreadable = |error| DataError::unreadable(self.folder, error);
         let mut stored = Stored::read(state).map_err(unreadable)?;
         if !author.is_same_version {
-            // One is enough, and only for a version that declares it.
+            // One `evc upgraded` message is enough, and only a version that declares it gets one.
             stored.own.retain(|msg| msg.header != Header::upgraded());
         }
         let mut reasons = self.unfit_messages(author, &stored);
@@ -168,7 +167,7 @@ impl<S: Schema> Heir<'_, S> {
         }
     }
 
-    /// A stored message as one of this version, or why it is none.
+    /// Converts a stored message to a message of this version, or says why it does not fit.
     fn message(&self, author: &Author, msg: &Msg) -> Result<S::Msg, Unfit> {
         if msg.header == Header::boot() {
             return Ok(self.schema.boot());
@@ -208,7 +207,7 @@ impl<S: Schema> Heir<'_, S> {
 /// The beginning of the reason for an output that does not fit.
 const OUTPUT: &str = "a client in the program may still need";
 
-/// Why a stored message is none of a version.
+/// Why a stored message does not fit a version.
 enum Unfit {
     Gone,
     Body,

@@ -1,7 +1,7 @@
 //! The threads that write the log and the states of a node.
 //!
-//! Each thread of the log writes and syncs one batch. While all of them do, the node goes on, and
-//! everything that it has given to them in the meantime becomes the next batch (group commit). A
+//! Each thread of the log writes and syncs one batch. While all these threads are busy, the node
+//! goes on, and the entries that it submits in the meantime become the next batch (group commit). A
 //! state is computed and written by a thread of its own, so that the log never waits for it.
 
 #[cfg(test)]
@@ -18,8 +18,8 @@ use evc_store::{Files, Notice, Placed, States, Store, StoreError};
 use tokio::sync::Notify;
 use tracing::warn;
 
-/// How many batches can be written at the same time. With one, each would wait for the one before
-/// it, which has often just begun.
+/// How many batches can be written at the same time. With a limit of one, each batch would wait for
+/// the previous write, which has often just begun.
 const WRITES_MAX: usize = 2;
 
 /// Something to write.
@@ -63,7 +63,7 @@ struct Waiting {
     state_bytes: usize,
     /// Whether the node has ended.
     closed: bool,
-    /// Whether nothing more is written to the log, and why, if that is not because of `closed`.
+    /// Whether the log has ended. `failure` has the reason, unless the reason is `closed`.
     has_ended: bool,
     failure: Option<StoreError>,
 }
@@ -71,13 +71,12 @@ struct Waiting {
 /// The log, which only one thread changes at a time.
 struct Log<F> {
     store: Store<F>,
-    /// The batches that would not certainly survive a crash: the number of each, and of its last
-    /// entry.
+    /// The batches that might not survive a crash: for each, its number and that of its last entry.
     unsynced: VecDeque<(u64, u64)>,
     /// Whether a thread waits until no batch is being written.
     is_awaited: bool,
-    /// Whether a change of the store has failed. A later batch would be behind a gap, and yet count
-    /// as synced with all entries before it.
+    /// Whether a change of the store has failed. A later batch would follow a gap, yet syncing it
+    /// would mark all earlier entries as synced.
     has_failed: bool,
 }
 
@@ -122,10 +121,10 @@ impl<F> SharedLog<F> {
 /// The progress of storing the node's state.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Progress {
-    /// The last one is written.
+    /// The last state is written.
     #[default]
     Written,
-    /// The client of the node has to say what its own is.
+    /// The node waits for the state of its client.
     Expected,
     /// It is being written.
     Writing,
@@ -165,8 +164,8 @@ impl Shared {
         !waiting.jobs.is_empty() && !waiting.has_ended
     }
 
-    /// Writes until the log has ended. The thread that has the log takes the next job, so the
-    /// batches are in the order of the jobs.
+    /// Writes until the log has ended. The thread that holds the log's lock takes the next job, so
+    /// the batches are in the order of the jobs.
     fn write<F: Files>(&self, head: &[u8], shared_log: &SharedLog<F>) -> Result<(), StoreError> {
         let mut batch_writer = shared_log.lock().store.batch_writer();
         loop {
@@ -241,7 +240,7 @@ impl Shared {
         let states = store.states();
         let keep: Keep = Box::new(move |state| keep(at, states, log, state));
         let mut waiting = self.lock();
-        // Another state has other events before it.
+        // A state with another number covers other events, so it must not use this log.
         if waiting.number == expected {
             waiting.keep = Some(keep);
         }
@@ -362,7 +361,7 @@ fn bug(at: Loc) -> StoreError {
     StoreError::System { action: "write the state of", path: at.to_string(), source }
 }
 
-/// The node's end. When it is dropped, the threads write what waits and end.
+/// The node's handle to the threads. When it is dropped, they write the waiting entries and end.
 pub(crate) struct Writer(Arc<Shared>);
 
 impl Writer {
@@ -373,7 +372,7 @@ impl Writer {
     pub fn start<F: Files>(at: Loc, head: Vec<u8>, store: Store<F>) -> std::io::Result<Self> {
         let shared = Arc::new(Shared::new(at));
         let shared_log = Arc::new((head, SharedLog::new(store)));
-        // If there is no further thread, the ones before it end with this.
+        // If a thread cannot be started, dropping this writer ends the earlier threads.
         let writer = Self(Arc::clone(&shared));
         for _ in 0..WRITES_MAX {
             let own = Arc::clone(&shared);
@@ -401,7 +400,7 @@ impl Writer {
     /// Begins to replace everything that was written before by a state.
     pub fn save(&self) -> Saving {
         let mut waiting = self.0.lock();
-        // The thread of an older state would write that in place of this one.
+        // Otherwise the thread of an older state would write the older state in place of this one.
         assert_eq!(waiting.state, Progress::Written, "states are stored one after the other");
         (waiting.state, waiting.keep) = (Progress::Expected, None);
         waiting.number += 1;
@@ -422,7 +421,7 @@ impl Writer {
         self.0.synced.load(Ordering::Acquire)
     }
 
-    /// Waits until more would survive a crash, or the thread has ended.
+    /// Waits until more entries would survive a crash, or the thread has ended.
     pub fn news(&self) -> impl Future<Output = ()> + Send + use<> {
         let shared = Arc::clone(&self.0);
         async move { shared.news.notified().await }

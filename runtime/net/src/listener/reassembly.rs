@@ -1,8 +1,8 @@
 //! Reassembly of frames that arrive in pieces, with limits on memory and time.
 //!
-//! A long frame takes its length from a budget that all connections of a listener share, before any
-//! of its payload is read. Each location has one long frame at a time, so that it cannot exhaust
-//! the budget alone. A peer that stops within a frame is disconnected.
+//! All connections of a listener share a budget of bytes. A long frame reserves its length from the
+//! budget before any of its payload is read. Each location has one long frame at a time, so that it
+//! cannot exhaust the budget alone. A peer that stops within a frame is disconnected.
 
 #[cfg(test)]
 mod tests;

@@ -1,4 +1,4 @@
-//! The end that steps.
+//! The end of the pipes that asks the other program to step its processes.
 
 use std::cmp::Ordering;
 use std::hash::{Hash, Hasher};
@@ -102,7 +102,7 @@ impl Remote {
     /// The process for a location, if any.
     ///
     /// # Errors
-    /// A fault while that is computed.
+    /// A fault while the process is computed.
     pub fn at(&self, loc: Loc) -> Result<Option<RemoteProcess>, Fault> {
         self.speak(|link| {
             let installed: Installed = link.ask(&Question::Install(loc))?;
@@ -237,7 +237,7 @@ impl From<Numbered> for Msg {
     }
 }
 
-/// Their bytes are those of the pipe, so they are incompatible with nodes.
+/// These messages use the encoding of the pipe, so they are incompatible with nodes.
 impl Schema for Messages {
     type Msg = Msg;
 

@@ -23,7 +23,7 @@ struct Host<'p, P: Instance> {
     processes: BTreeMap<i64, P::Process>,
     /// How many processes there have been.
     installed: i64,
-    /// The stored processes: the first of equal ones.
+    /// The stored processes, with their numbers. Only the first process in each state is stored.
     kept: BTreeMap<P::Process, i64>,
     /// All messages so far, the boot message first. A trace keeps them too.
     messages: Vec<MsgOf<P>>,

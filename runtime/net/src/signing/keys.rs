@@ -51,10 +51,11 @@ impl Secret {
 ///
 /// A signature of the key `A` is a point `R` and a scalar `s`. It is accepted if `8R = 8(sB - kA)`,
 /// where `k` is a hash of `R`, `A` and the message. This is the equation of RFC 8032. Without the
-/// factor 8, one signature could give another result than [several together](all_hold).
+/// factor 8, checking a signature alone could give another result than checking [several
+/// together](all_hold).
 pub(super) struct Checker {
     bytes: [u8; 32],
-    /// The point of the key and 2^128 times that, both negative.
+    /// The point of the key and 2^128 times that point, both negated.
     low: EdwardsPoint,
     high: EdwardsPoint,
 }
@@ -109,12 +110,12 @@ pub(super) struct Statement<'s> {
     pub signature: &'s [u8; SIGNATURE_BYTES],
 }
 
-/// Whether the keys accept all signatures. For sixteen, this takes little more than half as long as
-/// one by one.
+/// Whether the keys accept all signatures. For sixteen signatures, this takes little more than half
+/// as long as checking them one by one.
 ///
-/// It adds up the equations, each multiplied by another number. If one does not hold, the sum does
-/// not either, except for one in 2^128 choices of the numbers. They follow from everything that is
-/// checked, so an attacker cannot choose signatures for them.
+/// It adds up the equations, each multiplied by a different number. If an equation does not hold,
+/// the sum does not either, except for one in 2^128 choices of the numbers. The numbers are derived
+/// from everything that is checked, so an attacker cannot choose signatures to fit them.
 pub(super) fn all_hold(statements: &[Statement<'_>]) -> bool {
     if let [Statement { key, message, signature }] = statements {
         return key.accepts(message, signature);
@@ -125,7 +126,7 @@ pub(super) fn all_hold(statements: &[Statement<'_>]) -> bool {
     });
     let Some(terms) = terms.collect::<Option<Vec<_>>>() else { return false };
     let seed = terms.iter().fold(Sha256::new(), |seed, (_, scalar, hash, _)| {
-        // The hash is one of the point, the key and the message.
+        // The hash covers the point, the key and the message.
         seed.chain_update(scalar.as_bytes()).chain_update(hash.as_bytes())
     });
     let mut of_base = Scalar::ZERO;

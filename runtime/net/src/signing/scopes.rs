@@ -2,7 +2,8 @@
 //!
 //! A signed value outlives the version that has signed it, so nodes sign for [`EVERY_VERSION`]. An
 //! older evc signs for the fingerprint of its messages, and accepts nothing else. So nodes also
-//! accept the fingerprints that they know, and sign for that of such a peer while there is one.
+//! accept the fingerprints that they know, and while a peer runs an older evc, they sign for that
+//! peer's fingerprint.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
@@ -43,7 +44,7 @@ impl Scopes {
         }
     }
 
-    /// Notes whether a peer is one of an older evc, with that fingerprint.
+    /// Notes whether a peer runs an older evc. If it does, `older` is its fingerprint.
     pub fn meet(&self, peer: Loc, older: Option<u128>) {
         match older {
             Some(fingerprint) => self.known().older.insert(peer, fingerprint),

@@ -1,8 +1,9 @@
-//! Hash trees, with which one signature is for several values.
+//! Hash trees, with which one signature covers several values.
 //!
-//! A leaf is the SHA-256 of a byte 0, a salt and the digest of a value. A node above two others is
-//! that of a byte 1 and both, the smaller one first. One without a partner is also a node of the
-//! next level. So the root follows from a value and from what is beside it on the way up.
+//! A leaf is the SHA-256 of a byte 0, a salt and the digest of a value. An inner node is the
+//! SHA-256 of a byte 1 and its two children, the smaller one first. A node without a sibling moves
+//! up to the next level unchanged. So the root follows from a value and the siblings on its path to
+//! the root.
 
 #[cfg(test)]
 mod tests;

@@ -1,7 +1,7 @@
 //! Signatures of values inside messages, which can be passed on.
 //!
-//! `sign slf v` makes a value that carries an Ed25519 signature between nodes, by the key with
-//! which its location also signs messages. These bytes are signed:
+//! `sign slf v` makes a value that carries an Ed25519 signature between nodes. The location signs
+//! values with the same key as messages. These bytes are signed:
 //!
 //! ```text
 //! offset  bytes  what
@@ -14,14 +14,14 @@
 //!
 //! If a process sends several new values at an event, its node makes one signature for all. Then
 //! the first characters are `evml signed values 1`, and the last 32 bytes are the root of a [hash
-//! tree](tree). Each value carries its place in the tree. So receivers also check one signature for
-//! all that they get of them.
+//! tree](tree). Each value carries its place in the tree. So a receiver also checks only one
+//! signature, however many of these values it gets.
 //!
 //! A signature is valid for one signer and value, wherever it is received from and in every version
-//! of the specification; the digest covers the form of each part of the value.
-//! Several that arrive together are verified together, which takes less time. Nodes that disagreed
-//! about a signature would close the connections of those who pass it on, so the rule is the same
-//! for one signature and for several.
+//! of the specification; the digest covers the form of each part of the value. Several signatures
+//! that arrive together are verified together, which takes less time. Nodes that disagreed about a
+//! signature would close the connections of the peers that pass it on, so the rule is the same for
+//! one signature and for several.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{Hash, Hasher};
@@ -48,7 +48,7 @@ enum Subject {
     Tree([u8; HASH_BYTES]),
 }
 
-/// How many valid signatures a node remembers at least, and half of how many at most.
+/// How many valid signatures a node remembers at least. It remembers at most twice as many.
 const REMEMBERED: usize = 1 << 13;
 
 /// How many signatures are verified together: more take longer, because of the processor's memory.
@@ -60,7 +60,8 @@ const AHEAD_MIN: usize = 4;
 /// The fewest signatures for which another thread is used.
 const SHARE_MIN: usize = 16;
 
-/// Whether so many signatures are verified at once: in shares, each would take longer.
+/// Whether the signatures are few enough to verify at once: split among threads, each would take
+/// longer.
 pub(crate) fn is_few(signatures: usize) -> bool {
     signatures < SHARE_MIN
 }
@@ -75,7 +76,7 @@ pub(crate) struct Claim {
 
 impl Hash for Claim {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        // Other claims have other signatures, except for false ones.
+        // Different claims have different signatures, unless the claims are false.
         self.signature.hash(state);
     }
 }
@@ -95,7 +96,7 @@ impl Claim {
 #[expect(clippy::disallowed_types, reason = "nobody asks for their order")]
 type Claims = std::collections::HashSet<Claim>;
 
-/// The signatures of values that were found valid last.
+/// The signatures of values that were most recently found valid.
 #[derive(Default)]
 struct Remembered {
     recent: Claims,
@@ -188,11 +189,11 @@ impl Signers {
         SignatureError::UnknownSigner(self.at)
     }
 
-    /// Prepares a message for sending: signs what its location has signed, with the key
+    /// Prepares a message for sending: signs the values whose signer is this location, with the key
     /// that `signer` returns, and checks that all other values have a valid signature.
     ///
     /// # Errors
-    /// If one has none.
+    /// If a value has no valid signature.
     pub fn prove<'s, S: Schema, E: From<SignatureError>>(
         &self,
         schema: &S,
@@ -224,8 +225,8 @@ impl Signers {
         result
     }
 
-    /// Signs the new values in messages that its location is going to send, with one signature, if
-    /// there are several.
+    /// Makes one signature for all new values in the messages that this location is going to send,
+    /// if there are several such values.
     pub fn prove_together<'m, S: Schema>(
         &self,
         signer: &Signer,
@@ -303,8 +304,8 @@ impl Signers {
         Err(SignatureError::Forged(claim.signer))
     }
 
-    /// Verifies signatures, each with a number that the caller chose, ascending: a few at once, and
-    /// more on other threads.
+    /// Verifies signatures, which the caller has numbered in ascending order. A few signatures are
+    /// verified at once; a larger number is verified on other threads.
     ///
     /// # Errors
     /// The first invalid signature, with its number.
@@ -348,8 +349,8 @@ impl Signers {
         claims.iter().all(|claim| self.keys.values.is_valid(claim))
     }
 
-    /// Verifies signatures before they are needed, if they are so many that each takes less time
-    /// than alone.
+    /// Verifies signatures before they are needed, if there are enough that verifying them together
+    /// is faster than one by one.
     pub fn verify_ahead<'c>(&self, claims: impl Iterator<Item = &'c Claim>) {
         let claims: Vec<&Claim> = claims.take(TOGETHER).collect();
         if claims.len() >= AHEAD_MIN && !self.hold_together(claims.iter().copied()) {

@@ -4,7 +4,7 @@
 //! retransmit for a quarter of an hour, and not notice at all if there is nothing to send. So every
 //! connection between nodes is configured, on both sides, to be cut when the other machine does not
 //! answer for [`PEER_TIMEOUT`]. The system sends probes on idle connections, so the protocol needs
-//! no heartbeats. A machine also answers for a busy or stopped program.
+//! no heartbeats. A machine answers the probes even if the program is busy or stopped.
 
 #[cfg(test)]
 mod tests;
@@ -18,12 +18,11 @@ use tokio::net::{TcpListener, TcpSocket, TcpStream, lookup_host};
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-/// How long the other machine may not answer, or a program may not read although the system's
-/// buffers are full, before the connection is cut.
+/// The time after which a connection is cut if the other machine does not answer, or if the
+/// system's buffers are full and the other program does not read.
 pub const PEER_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// After how long without traffic the system sends a probe, and how long it waits until the next
-/// one.
+/// The idle time after which the system sends a probe, and the interval between probes.
 const KEEPALIVE: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(1));
 
 /// The time limit for resolving a host, and for connecting to an address.
@@ -75,8 +74,8 @@ pub fn prepare(stream: &TcpStream) -> io::Result<()> {
     Ok(())
 }
 
-/// The result of `connect` for the first of `addresses` that answers. Each has the full time; the
-/// next one is tried when one has failed, or in parallel after a while.
+/// The result of `connect` for the first of `addresses` that answers. Each attempt has the full
+/// time limit. The next address is tried when an attempt has failed, or in parallel after a while.
 async fn first<T: Send + 'static, Attempt>(
     addresses: Vec<SocketAddr>,
     connect: impl Fn(SocketAddr) -> Attempt,

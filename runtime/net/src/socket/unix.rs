@@ -1,7 +1,7 @@
 //! Unix sockets, between programs of one machine.
 //!
-//! Such a socket is a file. A program that is killed leaves it behind, and the next one replaces
-//! it.
+//! Such a socket is a file. A program that is killed leaves the file behind, and the next program
+//! replaces it.
 
 use std::io::{self, ErrorKind};
 use std::os::unix::fs::{FileTypeExt, MetadataExt};
@@ -46,7 +46,8 @@ impl Acceptor {
     }
 }
 
-/// Removes a socket that a program has left behind. Returns `in_use` if one still listens to it.
+/// Removes a socket that a program has left behind. Returns `in_use` if a program still listens
+/// there.
 async fn make_room(path: &str, in_use: io::Error) -> io::Result<()> {
     if !std::fs::symlink_metadata(path)?.file_type().is_socket() {
         let why = "there is a file that is no socket";

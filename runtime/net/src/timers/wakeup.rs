@@ -1,8 +1,8 @@
 //! The one system timer that wakes a node.
 //!
-//! Whenever a timer is set that is due before all others, the runtime interrupts its wait for the
-//! system. A node waits anew after each event, so it keeps one timer, and sets it again only when
-//! it has rung or would ring too late.
+//! Whenever a new timer is due before all others, the runtime interrupts its wait for the system. A
+//! node waits anew after each event, so it keeps one timer, and sets it again only when it has rung
+//! or would ring too late.
 
 use std::pin::Pin;
 
@@ -13,7 +13,8 @@ use tokio::time::{Instant, Sleep, sleep_until};
 pub(crate) struct Wakeup(Option<Pin<Box<Sleep>>>);
 
 impl Wakeup {
-    /// Completes at that time or earlier; never without one. May be cancelled and called again.
+    /// Completes at `due` or earlier, and never if `due` is `None`. May be cancelled and called
+    /// again.
     pub async fn ring(&mut self, due: Option<Instant>) {
         let Some(due) = due else { return std::future::pending().await };
         let sleep = self.0.get_or_insert_with(|| Box::pin(sleep_until(due)));
