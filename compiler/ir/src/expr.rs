@@ -8,7 +8,8 @@ use smol_str::SmolStr;
 use crate::ids::{FunctionId, GroupId, LocalId, MessageId, ParamId, VarId};
 use crate::ty::Ty;
 
-/// An expression with its type and its source location, which faults in it report.
+/// An expression with its type and its source location. Faults in the expression report this
+/// location.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Expr {
     /// Its form.
@@ -123,7 +124,7 @@ pub enum Primitive {
     SameLists,
     /// Whether two bags are equal as multisets, given a decider for their elements.
     SameBags,
-    /// A value signed by a location, which lowering ensures to be the process's own.
+    /// A value signed by a location, which is the process's own: lowering ensures this.
     Sign,
     /// The signer of a value.
     Signer,
@@ -273,7 +274,7 @@ pub enum ExprKind {
     When(VarId),
     /// A state variable after the event; no update of it may follow.
     After(VarId),
-    /// A tuple of two components or more or, if that is its type, a record.
+    /// A tuple of at least two components, or a record if the expression has a record type.
     Tuple(Vec<Expr>),
     /// A list.
     List(Vec<Expr>),
@@ -400,7 +401,7 @@ impl Expr {
         )
     }
 
-    /// Whether it is [atomic](Self::is_atomic), or a field of what is a path itself.
+    /// Whether it is [atomic](Self::is_atomic), or a field of a path.
     pub fn is_path(&self) -> bool {
         match &self.kind {
             ExprKind::Unary(Unary::Field(_), record) => record.is_path(),

@@ -75,9 +75,8 @@ pub struct Frames {
     pub sends: Vec<(MessageId, Vec<Trigger>)>,
 }
 
-/// Computes the frame conditions of a machine. An instruction that is a value may send any message
-/// that is not an input, so it counts for the messages that are constructed where the instruction
-/// is built.
+/// Computes the frame conditions of a machine. An instruction value may send any message that is
+/// not an input, so an action counts as sending every message that it constructs.
 pub fn frames(machine: &Machine) -> Frames {
     let vars = (machine.arguments() as u32..machine.vars.len() as u32).map(VarId);
     let mut affects: BTreeMap<VarId, Vec<Trigger>> = vars.map(|var| (var, Vec::new())).collect();
@@ -167,8 +166,8 @@ pub fn depends(stmt: &Stmt, other: &Stmt) -> bool {
     changes(std::slice::from_ref(other), &asked)
 }
 
-/// Whether a block can change the value of a condition. Within an action, the only thing that an
-/// expression reads and that can change is whether a group has machines.
+/// Whether a block can change the value of a condition. Within an action, only one input of an
+/// expression can change: whether a group has machines.
 pub fn is_changed(condition: &Expr, block: &[Stmt]) -> bool {
     let mut asked = Vec::new();
     visit::each(condition, &mut |part| asked.extend(childless(part)));

@@ -8,12 +8,12 @@
 //! take effect together when the event has been handled, or not at all if an operation faults.
 //!
 //! One machine is installed at locations. It may spawn others, which live in its groups and handle
-//! the same events, beginning with the one at which they were spawned. They send messages for it or
-//! yield values to it.
+//! the same events, beginning with the one at which they were spawned. A spawned machine sends
+//! messages on behalf of the machine that spawned it, or yields values to that machine.
 //!
 //! Reading order: [`system`], [`expr`] and [`ty`] are the data. [`verify`] checks the rules that
-//! every well-formed system satisfies. [`text`] prints systems. [`frames`] computes
-//! which actions may change or send what, and [`slices`] on what each of these effects depends.
+//! every well-formed system satisfies. [`text`] prints systems. [`frames`] computes which actions
+//! may change or send what, and [`slices`] computes what each of these effects depends on.
 //! [`simplify`] contains the passes that make a system smaller and faster. [`storage`] describes
 //! stored states. [`moves`] finds values that an engine need not copy, and [`recursion`] finds
 //! recursive functions.

@@ -21,7 +21,8 @@ pub struct Moves {
     last: BTreeSet<usize>,
     /// The locals that functions capture.
     held: BTreeSet<LocalId>,
-    /// The locals that are tails of lists. To read one, no list of its own is needed.
+    /// The locals that are tails of lists. An engine can read a tail without building a separate
+    /// list.
     rests: BTreeSet<LocalId>,
 }
 
@@ -249,7 +250,7 @@ impl Moves {
         self.expr(body, &mut live.clone());
     }
 
-    /// Parts of which some are borrowed while others are evaluated.
+    /// Analyses parts of an expression where one part may be borrowed while another is evaluated.
     fn apart(&mut self, parts: &[&Expr], live: &mut Live) {
         let read: Vec<Live> = parts.iter().map(|part| places(part)).collect();
         let after = live.clone();
@@ -263,7 +264,7 @@ impl Moves {
     }
 }
 
-/// The places of which a match borrows parts while its arms are evaluated.
+/// The places that a match borrows from while its arms are evaluated.
 fn looked_at(value: &Expr) -> Live {
     match value.kind {
         // The result is a new value, which borrows nothing.

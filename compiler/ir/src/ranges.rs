@@ -25,11 +25,11 @@ const ELEMENTS_MAX: u64 = 1 << 48;
 /// The maximum that a loop may add to its state for each element.
 const STEP_MAX: u64 = 1 << 10;
 
-/// The maximum initial state of a loop, from which the state cannot exceed `STATE_MAX`.
+/// The maximum initial state of a loop. A state that starts within it cannot exceed `STATE_MAX`.
 const START_MAX: u64 = 1 << 59;
 const STATE_MAX: u64 = 1 << 60;
 
-/// The maximum of half an integer.
+/// The bound of an integer that has been divided by 2 or more.
 const HALF: u64 = 1 << 62;
 
 /// The maximum nesting of loops that are analysed; each level doubles the time.

@@ -1,9 +1,10 @@
 //! Finds recursive functions, and which of their applications count as a level of recursion.
 //!
-//! Engines limit the nesting of recursive applications. So that all engines stop at the same one,
-//! each round through a cycle of functions counts once, not once for every function in it: if `f`
-//! applies `g` and `g` applies `f`, only `f` counts. This is the function of the cycle that is
-//! applied first, provided that each is declared before those that only it applies.
+//! Engines limit the nesting of recursive applications. All engines must stop at the same
+//! application, so each round through a cycle of functions counts once, not once for every function
+//! in it: if `f` applies `g` and `g` applies `f`, only `f` counts. The function that counts is the
+//! first of the cycle to be applied, provided that each function is declared before the functions
+//! that only it applies.
 
 use crate::expr::ExprKind;
 use crate::system::{Function, FunctionId};

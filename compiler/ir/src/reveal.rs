@@ -1,8 +1,8 @@
 //! Replaces abstract types by their representations.
 //!
 //! Lowering distinguishes an abstract type from its representation, because the components of a
-//! tuple depend on it: a value of `A * T` has two components even if `T` is a pair. After that the
-//! names are not needed any more. Until this pass, expressions may have either type.
+//! tuple depend on the distinction: a value of `A * T` has two components even if `T` is a pair.
+//! After that the names are not needed any more. Until this pass, expressions may have either type.
 //!
 //! *After this* no expression has an abstract type, and the last component of a tuple may be a
 //! tuple. The definitions of abstract types remain in the system, to make generated code more
@@ -72,7 +72,8 @@ pub fn reveal(system: &mut System) {
 struct Types(BTreeMap<SmolStr, Ty>);
 
 impl Types {
-    /// Whether a type contains one that is to be replaced. Others keep what they share.
+    /// Whether a type contains an abstract type. Other types are left alone, so that they still
+    /// share their parts.
     fn concerns(&self, ty: &Ty) -> bool {
         match ty {
             Ty::Named(name) => self.0.contains_key(name),

@@ -17,7 +17,8 @@
 //!
 //! After [`common_definitions`]: no statement computes a value that an earlier one defines.
 //!
-//! After [`generators`]: no list is built of the keys of a map, or of an option, for a loop.
+//! After [`generators`]: no loop needs a list that is built from the keys of a map or from an
+//! option.
 //!
 //! After [`handlers`]: no pair is built whose components are only stored and sent.
 //!
@@ -31,20 +32,20 @@
 //!
 //! After [`late_definitions`]: a collection is built in the only branch that reads it.
 //!
-//! After [`common_subexpressions`]: no block evaluates one of these again if it has certainly been
-//! evaluated: an application of a parameter's function to an atomic argument, a constant, or a
+//! After [`common_subexpressions`]: no block repeats any of the following once it has certainly
+//! been evaluated: an application of a parameter's function to an atomic argument, a constant, or a
 //! lookup of a key in a map.
 //!
 //! After [`dead`]: every bound local is read, and every block has an effect, unless evaluating it
 //! may fault.
 //!
-//! After [`unused`]: every machine can be spawned and has an effect, every variable is read, and no
-//! machine has an action for a message that equals its action for any other message.
+//! After [`unused`]: every machine can be spawned and has an effect, every variable is read or set,
+//! and no action for a specific message equals the machine's action for any other message.
 //!
 //! After [`merge`]: no two machines differ only in their names.
 //!
 //! After [`order`]: updates of a variable come after all reads of its old value, unless something
-//! reads the new value before.
+//! reads the new value first.
 //!
 //! After [`hoist_faults`]: expressions that may fault and are certainly evaluated come before the
 //! first state change.
@@ -124,7 +125,7 @@ impl Passes {
 
 /// Runs the selected passes.
 pub fn simplify(system: &mut System, passes: &Passes) {
-    // Passes may then move what binds a local.
+    // After this, passes may move the binding of a local.
     locals::number(system);
     if passes.spawned {
         constants::run(system);
@@ -161,7 +162,7 @@ pub fn simplify(system: &mut System, passes: &Passes) {
     }
     if passes.tidy {
         open::run(system);
-        // A selection of entries shows only in the patterns of its loop.
+        // A loop that selects entries of a map can be recognised only by its patterns.
         generators::run(system);
     }
     locals::number(system);

@@ -1,4 +1,4 @@
-//! Slices of actions: what computes one effect, without the rest (M. Weiser, 1981).
+//! Slices of actions: the statements that compute one effect, without the rest (M. Weiser, 1981).
 //!
 //! An action sets variables and sends messages. Each of these effects depends on the message and on
 //! a few variables only, though the whole action may read all of them.
@@ -43,7 +43,7 @@ pub struct Slice {
 
 /// Divides the body of an action into slices. Together they do what the action does, with messages
 /// in the same order, and one of them faults if and only if the action does. Returns `None` if the
-/// action has to do with spawned machines.
+/// action involves spawned machines.
 pub fn slices(action: &Action) -> Option<Vec<Slice>> {
     let mut effects = BTreeSet::new();
     let mut is_alone = true;
@@ -123,8 +123,9 @@ fn slice(effect: Effect, wanted: Wanted, block: &[Stmt], covered: &mut BTreeSet<
 /// The kept part of the statement at a place, given which variables have to be set.
 type Keep<'a> = dyn Fn(&BTreeSet<VarId>, usize, &Stmt) -> Option<Stmt> + 'a;
 
-/// The parts of a block's statements that set some variables or are wanted for other reasons, and
-/// those that set variables whose new values they read, with the places of these statements.
+/// The parts of a block's statements that set a variable in `sets` or are wanted for other reasons,
+/// with the places of these statements. If a kept part reads the new value of a variable, the parts
+/// that set this variable are kept, too.
 fn closed(block: &[Stmt], mut sets: BTreeSet<VarId>, part: &Keep<'_>) -> (Vec<usize>, Vec<Stmt>) {
     loop {
         let body = with_bindings(block, |at, stmt| part(&sets, at, stmt));
@@ -247,8 +248,8 @@ impl Wanted {
         Some(Stmt { kind, span: stmt.span })
     }
 
-    /// The part of a nested block that the slice keeps. A fault in it is one of each slice with a
-    /// part of it.
+    /// The part of a nested block that the slice keeps. A fault in the block is a fault of every
+    /// slice that contains a part of the block.
     fn parts(&self, block: &[Stmt]) -> Vec<Stmt> {
         let parts = with_bindings(block, |_, stmt| self.part(stmt));
         parts.into_iter().map(|(_, stmt)| stmt).collect()

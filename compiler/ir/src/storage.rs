@@ -2,8 +2,8 @@
 //!
 //! A stored state is: whether the machine of the location has handled an event, whether it has
 //! halted, the values of its variables in order, and its groups that can have machines. A group is
-//! the number of its machines, and of each the number of its kind ([`Storage::kinds`]), its
-//! location, its variables and its groups.
+//! stored as the number of its machines and then, for each machine, the number of its kind
+//! ([`Storage::kinds`]), its location, its variables and its groups.
 
 mod description;
 
@@ -19,7 +19,7 @@ use description::Description;
 /// The description of the stored states of a system, which all engines share.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Storage {
-    /// A digest of the texts of the specification, by which it is recognised in the folders that
+    /// A digest of the texts of the specification. It identifies the specification in folders that
     /// have no description.
     pub behaviour: u128,
     /// The machines that can exist, in the order of their numbers in stored states.

@@ -60,13 +60,13 @@ pub struct System {
     pub version: u128,
 }
 
-/// The name by which other versions of a specification know a variable or a group: that of the use
-/// of its class.
+/// The name by which other versions of a specification know a variable or a group. It is derived
+/// from the use of the class that has the variable or group.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PartName {
     /// The name if no other part of the machine has it.
     pub short: SmolStr,
-    /// The name otherwise.
+    /// The name if another part has the same short name.
     pub long: SmolStr,
 }
 
@@ -243,7 +243,7 @@ pub struct StateVar {
     pub span: Span,
 }
 
-/// The machines that a machine has spawned, in this order, of one kind or several.
+/// The machines that a machine has spawned, in the order of spawning. They may be of several kinds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Group {
     /// Its name, unique in the machine.
@@ -362,8 +362,8 @@ pub enum StmtKind {
         group: GroupId,
         /// The message that they receive instead of that of the event.
         message: Option<Expr>,
-        /// Binds the bag of the values that they yield. Without it, they yield or send for this
-        /// machine.
+        /// Binds the bag of the values that they yield. If `None`, they yield or send on behalf of
+        /// this machine.
         into: Option<LocalId>,
     },
     /// Halts the machine after this event.

@@ -47,9 +47,9 @@
 //! ```
 //!
 //! A state variable is read as it was before the event; with `after`, as it is after the event.
-//! `offering` runs between events, and sends the actions that may happen to `self`.
-//! Negative numbers begin with `~`. The name of a function is followed directly by its parenthesis,
-//! that of a function value is not. The machine that is installed at locations is the first one, or
+//! `offering` runs between events, and sends the actions that may happen to `self`. Negative
+//! numbers begin with `~`. The opening parenthesis follows the name of a function directly, but not
+//! the name of a function value. The machine that is installed at locations is the first one, or
 //! the one that `runs` names.
 //!
 //! # Names
@@ -131,7 +131,7 @@ fn whole(system: &System) -> String {
     out
 }
 
-/// Prints the initial value of a variable, and the functions that are given.
+/// Prints the initial value of a variable, followed by `functions`.
 pub(crate) fn definition(
     system: &System,
     machine: &Machine,

@@ -25,8 +25,8 @@ use crate::program::builder::{ActionBuilder, BODY, tuple};
 use crate::{Block, Lowered, Lowering};
 use bag::{Bag, Part};
 
-/// The bags of the classes that several others use, as far as the block under construction has
-/// evaluated them.
+/// The bags of shared classes (classes that several others use) that the block under construction
+/// has evaluated so far.
 #[derive(Clone, Debug)]
 pub(crate) struct SharedBags<'p, 'a> {
     /// Precomputed properties of the machine's classes.
@@ -208,7 +208,8 @@ impl<'a> Lowering<'a> {
 }
 
 impl Bag<'_> {
-    /// Whether the bag contains values that spawned machines yield directly for this one.
+    /// Whether the bag contains values that spawned machines yield directly on behalf of this
+    /// machine.
     fn has_children(&self) -> bool {
         match self {
             Self::Elements(_) | Self::Dynamic(_) | Self::Option(_) | Self::Each(..) => false,

@@ -18,7 +18,7 @@ const PARTS_MAX: u32 = 5_000_000;
 const LEVELS_MAX: u32 = 10_000;
 
 /// The maximum height of a generated expression: passes and engines recurse over expressions on the
-/// stacks that threads have.
+/// stacks of ordinary threads.
 const HEIGHT_MAX: usize = 400;
 
 /// The remaining budget.
@@ -26,7 +26,7 @@ const HEIGHT_MAX: usize = 400;
 pub(crate) struct Budget {
     parts: u32,
     levels: u32,
-    /// The number of levels that remain when the stack is used up, if it is smaller than required.
+    /// The number of levels that cannot be used because the stack is smaller than required.
     levels_kept: u32,
     /// Whether an exceeded limit has been reported, which happens only once.
     reported: bool,

@@ -1,4 +1,5 @@
-//! Lowers `carry`: finds the part that it names, and makes its function one of the system.
+//! Lowers `carry`: finds the part that it names, and turns its function into a function of the
+//! system.
 
 use evc_base::{Diagnostic, Span, codes};
 use evc_hir::ty::{Con, View};
@@ -14,7 +15,8 @@ use crate::{Block, Lowered, Lowering};
 impl<'a> Lowering<'a> {
     /// The `carry` declarations, in order.
     pub(crate) fn carries(&mut self) -> Lowered<Vec<ir::Carry>> {
-        // The classes are only named, so what evaluating them adds to a machine is not needed.
+        // The classes are only named, so anything that their evaluation adds to a machine is not
+        // needed.
         self.scopes.push(Scope::new(Vec::new(), None));
         let carries = self.hir.carries.iter().map(|carry| self.carry(carry)).collect();
         self.scopes.pop();
@@ -63,7 +65,8 @@ impl<'a> Lowering<'a> {
     }
 }
 
-/// Checks that each `carry` names a part of the finished system, and gives it a value of its type.
+/// Checks that each `carry` names a part of the finished system, and gives the part a value of the
+/// part's type.
 pub(crate) fn check(hir: &Hir, system: &mut System) -> Vec<Diagnostic> {
     let mut found = Vec::new();
     let carries = system.carries.clone();
@@ -94,8 +97,8 @@ fn error(span: Span, title: String) -> Diagnostic {
     Diagnostic::error(codes::BAD_CARRY, span, title)
 }
 
-/// Makes the function of a `carry` give values of the type of its variable, or says why it cannot
-/// apply. A group has no type.
+/// Adapts the function of a `carry` to return the type of the carried variable, or says why the
+/// function cannot apply. A group has no type.
 fn fit(
     system: &mut System,
     carry: &ir::Carry,

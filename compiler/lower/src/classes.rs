@@ -47,7 +47,7 @@ pub(crate) enum Form<'a> {
     ComposeBags(Deferred<'a>, Vec<NodeId>),
     /// The value of a state variable after the event, with its transitions.
     State(VarId, Vec<(Deferred<'a>, NodeId)>),
-    /// The value before the event of a state's variable.
+    /// The value of a state's variable before the event.
     Before(NodeId),
     /// The values of both classes.
     Parallel(NodeId, NodeId),
@@ -60,9 +60,9 @@ pub(crate) enum Form<'a> {
     Recursive(Rc<Closure<'a>>, Value<'a>, [GroupId; 2]),
     /// A class that is selected at run time.
     Choice(ClassValue<'a>, GroupId),
-    /// A class until another one has produced, which a variable records.
+    /// A class that ends when another class has produced a value. A variable records the end.
     Until(NodeId, NodeId, VarId),
-    /// A class until it has produced, which a variable records.
+    /// A class that ends when it has produced a value. A variable records the end.
     Once(NodeId, VarId),
     /// The last non-empty bag of a class, which a variable stores.
     Prior(NodeId, VarId),
@@ -71,7 +71,7 @@ pub(crate) enum Form<'a> {
     Otherwise(NodeId, NodeId),
     Output(Deferred<'a>),
     /// A class at a simulated location, which receives messages wrapped with a header. A variable
-    /// records whether there has been one.
+    /// records whether such a message has arrived.
     Simulated(Deferred<'a>, Expr, Expr, (GroupId, VarId)),
     /// The main class, with the classes that are observed in addition. If there are offers, a
     /// variable records whether the main class has halted.

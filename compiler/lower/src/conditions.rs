@@ -110,7 +110,7 @@ pub(crate) fn conjuncts(condition: &Expr, all: &mut Vec<Expr>) {
     }
 }
 
-/// Whether each conjunct of `other` is implied by one of `one`.
+/// Whether each conjunct of `other` is implied by some conjunct of `one`.
 pub(crate) fn implies(one: &Expr, other: &Expr) -> bool {
     let mut known = Vec::new();
     let mut wanted = Vec::new();

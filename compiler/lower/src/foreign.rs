@@ -1,9 +1,9 @@
-//! Reports signatures for locations that surely are not the own one of the process.
+//! Reports signatures for locations that are certainly not the process's own.
 //!
-//! These are locations from outside: parameters and components of messages, or computed from them.
-//! A condition that mentions the location, like `if slf = leader then … sign leader v …`, may
-//! ensure that it is the own one. Then only the run can tell, as for locations that a process
-//! remembers.
+//! These are locations from outside: parameters, components of messages, and values computed from
+//! them. A condition that mentions the location, like `if slf = leader then … sign leader v …`, may
+//! ensure that it is the process's own. In that case the signer can be checked only at run time, as
+//! for locations that a process remembers.
 
 use std::collections::BTreeMap;
 
@@ -48,7 +48,7 @@ struct Action<'s> {
     machine: &'s Machine,
     /// The conditions around the current place.
     known: Vec<&'s Expr>,
-    /// The locals whose values come from outside, and whether from the message.
+    /// The locals whose values come from outside, each with whether it comes from the message.
     outside: BTreeMap<LocalId, bool>,
     found: Vec<Diagnostic>,
 }
@@ -143,7 +143,7 @@ impl<'s> Action<'s> {
         }
     }
 
-    /// Reports the signature of a location, unless it may be the own one.
+    /// Reports the signature of a location, unless the location may be the process's own.
     fn signature(&mut self, signer: &Expr) {
         let mentions = |condition: &Expr| {
             let mut found = false;

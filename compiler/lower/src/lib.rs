@@ -95,8 +95,8 @@ impl Passes {
     };
 }
 
-/// The stack for the deepest program that lowering accepts, in bytes, and the minimum if that is
-/// not available.
+/// The stack for the deepest program that lowering accepts, in bytes, and the minimum size to use
+/// if that much is not available.
 const STACK: (usize, usize) = (1 << 30, 1 << 26);
 
 /// Lowers a specification that has a main class and no errors.
@@ -231,7 +231,7 @@ struct Lowering<'a> {
     constants: bool,
     /// The free variables of expressions, by their addresses.
     free: BTreeMap<usize, Rc<[hir::LocalId]>>,
-    /// The events that concern the classes that definitions return.
+    /// For each definition, the events that concern the class that it returns.
     concerns: OfDefinitions,
     /// The remaining budget for unfolding.
     budget: Budget,
@@ -239,9 +239,9 @@ struct Lowering<'a> {
     main_span: Span,
     /// The current position of evaluation.
     place: Place,
-    /// The own location of the process, as the code under construction knows it.
+    /// The expression for the process's own location in the code under construction.
     own: Expr,
-    /// The definitions that are known to sign values, or not to.
+    /// Whether each definition examined so far signs values.
     signing: BTreeMap<hir::DefId, bool>,
 }
 

@@ -164,10 +164,10 @@ impl<'a> Lowering<'a> {
         Ok(machine)
     }
 
-    /// The condition under which the machine exists. Where it may not hold, it also evaluates
-    /// expressions that may fault and are evaluated in any case: constant values of classes and,
-    /// for the root, the initial states of all classes that exist there (`guard` holds for all of
-    /// them).
+    /// The condition under which the machine exists. If the condition can be false, the result also
+    /// evaluates the expressions that may fault and must be evaluated in any case. These are the
+    /// constant values of classes and, for the root, the initial states of all classes that exist
+    /// at the location (`guard` holds for all these classes).
     fn placement(&mut self, condition: Expr, guard: &Expr, plan: &Plan) -> Expr {
         let mut first = std::mem::take(&mut self.scope().installation);
         let is_root = self.scopes.len() == 1;
@@ -244,9 +244,9 @@ impl<'a> Lowering<'a> {
         Ok(vars)
     }
 
-    /// The condition under which the initial value of a variable is computed; `None` if always.
-    /// Conditions on the location may be stored in variables that come after the ones that depend
-    /// on them, so these variables are replaced by their values.
+    /// The condition under which the initial value of a variable is computed; `None` if always. A
+    /// variable that stores a condition on the location may come after the variables that depend on
+    /// it, so it is replaced by its value.
     fn computed_where(&mut self, id: VarId, plan: &Plan) -> Option<Expr> {
         let given = self.scope().slot(id).given.iter().cloned().reduce(both);
         let mut guard = plan.guards.get(&id).cloned().or(given)?;
@@ -274,7 +274,7 @@ impl<'a> Lowering<'a> {
     }
 
     /// Any value of a type, for a variable that is never read; `None` if there is no way to
-    /// construct one. The data types of `within` contain the type.
+    /// construct one. `within` lists the data types that enclose `ty`.
     fn unused(&self, ty: &Ty, span: Span, within: &mut Vec<SmolStr>) -> Option<Expr> {
         let kind = match ty {
             Ty::Unit => ExprKind::Unit,

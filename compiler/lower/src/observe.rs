@@ -1,9 +1,10 @@
 //! Observes the values of other classes besides the main class.
 //!
 //! The observed classes are evaluated together with the main class, at the same events and with the
-//! same state variables. Their values leave the machine as additional messages to itself, which the
-//! caller that steps the machine removes. The machine exists at every location and never halts,
-//! because classes also have values where there is no process, and after the main class has halted.
+//! same state variables. The machine sends their values to itself as additional messages, and the
+//! caller that steps the machine removes these messages. The machine exists at every location and
+//! never halts, because classes also have values where there is no process, and after the main
+//! class has halted.
 
 use std::collections::BTreeSet;
 use std::rc::Rc;
@@ -30,10 +31,10 @@ pub const HEADER: &str = "evc observed";
 pub struct Observation<'a> {
     /// An expression of a class type without free variables.
     pub class: &'a hir::Expr,
-    /// Whether to observe a `State` before the event instead of after it. For other classes,
-    /// nothing is observed then.
+    /// Whether to observe a `State` before the event instead of after it. If this is set, nothing
+    /// is observed for other classes.
     pub before: bool,
-    /// The parts of its values to be observed. The unit stands for the others.
+    /// The parts of its values to be observed. `()` replaces the other parts.
     pub selection: &'a Selection,
 }
 
@@ -58,7 +59,7 @@ pub struct Function {
     pub params: Vec<hir::LocalId>,
     /// The expression. It says nothing of events.
     pub body: hir::Expr,
-    /// The one of these variables that is the location of the process, if it may sign values.
+    /// The free variable that holds the location of the process, if the expression may sign values.
     pub own: Option<hir::LocalId>,
 }
 
@@ -174,7 +175,7 @@ impl<'a> Lowering<'a> {
         Ok(())
     }
 
-    /// The selected parts of a value, with the unit for all others.
+    /// The selected parts of a value, with `()` for all other parts.
     fn selected(
         &mut self,
         value: Value<'a>,

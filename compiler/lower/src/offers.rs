@@ -1,9 +1,9 @@
 //! Offers actions: steps that a process takes by itself.
 //!
-//! The class behind `from` sees only what was before an event. So it is evaluated between events,
-//! where nothing is updated, and each of its values becomes a message that the machine may handle
-//! next although it has no sender. The states that it remembers are updated at every event, like
-//! those of the main class.
+//! The class behind `from` sees only values from before an event. So it is evaluated between
+//! events, where nothing is updated, and each of its values becomes a message that the machine may
+//! handle next although it has no sender. The states that it remembers are updated at every event,
+//! like those of the main class.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,7 +41,8 @@ impl<'a> Lowering<'a> {
         Ok(self.scope().push(Node { form, ty: ty.clone(), span: *span }))
     }
 
-    /// Finds the memories on which a class depends, each where the class exists.
+    /// Finds the memories on which a class depends, and guards each by the condition that the class
+    /// exists.
     fn memories(&mut self, id: NodeId, found: &mut BTreeSet<NodeId>) {
         let node = self.scope().get(id);
         if node.is_memory() {
@@ -92,7 +93,7 @@ impl<'a> Lowering<'a> {
         has_ended.map_or(exists.clone(), |ended| both(exists, not(ended)))
     }
 
-    /// The action that offers others between events, if the machine has any.
+    /// The action that offers actions between events, if the machine has any to offer.
     pub(crate) fn offering(
         &mut self,
         root: NodeId,

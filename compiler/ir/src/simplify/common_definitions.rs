@@ -106,7 +106,7 @@ impl Definitions {
         known.truncate(outside);
     }
 
-    /// The remainder of a definition.
+    /// The definitions that remain of a definition after reusing the locals of earlier ones.
     fn define(&mut self, pat: Pat, value: Expr, known: &mut Vec<(Expr, Pat)>) -> Vec<(Pat, Expr)> {
         let changes = |kind: &ExprKind| matches!(kind, ExprKind::Childless(_));
         let is_function = matches!(value.kind, ExprKind::Lambda(..));

@@ -3,8 +3,8 @@
 //!
 //! Lowering writes an application wherever the specification has one: `uid slf` in four classes
 //! makes four applications at one event. If a block certainly evaluates one of them, this pass
-//! binds its value to a local before it, and the rest of the block reads this local. If the
-//! application faults, the step would have faulted anyway, because a fault undoes the whole event.
+//! first binds its value to a local, and the rest of the block reads this local. If the application
+//! faults, the step would have faulted anyway, because a fault undoes the whole event.
 //!
 //! *After this* no block repeats such an expression that has certainly been evaluated.
 
@@ -83,8 +83,8 @@ fn each_part(block: &[Stmt], f: &mut dyn FnMut(&Expr)) {
     });
 }
 
-/// Whether an expression is certainly evaluated from a statement of a block on, occurs there more
-/// than once, and reads nothing that is bound there.
+/// Whether the statements from index `from` on certainly evaluate an expression, contain it more
+/// than once, and bind nothing that it reads.
 fn is_repeated(call: &Expr, body: &[Stmt], from: usize) -> bool {
     let rest = body.get(from..).unwrap_or_default();
     let mut bound = false;

@@ -126,7 +126,7 @@ fn disjuncts<'e>(expr: &'e Expr, parts: &mut Vec<&'e Expr>) {
     }
 }
 
-/// Whether a condition implies another one because that is one of its conjuncts.
+/// Whether `expr` implies `part` because `part` is one of its conjuncts.
 fn has_conjunct(expr: &Expr, part: &Expr) -> bool {
     expr.is_same(part)
         || matches!(&expr.kind, ExprKind::And(a, b) if has_conjunct(a, part) || has_conjunct(b, part))

@@ -24,7 +24,7 @@ pub fn run(system: &mut System) {
         for action in &machine.actions {
             visit::each_stmt(&action.body, &mut |stmt| {
                 if let StmtKind::Spawn { machine: id, group, .. } = &stmt.kind {
-                    // The machines of some groups receive another message than that of the event.
+                    // The machines of some groups receive a message other than the event's.
                     let own = if readdressed.contains(group) {
                         all.clone()
                     } else {

@@ -1,11 +1,11 @@
-//! Lets loops go over maps and options themselves.
+//! Makes loops iterate directly over maps and options.
 //!
 //! A generator of a comprehension, like a function of the library, first makes a list of the
 //! elements of a set or of an option. A comprehension that only selects entries of a map builds a
 //! new map, where removing the others would do.
 //!
-//! *After this* no loop goes over a list that only repeats a part of each element of another, or
-//! the content of an option, and no fold copies a map with some of its entries.
+//! *After this* no loop goes over a list that is only a projection of another list or only holds
+//! the content of an option, and no fold copies some entries of a map into a new map.
 
 use crate::expr::{Expr, ExprKind, Fold, FoldKind, Pat, Primitive, Shape, Unary};
 use crate::system::{LocalId, Stmt, StmtKind, System};
@@ -66,7 +66,8 @@ fn simplify(expr: &mut Expr) {
     }
 }
 
-/// Moves the value of a local into the loop that follows its definition, if only that reads it.
+/// Moves the value of a local into the loop that follows its definition, if only the loop reads the
+/// local.
 fn inline_source(expr: &mut Expr) {
     let ExprKind::Let(Pat::Local(id), value, body) = &mut expr.kind else { return };
     let reads = |part: &Expr| visit::any(part, &|kind| *kind == ExprKind::Local(*id));
@@ -86,7 +87,8 @@ fn inline_source(expr: &mut Expr) {
     }
 }
 
-/// If the source of a loop repeats a part of each element of another, goes over that instead.
+/// If the source of a loop is a projection of another collection, makes the loop go over that
+/// collection instead.
 fn fuse(pat: &mut Pat, source: &mut Expr) {
     while let ExprKind::Each(outer, first, body) = &bare(source).kind
         && let Some(part) = only_local(body)
@@ -99,7 +101,7 @@ fn fuse(pat: &mut Pat, source: &mut Expr) {
     }
 }
 
-/// A pattern with another in the place of a local; `None` if it does not bind the local.
+/// The pattern `pat` with `by` in place of a local; `None` if `pat` does not bind the local.
 fn substituted(pat: &Pat, local: LocalId, by: &Pat) -> Option<Pat> {
     match pat {
         Pat::Local(id) if *id == local => Some(by.clone()),
@@ -116,7 +118,7 @@ fn substituted(pat: &Pat, local: LocalId, by: &Pat) -> Option<Pat> {
     }
 }
 
-/// The option whose content is the only element of a list, which is otherwise empty.
+/// The option that a list is made from, if the list holds just the option's content or is empty.
 fn option(list: &Expr) -> Option<&Expr> {
     let ExprKind::Case(option, arms) = &bare(list).kind else { return None };
     let [(Shape::Inl(Pat::Local(content)), some), (Shape::Inr(_), none)] = &arms[..] else {
@@ -132,7 +134,8 @@ fn either(option: &Expr, pat: &Pat, some: Expr, none: Expr) -> ExprKind {
     ExprKind::Case(option.clone().into(), arms)
 }
 
-/// If a fold puts some entries of a map into an empty one, lets it remove the others instead.
+/// If a fold puts some entries of a map into an empty map, makes the fold remove the other entries
+/// instead.
 fn remove_others(fold: &mut Fold) {
     let (Pat::Local(state), Pat::Tuple(entry)) = (&fold.state, &fold.element) else { return };
     let ExprKind::If(condition, yes, no) = &mut fold.step.kind else { return };

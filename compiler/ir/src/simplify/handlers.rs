@@ -4,7 +4,7 @@
 //! the state, and a loop sends the elements. If each branch of the handler does both itself, no
 //! pair and no bag is built, and the state can be changed in place.
 //!
-//! *After this* no definition takes a pair apart whose components are only stored and sent.
+//! *After this* no definition destructures a pair whose components are only stored and sent.
 
 use crate::expr::{Binary, Expr, ExprKind, Pat, Unary};
 use crate::locals;
@@ -45,7 +45,7 @@ fn block(block: &mut Vec<Stmt>) -> bool {
 
 /// The uses of the components of a pair in an action.
 struct Uses {
-    /// The variable that gets the first one.
+    /// The variable that stores the first component.
     var: VarId,
     /// The definition, the update and the loop.
     stmts: [Stmt; 3],
@@ -138,7 +138,7 @@ impl Uses {
     }
 }
 
-/// Whether some branch of an expression writes its pair out.
+/// Whether some branch of an expression is a pair literal.
 fn has_pair(expr: &Expr) -> bool {
     match &expr.kind {
         ExprKind::Let(_, _, body) => has_pair(body),

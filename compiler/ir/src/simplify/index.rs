@@ -8,13 +8,13 @@
 //! Effects at the first event of a machine do not count, because an engine always steps a machine
 //! that it has just spawned.
 //!
-//! The effects of a group's machines count, too. They depend on the keys of these machines, where
-//! such a key is an argument that the spawning machine always sets to one of its own arguments, or
-//! to a local that it has compared with one.
+//! The effects of a group's machines count, too. They depend on the keys of these machines. Such a
+//! key counts if the spawning machine always sets the key's argument to one of its own arguments,
+//! or to a local that it has compared with one of them.
 //!
-//! *After this* the key of a spawned machine's action contains the equalities between an argument
-//! and an expression over the message on which all its other effects depend, if nothing before them
-//! can fault.
+//! *After this* the key of a spawned machine's action contains each equality on which all the
+//! action's other effects depend, if nothing before the equality can fault. Each equality compares
+//! an argument with an expression over the message.
 
 use super::conditions::negated;
 use crate::expr::{Binary, Expr, ExprKind, Pat, Unary};
@@ -91,8 +91,8 @@ struct Scope<'a> {
     locals: Vec<Local>,
     /// The number of the machine's arguments.
     args: usize,
-    /// The locals that depend only on the message. Those that are not parts of it have the
-    /// expressions that define them.
+    /// The locals that depend only on the message. A local that is not a part of the message comes
+    /// with the expression that defines it.
     known: Vec<(LocalId, Option<Expr>)>,
     /// The locals that hold a condition.
     questions: Vec<(LocalId, Expr)>,
@@ -178,7 +178,7 @@ impl Scope<'_> {
         }
     }
 
-    /// The argument of this machine that is passed as a certain argument to all machines of a kind
+    /// The argument of this machine that is passed as the argument `arg` to all machines of a kind
     /// in a group.
     fn given(&self, id: GroupId, kind: MachineId, arg: VarId) -> Option<VarId> {
         let mut given = None;
@@ -238,8 +238,8 @@ impl Scope<'_> {
         }
     }
 
-    /// Translates an expression over the message parts that another action's pattern binds to one
-    /// over those that this action's pattern binds.
+    /// Rewrites an expression over the message so that it uses the locals of this action's pattern
+    /// instead of those of another action's pattern.
     fn translated(&mut self, theirs: &Pat, named: &[Local], value: &Expr) -> Option<Expr> {
         let mut value = value.clone();
         let mut complete = true;
@@ -295,7 +295,7 @@ impl Scope<'_> {
         }
     }
 
-    /// The equalities of components that an equality of tuples consists of.
+    /// Splits an equality of tuples into equalities of their components.
     fn equalities(&self, a: &Expr, b: &Expr, found: &mut Vec<Key>) {
         match (&a.kind, &b.kind) {
             (ExprKind::Tuple(these), ExprKind::Tuple(those)) => {

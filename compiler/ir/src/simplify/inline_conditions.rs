@@ -1,6 +1,6 @@
-//! Replaces a local that holds a condition and is read once by the condition.
+//! Inlines a local that holds a condition and is read once.
 //!
-//! Lowering binds a condition on which several classes depend to a local. After the conditionals
+//! If several classes depend on a condition, lowering binds it to a local. After the conditionals
 //! that test it are joined, usually only one is left, which is easier to read with the condition in
 //! it.
 //!

@@ -10,7 +10,8 @@ use crate::visit;
 
 /// Runs the pass on a block and all nested blocks.
 pub fn run(block: &mut Vec<Stmt>) {
-    // Go backward, so that a definition can follow the one that reads it.
+    // Go backward, so that a definition can move into the same branch as a later definition that
+    // reads it.
     for at in (0..block.len()).rev() {
         if let Some((reader, branch)) = only_branch(block, at) {
             let definition = block.remove(at);

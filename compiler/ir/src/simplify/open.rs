@@ -56,8 +56,8 @@ fn expr(expr: &mut Expr) {
     }
 }
 
-/// If a body begins by destructuring what a pattern binds and does not read it otherwise,
-/// destructures it in the pattern.
+/// If a body begins by destructuring the local that a pattern binds and does not read the local
+/// otherwise, moves the destructuring into the pattern.
 fn bind(pat: &mut Pat, body: &mut Expr) {
     while let (Pat::Local(id), ExprKind::Let(inner, value, rest)) = (&*pat, &mut body.kind)
         && value.kind == ExprKind::Local(*id)

@@ -2,7 +2,8 @@
 //!
 //! A specification computes the new state before it decides whether to use it. An engine can change
 //! a list or map in place only if the expression is the new value of the state, so this pass moves
-//! it there. A definition that chooses several values at once is first divided into one for each.
+//! it there. A definition that chooses several values at once is first divided into one definition
+//! for each value.
 //!
 //! *After this* no local holds a list or map that differs from another in one step, if constructing
 //! it cannot fault and no path reads the local twice.
@@ -38,7 +39,7 @@ fn divide(block: &mut Vec<Stmt>, locals: &mut Vec<Local>) {
             block.push(stmt);
             continue;
         };
-        // The first condition may fault, because it is evaluated once, before all.
+        // The first condition may fault, because it is evaluated once, before all components.
         let id = LocalId(locals.len() as u32);
         let mut choice = value.clone();
         let first = match &mut choice.kind {
@@ -60,7 +61,8 @@ fn divide(block: &mut Vec<Stmt>, locals: &mut Vec<Local>) {
     }
 }
 
-/// The component at a place of a choice between tuples that cannot fault and binds nothing.
+/// The component at index `at` of a choice between tuples, if the choice cannot fault and binds
+/// nothing.
 fn component(choice: &Expr, at: usize) -> Option<Expr> {
     match &choice.kind {
         ExprKind::Tuple(parts) => parts.get(at).filter(|part| !part.may_fault()).cloned(),

@@ -4,8 +4,8 @@
 //! gives a machine everything that its class refers to. This pass analyses the system as a whole.
 //!
 //! *After this* every machine can be spawned, a group is stepped only at events at which one of its
-//! machines has an effect, every variable is read or set, every action has an effect, and no
-//! machine has an action for a message that equals its action for any other message.
+//! machines has an effect, every variable is read or set, every action has an effect, and no action
+//! for a specific message equals the machine's action for any other message.
 
 use std::collections::BTreeSet;
 

@@ -1,8 +1,8 @@
 //! Factors of slices: values that slices read in the place of variables.
 //!
 //! A slice often depends on a variable only through a value that is calculated from it, such as
-//! whether a quorum has voted. In the states of a system such values recur more often than those of
-//! the variable.
+//! whether a quorum has voted. In the states of a system such calculated values recur more often
+//! than the values of the variable.
 
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ use crate::locals::bound_in_expr;
 use crate::system::{Action, Stmt, StmtKind};
 use crate::visit;
 
-/// Takes factors out of the slices of an action, each of which reads fewer variables than its slice
+/// Takes factors out of the slices of an action. Each factor reads fewer variables than its slice
 /// did. A factor is a slice, too: it sets a variable of its own, whose number follows those of the
 /// machine's `vars` variables and of earlier factors. Factors may read earlier ones.
 pub fn factors(action: &Action, vars: usize, slices: &mut [Slice]) -> Vec<Slice> {
@@ -36,7 +36,7 @@ pub fn factors(action: &Action, vars: usize, slices: &mut [Slice]) -> Vec<Slice>
 struct Factoring {
     /// The locals of the message, and those that follow from it.
     event: BTreeSet<LocalId>,
-    /// The statements that bind the latter.
+    /// The statements that bind the locals that follow from the message.
     bindings: Vec<Stmt>,
     /// The number of variables of the machine.
     vars: usize,
@@ -72,7 +72,7 @@ impl Factoring {
         self.take_from_block(&own, body, true);
     }
 
-    /// Adds a factor, and returns what reads it. It may have factors itself.
+    /// Adds a factor, and returns the expression that reads it. The factor may have factors itself.
     fn take(&mut self, mut value: Expr) -> Expr {
         let all = reads_of(&value).into_iter().collect();
         let mut own = Reads { all, direct: BTreeSet::new() };
@@ -158,7 +158,7 @@ impl Factoring {
             *expr = self.take(expr.clone());
             return;
         }
-        // These are the first parts.
+        // The parts that are certainly evaluated come first.
         let certain = if is_certain { visit::certain(expr).len() } else { 0 };
         for (place, part) in visit::parts_mut(expr).into_iter().enumerate() {
             self.take_from(own, part, place < certain);

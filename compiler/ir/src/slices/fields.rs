@@ -8,11 +8,11 @@ use crate::system::{Action, Function, Machine, Stmt, StmtKind, System};
 use crate::ty::Ty;
 use crate::visit;
 
-/// The actions of a machine over other variables: the fields of a record stand, in order, in the
-/// place of a variable that holds it.
+/// The actions of a machine, rewritten for new variables: a variable that holds a record is
+/// replaced by one variable for each field, in order.
 ///
-/// A record that is given to a function has the unit in each field that the function does not read.
-/// So the actions can be interpreted, but they are not well typed.
+/// A record that is given to a function has `()` in each field that the function does not read. So
+/// the actions can be interpreted, but they are not well typed.
 #[derive(Clone, Debug)]
 pub struct Scattered {
     /// The types of the variables.
@@ -21,7 +21,7 @@ pub struct Scattered {
     pub actions: Vec<Action>,
 }
 
-/// Divides the records of a machine. One that an action sets to the result of a function stays
+/// Divides the records of a machine. A record that an action sets to the result of a function stays
 /// whole: each of its fields would compute that result.
 pub fn scattered(system: &System, machine: &Machine) -> Scattered {
     let mut whole = BTreeSet::new();
@@ -93,7 +93,8 @@ impl Scattering<'_> {
         *self.places.get(var.index()).expect("verified IR names variables of its machine")
     }
 
-    /// The remainder of the definition of a pattern as a field: a local is replaced by the field.
+    /// The statement that binds a pattern to a field, if one is needed: a local is replaced by the
+    /// field instead.
     fn definition(&mut self, pat: Pat, field: Expr) -> Option<StmtKind> {
         match pat {
             Pat::Wild => None,
@@ -159,7 +160,8 @@ fn updates(place: Place, value: Expr) -> Vec<StmtKind> {
     changed.map(|(var, value)| StmtKind::Set(var, value)).collect()
 }
 
-/// The greatest solution: a function reads a field itself, or gives the record to one that does.
+/// The unread fields, as a greatest fixed point. A function reads a field if it does so itself or
+/// passes the record to a function that reads the field.
 fn unread(functions: &[Function]) -> Unread {
     let all = |function: &Function| {
         let params = function.locals.iter().take(function.params);
@@ -177,7 +179,8 @@ fn unread(functions: &[Function]) -> Unread {
     }
 }
 
-/// Removes the fields that an expression reads from those of the parameters of its function.
+/// Removes each field that an expression reads from `params`, the unread fields of the enclosing
+/// function's parameters.
 fn note_reads(expr: &Expr, known: &Unread, params: &mut [BTreeSet<usize>]) {
     match &expr.kind {
         _ if let Some(whole) = param(expr, params) => whole.clear(),

@@ -7,8 +7,8 @@ use crate::system::{Action, Stmt, StmtKind};
 use crate::ty::Ty;
 use crate::visit;
 
-/// Moves each binding that only one other binding reads into that one, whose value can then become
-/// a factor: it no longer needs a local from outside.
+/// If only one other binding reads a binding, moves the binding into its reader. The reader's value
+/// can then become a factor, because it no longer needs a local from outside.
 pub(super) fn nest(block: &mut Vec<Stmt>) {
     for at in (0..block.len()).rev() {
         let rest = block.get_mut(at..).and_then(<[Stmt]>::split_first_mut);
@@ -76,7 +76,8 @@ fn guarded(stmt: &mut Stmt) -> Option<&mut Vec<Stmt>> {
     }
 }
 
-/// The list with the value of `choice` for each time that such statements satisfy their condition.
+/// The list of the values of `choice`, one for each iteration of the loops in `block` that
+/// satisfies the condition inside them.
 fn choices(block: &[Stmt], choice: &Expr) -> Expr {
     let list = |kind| Expr::new(kind, Ty::List(choice.ty.clone().into()), choice.span);
     let (first, rest) = block.split_first().expect("a condition comes last");

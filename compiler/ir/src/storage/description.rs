@@ -174,7 +174,7 @@ fn changed(machine: &Machine) -> BTreeSet<VarId> {
     changed
 }
 
-/// The shortest form of a name that no other one of a machine has.
+/// The shortest form of a name that differs from all other names in the machine.
 fn unique(name: &PartName, all: &[&PartName]) -> String {
     if all.iter().filter(|other| other.short == name.short).count() == 1 {
         return name.short.to_string();

@@ -69,7 +69,7 @@ fn var(name: &'static str) -> Ty {
     Ty::Named(SmolStr::new_static(name))
 }
 
-/// A variable for each of so many components.
+/// A type variable for each of `count` components.
 fn components(count: usize) -> Vec<Ty> {
     (0..count).map(|place| Ty::Named(format_smolstr!("'{place}"))).collect()
 }
@@ -175,7 +175,7 @@ fn primitive(own: Primitive) -> (Vec<Ty>, Ty) {
 #[derive(Debug, Default)]
 pub struct Done {
     all: BTreeSet<usize>,
-    /// The first part that has not.
+    /// The first part that has not been typed.
     first: usize,
 }
 
@@ -195,7 +195,7 @@ impl Done {
 
 impl Signature {
     /// The part to type next, with its type if that is determined: first parts with a determined
-    /// type, then those whose own form makes it known.
+    /// type, then parts whose own form makes their type known.
     pub fn next(
         &self,
         known: &Known,

@@ -10,7 +10,7 @@ use smol_str::SmolStr;
 use crate::expr::Primitive;
 use crate::ty::Ty;
 
-/// The reserved words, which names must quote.
+/// The reserved words. A name that is one of them must be quoted.
 const RESERVED: [&str; 39] = [
     "after",
     "authentic",

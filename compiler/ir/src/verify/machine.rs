@@ -51,7 +51,7 @@ fn names(machine: &Machine) -> Result<(), String> {
     require(groups, "two groups of one name")
 }
 
-/// The name of a trigger, for messages.
+/// The name of a trigger, for error messages.
 fn trigger(system: &System, trigger: Trigger) -> String {
     let name = match trigger {
         Trigger::Receive(id) => system.messages.get(id.index()).map(|message| &message.name),

@@ -153,7 +153,8 @@ impl<'a> Bag<'a> {
 
 impl<'a> Part<'a> {
     pub fn new(mut first: Block, bag: Bag<'a>) -> Self {
-        // Expressions can contain no statements except definitions, not even those without effect.
+        // An expression can contain definitions but no other statements, even if they have no
+        // effect.
         first.retain(|stmt| {
             let own = std::slice::from_ref(stmt);
             let defines = matches!(stmt.kind, StmtKind::Let(..));
@@ -214,7 +215,7 @@ pub(crate) fn elements<'a>(expr: Expr, out: &mut Block) -> Bag<'a> {
     }
 }
 
-/// Inlines a bag that is bound to a name, if it is read once, as a part of the resulting bag.
+/// Inlines a named bag if `body` reads it only once, as a part of the resulting bag.
 fn is_placed(pat: &Pat, value: &Expr, body: &mut Expr) -> bool {
     let (Pat::Local(id), ExprKind::Each(..)) = (pat, &value.kind) else { return false };
     let mut reads = 0;
@@ -600,8 +601,8 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// The condition under which a bag is not empty, if only its source has to be evaluated for
-    /// that.
+    /// The condition under which a bag is not empty, if evaluating only the bag's source decides
+    /// this.
     fn filled(&mut self, bag: &mut Bag<'a>, out: &mut Block) -> Option<Expr> {
         match bag {
             Bag::Elements(elements) => Some(truth(!elements.is_empty(), self.main_span)),

@@ -99,7 +99,7 @@ impl<'a> Lowering<'a> {
         let is_settled = self.action.is_offer && node.is_memory();
         if is_settled || !plan.concerns.has(id, self.action.trigger) {
             let bag = self.unconcerned(id)?;
-            // A state has a value at every event, and the first one may end a class around it.
+            // A state has a value at every event, and its first value may end an enclosing class.
             return match plan.ends.get(&id).filter(|_| !self.action.is_offer) {
                 Some(flag) => self.guard_with(bag, &node.ty, &self.end(*flag, plan), out),
                 None => Ok(bag),

@@ -63,7 +63,7 @@ impl<'a> Lowering<'a> {
         Ok(Expr::new(kind, sum, span))
     }
 
-    /// The bag for such a sum, as branches.
+    /// Converts a sum that represents an option back to a bag, with a branch for each case.
     pub(crate) fn opened(&mut self, sum: Expr) -> Bag<'a> {
         let (ty, span) = match &sum.ty {
             Ty::Sum(left, _) => ((**left).clone(), sum.span),

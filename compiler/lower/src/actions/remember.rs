@@ -28,7 +28,8 @@ impl<'a> Lowering<'a> {
         Ok((bag, ty.clone()))
     }
 
-    /// Stores a bag in a variable if it is not empty. Returns the bag, which must be used for that.
+    /// Stores a bag in a variable if the bag is not empty. Returns the bag, which the caller must
+    /// use for the update to happen.
     pub(crate) fn remember(
         &mut self,
         bag: Bag<'a>,

@@ -211,7 +211,8 @@ impl<'a> Lowering<'a> {
             }
             hir::ExprKind::At(class, locations) => self.located(class, locations, env)?,
             hir::ExprKind::Delegate(class, function) => {
-                // In the main class, which has no name, use the name of what is spawned.
+                // The main class has no name, so a group in it is named after the spawned
+                // definition.
                 let spawned = match function.kind {
                     hir::ExprKind::Global(id, _) => &self.hir[id].name,
                     _ => "children",

@@ -47,7 +47,7 @@ impl<'a> Lowering<'a> {
         halted
     }
 
-    /// Computes this condition, reusing those of shared classes.
+    /// Computes the halting condition of a class, reusing the conditions of shared classes.
     fn halted_with(&mut self, id: NodeId, at: At<'_>, known: &mut Known) -> Expr {
         if let Some(known) = known.get(&id) {
             return known.clone();

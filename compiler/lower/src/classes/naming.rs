@@ -1,8 +1,8 @@
 //! The names by which other versions of a specification know the parts of a state.
 //!
-//! A part is named by its use: the definition that it belongs to, with the arguments of that, as in
-//! `Count (deposit'base)`. Where this is not enough, the name shows the class expression, too. No
-//! name depends on the order of declarations, or on the bodies of functions.
+//! A part is named by its use: the definition that it belongs to, with the definition's arguments,
+//! as in `Count (deposit'base)`. Where this is not enough, the name shows the class expression,
+//! too. No name depends on the order of declarations, or on the bodies of functions.
 
 use evc_hir::{self as hir, ClassForm, ExprKind};
 use evc_ir::{self as ir, PartName};
@@ -75,7 +75,7 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// The name of the part that a class has.
+    /// The name of a class's part of the state.
     pub(crate) fn part_name(&self, class: &ClassValue<'a>) -> PartName {
         let (code, env) = class.code();
         let expression = self.expr_name(code, env, 0);
@@ -83,7 +83,8 @@ impl<'a> Lowering<'a> {
             return PartName { short: expression.as_str().into(), long: expression.into() };
         };
         let long = format_smolstr!("{expression} in {usage}");
-        // These only combine other classes, which say more than the definition around them.
+        // These forms only combine other classes, whose names say more than the name of the
+        // enclosing definition.
         let is_operator = matches!(
             code.kind,
             ExprKind::Until(..)
@@ -99,7 +100,8 @@ impl<'a> Lowering<'a> {
         env.owner.map_or_else(|| "main".into(), |id| self.def_name(id).into())
     }
 
-    /// The name of a definition. That of an included text begins with the name of this text.
+    /// The name of a definition. A definition from an included text has the text's name as a
+    /// prefix.
     fn def_name(&self, id: hir::DefId) -> String {
         let def = &self.hir[id];
         match def.include.filter(|_| def.kind != hir::DefKind::Main) {
@@ -108,7 +110,7 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// A name of an included text, as the text that includes it would write it.
+    /// A name from an included text, as the including text would write it.
     pub(crate) fn qualified(&self, include: hir::IncludeId, name: &str) -> String {
         format!("{}_{name}", self.hir[include].name)
     }
@@ -132,7 +134,8 @@ impl<'a> Lowering<'a> {
         Some(usage)
     }
 
-    /// Whether the class with this environment is the value of its definition, not a part of that.
+    /// Whether the class with this environment is the whole value of its definition, not just a
+    /// part.
     fn is_whole(&self, env: &Env<'a>) -> bool {
         let Some(id) = env.owner else { return false };
         let mut code = &self.hir[id].body;

@@ -23,7 +23,7 @@ pub(crate) struct Plan {
     /// The classes whose values are also values of the machine itself.
     pub own: BTreeSet<NodeId>,
     /// Classes whose first value ends an enclosing class of which they are a part, each with the
-    /// flag for that: `B` in `(A || B) until B`.
+    /// flag that records the end: `B` in `(A || B) until B`.
     pub ends: BTreeMap<NodeId, VarId>,
     /// The flags that halt the machine when they are set, so that no variable is needed for them.
     pub fatal: BTreeSet<VarId>,
@@ -33,8 +33,8 @@ pub(crate) struct Plan {
     pub guards: BTreeMap<VarId, Expr>,
     /// For each class, the events that concern it.
     pub concerns: Concerns,
-    /// For each region, the shared classes whose uses it contains and no inner region does, in
-    /// order.
+    /// For each region, the shared classes for which it is the innermost region that contains all
+    /// uses, in order.
     pub shared: BTreeMap<Option<NodeId>, Vec<NodeId>>,
 }
 
@@ -47,14 +47,14 @@ impl<'a> Lowering<'a> {
         for id in (0..=root.0).rev().map(NodeId) {
             let Some(home) = plan.home.get(&id).copied() else { continue };
             let node = self.scope().get(id);
-            // The parts of a halted class are not evaluated. Most classes halt when their parts
-            // have, which already handle that themselves.
+            // The parts of a halted class are not evaluated. Most classes halt only when their
+            // parts have halted, and the parts handle their own halting.
             let is_region = match node.form {
                 Form::Guard(..) | Form::Until(..) | Form::Once(..) => true,
                 Form::Compose(..) | Form::Feedback(..) => {
                     !is(&self.halted(id, Time::Before, &BTreeSet::new()), false)
                 }
-                // Where the machine outlives its main class, the memories end with that.
+                // Where the machine outlives its main class, the memories end with the main class.
                 Form::Remembering(..) => id != root,
                 _ => false,
             };
@@ -100,8 +100,8 @@ impl<'a> Lowering<'a> {
         plan
     }
 
-    /// The condition under which a class needs its input at that place from the start. The class
-    /// itself is there under a condition on the location.
+    /// The condition under which a class needs its input at index `place` from the start. `there`
+    /// is the condition on the location under which the class itself exists.
     fn needed_from(&mut self, id: NodeId, place: usize, there: Expr) -> Expr {
         let is_root = self.scopes.len() == 1;
         match &self.scope().get(id).form {
@@ -116,11 +116,11 @@ impl<'a> Lowering<'a> {
         both(there, not(self.halted(id, Time::Start, &BTreeSet::new())))
     }
 
-    /// The condition under which any class needs the value of a shared one, given that the region
-    /// is evaluated which contains all its uses. Each of them may be in a part that has halted.
+    /// The condition under which some class needs the value of a shared class, assuming that the
+    /// region with all its uses is evaluated. Each use may be in a part that has halted.
     pub(crate) fn asked(&mut self, id: NodeId, plan: &Plan) -> Expr {
         let home = plan.home.get(&id).copied().flatten();
-        // Certain conditions are the same wherever a region is evaluated.
+        // The conditions that are known to hold are the same wherever a region is evaluated.
         let mut known = self.scope().asked.remove(&home).unwrap_or_default();
         let mut asked = self.asked_within(id, home, plan, &mut known);
         self.scope().asked.insert(home, known);
@@ -160,8 +160,8 @@ impl<'a> Lowering<'a> {
         asked
     }
 
-    /// The condition under which the class of a region is evaluated at an event, without certain
-    /// parts.
+    /// The condition under which the class of a region is evaluated at an event, without the parts
+    /// that are known to hold.
     pub(crate) fn live(&mut self, id: NodeId, plan: &Plan) -> Expr {
         let mut halted = self.halted(id, Time::Before, &BTreeSet::new());
         plan.forget(&mut halted, &self.action.certain);
@@ -190,7 +190,7 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// Marks the classes whose values only the machine's main class passes on.
+    /// Marks the classes whose values are used only as values of the machine's main class.
     fn mark_own(&mut self, id: NodeId, plan: &mut Plan) {
         if plan.is_shared(id) {
             return;

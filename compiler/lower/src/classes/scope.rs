@@ -99,7 +99,8 @@ pub(crate) struct Scope<'a> {
 }
 
 impl<'a> Scope<'a> {
-    /// A machine with those arguments that yields values of a type, or sends messages itself.
+    /// A machine with the arguments `slots`. It yields values of the type `yields`, or sends
+    /// messages itself if that is `None`.
     pub fn new(slots: Vec<Slot>, yields: Option<Ty>) -> Self {
         Self { slots, yields, ..Self::default() }
     }
@@ -126,8 +127,8 @@ impl<'a> Scope<'a> {
         self.add(Slot { given, ..Slot::constant(name, value) })
     }
 
-    /// When the machine is installed, evaluates an expression in case it faults, if the class under
-    /// construction is selected.
+    /// Makes the machine evaluate an expression for its faults at installation, provided that the
+    /// class under construction is selected.
     pub fn compute_when_installed(&mut self, expr: Expr) {
         self.conditional += 1;
         let given = self.given.iter().cloned().reduce(both);

@@ -55,7 +55,7 @@ impl Triggers {
 #[derive(Clone, Debug)]
 pub(crate) struct Concern {
     triggers: Triggers,
-    /// Whether it has no values at all other events.
+    /// Whether the class is empty at every other event.
     is_silent: bool,
 }
 
@@ -78,7 +78,7 @@ impl Concern {
         if is_silent { Self { triggers, is_silent } } else { Self::ALL }
     }
 
-    /// The same events for a class that also has values at all others.
+    /// The same events, for a class that also has values at every other event.
     fn with_a_value(self) -> Self {
         Self { is_silent: false, ..self }
     }
@@ -217,5 +217,5 @@ impl<'a> Lowering<'a> {
     }
 }
 
-/// The events that concern the classes that definitions return.
+/// For each definition, the events that concern the class that it returns.
 pub(crate) type OfDefinitions = BTreeMap<DefId, Concern>;

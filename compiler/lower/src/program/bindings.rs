@@ -26,7 +26,7 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// Binds the fields of a record, whose locals have the names of its fields.
+    /// Binds the fields of a record to locals that are named after the fields.
     fn bind_fields(&mut self, ty: Ty, parts: Vec<Value<'a>>, out: &mut Block) -> Value<'a> {
         let fields = ty.fields().expect("it is the type of a record");
         let parts = fields.iter().zip(parts).map(|(field, part)| self.bind_once(field, part, out));

@@ -2,9 +2,9 @@
 //! system.
 //!
 //! The values of their free variables become arguments if they are known only at run time; other
-//! values are fixed in the code. Two parts with the same text and the same fixed values are one.
-//! [`Lowering::text`] computes this text. It also distinguishes the classes of one machine, so that
-//! a class that is written twice is one node.
+//! values are fixed in the code. Two parts with the same text and the same fixed values share one
+//! machine or function. [`Lowering::text`] computes this text. It also distinguishes the classes of
+//! one machine, so that a class that is written twice is one node.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
@@ -77,7 +77,8 @@ impl Capture {
         Expr::new(kind, ty, span)
     }
 
-    /// The name of each argument for other versions: that of its variable, with its position.
+    /// The name by which other versions know each argument: the name of its variable, with the
+    /// argument's position in the variable.
     pub fn part_names(&self) -> impl Iterator<Item = SmolStr> {
         self.args.iter().zip(&self.places).map(|((name, _), (_, position))| {
             position.iter().fold(name.to_string(), |name, index| format!("{name}.{index}")).into()

@@ -1,7 +1,7 @@
 //! Binds only those fields of a record in which the branches of its expression differ.
 //!
-//! `let s = if c then {s with term := t} else s` decides about one field. All others stay what they
-//! were: nothing copies them, and what reads them does not depend on `c`.
+//! `let s = if c then {s with term := t} else s` affects only one field. The other fields keep
+//! their values: they are not copied, and code that reads them does not depend on `c`.
 
 use std::collections::BTreeSet;
 
@@ -26,7 +26,7 @@ struct Comparison {
 
 impl<'a> Lowering<'a> {
     /// Binds the differences between the branches of an expression that gives a record, or a tuple
-    /// with records. Returns the expression if they have no part in common.
+    /// with records. Returns the expression if the branches have no part in common.
     pub(crate) fn bind_differences(
         &mut self,
         name: &str,
@@ -152,7 +152,7 @@ fn each_result(expr: &mut Expr, visit: &mut dyn FnMut(&mut Expr)) {
     }
 }
 
-/// Gives the definitions and choices around results the type of these.
+/// Sets the type of each `let`, `if` and `case` around the results to the type of the results.
 fn retype(expr: &mut Expr) {
     let inner: Vec<&mut Expr> = match &mut expr.kind {
         ExprKind::Let(_, _, body) => vec![body],

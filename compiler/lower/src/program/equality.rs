@@ -119,7 +119,7 @@ impl<'a> Lowering<'a> {
     fn same_sides(&mut self, left: &Ty, right: &Ty, a: Expr, b: Expr, span: Span) -> Expr {
         let different = || Expr::new(ExprKind::Bool(false), Ty::Bool, span);
         let mut arms = Vec::new();
-        // Each arm matches the second value, so that is bound to a local.
+        // Each arm matches the second value, so this value is bound to a local.
         let ty = b.ty.clone();
         let other = self.action.local(ANONYMOUS, ty.clone());
         for (is_left, ty) in [(true, left), (false, right)] {

@@ -187,8 +187,8 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// Whether values of a type contain neither functions nor instructions, which are better known
-    /// statically.
+    /// Whether values of a type contain neither functions nor instructions, both of which lowering
+    /// prefers to know statically.
     fn is_plain(&self, ty: TyId) -> bool {
         let is = |view: View<'_>| matches!(view, View::Con(Con::Arrow | Con::Msg | Con::Deq, _));
         !self.hir.types.any(ty, &is)
@@ -287,7 +287,8 @@ impl<'a> Lowering<'a> {
         Ok(Value::Dynamic(Expr::new(kind, ty, self.at(expr.span))))
     }
 
-    /// A `case`, as far as its value does not determine the arm.
+    /// Evaluates a `case`, leaving to run time only the tests that the matched value does not
+    /// decide.
     fn case(
         &mut self,
         expr: &'a hir::Expr,

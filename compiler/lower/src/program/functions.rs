@@ -22,13 +22,13 @@ use crate::{Block, Lowered, Lowering};
 /// applies.
 const WRITTEN_OUT_MAX: u32 = 120;
 
-/// The limit for a function that gives a record with lists or maps: only where it is inlined can it
-/// change some fields in place, and leave the others alone.
+/// The limit for a function that gives a record with lists or maps: such a function can change some
+/// fields in place and leave the others alone only if it is inlined.
 const UPDATE_MAX: u32 = 600;
 
-/// The maximum size of an inlined function that several places apply and whose argument and result
-/// types are plain data: otherwise the same code would be repeated at each place. Functions with
-/// lists or maps as arguments are inlined in any case, because only then can these be read or
+/// The maximum size of an inlined function if it is applied in several places and its arguments and
+/// result are plain data. Inlining repeats the same code at each place. Functions with lists or
+/// maps as arguments are inlined in any case, because only then can the lists or maps be read or
 /// changed in place.
 const REPEATED_MAX: u32 = 12;
 
@@ -107,8 +107,8 @@ impl<'a> Lowering<'a> {
             && !matches!(self.hir.types.view(body.ty), View::Con(Con::Prop | Con::Type, _))
     }
 
-    /// Whether a definition is a number or truth value that depends on parameters and is computed
-    /// in only one place, because several places read it.
+    /// Whether a definition is a number or truth value that should be computed in only one place,
+    /// because it depends on parameters and several places read it.
     pub(crate) fn is_computed(&mut self, id: DefId, env: &Env<'a>) -> bool {
         let hir = self.hir;
         let is_library = (id.0 as usize) < self.hir.library;
@@ -271,7 +271,7 @@ impl<'a> Lowering<'a> {
         Ok(id)
     }
 
-    /// Adds a finished function, under a name like its own.
+    /// Adds a finished function, with a number after its name if the name is taken.
     pub(crate) fn add_function(&mut self, function: ir::Function) -> FunctionId {
         let params = function.locals.iter().take(function.params).map(|own| own.ty.clone());
         let params = params.collect();
@@ -306,7 +306,8 @@ impl<'a> Lowering<'a> {
         self.eval(lambda, &env, out)
     }
 
-    /// A name that differs from those of all functions and primitives, which have the same syntax.
+    /// A name that no function or primitive has yet. Functions and primitives are applied with the
+    /// same syntax.
     fn function_name(&mut self, own: SmolStr) -> SmolStr {
         let taken = |name: &SmolStr| {
             let is_own = |known: &Known| known.function.as_ref().is_some_and(|f| f.name == *name);

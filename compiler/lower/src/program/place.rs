@@ -51,8 +51,8 @@ impl<'a> Lowering<'a> {
         if self.place.is_library(span) { self.place.entered } else { span }
     }
 
-    /// Evaluates something that belongs to an expression. Expressions in the library belong to the
-    /// enclosing one.
+    /// Evaluates something that belongs to an expression. An expression in the library belongs to
+    /// the enclosing expression outside the library.
     pub(crate) fn inside<T>(&mut self, span: Span, go_on: impl FnOnce(&mut Self) -> T) -> T {
         if self.place.is_library(span) {
             return go_on(self);

@@ -84,9 +84,9 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// The fields of a path or a record that is written out, which need no definitions.
+    /// The fields of a path or of a record literal. These fields need no definitions.
     ///
-    /// An action takes its message and the old value of a state variable apart at its beginning.
+    /// An action begins by destructuring its message and the old value of a state variable.
     pub(crate) fn fields_of_path(&mut self, record: Expr) -> Vec<Value<'a>> {
         let Ty::Record(fields, types) = record.ty.clone() else {
             panic!("the type checker accepts only records here");

@@ -1,8 +1,9 @@
 //! `sign`, with which a process signs a value for itself.
 //!
-//! No other process may, so code needs to know the location of the process. In a machine that is
-//! `self`, unless it simulates another location; functions of the system and such machines get it
-//! as an argument. `foreign` reports signatures that surely are for another location.
+//! No other process may sign for it, so code needs to know the location of the process. In a
+//! machine, this location is `self`, unless the machine simulates another location. Such machines,
+//! and functions of the system, get the location as an argument. `foreign` reports signatures that
+//! surely are for another location.
 
 use evc_base::Span;
 use evc_hir::{self as hir, DefId};
@@ -16,7 +17,7 @@ use crate::{Block, Lowered, Lowering};
 /// The text of the fault if a process signs for another location. `evc-reference` has the same.
 pub(crate) const SIGNS_FOR_ANOTHER: &str = "a process can sign only for itself";
 
-/// The own location of the process, outside functions.
+/// The process's own location, outside functions.
 pub(crate) fn itself(span: Span) -> Expr {
     Expr::new(ExprKind::SelfLoc, Ty::Loc, span)
 }
@@ -50,13 +51,13 @@ impl<'a> Lowering<'a> {
         Ok(Value::Dynamic(Expr::new(kind, ty, span)))
     }
 
-    /// The own location of the process inside a separate machine or function that `captures`, if
-    /// that signs anything.
+    /// Captures the process's own location for a separate machine or function, if the machine or
+    /// function signs anything.
     pub(crate) fn captured_own(&self, signs: bool, captures: &mut Capture) -> Option<Expr> {
         signs.then(|| captures.expr("own", self.own.clone()))
     }
 
-    /// Builds a separate machine or function, where that is the own location of the process.
+    /// Builds a separate machine or function in which `own` is the process's own location.
     pub(crate) fn with_own<T>(
         &mut self,
         own: Option<Expr>,

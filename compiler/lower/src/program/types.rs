@@ -185,7 +185,7 @@ impl<'a> Lowering<'a> {
     }
 
     /// The representation of the maps or sets of an implementation that the program defines: the
-    /// type of its empty one.
+    /// type of its empty map or set.
     fn representation(&mut self, implementation: &'a hir::Expr, is_map: bool) -> Ty {
         let place = if is_map { 3 } else { 1 };
         let found = self.aside(|this| this.eval(implementation, &Env::default(), &mut Vec::new()));

@@ -103,7 +103,7 @@ pub(crate) struct Env<'a> {
     /// The definition of the program that the expression belongs to. Library definitions belong to
     /// the one that uses them.
     pub owner: Option<hir::DefId>,
-    /// Inside the library, the environment in that definition.
+    /// Inside the library, the environment of the call in the definition `owner`.
     pub caller: Option<Rc<Env<'a>>>,
 }
 
