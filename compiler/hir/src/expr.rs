@@ -216,7 +216,7 @@ pub enum ExprKind {
     Builtin(Builtin),
     /// A component of a message.
     Component(MessageId, Component),
-    /// A function of a data type's constructor, by its place among them.
+    /// A function of a data type's constructor, with the index of the constructor.
     Data(TypeDefId, u32, DataFunction),
     /// A function of an abstract type; the identity at run time.
     Abstract(TypeDefId, AbstractFunction),
@@ -246,8 +246,8 @@ pub enum ExprKind {
     Access(Box<Expr>, SmolStr),
     /// The list of the values that a generator takes from a [`Source`](crate::Source).
     Elements(Box<Expr>),
-    /// Whether a list, the second operand, has an element with the structure of the first one.
-    /// It bounds the quantifier of a proposition, and has no value at run time.
+    /// Whether the first operand is structurally equal to an element of the second, a list. It
+    /// bounds the quantifier of a proposition, and has no value at run time.
     Member(Box<Expr>, Box<Expr>),
     /// A list.
     List(Vec<Expr>),
@@ -283,7 +283,7 @@ pub enum ExprKind {
     Parallel(Box<Expr>, Box<Expr>),
     /// `X @ ls`
     At(Box<Expr>, Box<Expr>),
-    /// `X >>= F`, which `X >> p >> Y` also is.
+    /// `X >>= F`; also represents `X >> p >> Y`.
     Delegate(Box<Expr>, Box<Expr>),
     /// `X until Y`
     Until(Box<Expr>, Box<Expr>),

@@ -7,12 +7,13 @@ use std::mem::take;
 use crate::ty::{GenericId, TyId, View};
 use crate::{DefId, DefKind, Expr, ExprKind, Hir, LocalId, PatKind};
 
-/// The maximum number of parts of a definition whose instances replace its uses. Definitions that
-/// use each other could grow exponentially.
+/// The maximum number of parts that a definition may have for its uses to be replaced by instances.
+/// Without a limit, definitions that use each other could grow exponentially.
 const PARTS_MAX: usize = 10_000;
 
 impl Hir {
-    /// Replaces each use of a definition with a generic proposition by its instance.
+    /// If a definition contains a generic proposition, replaces each use of the definition by its
+    /// instance.
     pub fn instantiate_propositions(&mut self) {
         let mut generic = BTreeSet::new();
         for at in 0..self.defs.len() {

@@ -55,7 +55,7 @@ pub struct Hir {
     pub messages: Vec<Message>,
     /// The top-level definitions, in order: first those of the library.
     pub defs: Vec<Def>,
-    /// How many of them are the library's.
+    /// How many of the definitions belong to the library.
     pub library: usize,
     /// Every local variable of every definition.
     pub locals: Vec<Local>,
@@ -97,8 +97,8 @@ impl Hir {
         Some((library?, args))
     }
 
-    /// The fields that can follow a value of a type and a dot: those of a record, or of the content
-    /// of a signed one.
+    /// The fields that a dot can select from a value of a type: those of a record, or of the
+    /// content of a signed record.
     pub fn fields(&self, ty: TyId) -> Option<Record<'_>> {
         match self.library_type(ty) {
             Some((LibraryType::Signed, [content])) => self.types.record(*content),
@@ -109,13 +109,13 @@ impl Hir {
     /// The place of a field among the [fields](Self::fields) of a type.
     ///
     /// # Panics
-    /// If the type has no such field: a tree without errors uses only those that it has.
+    /// If the type has no such field: a tree without errors uses only fields that exist.
     pub fn position(&self, ty: TyId, field: &str) -> usize {
         let position = self.fields(ty).and_then(|record| record.position(field));
         position.expect("the type checker accepts only fields that exist")
     }
 
-    /// The one of some values, one for each field of a record type, that belongs to a field.
+    /// The value of a field, given one value for each field of the record type `ty`.
     ///
     /// # Panics
     /// If there is none.
@@ -123,7 +123,7 @@ impl Hir {
         values.get(self.position(ty, field)).expect("a record has a value for each field")
     }
 
-    /// Like [`Self::field`], for a change.
+    /// Like [`Self::field`], but mutable.
     ///
     /// # Panics
     /// If there is none.
@@ -321,7 +321,7 @@ pub struct Message {
     pub direction: Direction,
     /// Its header.
     pub header: Header,
-    /// Whether it is an action that happens in the end if it stays enabled.
+    /// Whether it is an action that eventually happens if it stays enabled.
     pub fair: bool,
     /// The type of its body.
     pub ty: TyId,
@@ -335,8 +335,8 @@ pub struct Message {
 
 /// `enable a after t from X`: the action `a` may happen with each value that `X` has.
 ///
-/// Its meaning is an axiom: if `a'base` observes `v` at an event, then one of the classes with
-/// which `a` is enabled observes `v` at that event. These classes depend only on earlier events.
+/// Its meaning is an axiom: if `a'base` observes `v` at an event, then one of the classes that
+/// enable `a` observes `v` at that event. These classes depend only on earlier events.
 #[derive(Clone, Debug)]
 pub struct Enable {
     /// The action.
@@ -355,8 +355,8 @@ pub struct Enable {
     pub span: Span,
 }
 
-/// `carry X from Old by f`: if the version that is taken over has no part for the state of `X`,
-/// this state is `f slf old`, where `old` is the value of its part `Old`.
+/// `carry X from Old by f`: if the old version has no part for the state of `X`, this state is
+/// `f slf old`, where `old` is the value of that version's part `Old`.
 #[derive(Clone, Debug)]
 pub struct Carry {
     /// The class whose state gets a value.
@@ -376,7 +376,7 @@ impl Carry {
     }
 }
 
-/// `refines F where … with a from X and b from Y`: each run of this specification is one of `F`.
+/// `refines F where … with a from X and b from Y`: each run of this specification is a run of `F`.
 ///
 /// `F` is one process. It takes no step but the actions named here. Consider the events of a run
 /// of this specification, of all locations, in the order of the run. At each event, the steps are
@@ -389,8 +389,8 @@ impl Carry {
 ///
 /// If one of the steps is the receipt of a message, `F` is distributed: it has a process wherever
 /// its main class puts one, and an event at a location takes the steps at that location of `F`. An
-/// input can be received at any time. An internal message can be received with the value `v` if a
-/// process of `F` has sent it there with that value before, however often it is received.
+/// input can be received at any time. An internal message can be received with the value `v`, any
+/// number of times, if a process of `F` has sent it to that location with that value before.
 #[derive(Clone, Debug)]
 pub struct Refinement {
     /// The name of `F`.
@@ -421,9 +421,9 @@ impl Refinement {
 /// `a from X` in a [`Refinement`].
 #[derive(Clone, Debug)]
 pub struct Step {
-    /// The action, or the message that is received: one of the refined specification.
+    /// The action, or the message that is received. It belongs to the refined specification.
     pub action: MessageId,
-    /// The class of the values with which it happens, of this specification.
+    /// The class of the values with which the action happens. It belongs to this specification.
     pub class: Expr,
     /// The class as formatted evml text.
     pub text: String,
@@ -470,7 +470,8 @@ pub struct Def {
 }
 
 impl Def {
-    /// The name of its declaration: that of the process, for the classes of its state.
+    /// The name of its declaration. For a state class of a process, this is the name of the
+    /// process.
     pub fn declared_name(&self) -> &str {
         match (self.kind, self.name.rsplit_once('\'')) {
             (DefKind::ProcessState, Some((process, _))) => process,

@@ -1,6 +1,6 @@
 //! The types that the library declares as constants, because engines implement them.
 
-/// One of these types. Values of all of them are compared by their parts.
+/// One of these types. Their values are compared structurally.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LibraryType {
     /// `('k, 'v) Map`

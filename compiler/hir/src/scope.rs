@@ -81,7 +81,7 @@ pub fn bound(hir: &Hir, pat: &Pat, value: Expr, scope: &Scope) -> Scope {
     scope
 }
 
-/// Adds the variables of such a pattern to a scope.
+/// Adds to a scope the variables of a pattern that matches every value.
 pub fn bind(hir: &Hir, pat: &Pat, value: Expr, scope: &mut Scope) {
     match (&pat.kind, &value.kind) {
         (PatKind::Wild | PatKind::Unit, _) => {}

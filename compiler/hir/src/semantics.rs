@@ -206,7 +206,7 @@ impl Semantics<'_> {
         statement
     }
 
-    /// The claim that each run is one of another specification.
+    /// The claim that each run is also a run of another specification.
     fn refinement(&self, refinement: &Refinement) -> Statement {
         let name = self.name(None, &refinement.name);
         let mut statement = Statement::new(format!("refinement {name}"));

@@ -19,10 +19,11 @@ pub enum Source {
 }
 
 impl Hir {
-    /// The kind of the collection in [`Elements`](crate::ExprKind::Elements), given both.
+    /// The kind of the collection in [`Elements`](crate::ExprKind::Elements), given that expression
+    /// and its collection.
     ///
     /// # Panics
-    /// If it is none: a tree without errors has only collections there.
+    /// If `collection` is not a collection: a tree without errors has only collections there.
     pub fn source(&self, elements: &Expr, collection: &Expr) -> Source {
         match (self.types.view(collection.ty), self.library_type(collection.ty)) {
             (View::Con(Con::List, _), _) => Source::List,

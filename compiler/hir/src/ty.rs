@@ -162,9 +162,9 @@ struct Args {
 enum Node {
     /// Not solved yet; `level` is the depth of the binding that introduced it.
     Var { level: u32 },
-    /// An explicit variable of the binding at that depth, which stands for every type: unification
+    /// An explicit variable of the binding at depth `level`. It stands for every type: unification
     /// does not solve it, and its binding is generalised over it. An enclosing binding may contain
-    /// the same variable, `outer`, with which it is identified if necessary.
+    /// the same variable, `outer`; the two are identified if necessary.
     Rigid { level: u32, generic: GenericId, outer: Option<TyId> },
     /// Solved.
     Link { to: TyId, since: Moment },
@@ -186,7 +186,8 @@ struct Known {
     atom: Option<TyId>,
 }
 
-/// A point in the sequence of solutions: later ones are ignored.
+/// A point in the order in which variables are solved. A view at that point ignores later
+/// solutions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Moment(u32);
 
@@ -230,7 +231,7 @@ pub enum Clash {
 #[derive(Clone, Debug, Default)]
 pub struct Types {
     nodes: Vec<Node>,
-    /// The arguments of all constructors, each a stretch of its own.
+    /// The arguments of all constructors; those of one constructor are contiguous.
     args: Vec<TyId>,
     /// The constructors so far, and an index of them.
     cons: Vec<Known>,
@@ -299,8 +300,8 @@ impl Types {
         generic
     }
 
-    /// A new explicit variable of the binding at that depth, with its name in the text: two quotes
-    /// require equality. `outer` is the variable of that name of an enclosing binding.
+    /// A new explicit variable of the binding at that depth, with its name in the text. A name with
+    /// two quotes requires equality. `outer` is the variable of that name in an enclosing binding.
     pub fn rigid(&mut self, level: u32, name: SmolStr, outer: Option<TyId>) -> (TyId, GenericId) {
         let generic = self.new_generic();
         if name.starts_with("''") {
@@ -380,8 +381,8 @@ impl Types {
         self.cons.iter().find(|known| is_own(&known.con)).and_then(|known| known.atom)
     }
 
-    /// Replaces a declared type without arguments by another one, everywhere. The other one must
-    /// not contain it.
+    /// Replaces a declared type without arguments by `ty`, everywhere. `ty` must not contain the
+    /// declared type.
     pub fn define(&mut self, id: TypeDefId, ty: TyId) {
         let own = self.declared(id);
         if let Some(own) = own.filter(|own| self.shallow(*own) != self.shallow(ty)) {
@@ -404,7 +405,8 @@ impl Types {
         self.con(Con::Arrow, [from, to])
     }
 
-    /// The product of the components, nested to the right; one component is itself.
+    /// The product of the components, nested to the right; a single component is returned
+    /// unchanged.
     ///
     /// # Panics
     /// If there are no components.
@@ -452,8 +454,8 @@ impl Types {
         }
     }
 
-    /// The components of a product, flattened along its right spine; other types are their own
-    /// only component.
+    /// The components of a product, flattened along its right spine; any other type has one
+    /// component, itself.
     pub fn components(&self, id: TyId) -> Vec<TyId> {
         self.components_at(id, FOREVER)
     }

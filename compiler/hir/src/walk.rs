@@ -173,7 +173,7 @@ impl Expr {
         self.children_mut().into_iter().for_each(|child| child.apply(params));
     }
 
-    /// Replaces variables by expressions, which stay as they are.
+    /// Replaces variables by expressions, without substituting inside those expressions.
     pub fn substitute(&mut self, by: &BTreeMap<LocalId, Self>) {
         if let ExprKind::Local(id, _) = &self.kind
             && let Some(value) = by.get(id)

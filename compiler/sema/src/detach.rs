@@ -40,11 +40,13 @@ impl Lengths {
     }
 }
 
-/// Removes the declarations after `before`, those of an included text with its arguments, and
-/// returns them as a specification. It has the same parameters, and the definitions on which its
-/// arguments depend. Its types remain in the original tree; its claims are dropped.
+/// Removes the declarations after `before`, which are those of an included text with its arguments,
+/// and returns them as a specification. The new specification has the parameters of the original
+/// tree, and the definitions on which the arguments depend. Its types remain in the original tree;
+/// its claims are dropped.
 ///
-/// Also returns whether it refers to messages of the original tree, which it does not have.
+/// Also returns whether the new specification refers to messages of the original tree; it does not
+/// contain those messages.
 pub(crate) fn detach(
     hir: &mut Hir,
     before: &Lengths,
@@ -174,7 +176,7 @@ impl Numbers {
         }
     }
 
-    /// An unknown message has been reported.
+    /// The new id of a message. A message of the original tree has none, and is reported elsewhere.
     fn message(&self, id: MessageId) -> MessageId {
         MessageId((id.0 as usize).saturating_sub(self.messages) as u32)
     }

@@ -54,7 +54,7 @@ struct Lines {
 }
 
 impl Lines {
-    /// Adds the line for a place, if there is one and the place is in the file.
+    /// Adds the line for a place, unless the line is `None` or the place is in another file.
     fn add(&mut self, span: Span, at: usize, line: Option<String>) {
         if let Some(line) = line.filter(|_| span.file == self.file) {
             self.found.push((span, at, line));

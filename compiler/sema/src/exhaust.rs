@@ -2,9 +2,9 @@
 //!
 //! Both are the same question: is there a value that a row of patterns matches and no row above it
 //! does? The algorithm is that of Luc Maranget ("Warnings for pattern matching", Journal of
-//! Functional Programming 17(3), 2007). It looks at the constructor of the first pattern or, if
-//! that matches everything, at every constructor in turn or at one that no row names. The value is
-//! constructed on the way back.
+//! Functional Programming 17(3), 2007). It looks at the constructor of the first pattern. If that
+//! pattern matches everything, it looks at every constructor in turn, or at a constructor that no
+//! row names. The value is constructed on the way back.
 //!
 //! The problem is NP-complete, so the number of steps is limited; beyond the limit the answer is
 //! [`TooLarge`], never a guess.
@@ -30,7 +30,7 @@ pub struct TooLarge;
 pub enum Head {
     /// `()`
     Unit,
-    /// A pair; a longer tuple is a pair whose second component is one.
+    /// A pair; a longer tuple is a pair whose second component is a tuple.
     Pair,
     /// A record with those of its fields that some pattern of the `case` names.
     Record(Vec<SmolStr>),
@@ -132,7 +132,7 @@ impl Pattern {
         }
     }
 
-    /// Tuples are pairs nested to the right, so that those of different lengths can meet.
+    /// Tuples are pairs nested to the right, so that tuples of different lengths can be compared.
     fn tuple(parts: &[Pat], fields: &[SmolStr]) -> Self {
         let mut rest = parts.iter().rev().map(|part| Self::of(part, fields));
         let last = rest.next().unwrap_or(Self::Any);
@@ -258,7 +258,7 @@ impl Search<'_> {
         Ok(found.map(|values| std::iter::once(other).chain(values).collect()))
     }
 
-    /// Such values, the first of which has this constructor.
+    /// Like `value`, but the first value has the constructor `head`.
     fn built_by(
         &mut self,
         head: &Head,
@@ -295,7 +295,8 @@ fn specialised<'a>(row: &[&'a Pattern], by: &Head) -> Option<Vec<&'a Pattern>> {
     Some(parts.into_iter().chain(rest.iter().copied()).collect())
 }
 
-/// Values of no named constructor: the least integer from 0, otherwise all others.
+/// A pattern for values whose constructor is not in `named`: for integers the least such integer
+/// from 0, for other types the wildcard.
 fn unnamed(named: &BTreeSet<&Head>) -> Pattern {
     match named.first() {
         Some(Head::Int(_)) => (0..)

@@ -107,7 +107,7 @@ struct Infer {
     includes: Includes,
     /// The current text.
     unit: unit::Unit,
-    /// The texts that include it, from the specification on, whose state is saved here.
+    /// The saved states of the texts that include the current one, starting with the specification.
     includers: Vec<unit::Aside>,
     /// The names of specifications so far, with the places of their includes.
     specifications: BTreeMap<SmolStr, Span>,
@@ -191,7 +191,7 @@ pub enum NotIncluded {
 }
 
 impl Includes {
-    /// Sets the file of the `include` of a name in a file.
+    /// Records the file to which `include name` refers in the file `by`.
     pub fn name(&mut self, by: FileId, name: SmolStr, file: Result<FileId, NotIncluded>) {
         self.named.insert((by, name), file);
     }
@@ -211,7 +211,7 @@ impl Includes {
         self.files.values().map(|program| &**program)
     }
 
-    /// The file of the `include` of a name in a file.
+    /// The file to which `include name` refers in the file `by`.
     pub fn find(&self, by: FileId, name: &str) -> Option<&Result<FileId, NotIncluded>> {
         self.named.get(&(by, SmolStr::new(name)))
     }
@@ -282,8 +282,8 @@ impl Infer {
         found
     }
 
-    /// Whether neither the current top-level declaration nor an earlier one on which it depends has
-    /// errors.
+    /// Whether the current top-level declaration and the earlier ones on which it depends are free
+    /// of errors.
     fn is_sound(&self) -> bool {
         self.diagnostics.len() == self.found_before && !self.unsound.present
     }
@@ -321,7 +321,7 @@ impl Infer {
         }
     }
 
-    /// The type, or any type after a report if it is too large.
+    /// The type itself; if it is too large, reports an error and returns a fresh variable.
     fn bounded(&mut self, span: Span, ty: TyId) -> TyId {
         if self.hir.types.fits(ty) {
             return ty;

@@ -9,7 +9,7 @@
 //! is reported at its cause.
 //!
 //! - An `include` is elaborated, not linked: its text is typed again with its arguments, into the
-//!   same tree. A specification that this one refines then gets a tree of its own (`detach`).
+//!   same tree. The text that a `refines` names is then moved to a tree of its own (`detach`).
 //! - The library is evml text over a few primitives, which engines know by name. Its functions are
 //!   folds, so long lists need no deep recursion.
 //! - `wf` warns of valid text that is probably a mistake. A text with errors gets no warnings,

@@ -32,15 +32,16 @@ pub enum Entry {
     Component(MessageId, Component),
     /// A constant.
     Constant(ConstantId),
-    /// An overloaded constant, by its place among those.
+    /// An overloaded constant, by its index among the overloaded constants.
     Overloaded(u32),
-    /// A function of a data type's constructor, by its place among them.
+    /// A function of a data type's constructor, with the index of the constructor.
     Data(TypeDefId, u32, DataFunction),
     /// A function of an abstract type.
     Abstract(TypeDefId, AbstractFunction),
     /// A name that stands for a whole expression, by index.
     Kept(u32),
-    /// A component that a message does not have: a sending one of an input, or one of an action.
+    /// A component that a message does not have: a sending component of an input, or a component of
+    /// an action.
     NeverSent(MessageId),
     /// Its meaning is unknown, which has been reported.
     Unread,
@@ -70,8 +71,9 @@ pub struct Scope {
     order: Vec<SmolStr>,
 }
 
-/// How many names are compared with unknown ones in one analysis. In a text with thousands of both,
-/// the reason is not a misspelling, and comparing all of them would take too long.
+/// How many names are compared with unknown ones in one analysis. If a text has thousands of known
+/// and of unknown names, the cause is not a misspelling, and comparing all of them would take too
+/// long.
 const COMPARED_MAX: usize = 500_000;
 
 /// Finds suggestions for misspelt names.
@@ -88,7 +90,7 @@ impl Default for Spelling {
 }
 
 impl Spelling {
-    /// Compares with so many names in all.
+    /// Allows `left` comparisons of names in total.
     pub fn new(left: usize) -> Self {
         Self { left }
     }

@@ -1,5 +1,5 @@
-//! Whether a class depends only on what was before an event, as the class that enables an action
-//! must; or on that and the states after the event, as the class of a convergence must.
+//! Checks whether a class depends only on the past of an event. A class that enables an action must
+//! do so. The class of a convergence may also depend on the states after the event.
 //!
 //! Definitions are followed with their arguments, unevaluated: an argument may look at the event if
 //! only a `Memory` uses it.
@@ -55,7 +55,7 @@ pub(crate) fn present(hir: &Hir, class: &Expr) -> Vec<Present> {
 struct Closure<'h> {
     expr: &'h Expr,
     scope: Option<Rc<Bound<'h>>>,
-    /// Where the class whose parts are searched refers to the definition with the expression.
+    /// The reference in the searched class that leads to the definition containing the expression.
     from: Option<Way>,
 }
 
@@ -194,7 +194,8 @@ fn bind<'h>(
     Some(Rc::new(Bound { id, value, outer: outer.clone() }))
 }
 
-/// Binds the variables of a pattern. Those that take apart what is not a tuple here stay unknown.
+/// Binds the variables of a pattern. Variables for parts of the value stay unknown unless the value
+/// is a literal tuple.
 fn bind_pattern<'h>(
     scope: Option<Rc<Bound<'h>>>,
     pat: &Pat,

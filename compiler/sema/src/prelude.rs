@@ -94,7 +94,7 @@ pub fn type_of(builtin: Builtin, types: &mut Types, level: u32) -> TyId {
     }
 }
 
-/// The type of a built-in function that has one for every type of its operands.
+/// The type of a polymorphic built-in function.
 fn general_type_of(builtin: Builtin, types: &mut Types, level: u32) -> TyId {
     let a = types.fresh(level);
     match builtin {

@@ -1,7 +1,7 @@
 //! Warns about valid text that is probably a mistake.
 //!
 //! These checks run on finished trees without errors. They prefer silence to a wrong warning. An
-//! included text is checked where it is written, not again by those who include it.
+//! included text is checked where it is written, not again in the texts that include it.
 
 mod delays;
 mod destinations;

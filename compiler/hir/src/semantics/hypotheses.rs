@@ -1,11 +1,11 @@
 //! The hypotheses of a claim.
 //!
 //! A claim such as `forall e. asked @ e => answered` is vacuous in a run in which nothing is asked.
-//! Such runs are those that even fulfil the claim with `false` as its conclusion.
+//! Such runs are those that satisfy the claim even with `false` as its conclusion.
 
 use crate::{Connective, DefKind, Expr, ExprKind, Hir, Quantifier};
 
-/// A claim with `false` in place of its conclusions: what stands behind `forall` and `=>`.
+/// A claim with `false` in place of its conclusions, the parts after `forall` and `=>`.
 pub fn without_conclusion(hir: &Hir, claim: &Expr) -> Expr {
     let part = |part: &Expr| Box::new(without_conclusion(hir, part));
     let kind = match &claim.kind {

@@ -6,8 +6,8 @@ use super::statement::{Statement, after};
 use crate::{Direction, Header, Message, MessageId};
 
 impl Semantics<'_> {
-    /// These say who can send each message, and contain the two general assumptions about messages:
-    /// those that only processes send were sent by one, and what is sent is delivered.
+    /// The statements that say who can send each message, and the two general assumptions: a
+    /// message that only processes send was sent by a process, and every message sent is delivered.
     pub(super) fn messages(&self) -> Vec<Statement> {
         let mut found: Vec<_> = self.hir.messages.iter().map(|each| self.message(each)).collect();
         let all = self.hir.messages.iter().enumerate();
@@ -50,7 +50,7 @@ impl Semantics<'_> {
         statement
     }
 
-    /// The axiom of an action: it happens only with a value that a class behind `from` has.
+    /// The axiom of an action: it happens only with a value of a class after `from`.
     fn enabling(&self, id: MessageId) -> Statement {
         let message = &self.hir[id];
         let name = self.name(message.include, &format!("{}-enabled", message.name));

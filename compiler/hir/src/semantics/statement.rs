@@ -21,7 +21,7 @@ impl Statement {
         self.lines.extend(text.lines().map(|line| format!("{indent}{line}").trim_end().to_owned()));
     }
 
-    /// Indents the lines before.
+    /// Adds a text that is indented further than the lines before it.
     pub(super) fn body(&mut self, text: &str) {
         self.indent += 2;
         self.line(text);

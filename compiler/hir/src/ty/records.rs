@@ -1,4 +1,5 @@
-//! Record types. Two are the same if their fields, types and order are; a name only abbreviates.
+//! Record types. Two are equal if they have the same fields, with the same types and in the same
+//! order; a name is only an abbreviation.
 
 use smol_str::SmolStr;
 

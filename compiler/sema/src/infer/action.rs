@@ -108,8 +108,8 @@ impl Infer {
         }
     }
 
-    /// A class of instructions that produces nothing and does not halt, wherever a class is `Null`.
-    /// `left` more names may be followed.
+    /// A class of instructions that produces nothing and does not halt, placed wherever `class` is
+    /// `Null`. `left` more names may be followed.
     fn idle_like(&mut self, class: &Expr, left: &mut usize) -> Option<Expr> {
         let instruction = self.hir.types.interface();
         let kind = match &class.kind {

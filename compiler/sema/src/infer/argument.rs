@@ -17,7 +17,7 @@ use crate::prelude::{MAKE_DECIDER, monomorphic};
 use crate::problems;
 use crate::ty::{Con, Scheme, TyId, View};
 
-/// The arguments of an included text, and its parameters without one.
+/// The arguments of an included text, and its parameters that have no argument.
 #[derive(Debug, Default)]
 pub(super) struct Given {
     values: BTreeMap<SmolStr, ast::Expr>,
@@ -233,8 +233,9 @@ impl Infer {
         self.define_type(id, TypeDefKind::Constant { decider, library: None });
     }
 
-    /// The parameters without an argument on which some expressions depend, as arguments are
-    /// written: types first, then values, both in the order of their declarations.
+    /// The parameters that some expressions depend on and that have no argument, in the order in
+    /// which arguments are written: types first, then values, both in the order of their
+    /// declarations.
     pub(super) fn needed<'e>(
         &self,
         given: &Given,

@@ -45,8 +45,8 @@ impl Infer {
         Some(LostArm { pattern, operand, body: body.span })
     }
 
-    /// The operand at the end of an expression that could be a pattern, and the whole application
-    /// that it ends.
+    /// The last operand of an expression, if it could be a pattern, and the whole application that
+    /// ends with this operand.
     fn last_pattern(&self, expr: &ast::Expr) -> Option<(Span, Span)> {
         match &expr.kind {
             ExprKind::If(_, _, last) | ExprKind::Connective(_, _, last)
@@ -87,8 +87,9 @@ impl Infer {
         )
     }
 
-    /// Replaces later diagnostics by the one that an arm lacks its `of`, if that is their cause: an
-    /// error to the left of the `=>`, or something that is not a proposition.
+    /// Replaces the diagnostics since `before` by one saying that an arm lacks its `of`, if that is
+    /// their cause. It counts as the cause if there is an error to the left of the `=>`, or an
+    /// error that something is not a proposition.
     pub(super) fn explain_lost_arm(&mut self, lost: LostArm, before: usize) -> bool {
         let within = |outer: Span, inner: Span| outer.to(inner) == outer;
         let explained = self.diagnostics.iter().skip(before).any(|found| {

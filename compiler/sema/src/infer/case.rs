@@ -125,7 +125,7 @@ impl Infer {
         }
     }
 
-    /// The other meaning that the name of a catch-all variable has around the `case`.
+    /// The meaning that the name of a catch-all variable has outside the `case`.
     fn meant(&self, pat: &Pat) -> Option<(SmolStr, Meant)> {
         let PatKind::Var(id) = pat.kind else { return None };
         let name = &self.hir[id].name;

@@ -152,7 +152,7 @@ impl Infer {
         Expr { kind: ExprKind::Tuple(checked), ty: expected, span }
     }
 
-    /// Whether there are errors since the number of diagnostics was `before`.
+    /// Whether there are errors after the first `before` diagnostics.
     fn reported_since(&self, before: usize) -> bool {
         self.diagnostics.iter().skip(before).any(Diagnostic::is_error)
     }

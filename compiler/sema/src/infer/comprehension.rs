@@ -1,7 +1,7 @@
 //! Comprehensions and bounded quantifiers (`expressions.md` of the manual).
 //!
-//! They stand for loops of the library, one for each generator, with the later clauses inside. A
-//! quantifier of a proposition stands for one over a type, bounded by membership.
+//! They stand for loops of the library: one loop for each generator, with the later clauses inside.
+//! A quantifier of a proposition stands for a quantifier over a type, bounded by membership.
 
 use evc_base::Span;
 use evc_syntax::ast::{self, Collected, Connective, Quantifier};
@@ -105,7 +105,8 @@ impl Infer {
         empty
     }
 
-    /// The list or bag, like `empty`, of an element for each choice that the clauses allow.
+    /// A list or bag, of the same kind as `empty`, with an element for each choice that the clauses
+    /// allow.
     fn joined(
         &mut self,
         mut clauses: impl Iterator<Item = Clause>,
@@ -175,8 +176,8 @@ impl Infer {
         self.call(span, fold, [step, start, list])
     }
 
-    /// `forall c, … : e` or `exists c, … : e`: a `Bool`, or a `Prop` if `e` is one or one is
-    /// `wanted`.
+    /// `forall c, … : e` or `exists c, … : e`: a `Bool`, or a `Prop` if `e` is a `Prop` or a `Prop`
+    /// is `wanted`.
     pub(super) fn bounded_quantifier(
         &mut self,
         span: Span,
@@ -208,7 +209,7 @@ impl Infer {
         }
     }
 
-    /// The `Bool` that says the same as a proposition, if that only connects booleans.
+    /// The `Bool` that is equivalent to a proposition, if the proposition only connects booleans.
     fn as_boolean(&mut self, proposition: &Expr) -> Option<Expr> {
         let span = proposition.span;
         let kind = match &proposition.kind {
@@ -303,7 +304,7 @@ impl Infer {
     }
 }
 
-/// Whether a pattern has a part for each part of its values: one of a record may omit fields.
+/// Whether a pattern has a part for each part of its values: a record pattern may omit fields.
 fn is_written_out(pat: &Pat) -> bool {
     match &pat.kind {
         PatKind::Record(_) => false,

@@ -52,7 +52,7 @@ pub enum Asked<'a> {
 pub struct Continued {
     /// All of it as one tree, without the main class.
     pub hir: Hir,
-    /// The locations in scope: parameters behind those of the program.
+    /// The locations in scope, as parameters that follow the program's own.
     pub locations: Vec<(ParamId, SmolStr)>,
     /// The requested definition.
     pub asked: Option<DefId>,

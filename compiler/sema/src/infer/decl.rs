@@ -66,7 +66,7 @@ impl Infer {
             ItemKind::Assume(names) => self.assume(item, names),
             ItemKind::Guarantee(names) => self.guarantee(item, names),
             ItemKind::TypeOf(name) => self.type_of(name),
-            // The parser handles fixity, exports and options have no effect here, and unparsable
+            // The parser handles fixity; exports and options have no effect here; unparsable
             // declarations have been reported.
             ItemKind::Fixity(_) | ItemKind::Export(_) | ItemKind::Options(_) => {}
             ItemKind::Error => self.unread = true,

@@ -101,7 +101,8 @@ impl Infer {
         }
     }
 
-    /// The type that an inner type of the definition around a place has in all its uses.
+    /// The instance of `ty`, a type inside the definition around `place`, if it is the same in all
+    /// uses of that definition.
     fn type_in_uses(&mut self, place: Span, ty: TyId) -> Option<String> {
         let is_around = |def: &&Def| {
             let span = def.body.span;
@@ -184,7 +185,7 @@ impl Infer {
         }
     }
 
-    /// Reports an operand of a type without equality; returns whether there is one.
+    /// Reports an operand whose type has no equality; returns whether it did.
     pub(super) fn compares_nothing(&mut self, operator: Span, operand: TyId) -> bool {
         if self.has_equality(operand, operator) {
             return false;

@@ -372,8 +372,9 @@ impl Infer {
         !name.starts_with(char::is_alphabetic) && self.scope.get(name).is_none()
     }
 
-    /// If the only diagnostic since `before` is the wrong type of the argument, suggests exchanging
-    /// arguments if the type fits the next one of a function to `rest`.
+    /// Whether the only diagnostic since `before` is the wrong type of the argument. If so, and the
+    /// argument fits the first parameter of the function type `rest`, suggests exchanging
+    /// arguments.
     fn is_misfit(&mut self, before: usize, argument: &Expr, rest: TyId) -> bool {
         let Some([found]) = self.diagnostics.get_mut(before..) else { return false };
         let misfits = [codes::TYPE_MISMATCH, codes::INFINITE_TYPE, codes::TYPE_TOO_LARGE];

@@ -1,8 +1,8 @@
 //! Functions that class forms call.
 //!
-//! Compositions, `State`, `>>=` and other forms call functions. Their arguments are known before
-//! the function is checked, so an error is reported at the wrong parameter or result, not for the
-//! whole function.
+//! Compositions, `State`, `>>=` and other forms call functions. The arguments of such a function
+//! are known before it is checked, so an error is reported at the wrong parameter or result, not
+//! for the whole function.
 
 use evc_base::{Diagnostic, Span};
 use evc_syntax::ast;
@@ -49,11 +49,11 @@ pub(super) struct Role {
     pub(super) needs: Option<&'static str>,
     /// The reason for the rest of the result's type.
     pub(super) outer: Reason,
-    /// The suggestion for a result without a function.
+    /// The suggestion for a plain value where the form needs a function.
     pub(super) wrap: &'static str,
     /// The suggestion for other arguments or another order.
     pub(super) order: &'static str,
-    /// Whether an argument has been reported, so that their number is meaningless.
+    /// Whether an argument has a reported error, so that the number of arguments is meaningless.
     pub(super) unsound: bool,
 }
 
@@ -68,8 +68,9 @@ impl Role {
         }
     }
 
-    /// The arguments by position. Two are exchanged if a written function takes them in the other
-    /// order: it matches a tuple against the one that is not a tuple, next to one that is.
+    /// Detects a written function that takes two adjacent arguments in the wrong order: only one of
+    /// the two is a tuple, and the tuple pattern is on the other. Returns the position of the
+    /// first, and the arguments with the two exchanged.
     fn exchanged(&self, pats: &[&ast::Pattern], infer: &Infer) -> Option<(usize, Vec<Given>)> {
         let is_tuple =
             |at: usize| pats.get(at).map(|pat| matches!(pat.kind, ast::PatternKind::Tuple(_)));

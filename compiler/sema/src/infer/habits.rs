@@ -36,8 +36,8 @@ impl Infer {
         args.is_empty() && !self.is_type_name(&name.text) && self.scope.get(&name.text).is_some()
     }
 
-    /// `a ++ b` where one of the two, checked last, is a bag: replaces the diagnostic, and returns
-    /// the intended bag type.
+    /// `a ++ b` where the operand that was checked last is a bag: replaces the diagnostic, and
+    /// returns the intended bag type.
     pub(super) fn bags_joined(
         &mut self,
         function: &Expr,

@@ -44,8 +44,8 @@ impl Infer {
         self.included(item, id, file, &main, &program, args);
     }
 
-    /// The text of an `include` or `refines`, whichever `word` is; reports an error if there is
-    /// none.
+    /// The text that an `include` or `refines` names; `word` is the keyword. Reports an error if
+    /// there is no such text.
     pub(super) fn included_text(
         &mut self,
         word: &str,
@@ -78,7 +78,7 @@ impl Infer {
         }
     }
 
-    /// The cycle of includes that the last one closes, if it does.
+    /// The cycle of includes that the include `last` closes, if any.
     fn cycle(&self, target: FileId, last: &ast::Name) -> Option<Vec<(Span, SmolStr)>> {
         let mut chain = Vec::new();
         let mut at = self.unit.include;
@@ -128,7 +128,7 @@ impl Infer {
         }
     }
 
-    /// A definition of an included text, by its name with that of the specification in front.
+    /// A definition of an included text, by its name prefixed with the name of that specification.
     pub(super) fn included_value(&mut self, span: Span, name: &str) -> Option<Expr> {
         let mut all = self.unit.visible.iter();
         let (included, id) = all.find_map(|own| {
@@ -207,7 +207,7 @@ impl Infer {
             self.report(problems::missing_arguments(file.span, &file.text, &needed));
         }
     }
-    /// Whether an include is another one, or inside it.
+    /// Whether `include` is `outer`, or is nested inside `outer`.
     fn is_inside(&self, mut include: Option<IncludeId>, outer: IncludeId) -> bool {
         while let Some(id) = include.filter(|id| *id != outer) {
             include = self.hir[id].parent;

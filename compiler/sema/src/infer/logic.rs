@@ -124,8 +124,8 @@ impl Infer {
     }
 
     /// An application of `!`, `&` or `or`. If an operand can only be a proposition, the mistake is
-    /// the operator: its error replaces those of the operands since the number of diagnostics was
-    /// `before`, and the result is a proposition.
+    /// the operator: its error replaces the errors of the operands, which follow the first `before`
+    /// diagnostics, and the result is a proposition.
     pub(super) fn boolean(&mut self, before: usize, expr: Expr) -> Expr {
         let (operator, operands) = match &expr.kind {
             ExprKind::And(left, right) => (BooleanOperator::And, vec![left, right]),

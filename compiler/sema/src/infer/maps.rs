@@ -12,8 +12,8 @@ use crate::prelude::MAKE_MAP;
 use crate::problems;
 use crate::ty::{Con, TyId, View};
 
-/// The most entries that are put into a map one by one. Of more, a list is made a map, so that the
-/// tree stays low.
+/// The maximum number of entries that are put into a map one by one. A larger map is built from a
+/// list, so that the tree stays shallow.
 const PUT_MAX: usize = 16;
 
 /// A key and its value; an element of a set has none.
@@ -39,8 +39,8 @@ impl Infer {
         let (value, step) = self.ends(rest);
         let same = self.hir.types.arrow(empty.ty, empty.ty);
         self.unify(span, step, same, &None);
-        // The parts are checked against the expected type. If it is no map, the whole is reported
-        // below.
+        // The parts are checked against the expected type. If that type is not a map, the whole
+        // expression is reported below.
         let fits = self.hir.types.unify(expected, empty.ty).is_ok();
         self.once_each(&entries);
         let entries = self.entries(&entries, key, value);
@@ -102,7 +102,7 @@ impl Infer {
         checked
     }
 
-    /// The function that makes a map of a list, and the list of some entries.
+    /// The function that converts a list to a map, and the entries as a list.
     fn of_list(&mut self, span: Span, entries: Vec<(Expr, Expr)>, map: TyId) -> (Expr, Expr) {
         let function = self.library_value(span, MAKE_MAP);
         let (list, made) = self.ends(function.ty);
@@ -132,7 +132,8 @@ impl Infer {
     }
 }
 
-/// The text of a key, if it is made of names and literals: equal for keys that surely are.
+/// The text of a key, if it is made of names and literals. Keys with equal texts are certainly
+/// equal.
 fn words(key: &ast::Expr) -> Option<String> {
     let all = |parts: &[ast::Expr]| {
         let parts: Option<Vec<_>> = parts.iter().map(words).collect();

@@ -48,8 +48,9 @@ impl Infer {
         self.components(id, direction, &name.text);
     }
 
-    /// The message of another text with that header. Reports one of this text, and an action: no
-    /// other text can send or receive it.
+    /// The message of another text with that header. Reports a duplicate header if this text
+    /// declares that message, or if either message is an action: no other text can send or receive
+    /// an action.
     fn known_message(
         &mut self,
         header: &Header,

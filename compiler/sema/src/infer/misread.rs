@@ -1,5 +1,5 @@
-//! Forms of other languages that evml reads with another meaning. Each is an error here, which
-//! shows the evml form.
+//! Forms of other languages that evml reads with another meaning. Each is reported here with an
+//! error that shows the evml form.
 
 use evc_base::Span;
 use evc_syntax::ast::{self, Literal};
@@ -57,8 +57,7 @@ impl Infer {
     }
 
     /// Explains an error in the right operand of `r.x` or `pair.1`, where the dot is a cons. The
-    /// error is among the diagnostics since their number was `before`. Returns whether there is
-    /// one.
+    /// error comes after the first `before` diagnostics. Returns whether there is such an error.
     pub(super) fn explain_cons(
         &mut self,
         before: usize,
@@ -101,7 +100,7 @@ impl Infer {
     }
 
     /// The place of `m'send x y` in the definition of a function, if both arguments are variables:
-    /// they get their types from there, also if they are exchanged.
+    /// the send determines their types, even if they are in the wrong order.
     pub(super) fn send_of_variables(&self, function: &Expr) -> Option<Span> {
         let ExprKind::Global(id, _) = function.kind else { return None };
         let mut found = None;

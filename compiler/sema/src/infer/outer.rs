@@ -36,7 +36,7 @@ pub struct OuterExpr {
 }
 
 /// Analyses an expression that must have a given type of `hir`. The definitions of the
-/// specification are not in scope, and its parameters only as far as `context` lists them.
+/// specification are not in scope, and its parameters are in scope only if `context` lists them.
 pub fn analyse_expr(
     hir: Hir,
     context: &ExprContext,
@@ -150,7 +150,7 @@ impl Infer {
         }
     }
 
-    /// Adds the declared types to the scope that a configuration may use.
+    /// Brings into scope the declared types that a configuration may use.
     fn declare_types(&mut self) {
         for record in self.hir.types.named_records().iter().filter(|record| record.is_alias) {
             self.aliases.insert(record.name.clone(), Alias::Known(prelude::monomorphic(record.ty)));

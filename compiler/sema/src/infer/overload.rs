@@ -155,8 +155,8 @@ impl Infer {
         Expr { kind: ExprKind::Constant(id, args), ty, span }
     }
 
-    /// Resolves uses as far as possible, and prevents the generalisation of the enclosing binding
-    /// over the variables of the others.
+    /// Resolves uses as far as possible, and prevents the enclosing binding from being generalised
+    /// over the variables of unresolved uses.
     pub(super) fn hold_overloads(&mut self) {
         for pending in std::mem::take(&mut self.overloads.pending) {
             if let Some(pending) = self.resolve(pending) {

@@ -1,9 +1,10 @@
-//! Divides an expression that writes a pair in each of its branches into one for each component.
+//! Splits an expression with a literal pair in each branch into two expressions, one per component.
 
 use crate::hir::{Expr, ExprKind, Pat};
 
 /// An expression for the first component of a pair, and one for the second. `None` if a branch does
-/// not write its pair out, or if both would repeat a definition inside a branch.
+/// not write its pair out, or if both components read a definition inside a branch, which would
+/// have to be repeated.
 pub(super) fn components(pair: &Expr) -> Option<[Expr; 2]> {
     divide(pair, false)
 }

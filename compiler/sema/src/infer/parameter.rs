@@ -279,7 +279,7 @@ impl Infer {
         );
     }
 
-    /// The parameter that implements sets or maps, and the type of those.
+    /// The parameter that implements sets or maps, and the type of those sets or maps.
     fn implementation(
         &mut self,
         item: &ast::Item,

@@ -16,7 +16,7 @@ const ELEMENTS_MAX: usize = 200;
 /// Where a pattern stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Place {
-    /// A position where every value must match. The parser reports patterns that do not.
+    /// A position where every value must match. The parser reports patterns that can fail.
     Binding,
     /// In an arm of a `case`.
     Arm,

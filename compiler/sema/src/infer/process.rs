@@ -1,7 +1,8 @@
 //! `process` (`classes.md` of the manual).
 //!
 //! A process `P` defines three classes. `P'memory` and `P'state` have a transition for each handler
-//! that gives a next state. `P` composes each handler that sends with its class and `P'memory`.
+//! that gives a next state. `P` composes each sending handler with that handler's class and
+//! `P'memory`.
 
 use std::collections::BTreeMap;
 
@@ -33,9 +34,9 @@ struct Handler {
 /// The handlers of a process, divided by what they give.
 #[derive(Default)]
 struct Parts {
-    /// The functions to the next state, each with its class.
+    /// The functions that compute the next state, each with its class.
     transitions: Vec<(Expr, Expr)>,
-    /// The functions to what the process produces, each with its class.
+    /// The functions that compute what the process produces, each with its class.
     outputs: Vec<(Expr, Expr)>,
 }
 
@@ -154,8 +155,8 @@ impl Infer {
         found
     }
 
-    /// Adds a hint to a mismatch between branches of a handler that give different parts. It is
-    /// among the diagnostics since their number was `before`.
+    /// Adds a hint to a mismatch between branches of a handler that give different parts. The
+    /// mismatch comes after the first `before` diagnostics.
     fn explain_branches(&mut self, before: usize, result: TyId, state: TyId) {
         let types = &self.hir.types;
         let state = format!("`{}`", types.show(state));
@@ -195,7 +196,7 @@ impl Infer {
         parts
     }
 
-    /// The functions to the first and to the second component of what a handler gives.
+    /// The functions that compute the first and the second component of a handler's result.
     fn parts_of(&mut self, function: Expr) -> [Expr; 2] {
         let mut pats = Vec::new();
         let mut body = function;

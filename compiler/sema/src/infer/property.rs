@@ -1,9 +1,9 @@
 //! Properties, assumptions and guarantees (`properties.md` of the manual).
 //!
 //! A property observes a class at one or two events. The variables of the class's arguments are in
-//! scope everywhere in it; those of the patterns for observed values in the statement; the input of
-//! a progress property and the state of its condition only in the condition, because they are
-//! existentially quantified.
+//! scope in the whole property. The variables of the patterns for observed values are in scope in
+//! the statement. The input of a progress property and the state of its condition are in scope only
+//! in the condition, because they are existentially quantified.
 
 use std::collections::BTreeMap;
 
@@ -32,7 +32,7 @@ pub(super) struct Context {
     assumptions: Vec<Expr>,
     /// The parameters so far that are classes.
     pub(super) classes: Vec<Expr>,
-    /// How many parameters have been examined for that.
+    /// How many parameters have been examined for `classes`.
     looked_at: usize,
     /// Prints the parts of properties.
     pub(super) fragments: Fragments,

@@ -68,8 +68,8 @@ impl Infer {
         ty
     }
 
-    /// Names a record type after the declaration that writes it as its whole type, or as the
-    /// content of that.
+    /// Names a record type after a declaration, if the record is the declaration's whole type or
+    /// the content of that type.
     pub(super) fn name_record(&mut self, name: &ast::Name, written: &ast::Type, ty: TyId) {
         match (&written.kind, self.hir.types.view(ty)) {
             (ast::TypeKind::Record(_), View::Con(Con::Record(_), _)) => {
@@ -105,8 +105,8 @@ impl Infer {
         Some((place, format!("the field `{}` has this type", field.text).into()))
     }
 
-    /// The different record types that satisfy a condition. Those of the text at `span` hide those
-    /// of its includes.
+    /// The different record types that satisfy a condition. Record types in the text at `span` hide
+    /// those in its includes.
     pub(super) fn records_with(
         &self,
         span: Span,
@@ -248,7 +248,7 @@ impl Infer {
         self.field_of(record.ty, record.span, name, may_be_signed)
     }
 
-    /// The type of a field of what has the type `record` and stands at `span`. Neither type need be
+    /// The type of a field of the value at `span`, whose type is `record`. Neither type need be
     /// known yet.
     pub(super) fn field_of(
         &mut self,

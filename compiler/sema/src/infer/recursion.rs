@@ -169,7 +169,8 @@ impl Infer {
         }
     }
 
-    /// The definition of one variable of a top-level pattern: it matches the whole value.
+    /// The definition of one variable of a top-level pattern: its body matches the pattern against
+    /// the whole value.
     fn define_component(&mut self, item: &ast::Item, whole: DefId, pat: &Pat, id: LocalId) {
         let local = &self.hir[id];
         let name = ast::Name { text: local.name.clone(), span: local.span };
@@ -195,7 +196,7 @@ impl Infer {
         self.scope.bind(name.text, Entry::Global(def));
     }
 
-    /// A pattern that binds one variable of another, with some types replaced.
+    /// A copy of a pattern that binds only the variable `id`, with some types replaced.
     fn only(&mut self, pat: &Pat, id: LocalId, by: &BTreeMap<GenericId, TyId>) -> Pat {
         let kind = match &pat.kind {
             PatKind::Var(own) if *own == id => PatKind::Var(id),

@@ -1,5 +1,5 @@
-//! `refines`: another specification, of which each run of this one is a run (`actions.md` of the
-//! manual).
+//! `refines`: the claim that each run of this specification is a run of another (`actions.md` of
+//! the manual).
 //!
 //! The other text is checked like an included one, so that its arguments are expressions and types
 //! of this specification. Then its declarations are moved to a tree of their own.
@@ -20,7 +20,7 @@ use crate::ty::Con;
 /// The refined specification, before its declarations have a tree of their own.
 struct Level {
     spec: Hir,
-    /// Its names, whose messages have the ids from before.
+    /// Its names. Messages here still have the ids that they had in the original tree.
     text: Aside,
     /// The number of the first of these messages.
     messages: usize,

@@ -1,8 +1,9 @@
 //! Long rows of operators that associate.
 //!
-//! A row has no nesting, however long it is, and what is made of it has little. Where the order in
-//! which the operators are applied does not matter, that is a tree of little height; elsewhere the
-//! value of every so many operands gets a name, and the row goes on with that.
+//! A row is flat, however long it is, and the expression built from it is shallow. If the order in
+//! which the operators are applied does not matter, that expression is a balanced tree. Otherwise
+//! the intermediate value gets a name after every `PART` operators, and the row continues from that
+//! name.
 
 use evc_base::Span;
 use evc_syntax::ast;
@@ -20,7 +21,7 @@ const PART: usize = 64;
 type Rest<'r> = &'r [(ast::Name, ast::Expr)];
 
 impl Infer {
-    /// A row where a type may be expected, for a reason.
+    /// A row; `expected` is the expected type with its reason, if there is one.
     pub(super) fn row(
         &mut self,
         span: Span,
@@ -115,7 +116,7 @@ impl Infer {
         Expr { kind: ExprKind::Local(id, Vec::new()), ty, span }
     }
 
-    /// One operator more.
+    /// Applies the next operator of a row.
     fn calculated(&mut self, left: Expr, operator: &ast::Name, right: &ast::Expr) -> Expr {
         let function = self.name(operator.span, &operator.text);
         let first = self.fresh();
@@ -134,7 +135,7 @@ impl Infer {
     }
 }
 
-/// A tree of little height with those leaves, in order.
+/// A balanced tree with the given leaves, in order.
 fn balanced(mut leaves: Vec<Expr>, join: &dyn Fn(Expr, Expr) -> Expr) -> Expr {
     while leaves.len() > 1 {
         let mut joined = Vec::with_capacity(leaves.len().div_ceil(2));

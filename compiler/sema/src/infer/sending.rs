@@ -1,7 +1,7 @@
 //! Finds sends that do not produce an instruction.
 //!
 //! A send without its body, or a broadcast inside a bag, becomes a type error only where the class
-//! is used in `main`. From there, the cause is searched.
+//! is used in `main`. The search for the cause starts there.
 
 use std::collections::BTreeSet;
 
@@ -13,8 +13,8 @@ use crate::problems;
 use crate::ty::{Con, View};
 
 impl Infer {
-    /// Replaces later diagnostics by the send that caused them, if all of them say that a class
-    /// does not produce instructions.
+    /// Replaces the diagnostics since `before` by one about the send that caused them, if all of
+    /// them say that a class does not produce instructions.
     pub(super) fn explain_main(&mut self, main: &Expr, before: usize) {
         let findings = self.diagnostics.get(before..).unwrap_or_default();
         let Some(first) = findings.first().map(|found| found.primary.span) else { return };

@@ -110,7 +110,7 @@ impl Infer {
         }
     }
 
-    /// Whether a name is one of a type.
+    /// Whether a name denotes a type.
     pub(super) fn is_type_name(&self, name: &str) -> bool {
         self.aliases.contains_key(name) || is_built_in(name)
     }

@@ -1,8 +1,8 @@
 //! Uses that need the type of their subject: fields, and the collections of generators.
 //!
-//! Such a use waits until the type is known, at most to the end of its top-level declaration.
-//! Until then no binding is generalised over its variables. If the type of a record is still
-//! unknown at the end, and only one record type has the fields, it is that one.
+//! Such a use waits until the type is known, at most to the end of its top-level declaration. Until
+//! then no binding is generalised over its variables. If the type of a record is still unknown at
+//! the end, and only one record type has the fields, that type is chosen.
 
 use evc_base::Span;
 use evc_syntax::ast;
@@ -27,7 +27,7 @@ pub(super) struct Waiting {
 /// The demand of a use on its subject.
 #[derive(Debug)]
 pub(super) enum Need {
-    /// A field. That of a signed record is the field of its content.
+    /// A field. The fields of a signed record are those of its content.
     Field { name: ast::Name, may_be_signed: bool },
     /// Its values, for the pattern at a place. A list needs them in an order, which a bag lacks.
     Values { pattern: Span, needs_order: bool },
@@ -57,7 +57,7 @@ impl Infer {
         }
     }
 
-    /// Prevents the generalisation of the binding that ends over the variables of waiting uses.
+    /// At the end of a binding, prevents its generalisation over the variables of waiting uses.
     pub(super) fn hold_waiting(&mut self) {
         self.resolve_waiting();
         for waiting in &self.waiting {
@@ -84,8 +84,8 @@ impl Infer {
         }
     }
 
-    /// Determines the subject of a waiting use, if only one type is possible or a map need not be a
-    /// set. Returns whether it did.
+    /// Determines the subject of a waiting use if only one record type is possible; treats a map
+    /// that need not be a set as a map. Returns whether it did either.
     fn guess(&mut self, at: usize) -> bool {
         let Some(&Waiting { subject, span, result, ref need }) = self.waiting.get(at) else {
             return false;
@@ -177,7 +177,7 @@ impl Infer {
         true
     }
 
-    /// How to get at the parts of a value that is no record.
+    /// The hint on how to access the parts of a value that is not a record.
     fn help_for_fields(&self, ty: TyId) -> &'static str {
         match (self.hir.types.view(ty), self.hir.library_type(ty)) {
             _ if self.hir.types.show(ty) == "Interface" => {

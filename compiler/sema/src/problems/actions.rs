@@ -35,7 +35,7 @@ pub fn action_is_never_sent(span: Span, used: &str, message: &Message) -> Diagno
         .help(format!("write `{name}'base` where it happens, and `enable {name} from …` for when"))
 }
 
-/// A part of the class behind `from` that depends on the event itself; `inside` is its place if it
+/// A part of the class after `from` that depends on the event itself; `inside` is its place if it
 /// is in a definition.
 pub fn depends_on_event(part: &Present, action: &str) -> Diagnostic {
     let title = format!("when `{action}` may happen depends only on what was before");

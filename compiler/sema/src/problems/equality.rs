@@ -74,9 +74,9 @@ pub fn equality_not_ground(span: Span, ty: &str) -> Diagnostic {
         .here(format!("compares values of type `{ty}`"))
 }
 
-/// A suggestion for a comparison of an unknown type: `open` contains the surrounding names of
-/// unknown type, each with its type, and `used` the type of the first of them in all uses of the
-/// definition.
+/// A suggestion for a comparison of an unknown type. `open` contains the surrounding names of
+/// unknown type, each with its type. `used` is the type that the first of these names has in all
+/// uses of the definition.
 pub fn type_to_write(open: &[(SmolStr, String)], used: Option<&str>) -> String {
     let Some((name, ty)) = open.first() else {
         return "write the type of what is compared, as in `(x : Int)` or `((op =) : Int Deq)`"

@@ -168,7 +168,7 @@ pub fn negation_of_operand(span: Span, op: Span) -> Diagnostic {
         .help("put the comparison in parentheses and negate it with `!`, as in `!(x = y)`")
 }
 
-/// A `case` that does not cover every value: one that is missing, and the arm to add for it.
+/// A `case` that does not cover every value, with a missing value and the arm to add for it.
 pub fn not_exhaustive(
     case: Span,
     value: Span,
@@ -242,8 +242,8 @@ pub enum Meant {
     Value,
 }
 
-/// An unreachable arm, because of an earlier one or several; `meant` describes the catch-all
-/// variable and what else its name refers to.
+/// An arm that one or more earlier arms make unreachable; `meant` describes the catch-all variable
+/// and what else its name refers to.
 pub fn redundant_arm(arm: Span, earlier: Option<Span>, meant: Option<(&str, Meant)>) -> Diagnostic {
     let mut found = Diagnostic::error(codes::REDUNDANT_ARM, arm, "this arm is never reached")
         .here("matches no remaining value");

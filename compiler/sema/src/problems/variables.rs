@@ -77,7 +77,7 @@ pub fn unsolved_variable(span: Span, name: &str, known: Option<String>) -> Diagn
         .help("write the type that is meant")
 }
 
-/// A type parameter of something else than `Type`.
+/// A type parameter or type constant whose declared type is not `Type`.
 pub fn type_of_types(span: Span, name: &str) -> Diagnostic {
     let title = format!("`{name}` is declared as a type, but not of type `Type`");
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
@@ -85,7 +85,7 @@ pub fn type_of_types(span: Span, name: &str) -> Diagnostic {
         .help(format!("a declared type with variables is written `'a {name} : Type`"))
 }
 
-/// A type with a decider whose type is not the one of such a pair.
+/// A type that is declared with a decider, but not as `Type * T Deq`.
 pub fn decider_type(span: Span, name: &str) -> Diagnostic {
     let title = "this is not the type of a type with its decider";
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)

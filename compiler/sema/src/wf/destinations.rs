@@ -47,7 +47,8 @@ impl<'h> Inside<'h> {
         inside
     }
 
-    /// The functions to which a class form passes its location, and the places of classes.
+    /// Registers the functions to which a class form passes its location, and the parameters at
+    /// which `@` places a class.
     fn class(&mut self, hir: &'h Hir, expr: &'h Expr) {
         match &expr.kind {
             ExprKind::Compose(function, ..)

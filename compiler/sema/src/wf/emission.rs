@@ -1,10 +1,10 @@
 //! Classes that produce at every event, probably by mistake.
 //!
-//! A State or Memory has a value at every event of its location. A composition of a single one also
-//! produces at every event: it sends its instruction again at unrelated messages, `Once` and
-//! `until` end with the first event, and `>>=` starts a new process at every event. A composition
-//! of two, of the state before and after the event, is a good way to react to changes, and is not
-//! reported.
+//! A State or Memory has a value at every event of its location. A composition of a single State or
+//! Memory also produces at every event: it sends its instruction again at unrelated messages,
+//! `Once` and `until` end with the first event, and `>>=` starts a new process at every event. A
+//! composition of two, of the state before and after the event, is a good way to react to changes,
+//! and is not reported.
 
 use std::collections::BTreeSet;
 

@@ -363,7 +363,8 @@ impl<'h> Firings<'h> {
         }
     }
 
-    /// `classrec F p = X || Y >>= F`: sub-processes of X, later ones from events of Y on.
+    /// `classrec F p = X || Y >>= F`: sub-processes that run X; the later ones start at events of
+    /// Y.
     fn recursive(&mut self, class: &'h Expr, next: &'h Expr) -> Firing {
         let class = self.look(class);
         let mut may = class.may.clone();

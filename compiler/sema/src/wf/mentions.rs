@@ -12,7 +12,7 @@ use crate::hir::{
 };
 use crate::ty::{Con, TyId, View};
 
-/// Finds all uses in a specification, except those in a definition of itself.
+/// All uses of names in a specification, except the uses of a definition in its own body.
 #[derive(Debug, Default)]
 pub(super) struct Mentions {
     pub(super) defs: BTreeSet<DefId>,

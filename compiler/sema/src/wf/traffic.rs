@@ -12,7 +12,7 @@ use crate::problems;
 
 /// Compares the messages that the main class sends and receives with the declarations. Unused
 /// definitions count too, because they are reported themselves. A message that a claim observes has
-/// a purpose without a class that handles it.
+/// a purpose even if no class handles it.
 pub(super) fn check(hir: &Hir, mentions: &Mentions) -> Vec<Diagnostic> {
     let Some(main) = &hir.main else { return Vec::new() };
     let mut traffic = Traffic::default();
@@ -91,7 +91,7 @@ struct Traffic {
 
 impl Traffic {
     /// Where a class recognises a message with or without a signature, although processes always
-    /// sign it and no class looks at that.
+    /// sign it and no class checks the signature.
     fn unsigned_reading(&self, id: MessageId) -> Option<Span> {
         let always = self.signed.contains(&id) && !self.unsigned.contains(&id);
         self.read.get(&id).copied().filter(|_| always && !self.verified.contains(&id))

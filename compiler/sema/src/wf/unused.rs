@@ -1,8 +1,8 @@
 //! Declarations that nothing uses.
 //!
 //! A file without a main class and without properties is a library, or unfinished: its definitions
-//! are not reported. Otherwise every removable name is reported, once: names that only an unused
-//! definition uses are not.
+//! are not reported. Otherwise every removable name is reported once. A name that only an unused
+//! definition uses is not reported.
 
 use std::collections::{BTreeMap, BTreeSet};
 
