@@ -67,7 +67,7 @@ pub struct Rust<'a>(Context<'a>);
 ///
 /// # Errors
 /// Everything that Rust cannot express yet, each with its source location. The interpreter can run
-/// it.
+/// these constructs.
 pub fn generate<'a>(
     system: &'a System,
     sources: &'a SourceMap,
@@ -90,8 +90,8 @@ impl Rust<'_> {
         Self(Context { has_upgrades: false, ..self.0 })
     }
 
-    /// Makes the text of the module allow needless code, for a system that was lowered without the
-    /// optional passes.
+    /// Makes the text of the module allow the lints about needless code, for a system that was
+    /// lowered without the optional passes.
     #[must_use]
     pub fn unsimplified(self) -> Self {
         Self(Context { is_simplified: false, ..self.0 })
@@ -108,7 +108,8 @@ impl Rust<'_> {
         self.0.module().into_token_stream()
     }
 
-    /// The declaration of its program, for code in which the specification is the module `spec`.
+    /// The declaration of the specification's program, for code in which the specification is the
+    /// module `spec`.
     pub fn declaration(&self) -> String {
         node::declaration(
             self.0.system,
@@ -209,8 +210,8 @@ impl<'a> Context<'a> {
     }
 
     /// The expression for a fault's `Site`; it names the file only if that is not the
-    /// specification's. In the library it is left unknown: the caller of the library function fills
-    /// in its own.
+    /// specification's. A site in the library is left unknown: the caller of the library function
+    /// fills in the site of the call.
     fn site(&self, span: Span) -> TokenStream {
         let Some((file, position)) = self.sources.cited(span) else {
             return quote!(Site::UNKNOWN);
@@ -256,7 +257,7 @@ fn documentation(doc: Option<&str>, otherwise: &str, cite: &str) -> TokenStream 
     let mut lines = lines;
     match lines.last_mut() {
         Some(last) if lists.is_none() && is_prose(last) => {
-            // With ` (cite)` and the indentation.
+            // The limit leaves room for the parentheses and the indentation.
             if last.len() + cite.len() < 90 {
                 *last = format!("{last} ({cite})");
             } else {

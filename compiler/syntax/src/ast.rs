@@ -141,7 +141,7 @@ pub enum ItemKind {
     Message {
         /// Which way it travels.
         direction: Direction,
-        /// Whether an action was written with `fair`: it happens in the end if it stays enabled.
+        /// Whether an action was written with `fair`: it eventually happens if it stays enabled.
         fair: bool,
         /// The message.
         name: Name,
@@ -212,8 +212,8 @@ pub enum ItemKind {
         file: Name,
         /// The arguments after `where`.
         args: Vec<IncludeArg>,
-        /// The actions of the other specification, each with the class of the values with which it
-        /// happens.
+        /// The actions of the other specification, each with a class. The action happens with the
+        /// values of that class.
         steps: Vec<(Name, Expr)>,
     },
     /// `abstype T = U with b1 and b2`
@@ -247,7 +247,7 @@ pub struct ConstantArg {
 pub struct Overloads {
     /// The type variables chosen together.
     pub vars: Vec<Name>,
-    /// Each choice: the library's own name for it, and one type a variable.
+    /// Each choice: the library's own name for it, and one type for each variable.
     pub choices: Vec<(Option<Name>, Vec<Type>)>,
 }
 

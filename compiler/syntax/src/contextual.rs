@@ -2,18 +2,18 @@
 //! `carry`, `convergence` and `process`; and `after`, `from` and `by` inside such a declaration.
 //! Everywhere else they are names, so a text that uses them as names keeps its meaning.
 //!
-//! A declaration without `;;` ends where the next one begins. Names can follow a type in it,
-//! because types are applied to their arguments from the right, as in `input m : T Set`. There, a
-//! word is reserved only if the names could not belong to the type.
+//! A declaration without `;;` ends where the next one begins. In such a declaration names can
+//! follow a type, because types are applied to their arguments from the right, as in
+//! `input m : T Set`. There, a word is reserved only if the names could not belong to the type.
 
 use crate::lexer::Spanned;
 use crate::nesting;
 use crate::token::Token;
 
-/// How far behind `carry` its `from` is looked for.
+/// The maximum number of tokens to search for the `from` after `carry`.
 const CARRIED_TOKENS_MAX: usize = 32;
 
-/// How far behind `process` its `=` is looked for.
+/// The maximum number of tokens to search for the `=` after `process`.
 const HEAD_TOKENS_MAX: usize = 200;
 
 /// Replaces the names that are reserved words where they stand.
@@ -50,7 +50,7 @@ pub(crate) fn is_word(name: &str) -> bool {
     word(name).is_some()
 }
 
-/// The reserved word that a name can be where a declaration begins.
+/// The reserved word for a name, if the name is reserved where a declaration begins.
 fn word(name: &str) -> Option<Token<'static>> {
     Some(match name {
         "action" => Token::Action,
@@ -75,8 +75,8 @@ enum Place {
     Enable { count: usize, is_paced: bool },
     /// After `refines`.
     Refines { is_step: bool },
-    /// After `carry`, before its function: whether `from` has been passed, and an operand since
-    /// the last of these words.
+    /// After `carry`, before its function: whether `from` has been passed, and whether an operand
+    /// has followed the most recent `carry` or `from`.
     Carry { has_from: bool, has_operand: bool },
     /// In a declaration that ends where the next one begins; its last token so far may end it if
     /// `is_complete` holds.
@@ -104,7 +104,7 @@ enum OpenKind {
 struct Scan<'s> {
     /// The result of [`never_names`].
     never_names: Vec<&'s str>,
-    /// Those of `enable` and `carry` that the text declares as a type or value.
+    /// The words `enable` and `carry`, each only if the text declares it as a type or value.
     declared: Vec<&'static str>,
     place: Place,
     /// The number of open brackets.
@@ -118,7 +118,7 @@ struct Scan<'s> {
 }
 
 impl<'s> Scan<'s> {
-    /// The reserved word that the name at `at` is there, if it is one.
+    /// The reserved word for the name at `at`, if the name is reserved in that position.
     fn reserved(&self, text: &str, tokens: &[Spanned<'s>], at: usize) -> Option<Token<'s>> {
         let Some(&(_, Token::Ident(name), _)) = tokens.get(at) else { return None };
         match self.place {
@@ -165,7 +165,7 @@ impl<'s> Scan<'s> {
         }
         match self.place {
             _ if self.previous == Token::Fair => name == "action",
-            // No name begins a declaration.
+            // An ordinary name cannot begin a declaration.
             Place::Between => true,
             // `T action a, V` can be the types of a `[map]`.
             Place::Open { kind: OpenKind::Key, is_complete: true } => {
@@ -294,7 +294,7 @@ impl<'s> Scan<'s> {
     }
 }
 
-/// The place after the first token of a declaration, if it can be one.
+/// The place after a token that begins a declaration; `None` if the token cannot begin one.
 fn beginning(token: Token<'_>) -> Option<Place> {
     let open = |kind| Some(Place::Open { kind, is_complete: false });
     match token {
@@ -327,8 +327,8 @@ fn beginning(token: Token<'_>) -> Option<Place> {
     }
 }
 
-/// Whether the tokens from `at` on are the beginning of a declaration that names cannot continue,
-/// unless the first is the name of a type or function.
+/// Whether the tokens from `at` on have the form of the beginning of a declaration. They can then
+/// be read as names only if the first token names a type or function.
 fn declares(tokens: &[Spanned<'_>], at: usize) -> bool {
     let next = |count| following(tokens, at, count);
     let is_named = |count| next(count).is_some_and(|name| is_name(&name));
@@ -374,9 +374,9 @@ fn is_before_equal(tokens: &[Spanned<'_>], at: usize) -> bool {
     false
 }
 
-/// The words that are nowhere a name in a text: each begins a line and is followed by the rest of a
-/// declaration. After an expression, they show that its `;;` is missing. As names they would be
-/// unknown.
+/// The words that a text never uses as names: each occurrence begins a line and is followed by the
+/// rest of a declaration. Such a word after an expression shows that a `;;` is missing. Read as a
+/// name, the word would be undefined.
 fn never_names<'s>(text: &str, tokens: &[Spanned<'s>]) -> Vec<&'s str> {
     let mut names: Vec<&str> = Vec::new();
     let mut others: Vec<&str> = Vec::new();

@@ -4,7 +4,7 @@
 //! know what closes the construct, or what is missing.
 
 /// Tokens that begin or continue an expression or a type, and so do not say what may follow a
-/// finished one.
+/// finished expression or type.
 const CONTINUES: &[&str] = &[
     "NAME", "MEMBER", "TYVAR", "INT", "REAL", "STRING", "TOKEN", "TOKENS", "DOC", "input",
     "output", "internal", "[set]", "[map]", "op", "::", "(", "[", "{", "~", "Prior", "Once",
@@ -15,7 +15,7 @@ const CONTINUES: &[&str] = &[
 ];
 
 /// The phrase for a list of quoted terminals of the grammar. `nested` says whether a bracket is
-/// open, in which `;` separates elements instead of ending a declaration.
+/// open; inside brackets, `;` separates elements instead of ending a declaration.
 pub(crate) fn phrase(expected: &[String], nested: bool) -> String {
     let terminals: Vec<String> = expected.iter().map(|quoted| unquote(quoted)).collect();
     let has = |terminal: &str| terminals.iter().any(|t| t == terminal);

@@ -132,7 +132,7 @@ impl Scope {
         self.strengths.get(name).is_none_or(Vec::is_empty)
     }
 
-    /// Begins a scope. [`Self::leave`] ends it, given the returned value.
+    /// Begins a scope. To end it, pass the result to [`Self::leave`].
     pub(crate) fn enter(&self) -> usize {
         self.declared.len()
     }
@@ -549,7 +549,7 @@ impl<'d> Grouper<'d> {
 
     fn operator(&self, element: &Expr) -> Option<(Name, Strength)> {
         match &element.kind {
-            // The span tells a name from one in parentheses, which is an operand.
+            // A name in parentheses is an operand; its element has a wider span than the name.
             ExprKind::Name(name) if name.span == element.span => {
                 self.scope.strength(&name.text).map(|strength| (name.clone(), strength))
             }

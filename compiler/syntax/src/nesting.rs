@@ -172,7 +172,7 @@ struct Before<'s> {
     last: Option<Token<'s>>,
     /// Whether that token belongs to a type.
     in_type: bool,
-    /// This flag for each enclosing bracket.
+    /// The value of `in_type` for each enclosing bracket.
     outside: Vec<bool>,
 }
 
@@ -217,8 +217,8 @@ impl<'s> Before<'s> {
     }
 }
 
-/// Whether a token ends an operand, a pattern or a type. None of these can begin directly after it
-/// with a word such as `let`.
+/// Whether a token ends an operand, a pattern or a type. Directly after such a token, a word such
+/// as `let` cannot begin an operand, a pattern or a type.
 pub(crate) fn ends_term(token: &Token<'_>) -> bool {
     matches!(
         token,

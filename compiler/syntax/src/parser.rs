@@ -127,7 +127,8 @@ enum Kind {
 struct Session<'s> {
     text: &'s str,
     tokens: Vec<Spanned<'s>>,
-    /// The offsets of the dots before fields, ascending. Only the grammar tells them from others.
+    /// The offsets of the dots before fields, ascending. Only the grammar distinguishes them from
+    /// other dots.
     field_dots: Vec<u32>,
     builder: Builder,
     /// Whether a declaration after `main` was reported. Further ones are then parsed as usual.
@@ -433,8 +434,8 @@ impl<'s> Session<'s> {
         false
     }
 
-    /// Reports a failure in the declaration after the range `complete`, which contains the complete
-    /// declaration directly before it, if there is one.
+    /// Reports a failure in the declaration that follows the range `complete`. If a complete
+    /// declaration comes directly before the failed one, the range contains it.
     fn report(&mut self, complete: Range<usize>, failure: &Failure) {
         let found = self.tokens.get(failure.at).copied();
         if found.is_some_and(|token| token.1 == Token::Error) {
@@ -455,8 +456,8 @@ impl<'s> Session<'s> {
     }
 
     /// Handles a `|` after a documentation comment between the constructors of a `data`
-    /// declaration, which the comment seemed to end. Reports the comment, and returns the first
-    /// token of the declaration, at which parsing continues.
+    /// declaration: the parser took the comment for the end of the declaration. Reports the
+    /// comment, and returns the first token of the declaration, at which parsing continues.
     fn documented_constructor(&mut self, begin: usize, at: usize) -> Option<usize> {
         let data = self.builder.parts.last()?;
         let between = self.tokens.get(begin..at)?;

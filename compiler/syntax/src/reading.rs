@@ -94,7 +94,7 @@ impl Names {
     }
 
     /// Whether a name directly after a dot is that of a field. In a text with records, a name that
-    /// is not bound either is a misspelt field.
+    /// is neither a field nor bound counts as a misspelt field.
     fn is_field(&self, name: &str) -> bool {
         let is_value = self.has_free_names
             || self.bound.contains(name)
@@ -113,7 +113,8 @@ fn is_operation(expr: &Expr) -> bool {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Reading<'n> {
     is_becomes_reserved: bool,
-    /// The names that decide which dots begin an access; without them, all do that can.
+    /// The names that decide which dots begin an access; with `None`, every dot that can begin an
+    /// access does.
     names: Option<&'n Names>,
 }
 
@@ -181,8 +182,8 @@ impl<'n> Reading<'n> {
     }
 }
 
-/// Parses a text with the reading that its declarations, and those `before` it, ask for. `add`
-/// adds the names of a tree.
+/// Parses a text with the reading that its declarations and the declarations `before` require.
+/// `add` adds the names of a tree.
 pub(crate) fn settle<Tree>(
     text: &str,
     before: &Names,
@@ -213,7 +214,7 @@ pub(crate) fn settle<Tree>(
         }
     }
     let is_settled = match has_errors(&parsed.1) {
-        // A declaration with an error may have had the fields.
+        // The fields may be declared in a declaration that failed to parse.
         true => has_becomes && reading.is_becomes_reserved,
         false => names.accessed.iter().all(|name| names.is_field(name)),
     };

@@ -93,9 +93,9 @@ pub(crate) struct Scene<'a, 's> {
     pub(crate) before: &'a [Spanned<'s>],
     /// The invalid token; `None` at the end of the text.
     pub(crate) found: Option<Spanned<'s>>,
-    /// Whether its declaration closes the innermost bracket around it.
+    /// Whether the innermost bracket around the invalid token is closed in the same declaration.
     pub(crate) is_enclosed: bool,
-    /// The token after it.
+    /// The token after the invalid one.
     pub(crate) next: Option<Token<'s>>,
     /// Whether the invalid token is the first on its line and not indented.
     pub(crate) begins_line: bool,

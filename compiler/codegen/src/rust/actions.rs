@@ -388,8 +388,8 @@ impl MachineContext<'_> {
         };
         let yes = self.block(scope, parts, yes);
         let other = self.block(scope, parts, no);
-        // The code may not begin with `if`: there may be definitions before it, or it may evaluate
-        // a condition only because that may fault.
+        // The code of the `else` branch need not begin with `if`: definitions may come first, or
+        // the code may evaluate a condition only because the condition may fault.
         let is_conditional = matches!(no, [Stmt { kind: StmtKind::If(..), .. }]);
         let first = other.clone().into_iter().next();
         let chained = is_conditional && first.is_some_and(|word| word.to_string() == "if");
@@ -450,7 +450,7 @@ impl MachineContext<'_> {
 pub struct Parts(Vec<(VarId, Vec<Pat>)>);
 
 impl Parts {
-    /// Finds them in an action.
+    /// Finds these locals in an action.
     pub fn new(action: &Action) -> Self {
         let mut parts = Vec::new();
         visit::each_stmt(&action.body, &mut |stmt| {

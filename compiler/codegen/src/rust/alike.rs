@@ -1,6 +1,6 @@
 //! Merges actions with the same behaviour.
 //!
-//! A class that observes two messages is generated in the action of each. If two methods of a
+//! A class that observes two messages is generated in the actions of both. If two methods of a
 //! machine then differ only in their names, one of them remains, and both messages are dispatched
 //! to it.
 
@@ -11,8 +11,8 @@ use quote::{ToTokens, format_ident};
 use syn::visit_mut::{self, VisitMut};
 use syn::{Expr, ExprMatch, ExprMethodCall, File, ImplItem, ImplItemFn, Item, ItemImpl, Pat};
 
-/// The maximum number of names that are joined for a merged method; with more, it has the first
-/// one.
+/// The maximum number of names that are joined for a merged method; if there are more, the method
+/// gets the first name.
 const NAMES_MAX: usize = 3;
 
 /// Merges methods with the same behaviour, and the match arms that call them.
@@ -63,7 +63,7 @@ fn merged(machine: &mut ItemImpl) -> BTreeMap<String, Ident> {
         ImplItem::Fn(method) => match renamed.get(&method.sig.ident.to_string()) {
             Some(name) => {
                 method.sig.ident = name.clone();
-                // The name describes it.
+                // The new name describes the method.
                 method.attrs.retain(|attr| !attr.path().is_ident("doc"));
                 seen.insert(name.to_string())
             }

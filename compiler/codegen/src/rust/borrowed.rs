@@ -1,5 +1,5 @@
 //! Parameters that functions take by reference: maps that they only search and records whose fields
-//! they only read, and so need neither share nor copy.
+//! they only read. These values need not be shared or copied.
 
 use std::collections::BTreeSet;
 
@@ -12,9 +12,9 @@ use super::types;
 pub struct Borrowed(Vec<BTreeSet<LocalId>>);
 
 impl Borrowed {
-    /// Computes the greatest solution: each function takes by reference what it only looks at or
-    /// passes to functions that do. `loops` says which functions become loops; such a function
-    /// cannot replace the value.
+    /// Computes the greatest solution: a function takes a parameter by reference if it only reads
+    /// the parameter or passes it on by reference. `loops` says which functions become loops; a
+    /// loop cannot assign a new value to a borrowed parameter.
     pub fn new(functions: &[Function], loops: impl Fn(FunctionId) -> bool) -> Self {
         let maps = |function: &Function| {
             let own = function.locals.iter().take(function.params).zip(0..);
@@ -75,7 +75,7 @@ impl Borrowed {
     }
 }
 
-/// Whether a function applies itself with another value for that parameter.
+/// Whether a function applies itself with another value for the parameter `map`.
 fn turns(own: FunctionId, map: LocalId, body: &Expr) -> bool {
     visit::any(body, &|kind| match kind {
         ExprKind::Invoke(id, args) if *id == own => {

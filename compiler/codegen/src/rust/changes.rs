@@ -20,7 +20,7 @@ pub const HALTED: VarId = VarId(u32::MAX);
 pub struct Changes {
     /// The variables whose old value is read after they may have changed.
     pub old: BTreeSet<VarId>,
-    /// Locals that are generated as the component of a variable that they hold.
+    /// The locals that hold a component of a variable and are generated as that component.
     pub parts: BTreeMap<LocalId, (VarId, usize)>,
     /// The variables that may have changed when a fault occurs.
     pub torn: BTreeSet<VarId>,
@@ -104,7 +104,7 @@ struct Walk<'a> {
     changes: Changes,
     /// The condition on the location under which the current block runs.
     place: Option<Expr>,
-    /// For each variable, such conditions of its changes.
+    /// For each variable, the conditions on the location under which it changes.
     places: BTreeMap<VarId, Vec<Option<Expr>>>,
     /// Whether a change and a later fault can happen at the same location.
     together: bool,

@@ -15,7 +15,7 @@ use super::{facts, types};
 struct Arm<'e> {
     shape: &'e Shape,
     body: TokenStream,
-    /// The local that is its whole body, if it is one.
+    /// The local that the body consists of, if the body is a single local.
     only: Option<LocalId>,
 }
 
@@ -104,7 +104,7 @@ impl Scope<'_> {
         quote!(if let Some(#pattern) = #list.split_first() { #body })
     }
 
-    /// A match on another value in which only one arm has an effect.
+    /// A match on a value other than a list, in which only one arm has an effect.
     fn one_side(&self, value: &Expr, arm: &Arm<'_>) -> TokenStream {
         let (scrutinee, binding) = self.scrutinee(value, std::slice::from_ref(arm));
         let pattern = self.side(arm.shape, &value.ty);

@@ -17,9 +17,9 @@ impl Context<'_> {
         needed.map(|(def, (name, _))| (&def.name, name))
     }
 
-    /// The alias for a type, from an abstract type that it represents. Small types have no alias,
-    /// because a pair of integers may mean anything, and neither has a type that represents several
-    /// abstract types.
+    /// The alias for a type: the name of the abstract type that it represents. Small types have no
+    /// alias, because a pair of integers may mean anything. A type that represents several abstract
+    /// types has no alias either.
     pub(super) fn alias(&self, ty: &Ty) -> Option<&Ident> {
         let tells = types::leaves(ty) > 2 && !self.is_open(ty);
         let types = self.system.types.iter().zip(&self.names.data).filter(|_| tells);
@@ -42,7 +42,7 @@ impl Context<'_> {
             _ => None,
         });
         let mut aliases = TokenStream::new();
-        // Each may refer to those before it.
+        // An alias may refer to earlier aliases.
         for (name, own, ty) in types.collect::<Vec<_>>().into_iter().rev() {
             let word = name.to_string();
             if imports::mentions(code, &word) || imports::mentions(&aliases, &word) {
@@ -104,8 +104,8 @@ impl Context<'_> {
         self.names.data.get(index).filter(|_| is_data)
     }
 
-    /// The variant of a constructor, and whether its argument is boxed; the latter is `None` if it
-    /// has no argument.
+    /// The variant of a constructor, and whether its argument is boxed (`None` if there is no
+    /// argument).
     pub(super) fn variant(&self, ty: &Ty, constructor: &str) -> (TokenStream, Option<bool>) {
         let Ty::Named(name) = ty else { panic!("only values of data types have constructors") };
         let all = facts::constructors(self.system, name).iter().enumerate();

@@ -528,7 +528,7 @@ impl<'a> Scope<'a> {
         }
     }
 
-    /// A comparison with a literal that does not construct it: `x == "text"`.
+    /// A comparison with a literal, without constructing the literal's value: `x == "text"`.
     fn literal_comparison(&self, op: Binary, a: &Expr, b: &Expr) -> Option<(TokenStream, Level)> {
         let written = |expr: &Expr| {
             matches!(expr.kind, ExprKind::List(_) | ExprKind::Bag(_) | ExprKind::Str(_))
@@ -593,7 +593,8 @@ fn opposite(op: Binary) -> Option<Binary> {
     })
 }
 
-/// A list or bag without conversions between the two, which keep the order.
+/// An expression without its outer conversions between list and bag. These conversions keep the
+/// order.
 pub fn bare(expr: &Expr) -> &Expr {
     match &expr.kind {
         ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => bare(inner),
@@ -601,7 +602,7 @@ pub fn bare(expr: &Expr) -> &Expr {
     }
 }
 
-/// The signed value whose content an expression is.
+/// If an expression takes the content of a signed value, returns the signed value.
 pub fn signed(expr: &Expr) -> Option<&Expr> {
     if let ExprKind::Primitive(Primitive::Content, args) = &expr.kind { args.first() } else { None }
 }

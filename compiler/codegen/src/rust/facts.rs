@@ -49,7 +49,7 @@ pub struct Facts {
     params: BTreeSet<ParamId>,
     /// The declared types that are needed.
     types: BTreeSet<SmolStr>,
-    /// The declared types of which a configuration sets values.
+    /// The declared types whose values a configuration sets.
     given: BTreeSet<SmolStr>,
     /// The record types that are needed, each with whether a configuration sets values of it.
     records: BTreeMap<Ty, bool>,
@@ -124,7 +124,7 @@ impl Facts {
         types.extend(system.messages.iter().map(|message| message.ty.clone()));
         let vars = system.machines.iter().flat_map(|machine| &machine.vars);
         types.extend(vars.map(|var| var.ty.clone()));
-        // A machine that yields nothing may still declare a type for it.
+        // A machine that yields nothing may still declare a type for its results.
         types.extend(system.machines.iter().filter_map(|machine| machine.yields.clone()));
         let named = |ty: &Ty, into: &mut BTreeSet<SmolStr>| {
             each_type(system, ty, &mut |part| {

@@ -73,8 +73,8 @@ impl Context<'_> {
     }
 }
 
-/// The patterns that destructure parameters at the start of a function, if these parameters are not
-/// read otherwise, and the rest of its body.
+/// The patterns that destructure parameters at the start of a function, and the rest of the
+/// function's body. A pattern counts only if its parameter is not read elsewhere.
 fn opened(function: &Function) -> (BTreeMap<LocalId, &Pat>, Option<&Expr>) {
     let mut patterns = BTreeMap::new();
     let mut body = &function.body;

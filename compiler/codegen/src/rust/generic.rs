@@ -1,9 +1,9 @@
 //! Type parameters: a type that a specification leaves open becomes a type parameter of its module.
 //!
-//! The other sections use only its name. This section analyses the finished items and adds the
-//! parameters that they need: to types that contain such a type, directly or indirectly, and to the
-//! methods and functions that refer to these. The default is `Value`, the type of values that a
-//! configuration sets.
+//! The other sections use only the name of the type. This section analyses the finished items and
+//! adds the parameters that they need: to types that contain such a type, directly or indirectly,
+//! and to the methods and functions that refer to these. The default is `Value`, the type of values
+//! that a configuration sets.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -27,13 +27,13 @@ type Needed = BTreeSet<usize>;
 
 struct Generic<'p> {
     params: &'p [Ident],
-    /// The types of the module that have type parameters, with those that each needs: Rust allows
-    /// no others.
+    /// The generic types of the module, each with the type parameters that it needs: Rust allows no
+    /// unused parameters.
     types: BTreeMap<String, Needed>,
 }
 
 impl Generic<'_> {
-    /// The type parameters that tokens contain, directly or in a type that has some.
+    /// The type parameters that tokens contain, directly or through a generic type.
     fn needs(&self, tokens: TokenStream) -> Needed {
         let needed = tokens.into_iter().flat_map(|token| match token {
             TokenTree::Group(group) => self.needs(group.stream()),

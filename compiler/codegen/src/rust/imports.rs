@@ -47,7 +47,7 @@ pub fn of(items: &TokenStream) -> TokenStream {
     found.look(items.clone());
     // Modules that call `site` contain this function, which returns a `Site`.
     let site = found.calls.contains("site").then_some("Site");
-    // Calls of its methods do not contain its name.
+    // Calls of the methods of `Datum` do not name the trait.
     let datum = found.methods.contains("to_value").then_some("Datum");
     let is_named = |name: &&str| found.words.contains(*name) || found.paths.contains(*name);
     let types = TYPES.iter().copied().filter(is_named).chain(site).chain(datum);
@@ -120,7 +120,7 @@ impl Found {
                     } else if is(next.0, ':') && is(next.1, ':') {
                         &mut self.paths
                     } else if called {
-                        // The declaration of a variant looks the same; a type never does.
+                        // The declaration of a variant also looks like a call; a type never does.
                         &mut self.calls
                     } else {
                         &mut self.words

@@ -160,7 +160,8 @@ impl Scope<'_> {
     }
 }
 
-/// The parameter `d` of a decider `\x. \y. d x y`, if its faults have the given place either way.
+/// The parameter `d` of a decider `\x. \y. d x y`, if both applications have the span `place`.
+/// Faults then have the same source location whether the code uses `d` or the decider.
 fn applied_parameter(decider: &Expr, place: Span) -> Option<&Expr> {
     let ExprKind::Lambda(Pat::Local(x), inner) = &decider.kind else { return None };
     let ExprKind::Lambda(Pat::Local(y), body) = &inner.kind else { return None };

@@ -390,8 +390,8 @@ impl Scope<'_> {
         (block, Level::Block)
     }
 
-    /// Defines the components of a fold's final state as separate variables. They have these names
-    /// from the start, or those that the fold gives them.
+    /// Defines the components of a fold's final state as separate variables. The loop already uses
+    /// the names in `parts`; a component that is not read afterwards keeps its name from the fold.
     pub fn folding(&self, parts: &[Pat], fold: &Fold) -> Option<TokenStream> {
         let (FoldKind::Forward, Pat::Tuple(own)) = (fold.kind, &fold.state) else { return None };
         let own = own.iter().map(|pat| if let Pat::Local(id) = pat { Some(*id) } else { None });

@@ -128,8 +128,9 @@ impl<'a> MachineContext<'a> {
         self.groups().filter_map(|(_, name)| name).collect()
     }
 
-    /// The parameters that are applied to the machine's location, or searched for it. The installed
-    /// machine computes the results once; others may live only for a single event.
+    /// The parameters that are applied to the machine's location, or tested for containing that
+    /// location. The installed machine computes the results once; other machines may live only for
+    /// a single event.
     pub fn constants(self) -> Vec<(ParamId, &'a Ident)> {
         let mut applied = BTreeSet::new();
         for action in self.machine.actions.iter().filter(|_| self.is_root()) {
@@ -147,8 +148,8 @@ impl<'a> MachineContext<'a> {
         applied.into_iter().filter_map(|id| Some((id, names.get(id.index())?))).collect()
     }
 
-    /// The variables that never change and are searched for the machine's location. The installed
-    /// machine does that once.
+    /// The variables that never change and are tested for containing the machine's location. The
+    /// installed machine does each test once.
     pub fn memberships(self) -> Vec<(VarId, &'a Ident)> {
         let mut searched = BTreeSet::new();
         let mut changed = BTreeSet::new();

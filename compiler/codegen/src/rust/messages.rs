@@ -9,8 +9,8 @@ use super::scope::Scope;
 use super::{Context, documentation, facts, print, types};
 
 impl Context<'_> {
-    /// The enum of messages. `opens` says whether other code has a method of the name by which
-    /// signatures are separated from messages.
+    /// The enum of messages. `opens` says whether other code uses a method named `opened`, the name
+    /// of the method that separates a message from its signature.
     pub(super) fn messages(&self, opens: bool) -> TokenStream {
         let variants = self.system.messages.iter().zip(&self.names.variants).map(|(msg, name)| {
             let otherwise = format!("The message `{}`.", msg.name);

@@ -155,8 +155,8 @@ pub struct MachineNames {
     pub fields: Vec<Vec<Ident>>,
     /// For each group, a field, and an enum if it has machines of several kinds.
     pub groups: Vec<(Ident, Ident)>,
-    /// For each parameter, a field for its result at the machine's location: the value of its
-    /// function, or whether it contains the location.
+    /// For each parameter, a field for its result at the machine's location: the value of a
+    /// function there, or whether a collection contains the location.
     pub constants: Vec<Ident>,
     /// For each state variable, a field for whether it contains the machine's location.
     pub memberships: Vec<Ident>,
@@ -366,7 +366,8 @@ impl Set {
     }
 }
 
-/// An identifier. Keywords become raw identifiers, or get an underscore where these are impossible.
+/// An identifier. Keywords become raw identifiers, or get an underscore if Rust has no raw form for
+/// them.
 fn identifier(text: &str) -> Ident {
     if matches!(text, "self" | "Self" | "super" | "crate" | "_") {
         return format_ident!("{text}_");

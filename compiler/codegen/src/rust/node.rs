@@ -4,10 +4,10 @@ use evc_ir::System;
 
 use super::facts;
 
-/// The declaration of the program of a specification that is the module `spec`, in a form that
-/// every version of `evc-net` accepts. It depends on the current contents of the module, so use it
-/// only for code that is generated together with the module, or for projects whose runtime may be
-/// old.
+/// The declaration of a specification's program, in a form that every version of `evc-net` accepts.
+/// The specification must be the module `spec`. The declaration depends on the current contents of
+/// the module, so use it only for code that is generated together with the module, or for projects
+/// whose runtime may be old.
 pub fn declaration(system: &System, computed: bool, generic: bool) -> String {
     // Types that the specification leaves open are `Value`.
     let messages = if generic { "<spec::Messages>" } else { "spec::Messages" };

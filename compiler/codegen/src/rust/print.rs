@@ -5,8 +5,8 @@ use proc_macro2::TokenStream;
 /// The maximum length of a line.
 const WIDTH: usize = 100;
 
-/// Formats a module and prepends the preamble. `tables` are the rows for the macros with those
-/// names, one for each line.
+/// Formats a module and prepends the preamble. Each of the `tables` has the name of a macro and its
+/// rows, which are printed one to a line.
 pub fn module(preamble: &str, file: &syn::File, tables: &[(&str, Vec<String>)]) -> String {
     let text = prettyplease::unparse(file);
     let lines = filled(text.lines().map(str::to_owned).collect());
@@ -156,8 +156,8 @@ fn declared(lines: &[String]) -> Option<(usize, Vec<String>)> {
     Some((parts.len(), filled))
 }
 
-/// Joins the arguments or elements of a list that is too long for one line on a line of their own.
-/// Returns it with the number of lines that they took.
+/// If a list is too long for one line, joins its arguments or elements on a line of their own.
+/// Returns that line with the number of lines that it replaces.
 fn compressed(lines: &[String]) -> Option<(usize, String)> {
     let List { parts, blank: "", .. } = List::of(lines)? else { return None };
     let [part, _, ..] = parts else { return None };

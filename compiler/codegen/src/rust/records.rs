@@ -60,8 +60,8 @@ impl Context<'_> {
 }
 
 impl Scope<'_> {
-    /// A record with these values. It stands in parentheses, which Rust needs in conditions;
-    /// [`unwrap`] removes the others.
+    /// A record with these values. It is in parentheses, which Rust needs in conditions; [`unwrap`]
+    /// removes them elsewhere.
     pub fn record(&self, record: &Expr, values: &[Expr]) -> TokenStream {
         let names = self.context.names.record(&record.ty);
         let base = self.base(&record.ty, values);
@@ -83,7 +83,8 @@ impl Scope<'_> {
         }
     }
 
-    /// The local of the same type from which a record takes several fields, if none is cloned.
+    /// The local that has the type of a record and supplies several of its fields, if none of these
+    /// fields is cloned.
     fn base<'e>(&self, ty: &Ty, values: &'e [Expr]) -> Option<&'e Expr> {
         let copies = || {
             let all = values.iter().enumerate();
@@ -122,7 +123,7 @@ impl Scope<'_> {
     }
 }
 
-/// The record whose field at a place a value is.
+/// If a value is the field at index `at` of a record, returns the record.
 fn copied(at: usize, value: &Expr) -> Option<&Expr> {
     match &value.kind {
         ExprKind::Unary(Unary::Field(own), record) if *own as usize == at => Some(record),
@@ -130,7 +131,8 @@ fn copied(at: usize, value: &Expr) -> Option<&Expr> {
     }
 }
 
-/// A field with its value or pattern, in the short form if that has the same name.
+/// A field with its value or pattern, in the short form if the value or pattern is just the field's
+/// name.
 fn member(field: &Ident, value: TokenStream) -> TokenStream {
     if *field == value.to_string() { value } else { quote!(#field: #value) }
 }

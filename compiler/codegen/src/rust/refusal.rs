@@ -1,7 +1,7 @@
 //! Finds what generated Rust cannot express yet, before any code is generated.
 //!
-//! The interpreter can run it, so a specification that is refused here is not wrong. The other
-//! sections of this crate rely on these checks.
+//! The interpreter can run these constructs, so a specification that is refused here is not wrong.
+//! The other sections of this crate rely on these checks.
 
 use std::collections::BTreeSet;
 

@@ -2,7 +2,8 @@
 //!
 //! An action changes the state in place, and may fault afterwards. Most values are cheap to copy,
 //! but a copy of a map or list can cost more than the event itself. If only an entry of a map
-//! changes, its old entry is saved instead; if a list only gets elements in front, its old length.
+//! changes, its old entry is saved instead; if a list only gets elements in front, its old length
+//! is saved.
 
 pub mod risk;
 

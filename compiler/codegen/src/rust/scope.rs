@@ -43,7 +43,7 @@ pub struct Scope<'a> {
     pub moves: Moves,
     /// The locals that the code generated so far reads.
     read: RefCell<BTreeSet<LocalId>>,
-    /// Those that it reads in any other way than by destructuring a list. Only these need to own
+    /// The locals that this code reads other than by destructuring a list. Only these need to own
     /// their value.
     taken: RefCell<BTreeSet<LocalId>>,
     /// The locals that are references.
@@ -437,8 +437,8 @@ fn closures(context: &Context<'_>, block: &[Stmt], exprs: &[&Expr]) -> BTreeSet<
     defined
 }
 
-/// Removes the functions that read the machine, if statements before their last application may
-/// change it: a closure would borrow it for as long.
+/// Removes from `closures` each function that reads the machine, if a statement before its last
+/// application may change the machine: a closure would borrow the machine until that application.
 fn block_changes(block: &[Stmt], closures: &mut BTreeSet<LocalId>) {
     let reads_machine = |kind: &ExprKind| {
         matches!(

@@ -1,7 +1,8 @@
 //! Finds code that clippy would warn about.
 //!
-//! Conditions remain as they are in the specification, so that both can be compared. If clippy
-//! would suggest to simplify one, the generated code allows the lint once, with the reason.
+//! Conditions remain as they are in the specification, so that the code can be compared with the
+//! specification. If clippy would suggest simplifying a condition, the generated code allows the
+//! lint once, with the reason.
 
 use std::collections::BTreeSet;
 use std::mem::discriminant;
@@ -124,8 +125,9 @@ fn of_loop(expr: &Expr) -> &'static [&'static str] {
     }
 }
 
-/// The attribute that allows lints, if there are any: those about conditions if some are `odd`, and
-/// `lints` about loops. More than two of the latter are not listed individually.
+/// The attribute that allows lints, if there are any: the lints about conditions if `odd` holds,
+/// and `lints`, which are about loops. If `lints` has more than two, they are not listed
+/// individually.
 fn allowed(odd: bool, lints: &BTreeSet<&str>) -> Option<TokenStream> {
     let reason = "as the specification puts it";
     let useless = lints.contains(USELESS).then(|| quote!(dead_code,));

@@ -3,7 +3,8 @@
 //! Methods with the same behaviour are merged by [`alike`](super::alike). Classes that observe
 //! every event, such as one that does something at the first event, are generated in each action.
 //! This section analyses the finished methods: if several of them contain the same conditional, and
-//! it depends only on the machine and the message, it becomes a method that they call.
+//! that conditional depends only on the machine and the message, it moves to a new method that they
+//! call.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -18,7 +19,7 @@ use super::alike;
 /// The minimum number of occurrences for a shared method.
 const SHARED: usize = 3;
 
-/// The minimum number of tokens; a call would not be shorter than a few words.
+/// The minimum number of tokens in shared code: replacing a few words by a call would save nothing.
 const TOKENS_MIN: usize = 30;
 
 /// The arguments that many methods have, in order.

@@ -18,9 +18,9 @@ use super::types;
 pub struct Needs {
     /// The message itself, for the machines of a group.
     pub message: bool,
-    /// Whether it is authentic.
+    /// Whether the message is authentic.
     pub authentic: bool,
-    /// Where its results go.
+    /// Where the machine's results go.
     pub out: bool,
 }
 
@@ -352,7 +352,7 @@ impl MachineContext<'_> {
         }
     }
 
-    /// The method that dispatches a message, for processes that do more at an event than that.
+    /// The method that dispatches a message, for processes that also do other work at an event.
     pub fn handle(self) -> TokenStream {
         let fx = if self.is_busy() { quote!(fx) } else { quote!(_) };
         let handled = self.dispatch(true);

@@ -31,7 +31,7 @@ impl MachineContext<'_> {
             [] => quote!(new),
             types => quote!(typed::<(#(#types,)*)>),
         };
-        // What a machine does not have is always the same.
+        // If a machine has no field for a flag, a constant is stored instead.
         let (begun, first) = match self.reads_first() {
             true => (quote!(&self.begun), quote!(begun: saved::load(input)?,)),
             false => (quote!(&true), TokenStream::new()),
@@ -124,7 +124,7 @@ impl MachineContext<'_> {
         })
     }
 
-    /// The function that reads it.
+    /// The function that reads the state of a spawned machine.
     pub fn spawned_load(self) -> Option<TokenStream> {
         self.number()?;
         let name = &self.names.ty;
@@ -156,7 +156,7 @@ impl MachineContext<'_> {
         fields.map(|name| quote!(&self.#name)).collect()
     }
 
-    /// The same as fields that are read.
+    /// The variables and groups, as field initialisers that read the stored values.
     fn read(self) -> Vec<TokenStream> {
         let vars = self.names.vars.iter().map(|name| quote!(#name: saved::load(input)?));
         let groups = self.groups().filter_map(|(id, name)| Some((name?, self.group_read(id))));

@@ -25,7 +25,8 @@ pub fn components(ty: &Ty) -> &[Ty] {
     }
 }
 
-/// The types of what a pattern takes apart: like [`components`], and those of a record's fields.
+/// The types of the parts that a pattern can bind: like [`components`], but for a record the types
+/// of its fields.
 pub fn parts(ty: &Ty) -> &[Ty] {
     ty.components().unwrap_or_else(|| components(ty))
 }

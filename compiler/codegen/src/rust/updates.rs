@@ -52,8 +52,8 @@ impl MachineContext<'_> {
             });
             found
         };
-        // Assign one after the other, if none reads what earlier ones have changed or faults after
-        // them.
+        // Assign the fields in turn, if no assignment reads a field that an earlier one has
+        // changed, or may fault after an earlier one.
         let in_turn = changed.iter().enumerate().all(|(place, (_, (_, value)))| {
             let mut earlier = changed.iter().take(place);
             let faults = place > 0 && self.context.facts.may_fault(value);
@@ -100,8 +100,8 @@ impl Scope<'_> {
             visit::each(expr, &mut |part| found |= is_old(part));
             found
         };
-        // The origin of the value: the old value, or the old value with earlier changes, which must
-        // not be left incomplete.
+        // The origin of the value: the old value, or the old value with earlier changes. A fault
+        // must not leave the value partly changed.
         let inner = |this: &Self, from: &Expr, rest: &[&Expr]| {
             if is_old(from) {
                 return rest.iter().all(|part| !reads_old(part)).then(TokenStream::new);

@@ -109,7 +109,8 @@ impl Builder {
         self.expr(l, ExprKind::Bounded(quantifier, clauses, body), r)
     }
 
-    /// Reports a variable that two generators bind: the second looks like a test of membership.
+    /// Reports a variable that two generators bind: the second generator looks like a test of
+    /// membership.
     fn bound_once(&mut self, clauses: &[Clause]) {
         let mut bound: Vec<&Name> = Vec::new();
         for clause in clauses {

@@ -2,7 +2,7 @@
 
 use crate::ast::{Connective, Expr, ExprKind};
 
-/// The tree of some operands, each with the connective after it, and a last one.
+/// The tree of a run: `operands`, each with the connective after it, and then the operand `last`.
 pub(crate) fn connected(operands: Vec<(Expr, Connective)>, last: Box<Expr>) -> Box<Expr> {
     // Left operands that wait for their right one. No connective binds tighter than the next.
     let mut waiting = Vec::new();

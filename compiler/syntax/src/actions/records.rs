@@ -50,7 +50,7 @@ impl Builder {
         self.expr(l, ExprKind::Update(record, fields), r)
     }
 
-    /// The fields without those that repeat a name, which are reported.
+    /// Reports each field that repeats a name, and returns the other fields.
     pub(super) fn distinct_fields<T>(&mut self, mut fields: Vec<Field<T>>) -> Vec<Field<T>> {
         let mut places = BTreeMap::new();
         fields.retain(|Field { name, .. }| {

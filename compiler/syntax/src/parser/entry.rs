@@ -1,7 +1,7 @@
 //! Parses what a user enters after a specification: expressions and declarations.
 //!
-//! Both may begin with the same words. An entry that is neither is treated as the one of which the
-//! parser accepts the longer prefix.
+//! Both may begin with the same words. If an entry is neither, it is treated as the kind for which
+//! the parser accepts the longer prefix.
 
 use std::ops::Range;
 
@@ -24,9 +24,9 @@ pub enum Entry {
     Program(Program),
 }
 
-/// Parses all entries of a text that follows the declarations `before`, whose operators are in
-/// scope, and whose includes declare the fields `included`. `;;` ends each entry, and is optional
-/// after the last. Returns each entry with its diagnostics.
+/// Parses all entries of a text that follows the declarations `before`. The operators of these
+/// declarations are in scope, and their includes declare the fields `included`. `;;` ends each
+/// entry, and is optional after the last. Returns each entry with its diagnostics.
 pub fn parse_entries(
     before: &[Item],
     included: &Fields,
@@ -74,7 +74,8 @@ fn ends_with_operator(before: &[Item], text: &str) -> bool {
     last.is_some_and(|name| fixity::Scope::behind(before).strength(name).is_some())
 }
 
-/// How declarations after others are parsed: a word that the others declare as a name remains one.
+/// How to parse the declarations that follow `before`: a word that `before` declares as a name
+/// remains a name.
 fn kind_after(before: &[Item]) -> Kind {
     let mut is_named = false;
     for item in before {

@@ -9,7 +9,7 @@ use super::terms::quantifier_word;
 
 impl Printer {
     /// `{e | c, …}` and the same for other collections. If it needs several lines, the clauses
-    /// follow a short element on its line, and begin a line after any other.
+    /// begin on the line of the element if the element is short, and on a new line otherwise.
     pub(super) fn comprehension(&mut self, collected: &Collected, clauses: &[Clause]) -> Doc {
         let (element, is_short) = match collected {
             Collected::List(e) | Collected::Bag(e) | Collected::Set(e) => {

@@ -36,7 +36,8 @@ pub(super) struct Leaf {
     pub(super) text: SmolStr,
     /// How it corresponds to the source.
     pub(super) role: Role,
-    /// Whether it is the first of a declaration, before which an empty line is preserved.
+    /// Whether it is the first token of a declaration. An empty line before such a token is
+    /// preserved.
     pub(super) first: bool,
     /// Whether a line break after it is preserved, as after the `=` before a body.
     pub(super) opens: bool,

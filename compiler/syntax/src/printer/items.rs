@@ -160,7 +160,7 @@ impl Printer {
         group([concat(head), opening("from"), nest(2, [Doc::Line, class])])
     }
 
-    /// Each handler begins a line, after an empty one if the source has one.
+    /// Each handler begins a line. An empty line before a handler in the source is preserved.
     fn process(&mut self, process: &Process) -> Doc {
         let head = self.head("process", name(&process.name), &process.args);
         let mut docs = vec![group([head, nest(4, [self.body(&process.init)])])];

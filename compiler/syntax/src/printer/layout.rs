@@ -66,8 +66,8 @@ struct Measured<'d> {
     own: bool,
 }
 
-/// Whether a group on one line, or the remaining text if there is no group, fits from `column` on
-/// up to the next possible line break.
+/// Whether the text from `column` up to the next possible line break fits. The text begins with
+/// `group` on one line, if there is a group, and continues with `rest`.
 fn fits(group: Option<&Doc>, rest: &[Frame<'_>], column: usize, indent: usize) -> bool {
     let mut rest = rest.iter().rev();
     let mut stack: Vec<Measured<'_>> =

@@ -25,7 +25,8 @@ impl Printer {
         brackets("{", fields.iter().map(field).collect(), ";", "}", true)
     }
 
-    /// `{f := a; g}`. The first field has no short form, which would be an element of a bag.
+    /// `{f := a; g}`. The first field is never in the short form, which would be read as an element
+    /// of a bag.
     pub(super) fn record(&mut self, fields: &[Field<Expr>]) -> Doc {
         let docs = fields.iter().enumerate().map(|(at, field)| match at {
             0 => assigned(&field.name, self.whole(&field.value)),

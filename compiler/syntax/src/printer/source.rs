@@ -161,8 +161,8 @@ impl<'s> Reader<'s> {
                 blank: before > 0 && self.breaks(before, comment.start) > 1,
                 next,
             };
-            // A comment at a line's end belongs to the token before it only if all comments between
-            // them do.
+            // A comment at a line's end belongs to the preceding token only if all earlier comments
+            // after that token do too.
             let led = self.remarks.last().filter(|last| last.next == next);
             let leads = led.is_some_and(|last| last.position != Position::LineEnd);
             let position = match remark.position {
@@ -187,8 +187,9 @@ impl<'s> Reader<'s> {
         self.slice(line, at).chars().count()
     }
 
-    /// The position of the first of some comments between the end of a token (or 0) and the start
-    /// of the next one. Comments on one line have the position of the last of them.
+    /// The position of the first of `comments`, which lie between the offsets `token` (the end of a
+    /// token, or 0) and `next` (the start of the next token). Comments on one line have the
+    /// position of the last of them.
     fn position(&self, token: usize, comments: &[Found], next: usize) -> Position {
         let Some(first) = comments.first() else { return Position::Inline };
         if first.doc {

@@ -55,9 +55,9 @@ fn put(leaves: &mut [&mut Leaf], remarks: Vec<Remark<'_>>, places: &[Place]) {
 /// The place where a token of the source is printed.
 #[derive(Clone, Copy)]
 struct Place {
-    /// The printed token before which a comment is put that precedes this source token.
+    /// The printed token that follows a comment, if the comment precedes this source token.
     before: usize,
-    /// The printed token after which such a comment is put if it ends a line.
+    /// The printed token that precedes such a comment, if the comment ends a line.
     behind: Option<usize>,
     /// The next printed token that is not [`Role::Loose`].
     next: usize,

@@ -229,7 +229,7 @@ fn first_word(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     }
 }
 
-/// The declaration keyword that was probably meant by a similar name.
+/// The declaration keyword of which a name is probably a misspelling.
 pub(super) fn misspelt(name: &str) -> Option<&'static str> {
     // Some of the words are reserved only in their place.
     if foreign(name).is_some() || WORDS.contains(&name) {

@@ -18,7 +18,7 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
     [records, generators, quantifiers, processes].iter().find_map(|trap| trap(scene, allowed))
 }
 
-/// The tokens in the innermost open bracket, which comes first.
+/// The innermost open bracket, followed by the tokens inside it.
 fn enclosed<'s>(scene: &Scene<'_, 's>) -> Vec<Token<'s>> {
     let Some(&&(start, ..)) = scene.open_brackets().last() else { return Vec::new() };
     let inside = scene.before.iter().filter(|token| token.0 >= start && token.1 != Token::Comment);

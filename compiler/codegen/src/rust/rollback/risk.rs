@@ -1,8 +1,8 @@
 //! Finds the machines that an event may roll back.
 //!
-//! If another machine of its group, or the machine that spawned it, faults later in the same event,
-//! a machine that has handled the event is rolled back. Where nothing later can fault, generated
-//! code keeps no snapshot of it.
+//! A machine that has handled an event is rolled back if another machine of its group, or the
+//! machine that spawned it, faults later in the same event. Where nothing later can fault,
+//! generated code keeps no snapshot of the machine.
 
 use evc_ir::{Action, GroupId, MachineId, MessageId, Stmt, StmtKind, Trigger, visit};
 use proc_macro2::TokenStream;
@@ -40,9 +40,9 @@ struct At {
 }
 
 impl<'a> MachineContext<'a> {
-    /// The messages for which the action of a trigger runs, each as a trigger. The action for any
-    /// other message covers several messages, for which the machines that it steps may have
-    /// different actions.
+    /// The messages for which the action of a trigger runs, each as a trigger. The action of
+    /// `Trigger::Other` covers several messages, and the machines that it steps may have a
+    /// different action for each.
     pub fn messages_at(self, trigger: Trigger) -> Vec<Trigger> {
         if trigger != Trigger::Other {
             return vec![trigger];
@@ -52,7 +52,7 @@ impl<'a> MachineContext<'a> {
         others.chain([trigger]).collect()
     }
 
-    /// The action that it runs at an event, if that has an effect.
+    /// The action that the machine runs at an event, if the action has an effect.
     pub fn answer(self, trigger: Trigger) -> Option<&'a Action> {
         let action = match trigger {
             Trigger::Receive(id) => self.machine.on(id),
@@ -127,8 +127,8 @@ impl<'a> MachineContext<'a> {
         risk
     }
 
-    /// Goes backward through a block of a parent machine to find the steps of this one. Returns
-    /// whether anything in the block, or `later`, may fault.
+    /// Goes backward through a block of a parent machine to find the statements that step this
+    /// machine. Returns whether anything in the block, or `later`, may fault.
     fn behind(
         self,
         parent: MachineContext<'a>,
