@@ -59,7 +59,7 @@ pub fn read(
     (checker.configuration, found)
 }
 
-/// The error for a text that has the other format than the ending of its file says.
+/// The error for a text whose format does not match the extension of its file.
 fn other_format(format: Format, file: FileId, text: &str) -> Option<Diagnostic> {
     let (heading, ending) = match format {
         Format::Toml => ("%locations", "emlc"),
@@ -100,8 +100,8 @@ pub fn read_messages(
     (checker.configuration.messages, found)
 }
 
-/// Checks an expression that may use the configuration's locations and must have a given type of
-/// its tree. Adds it to `sources` under `name`.
+/// Checks an expression that may use the configuration's locations and must have the type
+/// `expected`, a type in the configuration's tree. Adds the expression to `sources` under `name`.
 pub fn check_value(
     sources: &mut SourceMap,
     configuration: &Configuration,

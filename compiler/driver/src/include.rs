@@ -125,7 +125,8 @@ fn names(program: &Program) -> impl Iterator<Item = &ast::Name> {
     })
 }
 
-/// The names that a program refines. Those of an included program are judged for that alone.
+/// The names that a program refines. The refinements of an included program are judged only for
+/// that program.
 fn refined(program: &Program) -> impl Iterator<Item = &ast::Name> {
     program.items.iter().filter_map(|item| match &item.kind {
         ItemKind::Refines { file, .. } => Some(file),

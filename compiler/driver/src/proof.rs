@@ -5,14 +5,15 @@ use evc_syntax::Fields;
 use evc_syntax::ast::{ItemKind, Pattern, PatternKind, Program};
 use evc_syntax::parts::Part;
 
-/// The declarations that each proof may use, which `evc_prove` gives their meaning.
+/// The declarations that each proof may use, whose meaning comes from `evc_prove`.
 const VOCABULARY: &str = include_str!("proof.evml");
 
-/// The words of the vocabulary that give way to a declaration of the same name. Texts that are
-/// older than these words may have one.
+/// The words of the vocabulary that a declaration of the same name overrides. Texts that are older
+/// than these words may have such a declaration.
 const WEAK_WORDS: [&str; 4] = ["was-spawned", "was-spawned-twice", "has-halted", "variable-at"];
 
-/// Parses the vocabulary and a proof. Its records may have these fields, besides its own.
+/// Parses the vocabulary and a proof. The proof may use the record fields in `fields`, besides
+/// those that it declares.
 pub(crate) fn parse(
     sources: &mut SourceMap,
     file: FileId,

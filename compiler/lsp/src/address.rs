@@ -35,7 +35,7 @@ impl Address {
     }
 }
 
-/// Whether a text belongs to the editor, and so is identified by its URI, or to the library.
+/// Whether the name of a text is a URI. The editor's texts have URIs, and the library's do not.
 pub fn is_uri(name: &str) -> bool {
     name.contains(':')
 }

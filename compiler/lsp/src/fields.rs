@@ -36,7 +36,7 @@ pub fn before(checked: &Checked, start: usize) -> Option<Vec<(String, String)>> 
     (!found.is_empty()).then_some(found)
 }
 
-/// The record that a type is, or whose signed values it has.
+/// The type itself if it is a record, or `T` if the type is that of signed values of a record `T`.
 fn record_of(checked: &Checked, ty: TyId) -> Option<TyId> {
     let hir = &checked.analysis.hir;
     let ty = match hir.library_type(ty) {

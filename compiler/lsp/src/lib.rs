@@ -74,7 +74,7 @@ pub fn serve_stdio() -> Result<(), LspError> {
     let served = serve::serve(&connection);
     // The writer thread ends when its channel is closed.
     drop(connection);
-    // The error of the I/O thread is the cause of the other one, so it has priority.
+    // If both the I/O thread and `serve` fail, the thread's error is the cause, so it has priority.
     threads.join()?;
     served
 }

@@ -138,7 +138,7 @@ fn bound(binding: &Binding, span: Span, detail: &'static str, found: &mut Vec<En
 }
 
 /// A command that an editor offers above a part of a text. The editor runs the command, because
-/// only it knows the configurations and where to show a chart.
+/// only the editor knows the configurations and where to show a chart.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Lens {
     /// The part above which it is shown.

@@ -125,7 +125,7 @@ pub enum Refused {
     },
 }
 
-/// The part of the name at a place that is declared: `ping` in `ping'send`.
+/// The declared part of the name at a place: `ping` in `ping'send`.
 ///
 /// # Errors
 /// If the name cannot be changed.
@@ -180,7 +180,8 @@ pub fn rename(
     }
     let here = checked.names().at(checked.file(), offset);
     let is_field = here.is_some_and(|found| found.referent == Referent::Field);
-    // A field in the short form keeps the old name for the other of its two meanings.
+    // In the short form, one name is both a field and a variable. The one that is not renamed keeps
+    // the old name.
     let long = if is_field { format!("{name} := {old}") } else { format!("{old} := {name}") };
     let references = references(documents, folders, checked, offset);
     let mut changes: BTreeMap<Address, Vec<Change>> = BTreeMap::new();

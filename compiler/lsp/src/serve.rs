@@ -20,8 +20,8 @@ use crate::closer::{Closer, Look};
 use crate::convert::{self, News, Uri};
 use crate::documents::{Checked, Documents, Shown};
 
-/// How long the editor must be silent before computations start that take longer than the time
-/// between two keystrokes.
+/// How long the editor must be silent before the server starts a computation that takes longer than
+/// the time between two keystrokes.
 const PAUSE: Duration = Duration::from_millis(200);
 
 /// How often the server checks for changed files if the editor does not report them.

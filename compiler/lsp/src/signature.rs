@@ -20,7 +20,7 @@ pub struct Signature {
     pub active: usize,
 }
 
-/// The function to which a place is, or could be, an argument.
+/// The signature of the function that has, or could have, an argument at a place.
 pub fn signature(checked: &Checked, offset: u32) -> Option<Signature> {
     let text = checked.text();
     let mut row = row(text, offset as usize);

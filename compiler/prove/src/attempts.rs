@@ -1,7 +1,7 @@
 //! The ways to ask a solver for a condition, in the order in which they are tried.
 //!
-//! No single way shows all conditions: a solver drowns in premises that it does not need, most of
-//! all in those that count. So the attempts begin with few premises and little work.
+//! No single way shows all conditions: unnecessary premises slow a solver down, especially premises
+//! with cardinalities. So the attempts begin with few premises and little work.
 
 use crate::dialogue::Effort;
 
@@ -13,16 +13,17 @@ pub(crate) const LATEST: usize = 3;
 pub(crate) enum Premises {
     /// None: a step has only the instance of the candidate itself.
     Own,
-    /// The near ones that are guesses, or stand directly before the candidate.
+    /// The premises of `Near` that are guesses, or stand directly before the candidate.
     Latest,
-    /// The earlier ones, without the others that count.
+    /// The premises of `Earlier` that have no cardinality, and the candidate itself.
     Near,
-    /// The near ones, and all that do not count.
+    /// The premises of `Near`, and all candidates without a cardinality.
     Simple,
-    /// The simple ones, with all their instances for the constants of the question. No trigger
-    /// finds the key of a set that a step only compares with the empty one.
+    /// The premises of `Simple`, with all their instances for the constants of the question. No
+    /// trigger finds the key of a set that a step only compares with the empty set.
     Ground,
-    /// The near ones, and those that count and stand directly before the candidate.
+    /// The premises of `Near`, and the candidates with a cardinality that stand directly before the
+    /// candidate.
     Preceding,
     /// The invariants and the earlier candidates, as a written proof orders them.
     Earlier,
@@ -64,13 +65,13 @@ pub(crate) const STEP: [Attempt; 11] = [
     instantiated(Premises::All, Effort::LONG),
 ];
 
-/// The attempts to show such a candidate from the earlier ones, before its steps are tried.
+/// The attempts to derive an expected candidate from the earlier ones, before its steps are tried.
 pub(crate) const CONSEQUENCE: [Attempt; 2] =
     [plain(Premises::Earlier, Effort::QUICK), instantiated(Premises::Preceding, Effort::QUICK)];
 
-/// The attempts to show it so after a step has failed.
+/// The attempts to derive an expected candidate from the earlier ones, after a step has failed.
 pub(crate) const LAST_RESORT: [Attempt; 2] =
     [instantiated(Premises::Preceding, Effort::LONG), plain(Premises::Earlier, Effort::MODELS)];
 
-/// The attempt whose models are nearest to all premises.
+/// The attempt whose models come closest to satisfying all premises.
 pub(crate) const MODEL: Attempt = instantiated(Premises::All, Effort::QUICK);

@@ -27,7 +27,7 @@ pub(crate) struct Candidate {
     pub(crate) start: Term,
     /// The matrix at any moment.
     pub(crate) before: Term,
-    /// The matrix after each step from there.
+    /// The matrix after each step from that moment.
     pub(crate) after: Vec<Term>,
     /// For each step, a true formula that helps the solver to compare cardinalities.
     pub(crate) hints: Vec<Term>,
@@ -36,7 +36,7 @@ pub(crate) struct Candidate {
     pub(crate) views: BTreeMap<LocalId, View>,
     /// Whether it has to hold if a claim does. Otherwise it is a guess.
     pub(crate) is_expected: bool,
-    /// Those of its variables that cardinalities depend on; `None` if it has no cardinality.
+    /// The variables on which its cardinalities depend; `None` if it has no cardinality.
     pub(crate) counted: Option<Vec<Variable>>,
 }
 
@@ -129,7 +129,7 @@ impl Generator<'_, '_> {
             self.add(origin, &variables, |theory, moment| {
                 Statement::new(theory, vocabulary, moment, views).open(&named, &claim.matrix)
             });
-            // A claim about one event can only hold if it does of the next one.
+            // A claim about one event can only hold if it also holds for the next event.
             let events = claim
                 .variables
                 .iter()
@@ -169,8 +169,9 @@ impl Generator<'_, '_> {
         }
     }
 
-    /// Adds that only events change a state, and that each number in it stays at least what it was
-    /// at first, and at any event. A number that is not there at first stays natural.
+    /// Adds that only events change a state, and that no number in a state falls below its initial
+    /// value or its value at any past event. A number that is absent from the initial state is
+    /// never negative.
     pub(crate) fn states(&mut self) {
         let loc = self.theory.script.variable("loc", &Ty::Loc);
         for (index, variable) in self.theory.machine.vars.iter().enumerate() {
@@ -251,8 +252,8 @@ impl Generator<'_, '_> {
         }
     }
 
-    /// Adds, for each parameter that names locations, that only these occur in a message, or change
-    /// a state variable.
+    /// Adds, for each parameter that names locations, that only these locations occur in a message
+    /// or change a state variable.
     pub(crate) fn locations(&mut self) {
         let system = self.theory.script.system;
         let loc = self.theory.script.variable("loc", &Ty::Loc);
@@ -296,7 +297,7 @@ impl Generator<'_, '_> {
 }
 
 /// A true formula that gives the solver a cardinality after a step for each one before it. Without
-/// it, a quantifier around the cardinality has no trigger.
+/// this formula, a quantifier around the cardinality has no trigger.
 fn hint(free: &[Variable], before: &Count, after: &Count) -> Term {
     let inner = |count: &Count| -> Vec<Variable> {
         count.params.iter().filter(|own| !free.contains(own)).cloned().collect()

@@ -40,7 +40,7 @@ pub(crate) type Built<T = Formula> = Result<T, Refusal>;
 #[derive(Clone)]
 pub(crate) struct Class {
     pub(crate) expr: Expr,
-    /// Whether they use the value of a state before the event.
+    /// Whether the claims use the value of a state before the event.
     pub(crate) before: bool,
 }
 
@@ -61,9 +61,9 @@ pub(crate) struct Translation {
     pub(crate) hir: Hir,
     pub(crate) classes: Vec<Class>,
     pub(crate) functions: Vec<Function>,
-    /// For each variable for a value, a function that has it as its only parameter.
+    /// For each value variable, a function that has the variable as its only parameter.
     pub(crate) signatures: BTreeMap<LocalId, usize>,
-    /// For each variable for an event, the one for its location.
+    /// For each event variable, the variable for the event's location.
     pub(crate) locations: BTreeMap<LocalId, LocalId>,
     /// The meanings of the parameters that stand for parts of the theory, by their names.
     pub(crate) readings: BTreeMap<SmolStr, Reading>,
@@ -102,7 +102,8 @@ impl Translation {
         self.claim(&[], |this| this.proposition(expr, true, &Scope::new()))
     }
 
-    /// A claim with assumptions. Those that cannot be stated are left out, which makes it stronger.
+    /// A claim with assumptions. Assumptions that cannot be stated are left out, which makes the
+    /// claim stronger.
     fn claim(&mut self, assumed: &[Expr], body: impl FnOnce(&mut Self) -> Built) -> Built<Claim> {
         let excuses = assumed.iter().filter_map(|expr| self.negation(expr).ok());
         let excuse = Formula::Any(excuses.collect());
@@ -278,7 +279,8 @@ impl Translation {
         for id in variables {
             let Local { name, scheme: Scheme { ty, .. }, span } = self.hir[*id].clone();
             let variable = if self.is(ty, &Con::Event) {
-                // Otherwise an infinite run could violate it although each of its beginnings holds.
+                // Otherwise an infinite run could violate the claim although each finite prefix
+                // satisfies it.
                 if is_universal && self.is_nested && !self.is_lemma {
                     return refuse(span, "it says that something exists for all events");
                 }

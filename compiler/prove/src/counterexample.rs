@@ -25,7 +25,7 @@ pub struct Counterexample {
     pub unknown: BTreeSet<Span>,
 }
 
-/// The values in a step, as evml text. Its process is the first one.
+/// The values in a step, as evml text. The process that takes the step is listed first.
 #[derive(Clone, Debug)]
 pub struct Change {
     /// The processes that the step and the claim mention.
@@ -57,8 +57,8 @@ struct Asked {
 }
 
 impl Induction<'_, '_> {
-    /// Describes a failure. `names` are those that the text gives to the variables of its
-    /// candidate, and `places` the terms for the locations among them.
+    /// Describes a failure. `names` has the variables of the failed candidate as the text names
+    /// them.
     pub(crate) fn counterexample(
         &mut self,
         failure: &Failure,
@@ -182,7 +182,7 @@ impl Induction<'_, '_> {
     }
 }
 
-/// A variable of a claim, or the location of one that is an event.
+/// A variable of a claim, or the location of an event variable.
 pub(crate) struct Named {
     /// Its text; empty if the claim does not name it.
     pub(crate) name: String,
@@ -190,7 +190,8 @@ pub(crate) struct Named {
     pub(crate) term: Term,
 }
 
-/// The change of the rows that [`Induction::counterexample`] asks for, with each process once.
+/// Builds a `Change` from the rows that [`Induction::counterexample`] asks for, listing each
+/// process once.
 fn change([places, body, functions, before, after, variables]: [Vec<Row>; 6]) -> Change {
     let places = &places[0].values;
     let is_first = |at: &usize| !places[..*at].contains(&places[*at]);

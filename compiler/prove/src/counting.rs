@@ -113,8 +113,9 @@ impl Sets {
     }
 }
 
-/// The number of the values of a variable that satisfy a condition. They have to be finitely many.
-/// `number` is another term for it, by which a solver sees at once that two numbers are equal.
+/// The number of the values of a variable that satisfy a condition. There must be finitely many
+/// such values. `number` is another term for the result, which lets a solver see at once that two
+/// numbers are equal.
 pub(crate) fn count(
     script: &mut Script<'_>,
     bound: &[Variable],
@@ -134,8 +135,8 @@ pub(crate) fn count(
     size
 }
 
-/// The number of tuples or records with a location, such as messages with their senders. It is the
-/// number of these locations, unless two have the same.
+/// The number of tuples or records with a location, such as messages with their senders. It equals
+/// the number of these locations, unless two of the tuples or records share a location.
 fn count_by_location(
     script: &mut Script<'_>,
     params: &[Variable],
@@ -168,8 +169,8 @@ fn count_by_location(
     Term::apply(symbol, names(params))
 }
 
-/// The fact that a set is larger than each of its subsets that lacks an element. For all elements,
-/// it would have too many instances.
+/// The fact that a set is larger than each of its subsets that lacks its member `element`.
+/// Quantified over all elements, the fact would have too many instances.
 pub(crate) fn proper_subsets(script: &mut Script<'_>, ty: &Ty, element: &Term) -> Term {
     let variable = script.variable("element", ty);
     let sets = Sets::of(script, &variable);
@@ -208,7 +209,7 @@ pub(crate) fn group_size(script: &mut Script<'_>, ty: &Ty, group: &Term) -> Term
             Term::triggered(&pair, &[&sizes[0], &sizes[1]], &pigeonhole),
         );
 
-        // A set of members that is as large as the group has all of them.
+        // A set of members that is as large as the group contains every member.
         let set = &pair[0];
         let stranger = sets.witness(symbols, from_ref(set));
         let is_stranger = is_member.with(from_ref(&loc), from_ref(&stranger)).not();

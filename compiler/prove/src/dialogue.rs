@@ -28,8 +28,8 @@ pub(crate) struct Question {
 pub(crate) enum Answer {
     /// The facts contradict each other, with the premises of these numbers.
     Contradiction(BTreeSet<usize>),
-    /// The solver has a model, with these values of the terms that were to be shown. Unless it is
-    /// certain, it may violate a fact with quantifiers.
+    /// The solver has a model, with these values of the terms that were to be shown. Unless
+    /// `is_certain`, the model may violate a fact with quantifiers.
     Model { values: String, is_certain: bool },
     /// The solver has given up.
     Unknown,
@@ -86,7 +86,7 @@ impl Question {
         sorts.chain(&self.facts).chain(premises).chain(&self.shown)
     }
 
-    /// Asks a solver. One that crashes has given up.
+    /// Asks a solver. A crash counts as giving up.
     pub(crate) fn ask(
         &self,
         solver: &mut Solver,

@@ -56,7 +56,7 @@ pub(crate) struct Spawn {
     pub(crate) guard: Term,
     pub(crate) machine: MachineId,
     pub(crate) arguments: Vec<Term>,
-    /// Whether it is known that no values of the variables spawn more than once.
+    /// Whether each assignment to the variables is known to spawn at most once.
     pub(crate) is_once: bool,
 }
 
@@ -88,7 +88,7 @@ impl Default for Effects<'_> {
 }
 
 impl Effects<'_> {
-    /// The effects of all instances whose keys meet a condition, from those of one.
+    /// The effects of all instances whose keys meet a condition, given the effects of one instance.
     pub(crate) fn of_each(mut self, key: &[Variable], condition: &Term) -> Self {
         let sends = self.sends.known.iter_mut().map(|own| (&mut own.variables, &mut own.guard));
         let spawns = self.spawns.iter_mut().map(|own| (&mut own.variables, &mut own.guard));

@@ -20,7 +20,7 @@ mod collections;
 #[derive(Clone)]
 pub(crate) struct Process<'a> {
     pub(crate) loc: Term,
-    /// Whether the event is its first.
+    /// Whether the event is the first of the process.
     pub(crate) is_first: Term,
     pub(crate) before: Vec<Value<'a>>,
     /// The state variables with the updates so far.

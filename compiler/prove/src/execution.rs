@@ -48,7 +48,8 @@ struct Execution<'e, 's, 'a> {
     yields: Option<&'e Yields<'a>>,
     /// The number of variables that are bound outside of the action.
     outer: usize,
-    /// Whether the loops around the current statement reach it once for each value of theirs.
+    /// Whether the loops around the current statement reach it once for each value of their
+    /// variables.
     is_once: bool,
     /// The number of statements so far that let a group handle the event.
     turns: i64,
@@ -192,7 +193,8 @@ impl<'a> Execution<'_, '_, 'a> {
     /// The values in a bag that the machines of a group yield at the current statement.
     ///
     /// The theory does not know which instance is the parent of another one, nor at which statement
-    /// that takes its turn. It knows that there is only one of each, so no value arrives twice.
+    /// the child takes its turn. It knows that each instance has only one parent and one such
+    /// statement, so no value arrives twice.
     fn yielded(&mut self, group: GroupId, ty: &Ty) -> Vec<Generator<'a>> {
         self.turns += 1;
         let scope = &mut self.evaluation.scope;
@@ -233,7 +235,7 @@ impl<'a> Execution<'_, '_, 'a> {
         let variables = self.variables();
         let process = Process::new(&self.evaluation.process().loc, Term::new(true), values);
         let Scope { script, bound } = &mut self.evaluation.scope;
-        // A loop over a parameter may count as one that has each location once.
+        // A loop over a parameter may be assumed to visit each location once.
         script.has_counted |= variables.iter().any(|own| own.ty == Ty::Loc);
         let placement = &script.system[machine].placement;
         let scope = Scope { script, bound: bound.clone() };

@@ -1,8 +1,8 @@
 //! Finds the greatest set of candidates that is inductive (Flanagan and Leino 2001, "Houdini").
 //!
 //! A candidate stays if it holds at the start and all candidates before a step imply it after the
-//! step, or if the earlier candidates imply it at the same moment. The others are dropped, until
-//! none is. Those that are left hold in every run.
+//! step, or if the earlier candidates imply it at the same moment. The others are dropped, and this
+//! repeats until a fixed point. The remaining candidates hold in every run.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
@@ -38,7 +38,7 @@ pub(crate) enum Condition {
 pub(crate) struct Assumptions {
     pub(crate) start: Term,
     pub(crate) before: Term,
-    /// Those after each step.
+    /// The assumptions after each step.
     pub(crate) after: Vec<Term>,
 }
 
@@ -65,7 +65,8 @@ pub(crate) struct Induction<'i, 'a> {
 
 impl Induction<'_, '_> {
     /// Adds the greatest inductive subset of some candidates to the invariants. Returns why the
-    /// others were dropped, in that order. Unless it is `thorough`, it only makes quick attempts.
+    /// others were dropped, in the order in which they were dropped. Unless `thorough` is set, it
+    /// only makes quick attempts.
     pub(crate) fn extend(
         &mut self,
         candidates: &BTreeSet<usize>,
@@ -75,7 +76,7 @@ impl Induction<'_, '_> {
         let mut failures = Vec::new();
         loop {
             let known = failures.len();
-            // The guesses come first, so that no long attempt relies on one that is false.
+            // The guesses come first, so that no long attempt relies on a false guess.
             let mut open: Vec<usize> = alive.difference(&self.invariants).copied().collect();
             open.sort_by_key(|own| self.candidates[*own].is_expected);
             for candidate in open {
@@ -229,7 +230,7 @@ impl Induction<'_, '_> {
             let whole = Term::forall(&other.variables, &other.before);
             let mut premise = match (&other.counted, attempt.premises) {
                 (None, _) => vec![whole],
-                // Each further set costs instances with all others.
+                // Each further set causes quantifier instances with every other set.
                 (
                     Some(counted),
                     Premises::Latest | Premises::Near | Premises::Simple | Premises::Ground,
@@ -244,7 +245,7 @@ impl Induction<'_, '_> {
                 premise.extend(self.instances(other, &other.variables, &bodies));
             }
             if attempt.has_instances {
-                // Triggers find the locations, most of which are witnesses and no constants.
+                // Triggers find the locations, most of which are witnesses, not constants.
                 let is_chosen =
                     |own: &&Variable| own.ty != Ty::Loc && own.ty.components().is_none();
                 let variables = other.counted.as_ref().unwrap_or(&other.variables);
@@ -253,7 +254,8 @@ impl Induction<'_, '_> {
             }
             question.premises.push((number, Term::all(premise)));
         }
-        // The views of a claim come before it, so they hold after the step whatever it does.
+        // The views of a claim precede the claim, so they hold after the step whether or not the
+        // claim does.
         if let (Condition::Step(index), Origin::Claim(goal)) = (condition, own.origin) {
             for number in alive.range(..candidate) {
                 let view = &self.candidates[*number];
@@ -280,8 +282,8 @@ impl Induction<'_, '_> {
         [assumed, vec![step.guard.clone(), step.event.clone()]].concat()
     }
 
-    /// Adds that the counterexample has the least natural number as its first integer, if any does.
-    /// That is the induction that recursive functions need.
+    /// Adds that the counterexample is minimal: no other counterexample has a smaller natural
+    /// number as its first integer. That is the induction that recursive functions need.
     fn assume_smaller(&mut self, candidate: &Candidate, question: &mut Question) {
         let script = &mut self.theory.script;
         let Some(number) = candidate.variables.iter().find(|own| own.ty == Ty::Int) else { return };
@@ -291,8 +293,8 @@ impl Induction<'_, '_> {
         question.facts.push(holds.with(from_ref(&least), from_ref(&number.name)));
     }
 
-    /// The instances of a candidate in which some variables are parts of some values, unless they
-    /// are too many.
+    /// The instances of a candidate in which parts of `values` replace the `chosen` variables; none
+    /// if there would be too many instances.
     fn instances(
         &mut self,
         candidate: &Candidate,

@@ -1,8 +1,9 @@
 //! The state of all instances of a spawned machine.
 //!
 //! An instance is known by its location and its key: its arguments, and its copy number, which says
-//! how many instances with these arguments were spawned there before it. So the theory needs no
-//! belief that arguments differ. A proof that relies on it shows that there is no copy number 1.
+//! how many instances with these arguments were spawned there before it. So the theory need not
+//! assume that arguments differ. A proof that relies on different arguments shows that there is no
+//! copy number 1.
 
 use evc_ir::{Machine, StmtKind, System, Ty, visit};
 
@@ -43,7 +44,7 @@ impl Key {
         self.arguments.iter().chain([&self.copy]).cloned().collect()
     }
 
-    /// The variables after one for the location.
+    /// The variable `loc`, followed by the variables of the key.
     pub(crate) fn after(&self, loc: &Variable) -> Vec<Variable> {
         [vec![loc.clone()], self.variables()].concat()
     }
@@ -53,7 +54,7 @@ impl Key {
         self.copy_at(symbol, loc, &self.copy.name)
     }
 
-    /// The same for another copy number.
+    /// Like `at`, but with another copy number.
     pub(crate) fn copy_at(&self, symbol: &str, loc: &Term, copy: &Term) -> Term {
         Term::apply(symbol, [loc].into_iter().chain(names(&self.arguments)).chain([copy]))
     }
@@ -85,7 +86,7 @@ impl Instances {
         Self { spawned: never.clone(), halted: never, variables }
     }
 
-    /// Any state of a run that begins with this one.
+    /// An arbitrary state of a run that begins with this state.
     pub(crate) fn any_later(&self, script: &mut Script<'_>, machine: &Machine) -> Self {
         let loc = script.variable("loc", &Ty::Loc);
         let key = Key::new(script, machine);
@@ -112,8 +113,8 @@ impl Instances {
     }
 }
 
-/// Whether the theory follows the instances of a system: none simulates another location, or
-/// receives another message than that of the event.
+/// Whether the theory follows the instances of a system: it does if no instance simulates another
+/// location or receives a message other than the event's.
 pub(crate) fn are_followed(system: &System) -> bool {
     let mut simulates = false;
     for action in system.machines.iter().flat_map(|machine| &machine.actions) {

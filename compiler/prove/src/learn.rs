@@ -52,7 +52,7 @@ const PREDICATES_MAX: usize = 200;
 /// `analyse` analyses the specification with the text of a proof.
 ///
 /// Returns the text of a proof with which [`prove`] has proved at least one of the claims. Its
-/// first line names these claims. There is none if the search gives up on all claims that need a
+/// first line names these claims. There is no text if the search gives up on all claims that need a
 /// lemma, or if the solver is not z3. The search is limited in the solver's own units of work, so
 /// the result does not depend on the speed of the machine.
 ///

@@ -5,9 +5,9 @@
 //! is a function of the location. A message that was sent can be received at any time and any
 //! number of times, or never. A relation records what each class has produced at each event so far.
 //!
-//! The theory has all runs of the specification, and more: an expression that it cannot state
-//! becomes an unknown value. So a proof may fail for a true claim, but holds for no false one.
-//! [`same`] compares the IR with the equations of the classes, and [`learn`] searches for the
+//! The theory over-approximates the runs of the specification: an expression that it cannot state
+//! becomes an unknown value. So a proof may fail for a true claim, but never succeeds for a false
+//! one. [`same`] compares the IR with the equations of the classes, and [`learn`] searches for the
 //! lemmas of a proof. Only [`Solver`] does I/O.
 //!
 //! | term | is |
@@ -24,9 +24,9 @@
 //! Reading order: `problem`, `claim` and `mention` translate the text; `term`, `symbols`, `script`,
 //! `value` and `counting` are the vocabulary; `evaluation` and `execution` run the IR on unknown
 //! values, which gives `effects`; `theory` makes each `moment` and step, with `instances` and
-//! `reaction` for spawned machines; `statement` says a claim of a moment; `candidates` proposes
-//! invariants; `induction` keeps an inductive subset, with `attempts` and `dialogue`; and `proof`
-//! makes the verdicts, with `counterexample` and `model`.
+//! `reaction` for spawned machines; `statement` states a claim about a moment; `candidates`
+//! proposes invariants; `induction` keeps an inductive subset, with `attempts` and `dialogue`; and
+//! `proof` makes the verdicts, with `counterexample` and `model`.
 
 #![expect(
     clippy::indexing_slicing,

@@ -58,7 +58,7 @@ impl Mention {
         let Ty::Function(_, rest) = ty else { panic!("each word takes a location") };
         let Ty::Function(given, read) = &**rest else { panic!("each word takes arguments") };
         let types: Vec<Ty> = arguments.iter().map(|own| own.ty.clone()).collect();
-        // An abstract type at the end of a tuple keeps its components to itself.
+        // An abstract type at the end of a tuple is not flattened into the tuple.
         let is_nested = types.len() > 1 && given.components() == Some(&types);
         let expected = if types.is_empty() { Ty::Unit } else { Ty::product(types) };
         let mismatch = |part: &str, expected: &Ty, found: &Ty| {
@@ -75,7 +75,8 @@ impl Mention {
         Ok(Self { machine, subject, arguments: (**given).clone(), result: result.clone() })
     }
 
-    /// The function of a location and the arguments that it stands for at a moment.
+    /// The symbol that the mention stands for at a moment: a function of a location and the
+    /// arguments.
     pub(crate) fn symbol(&self, script: &mut Script<'_>, instances: &Instances) -> String {
         let machine = &script.system[self.machine];
         let params =

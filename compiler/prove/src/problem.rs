@@ -82,7 +82,7 @@ impl Problem {
                     assumed.push(description);
                 }
                 Err(refusal) if is_in_proof(expr.span) => return Err(unusable(refusal)),
-                // Without it, the claims are stronger.
+                // Without this assumption, the claims are stronger.
                 Err(_) => {}
             }
         }

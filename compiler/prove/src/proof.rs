@@ -25,7 +25,8 @@ pub enum Verdict {
     Proved,
     /// Its induction fails.
     NotProved(Box<Counterexample>),
-    /// Its induction fails after that of the claim with this name, which it may need.
+    /// Its induction fails, but it may need the claim with this name, whose induction failed
+    /// earlier.
     Dependent(String),
     /// Its assumptions contradict each other.
     Vacuous,
@@ -261,7 +262,8 @@ fn verdict(
             return Ok(Verdict::Dependent(goals[goal].name.clone()));
         }
     }
-    // The boot message only shows a state that violates the claim. A view shows how it comes about.
+    // The boot message only shows a state that violates the claim. A view shows how that state
+    // arises.
     let is_boot = |own: &Failure| match own.condition {
         Condition::Step(step) => induction.runs.steps[step].message.is_none(),
         Condition::Start | Condition::Consequence => false,

@@ -140,8 +140,8 @@ impl<'r, 'a> Reactions<'r, 'a> {
         if !spawns.is_empty() {
             let born = births(script, machine, &spawns, &before.spawned, own);
             is_new = Term::apply(&born, names(&key.variables()));
-            // An axiom that each spawn has an instance would feed the one that each instance has a
-            // spawn, without end. So the definition says it.
+            // The axioms "each spawn has an instance" and "each instance has a spawn" would trigger
+            // each other without end. So the first fact is part of the definition instead.
             let new = Key::new(script, machine);
             let has_origin = spawns.iter().map(|own| Term::exists(&own.variables, &own.has(&new)));
             let is_first = new.copy.name.equals(&Term::int(0)).and(&Term::any(has_origin));
@@ -172,8 +172,9 @@ impl<'r, 'a> Reactions<'r, 'a> {
 
 /// The relation of the keys of the new instances of a machine at a location.
 ///
-/// Each has an origin: a statement, and values for the variables around it. One that is not the
-/// first with its arguments has another origin than the first, or comes at a later event.
+/// Each new instance has an origin: a statement, and values for the variables around the statement.
+/// If it is not the first instance with its arguments, then its origin differs from that of the
+/// first, or it is spawned at a later event.
 fn births(
     script: &mut Script<'_>,
     machine: &Machine,

@@ -54,7 +54,7 @@ use symbolic::{Approximation, Encoder};
 /// The stack for the evaluation, in bytes. It nests as deeply as the functions of a step.
 const STACK: usize = 1 << 28;
 
-/// The minimum if that is not available.
+/// The minimum size of the stack, if `STACK` bytes are not available.
 const STACK_MIN: usize = 1 << 26;
 
 /// Compares a system with the classes of the specification that it was compiled from.

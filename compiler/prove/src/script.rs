@@ -177,8 +177,9 @@ impl<'a> Script<'a> {
         self.operation("member", &[&listed(ty), element], &Ty::Bool)
     }
 
-    /// The constructors of the empty list or bag, and of one with a first element. With their first
-    /// use, `member` gets its axioms; without these, a solver finds models more often.
+    /// The constructors of the empty list or bag, and of one with a first element. `member` gets
+    /// its axioms when the constructors are first used; without the axioms, a solver finds models
+    /// more often.
     pub(crate) fn list(&mut self, ty: &Ty) -> [Constructor; 2] {
         let Ok([nil, cons]) = <[Constructor; 2]>::try_from(self.constructors(ty)) else {
             panic!("`{ty}` is no list");
@@ -237,7 +238,7 @@ impl<'a> Script<'a> {
                 let alternatives = data.iter().map(|(label, ty)| alternative(label, &[ty]));
                 self.datatype(ty, alternatives.collect())
             }
-            // A message has a body and a signature. The last constructor is for all others.
+            // A message has a body and a signature. The last constructor is for all other messages.
             Ty::Msg => {
                 let messages =
                     self.system.messages.iter().filter(|own| !self.may_have_messages(&own.ty));
@@ -313,8 +314,8 @@ impl<'a> Script<'a> {
         (!seen.contains(name)).then_some(own)
     }
 
-    /// Whether values of a type are equal only if they are identical. Bags are not: they have an
-    /// order, which their equality ignores.
+    /// Whether values of a type are equal only if they are identical. This is false for bags: they
+    /// have an order, which their equality ignores.
     pub(crate) fn is_exact(&self, ty: &Ty) -> bool {
         match ty {
             Ty::Bag(_) | Ty::Function(..) | Ty::Msg | Ty::Real => false,
@@ -335,7 +336,7 @@ pub(crate) fn entry(value: &Ty) -> Ty {
     Ty::Sum(value.clone().into(), Ty::Unit.into())
 }
 
-/// A type, with a list for a bag. The two have one sort.
+/// Replaces a bag type by the list type of its elements. Both types have the same sort.
 fn listed(ty: &Ty) -> Ty {
     match ty {
         Ty::Bag(element) => Ty::List(element.clone()),

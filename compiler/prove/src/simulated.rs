@@ -55,7 +55,7 @@ fn deployment(path: &str, config: &str) -> Deployment {
     Deployment::prepare(analysis, configuration, sources, found).deployment.expect("they match")
 }
 
-/// The different ones among some steps of random runs. A message in flight may stay there, and so
+/// Some steps of random runs, without duplicates. A message in flight may stay there, and so
 /// arrives twice.
 fn simulate(deployment: &Deployment, system: &System, count: usize) -> BTreeSet<Receipt> {
     let program = deployment.program(system).expect("the parameters fit");
@@ -169,7 +169,7 @@ fn comparison(
 }
 
 /// Checks that the theory allows some steps of a specification. Returns a line with the number of
-/// the different ones, and of those whose messages it does not determine.
+/// distinct steps, and the number of steps whose messages the theory does not determine.
 fn compare(path: &str, config: &str, count: usize, solver: &mut Solver) -> String {
     let deployment = deployment(path, config);
     let system = &evc_analysis::lower(&deployment.analysis).expect("it can be lowered");

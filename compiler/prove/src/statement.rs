@@ -34,8 +34,8 @@ pub(crate) struct Vocabulary<'v> {
 }
 
 impl Vocabulary<'_> {
-    /// Gives the parameters that have a reading their meaning: at a moment, or only those that need
-    /// none.
+    /// Gives the parameters that have a reading their meaning at `moment`. Without a moment, only
+    /// the readings that need no moment get a meaning.
     pub(crate) fn interpret(&self, theory: &mut Theory<'_>, moment: Option<&Moment>) {
         for (param, id) in theory.script.system.params.iter().zip(0..) {
             let is_exact =
@@ -68,8 +68,8 @@ impl Vocabulary<'_> {
         }
     }
 
-    /// The variables for those of a claim. The location of a past event needs none, and an event in
-    /// another view needs only that.
+    /// The solver's variables for the variables of a claim. A past event needs no variable for its
+    /// location, and an event in another view needs a variable only for its location.
     pub(crate) fn variables(
         &self,
         theory: &mut Theory<'_>,

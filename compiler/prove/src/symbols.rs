@@ -76,7 +76,7 @@ impl Symbols {
         self.entry(symbol).costly.push((kind, fact));
     }
 
-    /// Those facts of a kind that are about the symbols which some terms reach.
+    /// The costly facts of a kind for all symbols that `terms` reach.
     pub(crate) fn costly_in<'t>(
         &self,
         kind: Costly,
@@ -143,8 +143,8 @@ impl Symbols {
         symbol
     }
 
-    /// The commands that declare the symbols which some terms reach, and assert their axioms. Those
-    /// that are `declared` are left out, and the others are added to it.
+    /// The commands that declare the symbols which some terms reach, and assert their axioms.
+    /// Symbols in `declared` are left out, and the others are added to `declared`.
     pub(crate) fn commands<'t>(
         &self,
         terms: impl IntoIterator<Item = &'t Term>,

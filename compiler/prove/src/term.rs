@@ -70,7 +70,7 @@ impl Term {
         &self.0
     }
 
-    /// Those of some variables that occur in it, in that order.
+    /// The members of `variables` that occur in the term, in the order of `variables`.
     pub(crate) fn occurring(&self, variables: &[Variable]) -> Vec<Variable> {
         let mut found = Vec::new();
         for word in words(&self.0) {

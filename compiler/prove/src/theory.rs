@@ -160,7 +160,7 @@ impl<'a> Theory<'a> {
         Evaluation::new(self.scope(bound), Some(process))
     }
 
-    /// The effects of an action without a message, which does not happen.
+    /// The effects that an action without a message would have if it happened.
     fn peek(
         &mut self,
         moment: &Moment,

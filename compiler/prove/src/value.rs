@@ -40,7 +40,7 @@ pub(crate) struct Generator<'a> {
     pub(crate) variables: Vec<Variable>,
     pub(crate) guard: Term,
     pub(crate) element: Value<'a>,
-    /// Whether it is known that no values of the variables give their element more than once.
+    /// Whether each assignment to the variables is known to give its element at most once.
     pub(crate) is_once: bool,
 }
 

@@ -294,7 +294,7 @@ impl Checker {
         self.found.push(found.here(here).help(format!("add `{line}` under `{part}`, {wanted}")));
     }
 
-    /// Reports a parameter that a configuration cannot set, only an including specification.
+    /// Reports a parameter that only an including specification can set, not a configuration.
     fn not_configurable(&mut self, name: &str, place: Span, why: &str) {
         let message = format!("the parameter `{name}` cannot be given by a configuration");
         let found = Diagnostic::error(codes::NOT_CONFIGURABLE, place, message).here(why);

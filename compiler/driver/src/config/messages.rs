@@ -78,7 +78,7 @@ impl Checker {
         self.configuration.clients.push(Client { requests, times: client.times, at });
     }
 
-    /// Checks that the locations that stop, crash or have links that are cut are nodes.
+    /// Checks that a location is a node if it stops, crashes or has a link that is cut.
     pub(super) fn failing(&mut self, document: &Document) {
         document.failing.iter().for_each(|name| self.node(name, "fail"));
     }
@@ -145,7 +145,7 @@ impl Checker {
         }
     }
 
-    /// Checks that the locations that lie are those of processes.
+    /// Checks that each liar is the location of a process.
     pub(super) fn byzantine(&mut self) {
         let Some(Byzantine::These(liars)) = self.configuration.verify.byzantine.clone() else {
             return;

@@ -12,7 +12,7 @@ pub(crate) enum Formula {
     Exists(Vec<LocalId>, Box<Formula>),
 }
 
-/// A statement without parts that are statements. Values are functions, by their indices.
+/// An atomic statement. Each value is given as the index of the function that computes it.
 #[derive(Clone, Debug)]
 pub(crate) enum Atom {
     Holds(usize),
@@ -20,9 +20,9 @@ pub(crate) enum Atom {
         value: usize,
         list: usize,
     },
-    /// The event has happened, at the location that its second variable stands for.
+    /// The event has happened, at the location that its location variable stands for.
     Happened(LocalId),
-    /// A class produces a value that is equal to this one, or `is_identical`.
+    /// A class produces a value that is equal to `value`, or identical to it if `is_identical`.
     Observes {
         class: usize,
         value: usize,

@@ -55,7 +55,8 @@ impl Translation {
         self.produces(&with.class, false, with.pattern.as_ref(), between, &mut clause)?;
         let not_after_first = locally_before(first, between, false);
         let not_before_last = locally_before(between, last, false);
-        // A `State` changes at the event, so that may be the last one; a `Memory` changes after it.
+        // A `State` changes at the event, so the event in between may be the last one. A `Memory`
+        // changes after the event.
         let edge = if property.is_state { last } else { first };
         let not_at_edge = Formula::Literal(Atom::Same(between, edge), false);
         clause.parts.extend(match property.is_state {

@@ -47,7 +47,7 @@ pub(crate) enum Relation {
 
 impl Translation {
     /// Finds the meanings, and replaces the words of proofs by parameters. `is_vocabulary` says
-    /// whether a place belongs to their declarations.
+    /// whether a place belongs to the declarations of these words.
     pub(crate) fn read(&mut self, is_vocabulary: &dyn Fn(Span) -> bool) -> Built<()> {
         for param in &self.hir.params {
             if let View::Con(Con::Deq, _) = self.hir.types.view(param.ty) {
@@ -57,7 +57,7 @@ impl Translation {
         for at in 0..self.hir.defs.len() {
             let mut body = self.hir.defs[at].body.clone();
             if at < self.hir.library && self.hir.defs[at].name == "ring-position" {
-                // Proofs need only that it is a function: `is-ring` says the rest.
+                // Proofs need only that `ring-position` is a function: `is-ring` says the rest.
                 self.parameterise(&mut body);
             }
             self.replace(&mut body, is_vocabulary)?;
@@ -127,7 +127,7 @@ impl Translation {
     }
 }
 
-/// The meaning of a word for spawned machines, with the name of one.
+/// The meaning of a word for spawned machines, applied to the name of a machine.
 fn of_instance(word: &str, name: &Expr) -> Built<Reading> {
     let span = name.span;
     let ExprKind::Str(name) = &name.kind else {

@@ -1,4 +1,5 @@
-//! Calls of functions. A call is replaced by the body of its function, unless that is recursive.
+//! Calls of functions. A call is replaced by the body of its function, unless the function is
+//! recursive.
 
 use evc_ir::{Expr, FunctionId, LocalId, Ty};
 
@@ -15,7 +16,7 @@ const CALLS_MAX: usize = 2000;
 pub(super) struct Equation {
     function: FunctionId,
     params: Vec<Variable>,
-    /// Its symbol, and another one for the calls that are not known to end.
+    /// Its symbol, and another one for the calls that are not known to terminate.
     symbols: [String; 2],
 }
 
@@ -42,10 +43,12 @@ impl<'a> Evaluation<'_, 'a> {
         self.scope.value(&body.ty, term)
     }
 
-    /// The symbol of a recursive function. That of a predicate has its equation.
+    /// The symbol of a recursive function. If the function is a predicate, the symbol has the
+    /// defining equation as an axiom.
     ///
-    /// The equation of a function that does not end may be contradictory. So it has the function
-    /// itself only where a natural number gets smaller, and an unknown function elsewhere.
+    /// The equation of a function that does not terminate may be contradictory. So the equation
+    /// calls the function itself only where a natural number gets smaller, and an unknown function
+    /// elsewhere.
     fn recursive(&mut self, id: FunctionId) -> String {
         let script = &mut *self.scope.script;
         if let Some(known) = script.recursive.get(&id) {
@@ -66,7 +69,7 @@ impl<'a> Evaluation<'_, 'a> {
         inner.locals = (0..).map(LocalId).zip(args).collect();
         let body = inner.term(&function.body);
 
-        // Inside another recursion, the body has the variables of that one.
+        // Inside another recursion, the body has the variables of the outer function.
         let is_closed = self.equations.is_empty();
         if *result == Ty::Bool && is_closed {
             let call = Term::apply(&symbol, names(&params));
@@ -119,7 +122,8 @@ impl<'a> Evaluation<'_, 'a> {
     }
 }
 
-/// Whether the first integer of some arguments is a natural number below that of the parameters.
+/// Whether the first integer of some arguments is a natural number below the first integer
+/// parameter.
 fn descends(params: &[Variable], args: &[Term]) -> Term {
     match params.iter().zip(args).find(|(param, _)| param.ty == Ty::Int) {
         Some((param, arg)) => Term::int(0).at_most(arg).and(&arg.less(&param.name)),

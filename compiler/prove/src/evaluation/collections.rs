@@ -165,7 +165,8 @@ impl<'a> Evaluation<'_, 'a> {
         all
     }
 
-    /// A fold. It is known for few elements, as a quantifier, and if it collects a set.
+    /// A fold. The theory knows its result in three cases: the list has few elements, the fold acts
+    /// as a quantifier, or the fold collects a set.
     pub(super) fn fold(&mut self, whole: &Expr, fold: &'a Fold) -> Value<'a> {
         if fold.kind != FoldKind::Forward {
             return self.unexplained(whole);

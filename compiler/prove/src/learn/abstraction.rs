@@ -25,7 +25,7 @@ pub(super) enum When {
     Start,
     /// Any moment.
     Before,
-    /// The moment after the step with this index from there.
+    /// The moment that the step with this index reaches from `Before`.
     After(usize),
 }
 
@@ -34,7 +34,7 @@ pub(super) enum When {
 pub(super) struct Timed<T> {
     pub(super) start: T,
     pub(super) before: T,
-    /// The one after each step.
+    /// The value after each step.
     pub(super) after: Vec<T>,
 }
 
@@ -113,7 +113,7 @@ pub(super) struct Abstraction {
 
 impl Abstraction {
     /// The abstraction of a problem whose lemmas state some predicates, for the claims with some
-    /// names. There is none if a class of a predicate is no state.
+    /// names. `None` if a class in a predicate is not a state.
     pub(super) fn new(
         problem: &Problem,
         predicates: &[Predicate],
@@ -144,7 +144,8 @@ impl Abstraction {
             claims: Vec::new(),
         };
         for (goal, predicate) in goals.iter().filter(|goal| goal.is_lemma).zip(predicates) {
-            // Without a predicate that the theory cannot state, the search can only fail sooner.
+            // A predicate that the theory cannot state is left out. At worst, the search then fails
+            // sooner.
             if let Ok(claim) = &goal.claim {
                 // The variables of a claim are numbered in the order of the text.
                 let mut claim = claim.clone();

@@ -18,8 +18,8 @@ pub(super) enum Outcome {
     Refuted(BTreeSet<usize>),
     /// A counterexample to induction.
     Reached {
-        /// The diagram of the state before the step, with the literals that lemmas prefer first.
-        /// There is none for the start.
+        /// The diagram of the state before the step, beginning with the literals that lemmas
+        /// prefer. `None` for the start.
         before: Option<Cube>,
         /// The sample for the state in the target.
         after: Cube,

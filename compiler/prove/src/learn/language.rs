@@ -371,7 +371,8 @@ impl<'c> Collector<'c> {
         self.helpers.push(Helper { name, declaration });
     }
 
-    /// The name of the members, if the constraint of a parameter says that it links them to a ring.
+    /// The name of the members, if the constraint of a parameter says that the parameter links them
+    /// into a ring.
     fn ring(&self, param: &Param) -> Option<&'c str> {
         let mut found = None;
         param.constraint.as_ref()?.each(&mut |expr| {

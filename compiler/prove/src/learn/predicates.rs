@@ -21,7 +21,7 @@ pub(super) enum Kind {
     Definition(String),
     /// Its first parameter follows the second in a ring. No lemma has it.
     Successor,
-    /// It is any other that never changes.
+    /// It is any other predicate that never changes.
     Property,
     /// It is one of the cases for a part of the state of its first parameter.
     Shape,
@@ -39,7 +39,7 @@ impl Predicate {
 }
 
 impl Kind {
-    /// Whether its predicates stay true once they are.
+    /// Whether its predicates stay true once they are true.
     pub(super) fn is_monotone(&self) -> bool {
         matches!(self, Self::Sent(_) | Self::Observed)
     }

@@ -21,14 +21,14 @@ struct Entry {
 
 /// As many samples as fit in [`Bits`], so that one search looks at all of them.
 struct Block {
-    /// For each predicate, the entries for its negation and then those for itself.
+    /// For each predicate, the entries of its negative literals and then of its positive literals.
     entries: Vec<[Vec<Entry>; 2]>,
     size: u32,
 }
 
 impl Block {
-    /// Those of some samples in which some literals hold, for the first extension of an assignment
-    /// with which there are any. That extension is kept.
+    /// Finds the first extension of `assignment` under which `literals` hold in some of `samples`,
+    /// and returns these samples. `assignment` keeps the extension.
     fn satisfying(&self, literals: &[&Literal], assignment: &mut [usize], samples: Bits) -> Bits {
         let Some((first, rest)) = literals.split_first() else { return samples };
         let open: Vec<usize> =
@@ -51,10 +51,10 @@ impl Block {
     }
 }
 
-/// The value of a variable without one.
+/// The placeholder for an unassigned variable.
 const OPEN: usize = usize::MAX;
 
-/// Gives some variables values. Returns whether none of them has another.
+/// Assigns values to variables. Returns false if a variable already has a different value.
 fn assign(variables: &[usize], values: &[usize], assignment: &mut [usize]) -> bool {
     let mut at = 0;
     while at < variables.len() {
@@ -82,8 +82,8 @@ impl Samples {
         Self { predicates, blocks: Vec::new(), progress: BTreeSet::new() }
     }
 
-    /// Notes that a literal which steps change is false at the start. A cube without such a literal
-    /// holds at the start or never.
+    /// Notes that a literal is false at the start, and that steps change it. A cube without such a
+    /// literal holds at the start or never.
     pub(super) fn add_progress(&mut self, literal: &Literal) {
         self.progress.insert(Literal { args: Vec::new(), ..*literal });
     }
@@ -127,7 +127,8 @@ impl Samples {
         found.map(|chosen| Cube(literals(&diagram, chosen).into_iter().cloned().collect()))
     }
 
-    /// If the chosen literals of a cube hold in a sample: others, without which all the rest do.
+    /// Finds a sample in which the chosen literals of a cube hold. Returns the literals that must
+    /// be removed for the rest of the cube to hold there too.
     fn difference(&self, cube: &Cube, chosen: Bits) -> Option<Bits> {
         let variables = cube.variables().last().map_or(0, |last| last + 1);
         let mut assignment = vec![OPEN; variables];
@@ -154,7 +155,8 @@ fn literals(cube: &Cube, chosen: Bits) -> Vec<&Literal> {
     cube.0.iter().enumerate().filter(|(at, _)| chosen >> at & 1 == 1).map(|(_, own)| own).collect()
 }
 
-/// A search for an implicit hitting set: literals of a diagram, among them one of each difference.
+/// A search for an implicit hitting set: a set of literals of a diagram that contains a literal
+/// from each difference.
 struct HittingSet<'h> {
     samples: &'h Samples,
     diagram: &'h Cube,

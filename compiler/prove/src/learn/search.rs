@@ -80,7 +80,7 @@ impl<'s, 'z> Search<'s, 'z> {
         self.session.work + self.nodes as u64 * NODE_WORK < WORK_MAX
     }
 
-    /// Searches for lemmas with which the claim with an index is inductive. Returns whether it has
+    /// Searches for lemmas that make the claim with this index inductive. Returns whether it has
     /// found them.
     pub(super) fn establish(&mut self, claim: usize) -> io::Result<bool> {
         while self.has_work_left() {
@@ -95,7 +95,7 @@ impl<'s, 'z> Search<'s, 'z> {
                 .and_then(|diagram| self.samples.separating(diagram, &mut self.nodes));
             let guess = guess.map(Cube::normalised);
             match (guess, obligation.statement) {
-                // A model that violates a lemma would come again and again.
+                // A model that violates a lemma would recur forever.
                 (Some(cube), _) if self.alive.iter().any(|own| self.lemmas[*own].cube == cube) => {
                     return Ok(false);
                 }
@@ -122,7 +122,7 @@ impl<'s, 'z> Search<'s, 'z> {
     }
 
     /// The cubes of lemmas for some claims that are established. No lemma can be left out, unless
-    /// the work has not sufficed to see that.
+    /// the search reached its work limit before it could show that.
     pub(super) fn minimised(&mut self, claims: &[usize]) -> io::Result<Vec<Cube>> {
         let all = self.alive.clone();
         let Some(mut kept) = self.sufficient(claims, &all)? else { return Ok(Vec::new()) };
@@ -140,7 +140,7 @@ impl<'s, 'z> Search<'s, 'z> {
         Ok(kept.iter().map(|own| self.lemmas[*own].cube.clone()).collect())
     }
 
-    /// Those of some lemmas with which some claims are inductive, if the solver shows that.
+    /// A subset of `lemmas` that makes `claims` inductive, if the solver shows that.
     fn sufficient(
         &mut self,
         claims: &[usize],
@@ -159,8 +159,8 @@ impl<'s, 'z> Search<'s, 'z> {
         }
     }
 
-    /// Those of some lemmas that some claims need, directly or not. The error is an obligation that
-    /// has not been shown from these lemmas.
+    /// The subset of `lemmas` that `claims` need, directly or indirectly. The error is an
+    /// obligation that has not been shown from these lemmas.
     fn needed(
         &self,
         claims: &[usize],

@@ -24,7 +24,7 @@ const OPTIONS: &str = "(reset)\n(set-option :produce-unsat-cores true)\n\
 /// be a new term for the instances of all lemmas. Refutations stay valid without it.
 const WITHOUT_EXTENSIONALITY: &str = "(set-option :smt.array.extensional false)\n";
 
-/// The command that undoes it. `(reset)` does not.
+/// The command that turns extensionality on again. `(reset)` does not do that.
 const WITH_EXTENSIONALITY: &str = "(set-option :smt.array.extensional true)\n";
 
 /// The answer to a question.
@@ -47,7 +47,7 @@ pub(super) struct Session<'s> {
 }
 
 impl<'s> Session<'s> {
-    /// Gives a solver the commands of a theory, instead of what it knew.
+    /// Replaces all that a solver knows by the commands of a theory.
     pub(super) fn open(
         solver: &'s mut Solver,
         theory: &str,

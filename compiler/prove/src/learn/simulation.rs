@@ -111,7 +111,7 @@ impl Random {
 #[derive(Clone, Copy)]
 struct Move {
     step: usize,
-    /// The index of the atom that says that its message was sent, if it needs one.
+    /// If the step needs a message, the index of the atom that says that the message was sent.
     sent: Option<usize>,
 }
 
@@ -169,8 +169,8 @@ impl<'s> Simulation<'s> {
         self.session.tell("(pop 1)\n")
     }
 
-    /// A random move. Most are the receipt of a message that is not among those `received`, because
-    /// these lead deep into a protocol.
+    /// A random move. Most moves receive a message that is not in `received`, because such moves
+    /// lead deep into a protocol.
     fn choose(
         &mut self,
         state: &[bool],

@@ -1,9 +1,9 @@
 //! The verification conditions of a comparison.
 //!
 //! Before a step, the memory of each class is the value of its variable. After it, that must hold
-//! again for each class that is still live. The others never become live again, and have no effect.
-//! Liveness depends on the flags, so a flag must follow its class for as long as that is live, and
-//! then stay set if it is set.
+//! again for each class that is still live. The other classes never become live again, and have no
+//! effect. Liveness depends on the flags, so a flag must agree with its class while the class is
+//! live. After that, a flag that is set must stay set.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;

@@ -1,8 +1,8 @@
 //! Asks the solver about the conditions of one case.
 //!
 //! A fold is an uninterpreted function of its step, so two loops are equal once their steps are
-//! known to be. Such lemmas are proved for pairs of loops, inner loops first, as in the sweeping of
-//! equivalence checkers (Kuehlmann and Krohm 1997).
+//! known to be equal. Such lemmas are proved for pairs of loops, inner loops first, as in the
+//! sweeping of equivalence checkers (Kuehlmann and Krohm 1997).
 
 use std::io;
 
@@ -13,7 +13,7 @@ use crate::same::symbolic::{Encoder, Loop};
 use crate::symbols::Symbols;
 use crate::term::Term;
 
-/// The effort for a condition. They have no quantifiers.
+/// The effort for a condition. Conditions have no quantifiers.
 const EFFORT: Effort = Effort { work: 3_000_000, uses_models: true };
 
 /// What is known about the terms of an encoder.
@@ -78,7 +78,7 @@ pub(super) fn refuted<'c>(
     Ok(None)
 }
 
-/// Adds that the steps of two loops are equal where both are reached, if their bodies are.
+/// If two loops have equal bodies where both are reached, adds that their steps are equal there.
 ///
 /// The variables of a loop occur neither in its path condition nor in an assumption, and the lemmas
 /// about inner loops hold for all their values. So the bodies are equal for all these values.

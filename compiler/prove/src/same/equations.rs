@@ -2,7 +2,7 @@
 //!
 //! The equations refer to earlier events only through what [`Memory`](super::graph::Memory)
 //! describes: the states after the previous event, the last bag that was not empty, or whether a
-//! class has ended. Here that is given, as a bag or a boolean for each such class.
+//! class has ended. Here this memory is an input, given as a bag or a boolean for each such class.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -162,7 +162,7 @@ impl<'a> Classes<'a> {
         Ok(Value::Joined(all.into()))
     }
 
-    /// The bag of a class without a memory that has not halted.
+    /// The bag of a class that has no memory and has not halted.
     fn without_memory(
         &self,
         encoder: &mut Encoder<'a>,
@@ -196,7 +196,7 @@ impl<'a> Classes<'a> {
         }
     }
 
-    /// The bag of a class with a memory that has not halted. The memory gets its next value.
+    /// The bag of a class that has a memory and has not halted. The memory gets its next value.
     fn with_memory(
         &self,
         encoder: &mut Encoder<'a>,

@@ -215,7 +215,7 @@ impl<'a> Frame<'a> {
         })
     }
 
-    /// The function from the value of a pattern to that of an expression.
+    /// The function that binds its argument to `pat` and evaluates `body`.
     fn abstraction(&self, pat: &'a Pat, body: &'a Expr) -> Function<'a> {
         let outer = self.clone();
         Rc::new(move |encoder, value| {

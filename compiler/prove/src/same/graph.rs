@@ -1,7 +1,8 @@
 //! The classes of a specification as a graph, read from the typed tree.
 //!
-//! Definitions of classes are unfolded until a combinator shows. Its other operands, such as the
-//! transitions of a state, become pure functions whose first parameter is the location.
+//! Definitions of classes are unfolded until a combinator appears. Its operands that are not
+//! classes, such as the transitions of a state, become pure functions whose first parameter is the
+//! location.
 
 use std::collections::BTreeMap;
 
@@ -68,7 +69,7 @@ pub(super) enum Form {
 pub(super) enum Memory {
     /// Whether it has ended.
     Flag,
-    /// A bag of its values. The function is the identity on these, and gives their type.
+    /// A bag of its values. The function is the identity on these values, and gives their type.
     Bag(Pure),
 }
 

@@ -12,8 +12,8 @@ use crate::same::graph::{Graph, Memory, Node, NodeId};
 /// The maximum number of mappings that are tried.
 const MAPPINGS_MAX: usize = 32;
 
-/// The variable of each class with a memory. Without one, a flag is never set while the process
-/// runs, and a bag has no effect.
+/// The variable of each class with a memory. A flag without a variable is never set while the
+/// process runs, and a bag without a variable has no effect.
 pub(super) type Mapping = BTreeMap<NodeId, Option<VarId>>;
 
 /// The type of the values of a class with a bag as its memory.
@@ -28,8 +28,8 @@ pub(super) fn element<'a>(
     }
 }
 
-/// The number of bags of one element that a variable of a type leaves out of a bag of elements of
-/// another; `None` if it cannot stand for such a bag.
+/// The number of singleton bags that must be wrapped around the type `variable` to give a bag of
+/// `element`; `None` if the variable cannot stand for such a bag.
 pub(super) fn singletons(element: &Ty, variable: &Ty) -> Option<usize> {
     let bag = Ty::Bag(element.clone().into());
     let mut types = std::iter::successors(Some(&bag), |ty| match ty {

@@ -235,7 +235,7 @@ impl<'a> Encoder<'a> {
         self.value(&Ty::Int, is_empty.choose(&Term::int(0), &positive))
     }
 
-    /// The integers from one up to another, in the models in which they are few.
+    /// The integers from `from` up to `upto`, in the models in which this range is short.
     fn range(&mut self, from: &Term, upto: &Term) -> Value<'a> {
         let number = |at: usize| Term::apply("+", [from, &Term::new(at)]);
         self.restrict(&Term::apply("<=", [upto, &number(UNROLLED)]));
@@ -268,7 +268,7 @@ impl<'a> Encoder<'a> {
                 Term::apply("store", [map, key, &found.build([value])])
             }
             (Primitive::MapRemove, [key, map]) => Term::apply("store", [map, key, &absent]),
-            // The order of keys is unknown, so these models have at most one.
+            // The order of keys is unknown, so these models have at most one key.
             (_, [map]) if self.approximation == Approximation::Under => {
                 let key = self.function("only key", &[(&map_ty, map)], key_ty);
                 let only = Term::apply("select", [map, &key]);

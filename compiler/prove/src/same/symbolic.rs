@@ -178,7 +178,8 @@ impl<'a> Encoder<'a> {
         self.function(name, args, ty)
     }
 
-    /// In an under-approximation, excludes the models that come here without a condition.
+    /// In an under-approximation, excludes the models that reach this point and violate
+    /// `condition`.
     pub(super) fn restrict(&mut self, condition: &Term) {
         if self.approximation == Approximation::Under {
             self.assumptions.push(self.path.implies(condition));
