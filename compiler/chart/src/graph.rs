@@ -1,10 +1,9 @@
 //! Specifications as graphs of boxes and labelled arrows: the roles, the machines, or the flow of
 //! messages.
 //!
-//! `cast` and `read` derive graphs from the message automata, `text` writes them for other drawing
+//! `roles` and `read` derive graphs from the message automata, `text` writes them for other drawing
 //! programs, `layout` places their parts, and `svg` draws them.
 
-mod cast;
 mod layers;
 mod layout;
 mod order;
@@ -12,6 +11,7 @@ mod parts;
 mod positions;
 mod read;
 mod relevance;
+mod roles;
 mod sending;
 mod sizes;
 mod svg;
@@ -19,8 +19,8 @@ mod svg;
 mod tests;
 mod text;
 
-pub use cast::roles;
 pub use read::{flow, machines};
+pub use roles::roles;
 pub use svg::svg;
 pub use text::{dot, mermaid};
 

@@ -136,7 +136,7 @@ impl Request {
                 "say either `--demo` or `--config FILE`; try `--help`"
             }
             Agreement::Aneris if !request.liars.is_empty() => {
-                "`--liar` is for `--protocol pbft`: the others bear no lies"
+                "`--liar` is for `--protocol pbft`: the others tolerate no lies"
             }
             Agreement::Pbft if request.swap.is_some() => {
                 "`--swap` is for `--protocol aneris`: `pbft` has no other protocol in it"

@@ -19,7 +19,7 @@
 //! until they are told to stop. A thread of its own serves the pages, so a busy node does not delay
 //! them. Connections are few and short, and only the head of a request is read.
 
-mod page;
+mod server;
 #[cfg(test)]
 mod tests;
 
@@ -29,7 +29,7 @@ use evc_runtime::Loc;
 
 use crate::counters::Counters;
 
-pub(crate) use page::Server;
+pub(crate) use server::Server;
 
 /// How many messages wait somewhere.
 pub(crate) type Gauge = Box<dyn Fn() -> usize + Send + Sync>;

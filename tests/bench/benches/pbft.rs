@@ -1,4 +1,4 @@
-//! What a service costs that bears liars: `examples/pbft`, with four replicas that are a process
+//! The cost of tolerating liars: `examples/pbft`, with four replicas that are a process
 //! each, and clients that ask for one thing after the other, in signed requests of 1 kB.
 //!
 //! Each replica has to check the signature of each request. The same run measures what that costs

@@ -1,8 +1,8 @@
 //! Random formulas over many types, about a protocol so small that their truth is computed here.
 //!
-//! The judge of single runs and the search share what they know of types: which values these have,
-//! and which of them a quantifier must try. This oracle shares nothing with them. Each construct is
-//! written twice, side by side: as evml text and as a Rust function.
+//! The judge and the search share the code that lists the values of a type and picks those that a
+//! quantifier must try. This oracle uses none of that code. Each construct is written twice, side
+//! by side: as evml text and as a Rust function.
 
 mod domain;
 mod term;
@@ -11,7 +11,7 @@ use std::fmt::Write;
 
 use evc_runtime::rng::Rng;
 
-use self::domain::{DECLARATIONS, HIDDEN, INPUTS, RANK_MAX, Ty, Value};
+use self::domain::{DECLARATIONS, INPUTS, RANK_MAX, Ty, UNOBSERVED, Value};
 use self::term::{Term, Valuation, Variable};
 use crate::protocols::Protocol;
 
@@ -33,7 +33,7 @@ let every p = forall v : 'a. p v ;;
 let seen C v = exists e : Event. C observes v @ e ;;
 ";
 
-/// The configuration, up to the further parameters and the messages.
+/// The start of the configuration; more parameters and the messages follow.
 const CONFIGURATION: &str = "boot = false
 [locations]
 a = '127.0.0.1:7001'
@@ -49,10 +49,10 @@ type Formula = Term<bool>;
 /// The values of a class at each event.
 type Table = [Vec<Value>; INPUTS.len()];
 
-/// A protocol with random claims, and with their truth in all its complete runs.
+/// A protocol with random claims, and whether each holds in all complete runs.
 pub fn formulas(rng: &mut Rng) -> Protocol {
-    let text = format!("{DECLARATIONS}{HELPERS}let is_77 n = n = {HIDDEN} ;;\n");
-    let mut writer = Writer { rng, text, names: 0, theme: Ty::Int, classes: Vec::new() };
+    let text = format!("{DECLARATIONS}{HELPERS}let is_77 n = n = {UNOBSERVED} ;;\n");
+    let mut writer = Generator { rng, text, names: 0, main_ty: Ty::Int, classes: Vec::new() };
     Ty::OF_CLASSES.into_iter().for_each(|ty| writer.declare_class(ty));
     let mut configuration = String::from(CONFIGURATION);
     // Quantifiers try the values that occur in parameters.
@@ -75,19 +75,19 @@ pub fn formulas(rng: &mut Rng) -> Protocol {
     }
 }
 
-struct Writer<'r> {
+struct Generator<'r> {
     rng: &'r mut Rng,
     /// The declarations so far.
     text: String,
-    /// The number of variables and definitions.
+    /// The counter for fresh names.
     names: u32,
-    /// The type of most variables of the current claim, so that they meet in its atoms.
-    theme: Ty,
+    /// The type of most variables of the current claim, so that atoms can compare them.
+    main_ty: Ty,
     /// A class for each type.
     classes: Vec<(Ty, Term<Table>)>,
 }
 
-impl Writer<'_> {
+impl Generator<'_> {
     fn once_in(&mut self, times: u64) -> bool {
         self.rng.below(times) == 0
     }
@@ -105,7 +105,7 @@ impl Writer<'_> {
         self.text.extend([declaration, "\n"]);
     }
 
-    /// Declares a class with no, some or all literals of a type at each event.
+    /// Declares a class that produces random literals of a type at each event.
     fn declare_class(&mut self, ty: Ty) {
         let rarity = self.pick(&[1, 2, 2, 4, 4, 8]);
         let table: Table =
@@ -122,11 +122,11 @@ impl Writer<'_> {
 
     /// Declares a claim, and returns whether it holds in both orders of the events at `a`.
     fn claim(&mut self, number: usize) -> bool {
-        self.theme = if self.once_in(3) { Ty::Int } else { self.pick(&Ty::OF_CLASSES) };
+        self.main_ty = if self.once_in(3) { Ty::Int } else { self.pick(&Ty::OF_CLASSES) };
         let depth = 2 + self.rng.below(4);
         let formula = self.quantified(depth, &[]);
         self.declare(&format!("let c{number} : Prop = {} ;;\nguarantee c{number}", formula.text));
-        (0..2).all(|first| formula.at(&Valuation { first, values: Vec::new() }))
+        (0..2).all(|first| formula.eval(&Valuation { first, values: Vec::new() }))
     }
 
     /// A type other than `Event`.
@@ -134,7 +134,7 @@ impl Writer<'_> {
         match self.rng.below(8) {
             0 => self.pick(&Ty::OF_CLASSES),
             1 => self.pick(&[Ty::Int, Ty::Int, Ty::Bool]),
-            _ => self.theme,
+            _ => self.main_ty,
         }
     }
 
@@ -144,7 +144,7 @@ impl Writer<'_> {
             (Ty::Int, 1) => self.term(ty, scope).map("(Only $1)", |key| {
                 INPUTS.map(|(_, n)| if key.int() == n { vec![key] } else { Vec::new() })
             }),
-            _ => self.classes.iter().find(|(own, _)| *own == ty).expect("it has one").1.clone(),
+            _ => self.classes.iter().find(|(of, _)| *of == ty).expect("it has one").1.clone(),
         }
     }
 
@@ -154,23 +154,23 @@ impl Writer<'_> {
         let other = self.variable(Ty::Event, scope);
         match (self.rng.below(10), event, other) {
             (0, Some(one), Some(other)) if one.text != other.text => {
-                Term::new(format!("({} before {})", one.text, other.text), move |own| {
-                    one.at(own).event() == own.first && other.at(own).event() == 1 - own.first
+                Term::new(format!("({} before {})", one.text, other.text), move |env| {
+                    one.eval(env).event() == env.first && other.eval(env).event() == 1 - env.first
                 })
             }
             (0..5, Some(event), _) => {
                 let class = self.class(ty, scope);
                 let value = self.term(ty, scope);
                 let text = format!("({} observes {} @ {})", class.text, value.text, event.text);
-                Term::new(text, move |own| {
-                    class.at(own)[event.at(own).event()].contains(&value.at(own))
+                Term::new(text, move |env| {
+                    class.eval(env)[event.eval(env).event()].contains(&value.eval(env))
                 })
             }
             (0..3, ..) => {
                 let class = self.class(ty, scope);
                 let value = self.term(ty, scope);
-                Term::new(format!("(seen {} {})", class.text, value.text), move |own| {
-                    class.at(own).concat().contains(&value.at(own))
+                Term::new(format!("(seen {} {})", class.text, value.text), move |env| {
+                    class.eval(env).concat().contains(&value.eval(env))
                 })
             }
             _ => self.condition(ty, scope).map("(true /\\ $1)", |truth| truth),
@@ -195,7 +195,9 @@ impl Writer<'_> {
                 let one = part(self);
                 let other = part(self);
                 let text = format!("(if {} then {} else {})", condition.text, one.text, other.text);
-                Term::new(text, move |own| if condition.at(own) { &one } else { &other }.at(own))
+                Term::new(text, move |env| {
+                    if condition.eval(env) { &one } else { &other }.eval(env)
+                })
             }
             12 => self.local(below, scope),
             13 => self.predicate(below, scope),
@@ -213,7 +215,7 @@ impl Writer<'_> {
 
     /// A quantifier over a type, written out or with a generic helper.
     fn quantified(&mut self, depth: u64, scope: &[Variable]) -> Formula {
-        let events = scope.iter().filter(|own| own.ty == Ty::Event).count();
+        let events = scope.iter().filter(|variable| variable.ty == Ty::Event).count();
         let ty = match self.ty() {
             _ if events < EVENTS_MAX && self.once_in(3 + events as u64) => Ty::Event,
             _ if scope.len() - events >= RANK_MAX => return self.formula(depth - 1, scope),
@@ -223,7 +225,7 @@ impl Writer<'_> {
         let (name, inner) = self.extended(scope, ty);
         let is_universal = self.once_in(2);
         let mut body = self.formula(depth - 1, &inner);
-        // A guard, as people write it, from which evc takes the values of the variable.
+        // A typical guard, from which evc takes the values of the variable.
         if self.once_in(3) {
             body = match is_universal {
                 true => self.atom(&inner).zip(body, "($1 => $2)", |guard, body| !guard || body),
@@ -232,17 +234,17 @@ impl Writer<'_> {
         }
         let (quantifier, helper) =
             if is_universal { ("forall", "every") } else { ("exists", "some") };
-        let alike = body.text.strip_prefix(&format!("({quantifier} ")).filter(|rest| {
+        let nested = body.text.strip_prefix(&format!("({quantifier} ")).filter(|rest| {
             rest.split_once(' ').is_some_and(|(_, rest)| rest.starts_with(&format!(": {ty}.")))
         });
-        let text = match alike {
+        let text = match nested {
             Some(rest) if self.once_in(2) => format!("({quantifier} {name} {rest}"),
             _ if self.once_in(8) => format!("({helper} (\\({name} : {ty}). {}))", body.text),
             _ => format!("({quantifier} {name} : {ty}. {})", body.text),
         };
         let domain = ty.domain();
-        Term::new(text, move |own| {
-            let mut truths = domain.iter().map(|value| body.at(&own.with(*value)));
+        Term::new(text, move |env| {
+            let mut truths = domain.iter().map(|value| body.eval(&env.with(*value)));
             if is_universal { truths.all(|truth| truth) } else { truths.any(|truth| truth) }
         })
     }
@@ -250,18 +252,18 @@ impl Writer<'_> {
     /// A quantifier over a list of two terms.
     fn bounded(&mut self, depth: u64, scope: &[Variable]) -> Formula {
         let ty = self.ty();
-        let list = self.leading(ty, scope).zip(self.term(ty, scope), "[$1; $2]", |a, b| [a, b]);
+        let list = self.annotated(ty, scope).zip(self.term(ty, scope), "[$1; $2]", |a, b| [a, b]);
         let (name, inner) = self.extended(scope, ty);
         let body = self.formula(depth, &inner);
         let quantifier = self.pick(&["forall", "exists"]);
         let text = format!("({quantifier} {name} in {} : {})", list.text, body.text);
-        Term::new(text, move |own| {
-            let [one, other] = list.at(own).map(|value| body.at(&own.with(value)));
+        Term::new(text, move |env| {
+            let [one, other] = list.eval(env).map(|value| body.eval(&env.with(value)));
             if quantifier == "forall" { one && other } else { one || other }
         })
     }
 
-    /// A formula with a new name for a term.
+    /// A formula that binds a local variable.
     fn local(&mut self, depth: u64, scope: &[Variable]) -> Formula {
         let ty = self.ty();
         let value = self.term(ty, scope);
@@ -272,10 +274,10 @@ impl Writer<'_> {
             1 => format!("((\\({name} : {ty}). {}) {})", body.text, value.text),
             _ => format!("(case ({} : {ty}) of {name} => {})", value.text, body.text),
         };
-        Term::new(text, move |own| body.at(&own.with(value.at(own))))
+        Term::new(text, move |env| body.eval(&env.with(value.eval(env))))
     }
 
-    /// A choice by a pattern that binds the number in a value.
+    /// A `case` whose pattern binds the number in a value.
     fn matched(&mut self, depth: u64, scope: &[Variable]) -> Formula {
         let (name, inner) = self.extended(scope, Ty::Int);
         let (ty, pattern) = match self.ty() {
@@ -284,17 +286,17 @@ impl Writer<'_> {
             Ty::Entry => (Ty::Entry, format!("{{key := {name}; flag := true}}")),
             _ => (Ty::Option, format!("inl {name}")),
         };
-        let subject = self.leading(ty, scope);
+        let subject = self.annotated(ty, scope);
         let body = self.formula(depth, &inner);
         let other = self.atom(scope);
         let text =
             format!("(case {} of {pattern} => {} of _ => {})", subject.text, body.text, other.text);
-        Term::new(text, move |own| match subject.at(own) {
+        Term::new(text, move |env| match subject.eval(env) {
             Value::Reply(Some(number))
             | Value::Option(Some(number))
             | Value::Pair(number, true)
-            | Value::Entry(number, true) => body.at(&own.with(Value::Int(number))),
-            _ => other.at(own),
+            | Value::Entry(number, true) => body.eval(&env.with(Value::Int(number))),
+            _ => other.eval(env),
         })
     }
 
@@ -303,8 +305,8 @@ impl Writer<'_> {
         let body = self.formula(depth, scope);
         let name = self.name("p");
         let parameters: String =
-            scope.iter().map(|own| format!(" ({} : {})", own.name, own.ty)).collect();
-        let arguments: String = scope.iter().map(|own| format!(" {}", own.name)).collect();
+            scope.iter().map(|it| format!(" ({} : {})", it.name, it.ty)).collect();
+        let arguments: String = scope.iter().map(|it| format!(" {}", it.name)).collect();
         self.declare(&format!("let {name}{parameters} = {} ;;", body.text));
         body.map(&format!("({name}{arguments})"), |truth| truth)
     }

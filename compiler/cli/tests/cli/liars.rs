@@ -63,7 +63,7 @@ fn one_liar_breaks_what_bears_crashes() {
     let replayed = run(&["sim", SPEC, "--config", CONFIG, "--replay", trace]);
     assert_eq!(replayed.status, Some(1), "{replayed:?}");
     assert!(replayed.out.contains("(p4 lies)"), "{replayed:?}");
-    // The paxos of crashes cannot bear one either.
+    // The paxos of crashes cannot tolerate one either.
     let spec = "examples/paxos/paxos.evml";
     let config = "examples/paxos/duel.toml";
     let ended = run(&["verify", spec, "--config", config, "--byzantine", "a3"]);

@@ -1,10 +1,11 @@
 //! Keeps the messages of a location in order across several connections.
 //!
-//! A link reconnects when its connection is cut on its side. The node may not have noticed yet, and
-//! may still have unread messages from the old connection. So a new connection of the same run
-//! waits until the old one is empty, which then ends. So do the oldest connections of a location
-//! that has too many, which would otherwise leave no room for other locations. If most of them have
-//! brought no message, these end first.
+//! A sender reconnects when it sees its connection fail. The receiver may not have noticed yet, and
+//! may still have unread messages from the old connection. So a new connection from the same run of
+//! the sender's program waits until the old one has drained and closed.
+//!
+//! If a location has too many connections, the node closes its oldest, to leave room for other
+//! locations. If most of them are unused, it closes the oldest unused one.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::convert::Infallible;
@@ -16,83 +17,84 @@ use evc_runtime::Loc;
 use tokio::sync::{oneshot, watch};
 use tokio::time::sleep;
 
-/// How long a connection must bring nothing to count as empty. Data that has reached this machine
-/// is found sooner, however busy it is: the runtime polls the system before it checks timers.
+/// How long a connection must be idle to count as drained. Even under load, data that has arrived
+/// is read before this time expires: tokio polls sockets before it checks timers.
 const SILENCE: Duration = Duration::from_millis(10);
 
-/// The connections of each location that have not been told to end, the oldest first.
+/// The connections of each location that have not been told to close, the oldest first.
 pub(crate) struct ConnectionOrder {
-    open: Mutex<BTreeMap<Loc, VecDeque<Open>>>,
+    open: Mutex<BTreeMap<Loc, VecDeque<Entry>>>,
     /// How many each location may have.
     open_max: usize,
 }
 
-struct Open {
+struct Entry {
     run: u64,
     is_used: Arc<AtomicBool>,
-    newer: watch::Sender<bool>,
-    /// Never receives anything; closed at the end of the turn.
-    over: oneshot::Receiver<Infallible>,
+    close: watch::Sender<bool>,
+    /// A channel without messages, which closes when the [`Lease`] is dropped.
+    closed: oneshot::Receiver<Infallible>,
 }
 
 /// The period in which messages of one connection are accepted.
 pub(crate) struct Lease {
     /// Whether the connection has brought a message.
     is_used: Arc<AtomicBool>,
-    newer: watch::Receiver<bool>,
-    _over: oneshot::Sender<Infallible>,
+    close: watch::Receiver<bool>,
+    _closed: oneshot::Sender<Infallible>,
 }
 
 impl ConnectionOrder {
-    /// Creates them for locations that may have so many connections each.
+    /// Allows each location `open_max` connections.
     pub fn new(open_max: usize) -> Self {
         Self { open: Mutex::default(), open_max }
     }
 
-    /// Waits for the turn of a connection from a location in that run of its program.
+    /// Waits until the previous connection with the same `from` and `run` has closed.
     pub async fn wait(&self, from: Loc, run: u64) -> Lease {
-        let (tell, newer) = watch::channel(false);
-        let (end, over) = oneshot::channel();
+        let (tell, close) = watch::channel(false);
+        let (end, closed) = oneshot::channel();
         let is_used = Arc::<AtomicBool>::default();
-        let open = Open { run, is_used: Arc::clone(&is_used), newer: tell, over };
-        if let Some(before) = self.enter(from, open) {
-            before.newer.send_replace(true);
+        let entry = Entry { run, is_used: Arc::clone(&is_used), close: tell, closed };
+        if let Some(old) = self.enter(from, entry) {
+            old.close.send_replace(true);
             // An error is the expected signal: the other end is dropped.
-            drop(before.over.await);
+            drop(old.closed.await);
         }
-        Lease { is_used, newer, _over: end }
+        Lease { is_used, close, _closed: end }
     }
 
     /// Adds a connection, and returns the one of the same run that it replaces.
-    fn enter(&self, from: Loc, new: Open) -> Option<Open> {
+    fn enter(&self, from: Loc, new: Entry) -> Option<Entry> {
         let mut open = self.open.lock().unwrap_or_else(PoisonError::into_inner);
         let open = open.entry(from).or_default();
-        open.retain(|own| !own.newer.is_closed());
-        let before = open.iter().position(|own| own.run == new.run).and_then(|at| open.remove(at));
+        open.retain(|entry| !entry.close.is_closed());
+        let old = open.iter().position(|entry| entry.run == new.run).and_then(|at| open.remove(at));
         if open.len() >= self.open_max {
-            let is_unused = |own: &Open| !own.is_used.load(Ordering::Relaxed);
+            let is_unused = |entry: &Entry| !entry.is_used.load(Ordering::Relaxed);
             // A few unused connections are probably new, and about to bring their message.
-            let are_many = 2 * open.iter().filter(|own| is_unused(own)).count() > open.len();
-            let oldest = open.iter().position(|own| !are_many || is_unused(own));
-            let oldest = oldest.and_then(|at| open.remove(at)).expect("a share is not empty");
-            oldest.newer.send_replace(true);
+            let is_mostly_unused =
+                2 * open.iter().filter(|entry| is_unused(entry)).count() > open.len();
+            let oldest = open.iter().position(|entry| !is_mostly_unused || is_unused(entry));
+            let oldest = oldest.and_then(|at| open.remove(at)).expect("`open_max` is not 0");
+            oldest.close.send_replace(true);
         }
         open.push_back(new);
-        before
+        old
     }
 }
 
 impl Lease {
     /// Notes that the connection has brought a message.
-    pub fn used(&self) {
+    pub fn mark_used(&self) {
         self.is_used.store(true, Ordering::Relaxed);
     }
 
-    /// Completes when a newer connection needs its place and this one has brought nothing for a
-    /// while. May be cancelled and called again.
-    pub async fn over(&mut self) {
-        let told = self.newer.wait_for(|newer| *newer).await.is_ok();
-        assert!(told, "a connection is told to end before it is forgotten");
+    /// Completes `SILENCE` after the connection is told to close. The listener races this against
+    /// the next read, so it may be cancelled and called again.
+    pub async fn expired(&mut self) {
+        let told = self.close.wait_for(|is_told| *is_told).await.is_ok();
+        assert!(told, "an entry signals its lease before it is dropped");
         sleep(SILENCE).await;
     }
 }

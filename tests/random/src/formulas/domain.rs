@@ -9,7 +9,7 @@ pub(super) const RANK_MAX: usize = 3;
 pub(super) const CONSTANTS: [i64; 4] = [-1, 0, 1, 2];
 
 /// The number that only the function `is_77` mentions.
-pub(super) const HIDDEN: i64 = 77;
+pub(super) const UNOBSERVED: i64 = 77;
 
 /// The declarations of the types.
 pub(super) const DECLARATIONS: &str = "import type Set
@@ -68,15 +68,15 @@ impl Ty {
 
     /// Values over which a quantifier has the same result as over the whole type.
     ///
-    /// A formula only compares numbers for equality and tests their sign, and a value contains at
-    /// most one. So the other numbers of one sign are interchangeable, and nested quantifiers need
-    /// one of them each (the Ehrenfeucht-Fraïssé argument).
+    /// Formulas test numbers only for equality and sign, and a value holds at most one number. So
+    /// unmentioned numbers of equal sign are interchangeable, and each nested quantifier needs one
+    /// per sign (the Ehrenfeucht-Fraïssé argument).
     pub fn domain(self) -> Vec<Value> {
         let others = (10..).take(RANK_MAX).flat_map(|number| [number, -number]);
-        self.values(&CONSTANTS.into_iter().chain([HIDDEN]).chain(others).collect::<Vec<_>>())
+        self.values(&CONSTANTS.into_iter().chain([UNOBSERVED]).chain(others).collect::<Vec<_>>())
     }
 
-    /// The values that a text may mention.
+    /// The values that formulas may name.
     pub fn literals(self) -> Vec<Value> {
         self.values(&CONSTANTS)
     }
@@ -101,7 +101,7 @@ impl Ty {
         }
     }
 
-    /// The type with which a variable of this one is compared.
+    /// The type that comparisons use: `Int` for `Nat`.
     pub fn widened(self) -> Self {
         if self == Self::Nat { Self::Int } else { self }
     }

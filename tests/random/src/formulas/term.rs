@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use super::Writer;
-use super::domain::{HIDDEN, INPUTS, Ty, Value};
+use super::Generator;
+use super::domain::{INPUTS, Ty, UNOBSERVED, Value};
 
-/// A run, with the values of the variables.
+/// An order of events, and the values of the variables.
 #[derive(Clone)]
 pub(super) struct Valuation {
-    /// The first of the two events at `a`.
+    /// Which of the two events at `a` comes first.
     pub first: usize,
     /// The values, in the order in which the variables were bound.
     pub values: Vec<Value>,
@@ -39,16 +39,16 @@ impl<T: 'static> Term<T> {
         Self { text, meaning: Rc::new(meaning) }
     }
 
-    pub fn at(&self, valuation: &Valuation) -> T {
+    pub fn eval(&self, valuation: &Valuation) -> T {
         (self.meaning)(valuation)
     }
 
-    /// A function of this term. In its text, `$1` stands for the term.
+    /// Applies `function`. In `text`, `$1` stands for this term.
     pub fn map<R: 'static>(self, text: &str, function: impl Fn(T) -> R + 'static) -> Term<R> {
-        Term::new(text.replace("$1", &self.text), move |own| function(self.at(own)))
+        Term::new(text.replace("$1", &self.text), move |env| function(self.eval(env)))
     }
 
-    /// A function of two terms. In its text, `$1` and `$2` stand for them.
+    /// Combines two terms. In `text`, `$1` and `$2` stand for them.
     pub fn zip<R: 'static>(
         self,
         other: Self,
@@ -56,17 +56,17 @@ impl<T: 'static> Term<T> {
         function: impl Fn(T, T) -> R + 'static,
     ) -> Term<R> {
         let text = text.replace("$1", &self.text).replace("$2", &other.text);
-        Term::new(text, move |own| function(self.at(own), other.at(own)))
+        Term::new(text, move |env| function(self.eval(env), other.eval(env)))
     }
 }
 
-impl Writer<'_> {
+impl Generator<'_> {
     /// A variable of a type, more often a recent one.
     pub(super) fn variable(&mut self, ty: Ty, scope: &[Variable]) -> Option<Term> {
         let all: Vec<_> = (0..scope.len()).filter(|at| scope[*at].ty.widened() == ty).collect();
         let last = *all.last()?;
         let at = if self.once_in(3) { last } else { self.pick(&all) };
-        Some(Term::new(scope[at].name.clone(), move |own| own.values[at]))
+        Some(Term::new(scope[at].name.clone(), move |env| env.values[at]))
     }
 
     pub(super) fn literal(&mut self, ty: Ty) -> Term {
@@ -84,10 +84,10 @@ impl Writer<'_> {
         found.unwrap_or_else(|| self.literal(ty))
     }
 
-    /// A term from which others get their type, which must not be narrowed to `Nat`.
-    pub(super) fn leading(&mut self, ty: Ty, scope: &[Variable]) -> Term {
+    /// A term that drives type inference, annotated so that evc does not infer `Nat`.
+    pub(super) fn annotated(&mut self, ty: Ty, scope: &[Variable]) -> Term {
         let term = self.term(ty, scope);
-        match scope.iter().any(|own| own.ty == Ty::Nat) {
+        match scope.iter().any(|variable| variable.ty == Ty::Nat) {
             true => term.map(&format!("($1 : {ty})"), |value| value),
             false => term,
         }
@@ -105,15 +105,15 @@ impl Writer<'_> {
             (Ty::Loc, _) => self
                 .variable(Ty::Event, scope)?
                 .map("(location $1)", |event| Value::Loc(INPUTS[event.event()].0)),
-            (Ty::Colour, _) => {
-                self.term(Ty::Bool, scope).map("(Green $1)", |own| Value::Colour(Some(own.bool())))
-            }
+            (Ty::Colour, _) => self
+                .term(Ty::Bool, scope)
+                .map("(Green $1)", |value| Value::Colour(Some(value.bool()))),
             (Ty::Reply, _) => {
-                self.term(Ty::Int, scope).map("(Yes $1)", |own| Value::Reply(Some(own.int())))
+                self.term(Ty::Int, scope).map("(Yes $1)", |value| Value::Reply(Some(value.int())))
             }
             (Ty::Option, _) => self
-                .leading(Ty::Int, scope)
-                .map("(inl $1 : Int + Unit)", |own| Value::Option(Some(own.int()))),
+                .annotated(Ty::Int, scope)
+                .map("(inl $1 : Int + Unit)", |value| Value::Option(Some(value.int()))),
             (Ty::Pair, _) => self.term(Ty::Int, scope).zip(
                 self.term(Ty::Bool, scope),
                 "($1, $2)",
@@ -126,23 +126,23 @@ impl Writer<'_> {
             ),
             (Ty::Flags, _) => self
                 .term(Ty::Bool, scope)
-                .map("{|$1|}", |own| Value::Flags([!own.bool(), own.bool()])),
+                .map("{|$1|}", |value| Value::Flags([!value.bool(), value.bool()])),
             (Ty::Nat | Ty::Event, _) => return None,
         })
     }
 
     /// A condition of type `Bool` on terms of a type. A `data` type has no equality.
     pub(super) fn condition(&mut self, ty: Ty, scope: &[Variable]) -> Term<bool> {
-        let term = self.leading(ty, scope);
+        let term = self.annotated(ty, scope);
         match (ty, self.rng.below(8)) {
-            (Ty::Int, 0) => term.map("($1 < 0)", |own| own.int() < 0),
-            (Ty::Int, 1) => term.map("(is_77 $1)", |own| own.int() == HIDDEN),
+            (Ty::Int, 0) => term.map("($1 < 0)", |value| value.int() < 0),
+            (Ty::Int, 1) => term.map("(is_77 $1)", |value| value.int() == UNOBSERVED),
             (Ty::Bool, 0..3) => term.map("$1", Value::bool),
-            (Ty::Colour, _) => term.map("(is_Red $1)", |own| own == Value::Colour(None)),
-            (Ty::Reply, _) => term.map("(is_No $1)", |own| own == Value::Reply(None)),
-            (Ty::Option, 0..3) => term.map("(isl $1)", |own| own != Value::Option(None)),
+            (Ty::Colour, _) => term.map("(is_Red $1)", |value| value == Value::Colour(None)),
+            (Ty::Reply, _) => term.map("(is_No $1)", |value| value == Value::Reply(None)),
+            (Ty::Option, 0..3) => term.map("(isl $1)", |value| value != Value::Option(None)),
             (Ty::Flags, 0..3) => {
-                term.map("(set-has true $1)", |own| matches!(own, Value::Flags([_, true])))
+                term.map("(set-has true $1)", |value| matches!(value, Value::Flags([_, true])))
             }
             (_, 3 | 4) => term.zip(self.term(ty, scope), "($1 <> $2)", |one, other| one != other),
             _ => term.zip(self.term(ty, scope), "($1 = $2)", |one, other| one == other),

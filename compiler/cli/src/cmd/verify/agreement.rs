@@ -1,7 +1,7 @@
 //! `evc verify --agree`: compares generated Rust with the interpreter in every state.
 //!
-//! Only their agreement is checked, not the properties. So the compared program is exactly the one
-//! that `evc build` generates, no reductions are used, and a step that faults in both is accepted.
+//! evc checks only their agreement, not the properties. It compares the unmodified output of
+//! `evc build`, uses no reductions, and counts a step that faults in both engines as agreement.
 
 use evc_check::{Faults, Options, Progress, Report, Verdict, Violation};
 use evc_deployment::Deployment;
@@ -25,8 +25,8 @@ pub fn agree(
     output: &Output,
 ) -> Outcome {
     let bounds = &watch.bounds;
-    let plain = lower(&deployment.analysis, output)?;
-    let program = deployment.program(&plain)?;
+    let ir = lower(&deployment.analysis, output)?;
+    let program = deployment.program(&ir)?;
     let setup = Setup {
         deployment,
         program: &program,
@@ -39,10 +39,10 @@ pub fn agree(
     // Building the program does not count towards the time limit.
     watch.limits.pause();
     let compare = |remote: &Remote| {
-        watch.limits.go_on();
-        let pair = EnginePair::new(remote, &program, plain.messages.len(), true);
-        let beside = (remote, pair.clone());
-        let (system, followed) = setup.system(Some(&beside))?;
+        watch.limits.resume();
+        let pair = EnginePair::new(remote, &program, ir.messages.len(), true);
+        let native = (remote, pair.clone());
+        let (system, filter) = setup.system(Some(&native))?;
         let options = Options { faults: Faults::Violations, ..bounds.options() };
         let mut meter = Meter::new(watch);
         let mut progress = |progress: &Progress| meter.watch(progress);
@@ -51,12 +51,11 @@ pub fn agree(
         if let Verdict::Incomplete(limit) = &mut report.verdict {
             *limit = meter.reason(*limit);
         }
-        followed.map_or(Ok(()), |followed| followed.check())?;
+        filter.map_or(Ok(()), |filter| filter.check())?;
         meter.end(&report.coverage);
         Ok((report, pair.outcome().0))
     };
-    let (Report { verdict, coverage }, alike) =
-        generated::with(deployment, &plain, output, compare)?;
+    let (Report { verdict, coverage }, agreed) = generated::with(deployment, &ir, output, compare)?;
     // The search is over, so the limits no longer apply.
     watch.limits.end();
     let name = deployment.name();
@@ -68,11 +67,11 @@ pub fn agree(
         verdict => {
             print(&format!(
                 "{name}: generated Rust and the interpreter agree on all {transitions} transitions \
-                 of {states} states, {environment}; {alike} local transitions\n"
+                 of {states} states, {environment}; {agreed} local transitions\n"
             ))?;
             let limit = match verdict {
                 Verdict::Incomplete(limit) => limit,
-                Verdict::Unshown(..) => unreachable!("a search without reductions knows the run"),
+                Verdict::Unshown(..) => unreachable!("an unreduced search always has a trace"),
                 Verdict::Verified | Verdict::Violated(_) => return print("identical\n"),
             };
             print(&incomplete(limit, &coverage, bounds.network))?;

@@ -122,10 +122,10 @@ pub fn find(
             // Building the program does not count towards the time limit.
             watch.limits.pause();
             let found = generated::with(deployment, &plain, output, |remote| {
-                watch.limits.go_on();
+                watch.limits.resume();
                 find(Some(remote))
             });
-            watch.limits.go_on();
+            watch.limits.resume();
             found
         }
     }

@@ -125,7 +125,7 @@ impl Limits {
     }
 
     /// Continues the clock.
-    pub fn go_on(&self) {
+    pub fn resume(&self) {
         self.state().since.get_or_insert_with(now);
     }
 

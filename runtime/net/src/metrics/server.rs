@@ -1,4 +1,4 @@
-//! The HTTP pages of a run: metrics and health.
+//! The HTTP server for metrics and health.
 
 use std::collections::VecDeque;
 use std::convert::Infallible;
