@@ -108,5 +108,5 @@ pub fn constructors(hir: &Hir) -> Vec<String> {
         TypeDefKind::Data(constructors) => Some(constructors),
         _ => None,
     });
-    types.flatten().map(|own| own.name.to_string()).collect()
+    types.flatten().map(|variant| variant.name.to_string()).collect()
 }

@@ -27,8 +27,8 @@ pub fn version(analysis: &Analysis) -> u128 {
         of_text(analysis, *file, &program, &used)
     });
     let included: BTreeSet<String> = included.collect();
-    let own = of_text(analysis, analysis.file, &analysis.program, &used);
-    digest([&own].into_iter().chain(&included).map(String::as_str))
+    let main = of_text(analysis, analysis.file, &analysis.program, &used);
+    digest([&main].into_iter().chain(&included).map(String::as_str))
 }
 
 /// How a class of the processes differs from the version before.
@@ -47,8 +47,8 @@ pub fn novelties(old: &Analysis, new: &Analysis) -> BTreeMap<DefId, Novelty> {
     let defined = |analysis: &Analysis| -> BTreeMap<DefId, _> {
         let hir = &analysis.hir;
         let mut texts = BTreeMap::new();
-        let own = running(hir).into_iter().filter(|id| id.0 as usize >= hir.library);
-        let definitions = own.map(|id| {
+        let ids = running(hir).into_iter().filter(|id| id.0 as usize >= hir.library);
+        let definitions = ids.map(|id| {
             let Def { span: head, body, .. } = &hir[id];
             let span = if head.file == body.span.file { head.to(body.span) } else { body.span };
             let words = texts.entry(span.file).or_insert_with(|| Words::of(analysis, span.file));
@@ -59,17 +59,18 @@ pub fn novelties(old: &Analysis, new: &Analysis) -> BTreeMap<DefId, Novelty> {
     let before: BTreeSet<_> = defined(old).into_values().collect();
     let hir = &new.hir;
     let after = defined(new);
-    let is_other = |id: &DefId| after.get(id).is_some_and(|own| !before.contains(own));
+    let is_other =
+        |id: &DefId| after.get(id).is_some_and(|definition| !before.contains(definition));
     let is_class = |view: View<'_>| matches!(view, View::Con(Con::Class, _));
     let classes = after.iter().filter(|(id, _)| hir.types.any(hir[**id].body.ty, &is_class));
     let changed = classes.filter(|(id, _)| {
         is_other(id) || hir.definitions_in([&hir[**id].body]).iter().any(is_other)
     });
-    let novelty = |(id, (name, _)): (&DefId, &(_, _))| match before.iter().any(|own| own.0 == *name)
-    {
-        true => (*id, Novelty::Altered),
-        false => (*id, Novelty::Added),
-    };
+    let novelty =
+        |(id, (name, _)): (&DefId, &(_, _))| match before.iter().any(|known| known.0 == *name) {
+            true => (*id, Novelty::Altered),
+            false => (*id, Novelty::Added),
+        };
     changed.map(novelty).collect()
 }
 
@@ -96,7 +97,7 @@ impl<'a> Words<'a> {
 
 /// The definitions on which the processes of a specification depend.
 fn running(hir: &Hir) -> BTreeSet<DefId> {
-    let enables = hir.enables.iter().flat_map(|own| own.after.iter().chain([&own.class]));
+    let enables = hir.enables.iter().flat_map(|enable| enable.after.iter().chain([&enable.class]));
     let headers = hir.messages.iter().filter_map(|message| match &message.header {
         Header::Computed(header) => Some(&**header),
         Header::Literal(_) => None,
@@ -146,10 +147,11 @@ fn is_ordered(hir: &Hir, file: FileId, program: &Program) -> bool {
         _ => &[],
     });
     let mut declared: BTreeSet<_> = imported.map(|name| &name.text).collect();
-    declared.extend(hir.params.iter().filter(|own| own.span.file == file).map(|own| &own.name));
+    declared
+        .extend(hir.params.iter().filter(|param| param.span.file == file).map(|param| &param.name));
     let mut places = BTreeSet::new();
     // A text that is included twice has each definition twice.
-    let mut own = hir.defs.iter().filter(|def| def.span.file == file);
-    own.any(|def| places.insert(def.span) && !declared.insert(&def.name))
+    let mut defs = hir.defs.iter().filter(|def| def.span.file == file);
+    defs.any(|def| places.insert(def.span) && !declared.insert(&def.name))
         || program.items.iter().any(|item| matches!(item.kind, ItemKind::Fixity(_)))
 }

@@ -82,7 +82,8 @@ impl Target {
     ) -> Result<Self, Refused> {
         let analysis = &deployment.analysis;
         let declared = &analysis.hir.messages;
-        if let Some(action) = declared.iter().find(|own| own.direction == Direction::Action) {
+        if let Some(action) = declared.iter().find(|message| message.direction == Direction::Action)
+        {
             let reason = format!(
                 "`{}` is an action, and the attacker chooses only deliveries: use `evc verify`",
                 action.name
@@ -105,9 +106,9 @@ impl Target {
             ));
         }
         // Outcomes differ also in the fields that the claim does not read.
-        let observed = automaton.observed.iter().map(|own| Observation {
-            class: &own.class,
-            before: own.before,
+        let observed = automaton.observed.iter().map(|observed| Observation {
+            class: &observed.class,
+            before: observed.before,
             selection: &Selection::Whole,
         });
         let system = evc_analysis::lower_observed(analysis, &observed.collect::<Vec<_>>());
@@ -116,7 +117,8 @@ impl Target {
             Refused::at(reference, first.primary.span, &first.message)
         })?;
         let program = deployment.program(&system).map_err(Refused::new)?;
-        let texts = automaton.observed.iter().map(|own| analysis.sources.text(own.class.span));
+        let texts =
+            automaton.observed.iter().map(|observed| analysis.sources.text(observed.class.span));
         Ok(Self {
             schema: program.schema(),
             program,

@@ -204,8 +204,8 @@ impl State {
     }
 
     fn is_behind_on_link(&self, index: usize) -> bool {
-        let own = &self.flights[index];
-        own.is_ordered && self.flights[..index].iter().any(|other| other.shares_link(own))
+        let flight = &self.flights[index];
+        flight.is_ordered && self.flights[..index].iter().any(|other| other.shares_link(flight))
     }
 
     /// The label of the delivery of a message.

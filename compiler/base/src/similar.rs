@@ -9,7 +9,7 @@ pub fn similar<'a, S: AsRef<str> + ?Sized>(
 ) -> Option<&'a S> {
     let letters = name.chars().count();
     let limit = (letters / 3).max(1);
-    let own = letter_set(name);
+    let written = letter_set(name);
     candidates
         .filter(|candidate| candidate.as_ref().starts_with(char::is_alphabetic))
         .filter(|candidate| letters > 1 || candidate.as_ref().eq_ignore_ascii_case(name))
@@ -19,8 +19,8 @@ pub fn similar<'a, S: AsRef<str> + ?Sized>(
             }
             // Each difference takes away one letter at most, and adds one at most.
             let other = letter_set(candidate.as_ref());
-            let gone = (own & !other).count_ones();
-            let new = (other & !own).count_ones();
+            let gone = (written & !other).count_ones();
+            let new = (other & !written).count_ones();
             gone.max(new) as usize <= limit
         })
         .map(|candidate| match candidate.as_ref() {

@@ -94,8 +94,8 @@ impl SourceMap {
     /// The texts of all files that are not part of the library, in the order in which they were
     /// added.
     pub fn own_texts(&self) -> impl Iterator<Item = &str> {
-        let own = self.files.iter().filter(|source| !source.is_library);
-        own.map(|source| source.text.as_str())
+        let sources = self.files.iter().filter(|source| !source.is_library);
+        sources.map(|source| source.text.as_str())
     }
 
     /// The characters a span covers.

@@ -125,8 +125,9 @@ impl Common {
                 };
                 for (key, this) in these.iter() {
                     let Some(common) = known.get_mut(key) else { continue };
-                    let own = std::mem::replace(common, Self::Nothing);
-                    *common = those.get(key).map_or(Self::Nothing, |that| own.narrowed(this, that));
+                    let before = std::mem::replace(common, Self::Nothing);
+                    *common =
+                        those.get(key).map_or(Self::Nothing, |that| before.narrowed(this, that));
                 }
                 Self::Entries(known)
             }
@@ -145,7 +146,7 @@ impl Common {
         };
         let pairs = these.iter().zip(those);
         let narrowed = parts.into_iter().zip(pairs);
-        Self::Parts(narrowed.map(|(own, (this, that))| own.narrowed(this, that)).collect())
+        Self::Parts(narrowed.map(|(part, (this, that))| part.narrowed(this, that)).collect())
     }
 
     /// Counts the equal elements at the start and at the end.
@@ -308,18 +309,18 @@ impl Tree {
         let mut rest = parts.as_slice();
         while let Some(first) = rest.first() {
             let run = rest.iter().take_while(|part| part.is_common).count();
-            let (own, next) = rest.split_at(run.max(1));
+            let (group, next) = rest.split_at(run.max(1));
             rest = next;
             if run == 0 {
                 kept.push(first.without(left_out, widths));
                 continue;
             }
             let is_left_out = left_out.contains(&widths.len());
-            let texts: Vec<String> = own.iter().map(Self::text).collect();
+            let texts: Vec<String> = group.iter().map(Self::text).collect();
             widths.push(columns(&texts.join(separator)));
             match is_left_out {
                 true => kept.push(Self::new(GAP)),
-                false => kept.extend(own.iter().cloned()),
+                false => kept.extend(group.iter().cloned()),
             }
         }
         let form = Form::Parts(open.clone(), kept, separator, close);
@@ -336,7 +337,8 @@ impl Tree {
             return shortened(&whole, columns_max);
         };
         let texts: Vec<String> = parts.iter().map(Self::text).collect();
-        let widest = (0..texts.len()).max_by_key(|at| texts.get(*at).map_or(0, |own| columns(own)));
+        let widest =
+            (0..texts.len()).max_by_key(|at| texts.get(*at).map_or(0, |text| columns(text)));
         let Some((at, widest)) = widest.and_then(|at| Some((at, texts.get(at)?))) else {
             return shortened(&whole, columns_max);
         };
@@ -344,7 +346,7 @@ impl Tree {
         if others + PART_COLUMNS_MIN <= columns_max {
             let mut texts = texts.clone();
             let part = parts.get(at).map(|part| part.fitted(columns_max - others));
-            texts.get_mut(at).zip(part).into_iter().for_each(|(own, part)| *own = part);
+            texts.get_mut(at).zip(part).into_iter().for_each(|(text, part)| *text = part);
             return format!("{open}{}{close}", texts.join(separator));
         }
         // More parts cannot fit: each part takes at least one column with its separator, except for

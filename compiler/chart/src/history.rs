@@ -54,7 +54,11 @@ pub fn incidents(trace: &Trace, first: impl Fn(u64) -> Option<(Header, Value)>) 
         let (header, body) = first(originals.get(&message).copied().unwrap_or(message))?;
         Some(Incident { step: incident.step, deed: Deed::LostFirst { to, header, body } })
     };
-    trace.incidents().iter().filter_map(|own| named(own).or_else(|| Incident::of(own))).collect()
+    trace
+        .incidents()
+        .iter()
+        .filter_map(|incident| named(incident).or_else(|| Incident::of(incident)))
+        .collect()
 }
 
 /// Maps the number of each duplicate to the number of the original message.
@@ -172,7 +176,7 @@ impl Journal {
         let changed = changed.cloned().collect();
         let changes = state.iter().filter(|variable| !now.state.contains(variable));
         let changes = changes.map(|(name, value)| {
-            let before = now.state.iter().find(|(own, _)| own == name);
+            let before = now.state.iter().find(|(other, _)| other == name);
             let (before, after) = match before {
                 Some((_, before)) => contrast::pair(before, value, CHANGE_COLUMNS_MAX),
                 None => (String::new(), contrast::alone(value, CHANGE_COLUMNS_MAX)),

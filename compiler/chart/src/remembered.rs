@@ -72,7 +72,7 @@ impl Remembered {
                 [only] => &system[*only].name,
                 _ => &group.name,
             };
-            let is_taken = names.iter().any(|own| own.name == *name);
+            let is_taken = names.iter().any(|named| named.name == *name);
             let name = if is_taken { &group.name } else { name };
             names.push(Named { name: name.to_string(), fields: Vec::new(), span: None });
         }
@@ -106,20 +106,20 @@ impl Remembered {
 
     /// Where the variable with a printed name is declared, unless it stands for sub-processes.
     pub fn span(&self, name: &str) -> Option<Span> {
-        let is_it = |own: &&Named| {
-            own.name == name
-                || own.fields.iter().any(|field| format!("{}.{field}", own.name) == name)
+        let is_it = |named: &&Named| {
+            named.name == name
+                || named.fields.iter().any(|field| format!("{}.{field}", named.name) == name)
         };
         self.names.iter().find(is_it)?.span
     }
 
     /// The printed form of a process's state.
     pub fn shown(&self, loc: Loc, state: State) -> State {
-        let Some(own) = self.own.get(&loc).filter(|_| state.len() == self.names.len()) else {
+        let Some(places) = self.own.get(&loc).filter(|_| state.len() == self.names.len()) else {
             return state;
         };
         let state = self.names.iter().zip(state).enumerate();
-        let state = state.filter(|(place, _)| own.contains(place));
+        let state = state.filter(|(place, _)| places.contains(place));
         state.flat_map(|(_, (named, (_, value)))| named.parts(value)).collect()
     }
 }
@@ -134,7 +134,7 @@ impl Named {
             }
             Value::Record(record) => {
                 let part =
-                    |(field, own): (_, &Value)| (format!("{}.{field}", self.name), own.clone());
+                    |(field, value): (_, &Value)| (format!("{}.{field}", self.name), value.clone());
                 record.entries().map(part).collect()
             }
             _ => vec![(self.name.clone(), value)],
@@ -146,7 +146,8 @@ impl Named {
 /// `Once` has produced its value, are named after the class that contains them.
 fn name(hir: &Hir, var: &StateVar) -> String {
     let given = var.name.trim_end_matches(|c: char| c.is_ascii_digit());
-    let names = hir.defs.iter().map(|def| &def.name).chain(hir.locals.iter().map(|own| &own.name));
+    let names =
+        hir.defs.iter().map(|def| &def.name).chain(hir.locals.iter().map(|local| &local.name));
     if names.into_iter().any(|name| *name == var.name || name == given) {
         return var.name.to_string();
     }
@@ -188,7 +189,7 @@ impl Conditions {
         });
         for condition in whole {
             let condition = self.constants.inlined(condition);
-            if !is_closed(&condition) || self.all.iter().any(|own| own.is_same(&condition)) {
+            if !is_closed(&condition) || self.all.iter().any(|known| known.is_same(&condition)) {
                 continue;
             }
             let shift = self.locals.len() as u32;
@@ -236,7 +237,7 @@ impl Conditions {
     /// The value of a condition, if it is one of these.
     fn find(&self, condition: &Expr, known: &[bool]) -> Option<bool> {
         let condition = self.constants.inlined(condition);
-        let place = self.all.iter().position(|own| own.is_same(&condition))?;
+        let place = self.all.iter().position(|other| other.is_same(&condition))?;
         known.get(place).copied()
     }
 }

@@ -281,7 +281,7 @@ impl Chart {
     pub fn mark(&self, event: u64) -> Option<String> {
         let seen = self.violated.iter().flat_map(|violated| &violated.events);
         let mut names: Vec<&str> =
-            seen.filter(|(own, _)| *own == event).map(|(_, name)| name.as_str()).collect();
+            seen.filter(|(number, _)| *number == event).map(|(_, name)| name.as_str()).collect();
         names.dedup();
         (!names.is_empty()).then(|| names.join(" "))
     }

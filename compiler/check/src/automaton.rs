@@ -40,7 +40,7 @@ impl Automaton {
     /// The state after an action, if it is possible.
     pub(crate) fn after(&self, state: u32, action: u32) -> Option<u32> {
         let steps = self.steps(state);
-        let place = steps.binary_search_by_key(&action, |(own, _)| *own).ok()?;
+        let place = steps.binary_search_by_key(&action, |(label, _)| *label).ok()?;
         Some(steps[place].1)
     }
 
@@ -81,30 +81,30 @@ impl Automaton {
     /// Refines a partition: two states stay together only if their kinds, their actions and the
     /// kinds of their successors are equal.
     fn refined(&self, kinds: &[u32]) -> Partition {
-        let own = |state: u32| {
+        let signature = |state: u32| {
             let steps = self.steps(state).iter();
             let steps = steps.map(|(action, after)| (*action, kinds[*after as usize]));
             (kinds[state as usize], steps)
         };
         let hash = |state: u32| {
-            let (kind, steps) = own(state);
+            let (kind, steps) = signature(state);
             digest(&Steps(kind, steps)).hash()
         };
         let is_alike = |one: u32, other: u32| {
-            let (kind, steps) = own(one);
-            let (others, other_steps) = own(other);
+            let (kind, steps) = signature(one);
+            let (others, other_steps) = signature(other);
             kind == others && steps.eq(other_steps)
         };
         let mut slots = HashIndex::new();
         let mut finer = Partition::default();
         for state in 0..self.starts.len() as u32 {
-            let own = hash(state);
+            let key = hash(state);
             let firsts = &mut finer.firsts;
-            let known = slots.find(own, |kind| is_alike(firsts[kind as usize], state));
+            let known = slots.find(key, |kind| is_alike(firsts[kind as usize], state));
             finer.kinds.push(known.unwrap_or_else(|| {
                 let kind = firsts.len() as u32;
                 firsts.push(state);
-                slots.insert(own, kind, |kind| hash(firsts[kind as usize]));
+                slots.insert(key, kind, |kind| hash(firsts[kind as usize]));
                 kind
             }));
         }

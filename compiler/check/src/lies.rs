@@ -101,8 +101,8 @@ impl<M> Lies<M> {
     where
         M: Clone + Ord,
     {
-        let own = self.all.iter().map(|(lie, _)| (lie.to, lie.msg.clone()));
-        let replacing = own.chain(self.alike.keys().cloned()).collect();
+        let messages = self.all.iter().map(|(lie, _)| (lie.to, lie.msg.clone()));
+        let replacing = messages.chain(self.alike.keys().cloned()).collect();
         Self { replacing, ..self }
     }
 

@@ -164,8 +164,8 @@ impl Monitor {
 
     /// All alarms.
     pub fn all_alarms(&self) -> Vec<BadTransition> {
-        let of = |(at, own): (SightId, &Sight)| {
-            own.alarms.clone().into_iter().map(move |after| BadTransition { after, at })
+        let of = |(at, sight): (SightId, &Sight)| {
+            sight.alarms.clone().into_iter().map(move |after| BadTransition { after, at })
         };
         self.sights.entries().flat_map(of).collect()
     }
@@ -334,8 +334,8 @@ impl Monitor {
 
     /// The number of rules that a sight has. It grows when the observer adds one.
     pub(crate) fn rules_of(&self, sight: SightId) -> usize {
-        let own = self.sights.get(sight);
-        own.map_or(0, |own| own.sets.len() + own.ends.len() + own.alarms.len())
+        let rules = self.sights.get(sight);
+        rules.map_or(0, |rules| rules.sets.len() + rules.ends.len() + rules.alarms.len())
     }
 
     /// A mark and all marks that can lead to it.
@@ -358,15 +358,17 @@ impl Monitor {
     pub(crate) fn reflected(&self, shown: &Shown) -> Option<Vec<usize>> {
         let matters = |sight: &&SightId| self.sights.get(**sight).is_some_and(Sight::matters);
         let mut images = Pairing::new();
-        for (own, image) in shown {
-            let own: Vec<SightId> = own.iter().filter(matters).copied().collect();
+        for (sights, image) in shown {
+            let sights: Vec<SightId> = sights.iter().filter(matters).copied().collect();
             let image: Vec<SightId> = image.iter().filter(matters).copied().collect();
-            let mut both = own.iter().zip(&image);
-            if own.len() != image.len() || !both.all(|(own, image)| images.join(*own, *image)) {
+            let mut both = sights.iter().zip(&image);
+            if sights.len() != image.len()
+                || !both.all(|(sight, image)| images.join(*sight, *image))
+            {
                 return None;
             }
         }
-        let own = |at: &SightId| images.get(*at).map(|_| *at);
+        let identity = |at: &SightId| images.get(*at).map(|_| *at);
         let image = |at: &SightId| images.get(*at);
         // First the marks, then their images. Those of one class are always set together.
         let count = self.marks.len();
@@ -378,7 +380,7 @@ impl Monitor {
                 let mark = &self.marks[at % count];
                 let others = &classes[at / count * count..];
                 let conditions = match at < count {
-                    true => mark.seen_as(others, own),
+                    true => mark.seen_as(others, identity),
                     false => mark.seen_as(others, image),
                 };
                 let next = numbers.len();
@@ -397,7 +399,7 @@ impl Monitor {
             alarms.extend(rules.alarms.iter().map(|after| (class(*after, 0), sight)));
             images.extend(rules.alarms.iter().map(|after| (class(*after, count), other)));
         }
-        let source = |mark: usize| (0..count).find(|own| classes[count + own] == classes[mark]);
+        let source = |mark: usize| (0..count).find(|other| classes[count + other] == classes[mark]);
         (alarms == images).then(|| (0..count).map(source).collect())?
     }
 }
@@ -408,7 +410,7 @@ type Conditions = (bool, BTreeSet<(Option<usize>, SightId)>, BTreeSet<SightId>);
 impl MonitorState {
     fn seen_as(&self, marks: &[usize], sight: impl Fn(&SightId) -> Option<SightId>) -> Conditions {
         let from = self.from.iter();
-        let from = from.filter_map(|(after, at)| Some((after.map(|own| marks[own]), sight(at)?)));
+        let from = from.filter_map(|(after, at)| Some((after.map(|mark| marks[mark]), sight(at)?)));
         (self.is_first, from.collect(), self.until.iter().filter_map(&sight).collect())
     }
 }

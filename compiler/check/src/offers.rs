@@ -20,7 +20,8 @@ pub(crate) fn offers<P: Process>(process: &P, loc: Loc) -> Result<Vec<P::Msg>, F
     let is_first: Vec<bool> = match fx.sends() {
         few if few.len() <= FEW => {
             let before = |at: usize| few.iter().take(at);
-            let is_first = |(at, own): (usize, &Send<_>)| before(at).all(|one| one.msg != own.msg);
+            let is_first =
+                |(at, send): (usize, &Send<_>)| before(at).all(|one| one.msg != send.msg);
             few.iter().enumerate().map(is_first).collect()
         }
         many => {

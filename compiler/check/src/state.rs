@@ -58,16 +58,16 @@ impl<M: Ord> InFlight<M> {
     pub(crate) fn send(&mut self, flight: Flight<M>, network: Network) {
         // A message that stays in flight is stored once for each set of colours.
         let stays = network.keeps(&flight);
-        let is_same = |own: &Flight<M>| {
-            (own.to, own.local, &own.msg) == (flight.to, flight.local, &flight.msg)
-                && own.lossy == flight.lossy
-                && (!stays || own.colours == flight.colours)
+        let is_same = |other: &Flight<M>| {
+            (other.to, other.local, &other.msg) == (flight.to, flight.local, &flight.msg)
+                && other.lossy == flight.lossy
+                && (!stays || other.colours == flight.colours)
         };
         if !flight.turn.is_request() {
             // Once sent again, it has to be delivered again.
-            self.0.retain(|(own, _)| own.turn != DeliveryConstraint::Again || !is_same(own));
+            self.0.retain(|(other, _)| other.turn != DeliveryConstraint::Again || !is_same(other));
         }
-        let alike = self.0.iter().filter(|(own, _)| is_same(own) && own.turn == flight.turn);
+        let alike = self.0.iter().filter(|(other, _)| is_same(other) && other.turn == flight.turn);
         let count: u64 = alike.map(|(_, count)| count).sum();
         if count == 0 || count < network.copies_of(flight.local, flight.turn).into() {
             self.add(flight);
@@ -77,14 +77,14 @@ impl<M: Ord> InFlight<M> {
     /// Adds a message.
     pub(crate) fn add(&mut self, flight: Flight<M>) {
         let link = flight.link();
-        let index = self.0.partition_point(|(own, _)| match (own.link(), link) {
-            (None, None) => **own < flight,
-            (own, link) => own <= link,
+        let index = self.0.partition_point(|(other, _)| match (other.link(), link) {
+            (None, None) => **other < flight,
+            (other, link) => other <= link,
         });
         // An equal message is at the insertion point, or just before it if the message is on a
         // link.
         let same = if link.is_some() { index.checked_sub(1) } else { Some(index) };
-        match same.and_then(|same| self.0.get_mut(same)).filter(|(own, _)| **own == flight) {
+        match same.and_then(|same| self.0.get_mut(same)).filter(|(other, _)| **other == flight) {
             Some((_, count)) => *count += 1,
             None => self.0.insert(index, (Arc::new(flight), 1)),
         }
@@ -151,7 +151,7 @@ impl<M: Ord + Clone> InFlight<M> {
     /// Changes the delivery constraints of messages.
     fn turn(&mut self, network: Network, turn: impl Fn(&Flight<M>) -> DeliveryConstraint) {
         for (flight, count) in
-            self.0.extract_if(.., |(own, _)| turn(own) != own.turn).collect::<Vec<_>>()
+            self.0.extract_if(.., |(other, _)| turn(other) != other.turn).collect::<Vec<_>>()
         {
             let turn = turn(&flight);
             (0..count).for_each(|_| self.send(Flight { turn, ..Flight::clone(&flight) }, network));

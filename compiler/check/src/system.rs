@@ -317,8 +317,8 @@ impl<P: Process> System<P> {
         let ready = |flight: &Flight<P::Msg>| is_ready(flight.to);
         let delivered = flights().filter(|(_, (flight, _))| ready(flight));
         moves.extend(delivered.map(|(flight, _)| Move::Deliver(flight)));
-        for (node, own) in state.nodes.entries().filter(|(_, node)| !node.boots) {
-            match own.offers() {
+        for (node, local) in state.nodes.entries().filter(|(_, node)| !node.boots) {
+            match local.offers() {
                 Ok(actions) => {
                     moves.extend((0..actions.len()).map(|action| Move::Act(node, action)));
                 }

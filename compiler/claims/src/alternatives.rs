@@ -19,7 +19,7 @@ impl Formulas {
     /// values that occur. So there is an alternative for each value, not for each set of values.
     pub(crate) fn alternatives(&mut self, formula: Formula) -> Vec<Formula> {
         let mut found = self.split(formula);
-        found.retain(|own| *own != Formula::FALSE);
+        found.retain(|option| *option != Formula::FALSE);
         found.sort_unstable();
         found.dedup();
         if found.contains(&Formula::TRUE) { vec![Formula::TRUE] } else { found }
@@ -57,10 +57,10 @@ impl Formulas {
         body: Formula,
     ) -> Vec<Formula> {
         let mut met = self.variables[&variable].met.clone();
-        met.retain(|own| others.binary_search(own).is_err());
+        met.retain(|value| others.binary_search(value).is_err());
         let mut found = vec![self.remainder(true, variable, [others, &met].concat(), body)];
-        for own in met {
-            let instance = self.instance(true, variable, own, body);
+        for value in met {
+            let instance = self.instance(true, variable, value, body);
             found.extend(self.split(instance));
         }
         found
@@ -70,13 +70,13 @@ impl Formulas {
     fn split_all(&mut self, formula: Formula, parts: &[Formula]) -> Vec<Formula> {
         let mut found = vec![Formula::TRUE];
         for part in parts {
-            let own = self.split(*part);
-            if found.len() * own.len() > SPLIT_MAX {
+            let options = self.split(*part);
+            if found.len() * options.len() > SPLIT_MAX {
                 return vec![formula];
             }
             let before = std::mem::take(&mut found);
             for one in before {
-                for other in &own {
+                for other in &options {
                     found.push(self.join(true, [one, *other]));
                 }
             }

@@ -178,7 +178,7 @@ impl Automaton {
     }
 
     fn follow(&mut self, state: Formula, label: Label) -> Arc<[Formula]> {
-        if let Some(known) = self.transitions.get(&label).and_then(|own| own.successors.get(&state))
+        if let Some(known) = self.transitions.get(&label).and_then(|row| row.successors.get(&state))
         {
             return known.clone();
         }

@@ -113,8 +113,8 @@ impl Formulas {
     pub(crate) fn atom_computes_with(&self, atom: &Atom, variable: LocalId) -> bool {
         let computes = |term: &Term| term.computes_with(&self.values, variable);
         // A value that occurs nowhere is unequal to every constant, but not to every result.
-        let is_result = |own: &Term, other: &Term| {
-            *own == Term::Variable(variable)
+        let is_result = |side: &Term, other: &Term| {
+            *side == Term::Variable(variable)
                 && !matches!(other, Term::Constant(_) | Term::Variable(_))
         };
         match atom {

@@ -62,15 +62,16 @@ impl Formulas {
         let is_cause = |atom: &Atom, _| matches!(atom, Atom::Before { here: None, .. });
         let is_order =
             |atom: &Atom, truth| matches!(atom, Atom::Before { .. }) && !denies_cause(atom, truth);
-        let needed: Vec<Needed> = alternatives.iter().map(|own| self.needed(*own)).collect();
+        let needed: Vec<Needed> =
+            alternatives.iter().map(|formula| self.needed(*formula)).collect();
         Form {
             reading,
             has_causes: self.has_atom(violation, &is_cause),
             needs_order: self.has_atom(violation, &is_order),
-            is_single: needed.iter().all(|own| !own.is_open && own.events.len() <= 1),
+            is_single: needed.iter().all(|needs| !needs.is_open && needs.events.len() <= 1),
             is_local: needed.iter().all(Needed::is_local),
             is_liveness: violation != Formula::FALSE
-                && alternatives.iter().all(|own| self.is_liveness(*own)),
+                && alternatives.iter().all(|formula| self.is_liveness(*formula)),
             is_endless: self.is_endless(violation, &[]),
         }
     }

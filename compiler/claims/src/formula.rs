@@ -214,23 +214,23 @@ impl Formulas {
         let mut free = Vec::new();
         let mut contents = Contents::default();
         for part in node.parts() {
-            let own = self.contents(*part);
+            let inner = self.contents(*part);
             free.extend(self.free(*part));
-            contents.some |= own.some;
-            contents.every |= own.every;
-            contents.colours |= own.colours;
+            contents.some |= inner.some;
+            contents.every |= inner.every;
+            contents.colours |= inner.colours;
         }
         match node {
             Node::False | Node::True | Node::Unknown(_) | Node::All(_) | Node::Any(_) => {}
             Node::Event(Events::Some, variable, _) => {
-                free.retain(|own| own != variable);
+                free.retain(|other| other != variable);
                 contents.some = true;
             }
             Node::Event(Events::Every | Events::EverySoFar, variable, _) => {
-                free.retain(|own| own != variable);
+                free.retain(|other| other != variable);
                 contents.every = true;
             }
-            Node::Value { variable, .. } => free.retain(|own| own != variable),
+            Node::Value { variable, .. } => free.retain(|other| other != variable),
             Node::Literal(atom, _) => {
                 atom.variables(&self.values, &mut free);
                 if let Atom::Coloured(colour, _) = atom {
@@ -246,7 +246,7 @@ impl Formulas {
     /// A formula with an unknown truth value.
     pub(crate) fn unknown(&mut self, reason: impl Display) -> Formula {
         let reason = Refused::new(reason);
-        let known = self.reasons.iter().position(|own| *own == reason);
+        let known = self.reasons.iter().position(|other| *other == reason);
         let number = known.unwrap_or_else(|| {
             self.reasons.push(reason);
             self.reasons.len() - 1
@@ -276,8 +276,8 @@ impl Formulas {
             match &**self.node(part) {
                 _ if part == decisive => return decisive,
                 _ if part == neutral => {}
-                Node::All(own) if is_all => found.extend(own),
-                Node::Any(own) if !is_all => found.extend(own),
+                Node::All(nested) if is_all => found.extend(nested),
+                Node::Any(nested) if !is_all => found.extend(nested),
                 _ => found.push(part),
             }
         }
@@ -294,8 +294,8 @@ impl Formulas {
         }
         // `a /\ (a \/ b)` is `a`.
         let absorbed = |part: &Formula| match &**self.node(*part) {
-            Node::Any(own) if is_all => own.iter().any(|own| is_in(&found, own)),
-            Node::All(own) if !is_all => own.iter().any(|own| is_in(&found, own)),
+            Node::Any(nested) if is_all => nested.iter().any(|inner| is_in(&found, inner)),
+            Node::All(nested) if !is_all => nested.iter().any(|inner| is_in(&found, inner)),
             _ => false,
         };
         let left: Vec<Formula> = found.iter().copied().filter(|part| !absorbed(part)).collect();
@@ -317,16 +317,16 @@ impl Formulas {
     pub(crate) fn literal(&mut self, atom: Atom, truth: bool) -> Formula {
         match atom {
             Atom::Equal(a, b) => self.equation(a, b, truth),
-            Atom::Holds(Term::Constant(own)) => {
-                let own = self.values.datum(own).as_bool();
-                Self::is(own.expect("the type checker accepts only booleans") == truth)
+            Atom::Holds(Term::Constant(constant)) => {
+                let holds = self.values.datum(constant).as_bool();
+                Self::is(holds.expect("the type checker accepts only booleans") == truth)
             }
             Atom::Member { value, list: Term::Constant(list) }
                 if let Some(elements) = self.values.parts(list) =>
             {
                 let equations: Vec<Formula> = elements
                     .into_iter()
-                    .map(|own| self.equation(value.clone(), own, truth))
+                    .map(|element| self.equation(value.clone(), element, truth))
                     .collect();
                 self.join(!truth, equations)
             }
@@ -348,7 +348,7 @@ impl Formulas {
             (Term::Tuple(parts), Term::Constant(known)) => {
                 match self.values.datum(known).components(parts.len()) {
                     Some(known) => {
-                        let known = known.into_iter().map(|own| self.values.constant(own));
+                        let known = known.into_iter().map(|datum| self.values.constant(datum));
                         let known: Vec<Term> = known.map(Term::Constant).collect();
                         self.equations(&parts, &known, truth)
                     }
@@ -367,7 +367,7 @@ impl Formulas {
             }
             (Term::Injected(is_left, inner), Term::Constant(known)) => {
                 match self.values.datum(known).injected() {
-                    Some((own, known)) if own == is_left => {
+                    Some((side, known)) if side == is_left => {
                         let known = Term::Constant(self.values.constant(known));
                         self.equation(*inner, known, truth)
                     }
@@ -458,16 +458,16 @@ impl Formulas {
         // Events can exclude some values of a small type, or bring them about one by one.
         let contents = self.contents(body);
         let recurs = if is_some { contents.every } else { contents.some };
-        let own = self.variables.get_mut(&variable).expect("each variable is declared");
-        if let (Range::Few(all), true) = (&own.range, recurs) {
+        let declared = self.variables.get_mut(&variable).expect("each variable is declared");
+        if let (Range::Few(all), true) = (&declared.range, recurs) {
             new.extend(all);
         }
         new.retain(|value| !others.contains(value));
         new.sort_unstable();
         new.dedup();
-        own.met.extend(&new);
-        own.met.sort_unstable();
-        own.met.dedup();
+        declared.met.extend(&new);
+        declared.met.sort_unstable();
+        declared.met.dedup();
         let mut parts = vec![self.remainder(is_some, variable, [others, &new].concat(), body)];
         for value in new {
             parts.push(self.instance(is_some, variable, value, body));
@@ -565,8 +565,8 @@ impl Formulas {
                     found.extend(others);
                 }
             }
-            Node::Literal(Atom::Equal(Term::Variable(own), Term::Constant(value)), _)
-                if *own == variable =>
+            Node::Literal(Atom::Equal(Term::Variable(other), Term::Constant(value)), _)
+                if *other == variable =>
             {
                 found.push(*value);
             }

@@ -58,7 +58,7 @@ impl Arguments {
         if let Claim::Property(id) = claim {
             general.clone_from(&hir[id].variables);
         }
-        let has_others = used.iter().any(|own| own.is_none_or(|own| !general.contains(&own)));
+        let has_others = used.iter().any(|origin| origin.is_none_or(|id| !general.contains(&id)));
         Self { general, has_others }
     }
 

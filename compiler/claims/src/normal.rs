@@ -235,8 +235,8 @@ impl<'a> Translation<'a> {
             (ExprKind::Builtin(Builtin::Not), [operand]) => {
                 return self.proposition(operand, !truth, scope);
             }
-            (ExprKind::Builtin(own @ (Builtin::Equal | Builtin::Unequal)), [a, b]) => {
-                let is_equal = truth == (*own == Builtin::Equal);
+            (ExprKind::Builtin(builtin @ (Builtin::Equal | Builtin::Unequal)), [a, b]) => {
+                let is_equal = truth == (*builtin == Builtin::Equal);
                 if let Some(formula) =
                     self.equation(&resolved(a, scope), &resolved(b, scope), is_equal)?
                 {
@@ -254,6 +254,6 @@ impl<'a> Translation<'a> {
     }
 
     fn is(&self, ty: TyId, con: &Con) -> bool {
-        matches!(self.hir.types.view(ty), View::Con(own, _) if own == con)
+        matches!(self.hir.types.view(ty), View::Con(head, _) if head == con)
     }
 }

@@ -42,7 +42,7 @@ impl Formulas {
         known: &mut Known,
     ) -> Formula {
         // The states of a claim share most of their parts.
-        let is_closed = !chosen.iter().any(|(own, _)| self.mentions(formula, *own));
+        let is_closed = !chosen.iter().any(|(variable, _)| self.mentions(formula, *variable));
         if is_closed && let Some(residual) = known.get(&formula) {
             return *residual;
         }
@@ -63,8 +63,8 @@ impl Formulas {
     ) -> Formula {
         let contents = self.contents(formula);
         // Only events that have come make a difference.
-        let is_about = |(own, event): &(LocalId, Option<usize>)| {
-            event.is_some() && self.mentions(formula, *own)
+        let is_about = |(variable, event): &(LocalId, Option<usize>)| {
+            event.is_some() && self.mentions(formula, *variable)
         };
         let stays = !contents.every && !chosen.iter().any(is_about);
         if stays && !contents.some {
@@ -148,15 +148,16 @@ impl Formulas {
     /// An atom that has a truth value, as far as a step decides it.
     fn atom_after(&mut self, atom: &Atom, truth: bool, step: Step<'_>, chosen: &Chosen) -> Formula {
         let event = |variable: &LocalId| {
-            let own = chosen.iter().rev().find(|(own, _)| own == variable);
-            own.map(|(_, event)| *event)
+            let choice = chosen.iter().rev().find(|(other, _)| other == variable);
+            choice.map(|(_, event)| *event)
         };
         match atom {
             // The value is one of those that the class has there.
             Atom::Observes { class, value, event: at } if let Some(Some(at)) = event(at) => {
                 let values = step.events[at].values[*class as usize].iter();
-                let equal =
-                    |own: &Constant| self.equation(value.clone(), Term::Constant(*own), truth);
+                let equal = |constant: &Constant| {
+                    self.equation(value.clone(), Term::Constant(*constant), truth)
+                };
                 let equal: Vec<Formula> = values.map(equal).collect();
                 self.join(!truth, equal)
             }

@@ -34,9 +34,10 @@ impl Formulas {
             Node::False | Node::True | Node::Unknown(_) => {}
             Node::All(parts) | Node::Any(parts) => {
                 let mut idle = idle.clone();
-                let uses =
-                    |own: LocalId| parts.iter().filter(move |part| self.mentions(**part, own));
-                idle.variables.retain(|own| uses(*own).count() == 1);
+                let uses = |variable: LocalId| {
+                    parts.iter().filter(move |part| self.mentions(**part, variable))
+                };
+                idle.variables.retain(|variable| uses(*variable).count() == 1);
                 parts.iter().for_each(|part| self.select(*part, &idle, observed));
             }
             Node::Event(events, _, body) => {
@@ -51,7 +52,7 @@ impl Formulas {
                 let mut used = Vec::new();
                 value.variables(&self.values, &mut used);
                 let mut idle = idle.past(*truth).variables;
-                idle.retain(|own| used.iter().filter(|used| *used == own).count() == 1);
+                idle.retain(|variable| used.iter().filter(|used| *used == variable).count() == 1);
                 let selection = match value {
                     Term::Record(..) => selection(value, &idle),
                     _ => Selection::Whole,
@@ -68,8 +69,9 @@ fn selection(term: &Term, idle: &[LocalId]) -> Selection {
     match term {
         Term::Variable(variable) if idle.contains(variable) => Selection::Nothing,
         Term::Record(_, fields) => {
-            let fields: Vec<Selection> = fields.iter().map(|own| selection(own, idle)).collect();
-            match fields.iter().all(|own| *own == Selection::Whole) {
+            let fields: Vec<Selection> =
+                fields.iter().map(|field| selection(field, idle)).collect();
+            match fields.iter().all(|field| *field == Selection::Whole) {
                 true => Selection::Whole,
                 false => Selection::Fields(fields),
             }

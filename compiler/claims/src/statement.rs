@@ -55,8 +55,9 @@ impl Translation<'_> {
     /// That some propositions hold of the run so far.
     fn assumed<'e>(&mut self, assumptions: impl Iterator<Item = &'e Expr>) -> Built {
         self.is_so_far = true;
-        let assumed: Built<Vec<Formula>> =
-            assumptions.map(|own| self.proposition(own, true, &Scope::new())).collect();
+        let assumed: Built<Vec<Formula>> = assumptions
+            .map(|assumption| self.proposition(assumption, true, &Scope::new()))
+            .collect();
         self.is_so_far = false;
         Ok(self.formulas.join(true, assumed?))
     }

@@ -71,7 +71,8 @@ fn selected(
         (Selection::Whole, _) => reference.datum(ty, value),
         (Selection::Fields(selections), Value::Record(record)) => {
             let fields = selections.iter().zip(field_types(reference, ty)).zip(record.values());
-            let values = fields.map(|((own, ty), value)| selected(reference, *ty, own, value));
+            let values =
+                fields.map(|((selection, ty), value)| selected(reference, *ty, selection, value));
             Some(Datum::record(reference.fields(ty), values.collect::<Option<Vec<_>>>()?))
         }
         (Selection::Fields(_), _) => panic!("only records have fields"),
@@ -114,21 +115,24 @@ impl Seen {
         reference: &Reference,
         observed: &[Observed],
     ) -> Result<Vec<Event<Datum>>, Refused> {
-        let refused = |own: &Observed, unseen| match unseen {
+        let refused = |observed: &Observed, unseen| match unseen {
             Unseen::Fault(fault) => Refused::new(fault),
-            unseen => Refused::at(reference, own.class.span, unseen),
+            unseen => Refused::at(reference, observed.class.span, unseen),
         };
-        let received = |(own, values): (&Observed, &Vec<Value>)| {
-            let ty = own.ty(reference);
-            let values = values.iter().map(|value| selected(reference, ty, &own.selection, value));
-            values.collect::<Option<_>>().ok_or_else(|| refused(own, Unseen::Function))
+        let received = |(observed, values): (&Observed, &Vec<Value>)| {
+            let ty = observed.ty(reference);
+            let values =
+                values.iter().map(|value| selected(reference, ty, &observed.selection, value));
+            values.collect::<Option<_>>().ok_or_else(|| refused(observed, Unseen::Function))
         };
         let values = observed.iter().zip(&self.values).map(received).collect::<Result<_, _>>()?;
         let mut events = vec![Event { loc: self.loc, kind: EventKind::Receipt, values }];
         for output in &self.outputs {
-            let sent = |own: &Observed| match own.before {
+            let sent = |observed: &Observed| match observed.before {
                 true => Ok(Vec::new()),
-                false => reference.produced_at(&own.class, output).map_err(|why| refused(own, why)),
+                false => reference
+                    .produced_at(&observed.class, output)
+                    .map_err(|why| refused(observed, why)),
             };
             let kind = if output.is_delayed { EventKind::Delayed } else { EventKind::Output };
             let values = observed.iter().map(sent).collect::<Result<_, _>>()?;

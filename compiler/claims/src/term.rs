@@ -92,8 +92,11 @@ impl Term {
             }
             Self::Injected(_, inner) => inner.variables(values, found),
             Self::Computed(code, known) => {
-                let is_known = |own: &&LocalId| known.iter().any(|(known, _)| known == *own);
-                found.extend(values.variables_of(*code).iter().filter(|own| !is_known(own)));
+                let is_known =
+                    |variable: &&LocalId| known.iter().any(|(known, _)| known == *variable);
+                found.extend(
+                    values.variables_of(*code).iter().filter(|variable| !is_known(variable)),
+                );
             }
         }
     }
@@ -126,7 +129,7 @@ impl Values {
         value: Constant,
     ) -> Result<Term, NoDatum> {
         Ok(match term {
-            Term::Variable(own) if *own == variable => Term::Constant(value),
+            Term::Variable(other) if *other == variable => Term::Constant(value),
             Term::Constant(_) | Term::Variable(_) => term.clone(),
             Term::Tuple(parts) => {
                 let parts = parts.iter().map(|part| self.with_value(part, variable, value));
@@ -167,7 +170,7 @@ impl Values {
         if known.len() < variables.len() {
             return Ok(Term::Computed(code, known));
         }
-        let given = known.iter().map(|(own, value)| (*own, self.datum(*value)));
+        let given = known.iter().map(|(variable, value)| (*variable, self.datum(*value)));
         let datum = self.reference.evaluate(expr, given)?;
         Ok(Term::Constant(self.constant(datum)))
     }
@@ -195,7 +198,7 @@ impl Values {
     /// The values of some terms, if all are known.
     fn known(&self, terms: &[Term]) -> Option<Vec<Datum>> {
         let known = terms.iter().map(|term| match term {
-            Term::Constant(own) => Some(self.datum(*own).clone()),
+            Term::Constant(constant) => Some(self.datum(*constant).clone()),
             _ => None,
         });
         known.collect()
@@ -210,8 +213,8 @@ impl Values {
     /// An injection.
     pub(crate) fn injected(&mut self, is_left: bool, inner: Term) -> Term {
         match inner {
-            Term::Constant(own) => {
-                let datum = self.datum(own).clone().inject(is_left);
+            Term::Constant(constant) => {
+                let datum = self.datum(constant).clone().inject(is_left);
                 Term::Constant(self.constant(datum))
             }
             inner => Term::Injected(is_left, inner.into()),

@@ -47,16 +47,16 @@ pub fn keep_from_git(key: &Path) -> Option<String> {
     let path = folder.join(".gitignore");
     let line = pattern(key);
     let written = match fs::read(&path) {
-        Ok(own) => {
-            let own = String::from_utf8_lossy(&own);
-            if has_line(&own, &line) || above(folder).iter().any(|text| has_line(text, &line)) {
+        Ok(bytes) => {
+            let ignored = String::from_utf8_lossy(&bytes);
+            if has_line(&ignored, &line) || above(folder).iter().any(|text| has_line(text, &line)) {
                 return None;
-            } else if !own.starts_with(HEAD) {
+            } else if !ignored.starts_with(HEAD) {
                 let shown = path.display();
                 let words = "or git may commit the private keys";
                 return Some(format!("add the line `{line}` to `{shown}`, {words}\n"));
             }
-            fs::write(&path, format!("{own}{line}\n"))
+            fs::write(&path, format!("{ignored}{line}\n"))
         }
         Err(error) if error.kind() == ErrorKind::NotFound => {
             let made = fs::create_dir_all(folder);
@@ -95,7 +95,7 @@ fn pattern(key: &Path) -> String {
 }
 
 fn has_line(text: &str, line: &str) -> bool {
-    text.lines().any(|own| own.trim_end() == line)
+    text.lines().any(|other| other.trim_end() == line)
 }
 
 /// The `.gitignore` texts of the parent folders in the same repository.

@@ -34,7 +34,7 @@ pub fn to_verify(path: &Path, named: Option<&Path>) -> Outcome<Vec<Pair>> {
     if path.is_dir() && specifications.len() > 1 {
         let main = named_like(path, &specifications);
         let pair = |config: PathBuf| match owner(&config, &specifications).or(main) {
-            Some(own) => Ok(Pair::new(own, config)),
+            Some(file) => Ok(Pair::new(file, config)),
             None => Err(environment(format!(
                 "`{}` belongs to none of the specifications beside it: begin its name with that of \
                  one of them",
@@ -44,18 +44,20 @@ pub fn to_verify(path: &Path, named: Option<&Path>) -> Outcome<Vec<Pair>> {
         return configurations.into_iter().map(pair).collect();
     }
     let file = specification(path)?;
-    let (mut own, others): (Vec<_>, Vec<_>) =
+    let (mut belonging, others): (Vec<_>, Vec<_>) =
         configurations.into_iter().partition(|config| may_belong(config, &file, &specifications));
     // As for the whole folder, those without an owner belong to the specification with its name.
     let main = named_like(folder(path), &specifications);
     let has_owner = |config: &PathBuf| owner(config, &specifications).is_some();
-    if main.is_some_and(|main| main.file_name() != file.file_name()) && own.iter().any(has_owner) {
-        own.retain(has_owner);
+    if main.is_some_and(|main| main.file_name() != file.file_name())
+        && belonging.iter().any(has_owner)
+    {
+        belonging.retain(has_owner);
     }
-    let used = match own.is_empty() {
+    let used = match belonging.is_empty() {
         true if namesake(&file).is_file() => vec![namesake(&file)],
         true => others,
-        false => own,
+        false => belonging,
     };
     Ok(used.into_iter().map(|config| Pair::new(&file, config)).collect())
 }
@@ -80,7 +82,7 @@ pub fn usual(path: &Path, named: Option<&Path>) -> Outcome<Pair> {
         [] => Err(environment(format!("there is no configuration beside `{}`", file.display()))
             .help(format!("write `{}`, or name one with `--config`", namesake(&file).display()))),
         several => {
-            let names: Vec<_> = several.iter().map(|own| own.to_string_lossy()).collect();
+            let names: Vec<_> = several.iter().map(|path| path.to_string_lossy()).collect();
             Err(environment(format!(
                 "there are several configurations beside `{}`",
                 file.display()
@@ -109,7 +111,9 @@ fn files(folder: &Path, ending: &str) -> Outcome<Vec<PathBuf>> {
         .map(|entry| entry.map(|entry| entry.path()))
         .collect::<Result<Vec<_>, _>>()
         .map_err(failed)?;
-    found.retain(|path| path.extension().is_some_and(|own| own.eq_ignore_ascii_case(ending)));
+    found.retain(|path| {
+        path.extension().is_some_and(|extension| extension.eq_ignore_ascii_case(ending))
+    });
     found.sort();
     let shown = |path: PathBuf| path.strip_prefix(".").map_or(path.clone(), Path::to_owned);
     Ok(found.into_iter().map(shown).collect())
@@ -139,7 +143,7 @@ fn may_belong(config: &Path, file: &Path, specifications: &[PathBuf]) -> bool {
 fn owner<'f>(config: &Path, specifications: &'f [PathBuf]) -> Option<&'f PathBuf> {
     let config = config.file_stem()?.to_string_lossy();
     let begins = |file: &&PathBuf| {
-        let rest = file.file_stem().and_then(|own| config.strip_prefix(&*own.to_string_lossy()));
+        let rest = file.file_stem().and_then(|stem| config.strip_prefix(&*stem.to_string_lossy()));
         rest.is_some_and(|rest| rest.is_empty() || rest.starts_with('-'))
     };
     let several = specifications.iter().filter(|_| specifications.len() > 1);

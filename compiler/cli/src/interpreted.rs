@@ -86,10 +86,10 @@ pub fn main() -> Option<ExitCode> {
 
 fn run(bundle: &Bundle) -> Result<ExitCode, String> {
     let compile = || {
-        let own = Interpreted::of(&bundle.own, |system| &system.name)?;
+        let new = Interpreted::of(&bundle.own, |system| &system.name)?;
         let old = bundle.old.as_ref().map(|old| Interpreted::of(old, |system| &system.file));
-        Ok::<_, String>((own, old.transpose()?))
+        Ok::<_, String>((new, old.transpose()?))
     };
-    let (own, old) = evc_runtime::stack::ample(compile)?;
-    Ok(node_main_of(&own, old.map(Arc::new)))
+    let (new, old) = evc_runtime::stack::ample(compile)?;
+    Ok(node_main_of(&new, old.map(Arc::new)))
 }

@@ -29,7 +29,8 @@ impl Inputs {
         // The comparison opens the file, which would block on a pipe. A file that cannot be
         // opened is no input.
         let is_read = |path: &Path| {
-            path.is_file() && self.0.iter().any(|own| is_same_file(own, path).is_ok_and(|is| is))
+            path.is_file()
+                && self.0.iter().any(|input| is_same_file(input, path).is_ok_and(|is| is))
         };
         match outputs.into_iter().find(|output| is_read(output.as_ref())) {
             Some(output) => Err(environment(format!(

@@ -31,7 +31,7 @@ impl FromStr for Part {
         let read = |(index, count): (&str, &str)| {
             Some(Self { index: index.parse().ok()?, count: count.parse().ok()? })
         };
-        let part = text.split_once('/').and_then(read).filter(|own| own.index < own.count);
+        let part = text.split_once('/').and_then(read).filter(|part| part.index < part.count);
         part.ok_or("expected the number of a part, from 0, and that of all parts, as in `0/8`")
     }
 }
@@ -82,7 +82,8 @@ pub struct Search {
 
 impl Search {
     fn of(deployment: &Deployment, network: Option<&str>) -> Self {
-        let mut given = std::env::args_os().skip(1).map(|own| own.to_string_lossy().into_owned());
+        let mut given =
+            std::env::args_os().skip(1).map(|argument| argument.to_string_lossy().into_owned());
         let mut arguments = Vec::new();
         while let Some(argument) = given.next() {
             if argument == "--part" {

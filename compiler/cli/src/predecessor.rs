@@ -27,7 +27,8 @@ impl Old {
     pub fn open(path: &str, output: &Output) -> Outcome<Self> {
         let analysis = evc_driver::analyse(&Disk, path).map_err(environment)?;
         let system = evc_driver::lower(&analysis);
-        let errors = system.as_ref().err().into_iter().flatten().filter(|own| own.is_error());
+        let errors =
+            system.as_ref().err().into_iter().flatten().filter(|diagnostic| diagnostic.is_error());
         output.report(&analysis.sources, &errors.cloned().collect::<Vec<_>>())?;
         let system = system.or_else(|_| deployment::lower(&analysis, output))?;
         Ok(Self { analysis, system })

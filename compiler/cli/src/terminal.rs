@@ -83,9 +83,9 @@ pub fn width() -> Option<usize> {
         return None;
     }
     let told = std::env::var("COLUMNS").ok().and_then(|columns| columns.parse().ok());
-    let own = || terminal_size::terminal_size_of(&out).map(|(width, _)| usize::from(width.0));
+    let measured = || terminal_size::terminal_size_of(&out).map(|(width, _)| usize::from(width.0));
     // If the width is unknown, the traditional 80 columns are assumed.
-    Some(told.or_else(own).filter(|columns| *columns > 0).unwrap_or(80))
+    Some(told.or_else(measured).filter(|columns| *columns > 0).unwrap_or(80))
 }
 
 /// The text styles for standard output.

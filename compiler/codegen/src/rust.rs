@@ -156,19 +156,19 @@ impl<'a> Context<'a> {
     fn module(&self) -> syn::File {
         let machines = self.machines();
         let root = self.root();
-        let spawned = machines.iter().filter(|own| !own.is_root());
+        let spawned = machines.iter().filter(|machine| !machine.is_root());
         let mut known = BTreeSet::new();
-        let state_types = machines.iter().map(|own| own.state_types(&mut known));
+        let state_types = machines.iter().map(|machine| machine.state_types(&mut known));
         let state_types: Vec<_> = state_types.collect();
-        let declarations = machines.iter().map(|own| {
-            let declaration = own.declaration();
-            let groups = own.group_types();
+        let declarations = machines.iter().map(|machine| {
+            let declaration = machine.declaration();
+            let groups = machine.group_types();
             quote!(#declaration #groups)
         });
-        let spawned = spawned.map(|own| {
-            let actions = own.actions();
-            let spawned = own.spawned();
-            let load = own.spawned_load();
+        let spawned = spawned.map(|machine| {
+            let actions = machine.actions();
+            let spawned = machine.spawned();
+            let load = machine.spawned_load();
             quote!(#actions #load #spawned)
         });
         let sections = [
@@ -183,15 +183,15 @@ impl<'a> Context<'a> {
         let given = [self.params(), self.data_types(), self.records()];
         // The names of messages are not names of types.
         let needed = self.needed_by_messages();
-        let own = quote!(#(#sections)*);
-        let opens = imports::has_method(&quote! { #needed #own }, "opened");
+        let code = quote!(#(#sections)*);
+        let opens = imports::has_method(&quote! { #needed #code }, "opened");
         let messages = [self.messages(opens), self.schema()];
-        let aliases = self.aliases(&quote! { #(#given)* #(#messages)* #own });
+        let aliases = self.aliases(&quote! { #(#given)* #(#messages)* #code });
         // A type parameter is a `Datum`, and defaults to `Value`.
         let open = self.type_params().next().map(|_| quote!(Datum Value));
-        let imports = imports::of(&quote! { #(#given)* #aliases #needed #own #open });
+        let imports = imports::of(&quote! { #(#given)* #aliases #needed #code #open });
         let types: Vec<_> = self.type_params().map(|(_, name)| name.clone()).collect();
-        let mut module = print::items(quote! { #(#given)* #aliases #(#messages)* #own });
+        let mut module = print::items(quote! { #(#given)* #aliases #(#messages)* #code });
         records::unwrap(&mut module);
         shared::factor(&mut module);
         generic::generalise(&mut module, &types);

@@ -80,7 +80,7 @@ impl Summary {
         let may_be = |send: &Send| {
             let destination = send.to.as_ref().map(|path| part(action, path));
             index.is_none_or(|index| index == send.index)
-                && destination.zip(to).is_none_or(|(own, to)| *own == Value::Loc(to))
+                && destination.zip(to).is_none_or(|(value, to)| *value == Value::Loc(to))
                 && send.copies.iter().all(|(from, place)| body.admits(place, part(action, from)))
         };
         self.sends.as_ref().is_none_or(|sends| sends.iter().any(may_be))

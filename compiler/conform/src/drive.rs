@@ -110,9 +110,10 @@ impl<'a> Driver<'a> {
             let mut start = 0;
             while start < difference.moves.len() {
                 let all = difference.moves.iter().enumerate();
-                let mut rest =
-                    all.filter(|(at, _)| !(start..start + length).contains(at)).map(|(_, own)| own);
-                match self.play(usize::MAX, &mut |run| rest.find_map(|own| adapted(run, own)))? {
+                let mut rest = all
+                    .filter(|(at, _)| !(start..start + length).contains(at))
+                    .map(|(_, step)| step);
+                match self.play(usize::MAX, &mut |run| rest.find_map(|step| adapted(run, step)))? {
                     Outcome::Differed(shorter) => difference = shorter,
                     Outcome::Followed(_) => start += length,
                 }
@@ -256,7 +257,8 @@ fn adapted(run: &Run<'_>, step: &Move) -> Option<Move> {
         Move::Deliver { from, to, message } => {
             let wanted = Described::exactly(message, *from);
             let in_flight = |wanted| {
-                run.inbox(*to).fitting(wanted, |own| own.from == *from && run.is_alive(own))
+                run.inbox(*to)
+                    .fitting(wanted, |envelope| envelope.from == *from && run.is_alive(envelope))
             };
             if !in_flight(&wanted).is_empty() || !inputs(run.model, *to, &wanted).is_empty() {
                 return Some(step.clone());
@@ -266,9 +268,9 @@ fn adapted(run: &Run<'_>, step: &Move) -> Option<Move> {
         }
         Move::Act(node, action) => {
             let offers = run.offers(*node, run.state(*node));
-            let same = offers.iter().find(|own| *own == action);
+            let same = offers.iter().find(|offer| *offer == action);
             let action =
-                same.or_else(|| offers.iter().find(|own| similar(action).fits(own, None)))?;
+                same.or_else(|| offers.iter().find(|offer| similar(action).fits(offer, None)))?;
             Some(Move::Act(*node, action.clone()))
         }
         Move::Time | Move::Restart(..) => Some(step.clone()),

@@ -229,8 +229,8 @@ impl Replay {
             Trigger::Action(action) => {
                 let header = self.world.schema().header(action);
                 let mut offered = self.world.offered().into_iter();
-                let offer = offered.find(|own| {
-                    own.at == node && own.header == *header && own.value == action.body
+                let offer = offered.find(|offer| {
+                    offer.at == node && offer.header == *header && offer.value == action.body
                 });
                 self.number();
                 Choice::Act(node, offer.expect("the node offers its action").place)
@@ -251,10 +251,10 @@ impl Replay {
             && sends
                 .iter()
                 .zip(&event.sent)
-                .all(|(own, sent)| own.to == sent.to && own.value == sent.message.body);
+                .all(|(send, sent)| send.to == sent.to && send.value == sent.message.body);
         assert!(is_same, "the simulator sends what the search has sent");
         for (_, sent) in
-            sends.iter().zip(&event.sent).filter(|(own, _)| !own.external && !own.unknown)
+            sends.iter().zip(&event.sent).filter(|(send, _)| !send.external && !send.unknown)
         {
             self.numbers.insert(sent.id, self.next);
             self.next += 1;

@@ -62,8 +62,8 @@ pub fn pattern(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
             });
             Ok(Pattern::product(ty, parts.collect::<Result<_, _>>()?))
         }
-        Ty::List(ty) => elements(json, Collection::List, |own| pattern(model, own, ty)),
-        Ty::Bag(ty) => elements(json, Collection::Bag, |own| pattern(model, own, ty)),
+        Ty::List(ty) => elements(json, Collection::List, |element| pattern(model, element, ty)),
+        Ty::Bag(ty) => elements(json, Collection::Bag, |element| pattern(model, element, ty)),
         Ty::Map(key, value) => map(model, json, key, value),
         Ty::Sum(left, right) => match only_member(json) {
             Some(("inl", inner)) => tagged(model, Tag::Inl, inner, left),
@@ -81,7 +81,10 @@ pub fn pattern(model: &Model, json: &Json, ty: &Ty) -> Result<Pattern, String> {
         Ty::Named(name) if let Named::Data(constructors) = model.named(name) => {
             let member = only_member(json).or(json.as_str().map(|name| (name, &Json::Null)));
             let found = member.and_then(|(name, inner)| {
-                constructors.iter().find(|(own, _)| own == name).map(|(_, ty)| (name, inner, ty))
+                constructors
+                    .iter()
+                    .find(|(known, _)| known == name)
+                    .map(|(_, ty)| (name, inner, ty))
             });
             let Some((name, inner, ty)) = found else {
                 let names: Vec<_> = constructors.iter().map(|(name, _)| name).collect();
@@ -114,8 +117,8 @@ fn tuple(model: &Model, json: &Json, types: &[&Ty]) -> Result<Pattern, String> {
 
 /// A map from an array of pairs or from an object; a set also from an array of its elements.
 fn map(model: &Model, json: &Json, key: &Ty, value: &Ty) -> Result<Pattern, String> {
-    let pair = |own: &Json, other: &Json| {
-        Ok(Pattern::Product(None, vec![pattern(model, own, key)?, pattern(model, other, value)?]))
+    let pair = |first: &Json, other: &Json| {
+        Ok(Pattern::Product(None, vec![pattern(model, first, key)?, pattern(model, other, value)?]))
     };
     if let Some(members) = json.as_object() {
         let entries = members.iter().map(|(name, member)| pair(&name.as_str().into(), member));

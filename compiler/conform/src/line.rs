@@ -69,7 +69,7 @@ impl Described {
     /// Whether a message fits. `peer` is `None` if the message is an action or comes from outside.
     pub fn fits(&self, message: &Message, peer: Option<Loc>) -> bool {
         Kind::of(message) == Some(self.kind)
-            && self.peer.zip(peer).is_none_or(|(own, peer)| own == peer)
+            && self.peer.zip(peer).is_none_or(|(stated, peer)| stated == peer)
             && self.body.fits(&message.body)
     }
 

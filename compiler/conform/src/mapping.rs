@@ -152,11 +152,12 @@ impl Mapping {
 /// Whether a value meets a condition of `skip`, in which all scalars are strings.
 fn meets(value: &Json, condition: &Json) -> bool {
     match condition {
-        Json::Object(members) if !members.is_empty() => {
-            members.iter().all(|(path, own)| member(value, path).is_some_and(|it| meets(it, own)))
-        }
-        Json::Array(own) => value.as_array().is_some_and(|all| {
-            all.len() == own.len() && all.iter().zip(own).all(|(it, own)| meets(it, own))
+        Json::Object(members) if !members.is_empty() => members
+            .iter()
+            .all(|(path, wanted)| member(value, path).is_some_and(|it| meets(it, wanted))),
+        Json::Array(wanted) => value.as_array().is_some_and(|all| {
+            all.len() == wanted.len()
+                && all.iter().zip(wanted).all(|(it, wanted)| meets(it, wanted))
         }),
         Json::String(text) => scalar(value).as_ref() == Some(text),
         _ => value == condition,

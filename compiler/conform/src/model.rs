@@ -98,12 +98,12 @@ impl Model {
     /// # Errors
     /// A hint with the existing names.
     pub fn kind(&self, name: &str) -> Result<Kind, String> {
-        let has_header = |own: &Declared| {
-            own.header.tokens().iter().map(|token| token.as_str()).eq(name.split_whitespace())
+        let has_header = |message: &Declared| {
+            message.header.tokens().iter().map(|token| token.as_str()).eq(name.split_whitespace())
         };
         let find = |is_it: &dyn Fn(&Declared) -> bool| self.kinds().find(|it| is_it(self.of(*it)));
-        find(&|own| own.name == name).or_else(|| find(&has_header)).ok_or_else(|| {
-            let names: Vec<_> = self.messages.iter().map(|own| &own.name).collect();
+        find(&|message| message.name == name).or_else(|| find(&has_header)).ok_or_else(|| {
+            let names: Vec<_> = self.messages.iter().map(|message| &message.name).collect();
             alternatives(name, "message", "messages", &names)
         })
     }
@@ -149,7 +149,7 @@ impl Model {
 
     /// The index and the type of a state variable, or a hint with the existing ones.
     pub(crate) fn variable(&self, name: &str) -> Result<(usize, &Ty), String> {
-        let found = self.variables.iter().enumerate().find(|(_, (own, _))| own == name);
+        let found = self.variables.iter().enumerate().find(|(_, (known, _))| known == name);
         found.map(|(index, (_, ty))| (index, ty)).ok_or_else(|| {
             let names: Vec<_> = self.variables.iter().map(|(name, _)| name).collect();
             alternatives(name, "state", "states", &names)

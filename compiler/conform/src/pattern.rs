@@ -117,14 +117,14 @@ impl Pattern {
     pub fn fits(&self, value: &Value) -> bool {
         match (self, value) {
             (Self::Any, _) => true,
-            (Self::Is(own), _) => own.equals(value) == Some(true),
+            (Self::Is(wanted), _) => wanted.equals(value) == Some(true),
             (Self::Size(size), Value::List(all) | Value::Bag(all)) => all.len() == *size,
             (Self::Size(size), Value::Map(entries)) => entries.len() == *size,
             (Self::Product(_, parts), _) => value.components().is_some_and(|all| fit(parts, all)),
             (Self::Tagged(Tag::Inl, part), Value::Inl(inner))
             | (Self::Tagged(Tag::Inr, part), Value::Inr(inner)) => part.fits(inner),
-            (Self::Tagged(Tag::Data(own), part), Value::Data(name, inner)) => {
-                own == name && part.fits(inner)
+            (Self::Tagged(Tag::Data(wanted), part), Value::Data(name, inner)) => {
+                wanted == name && part.fits(inner)
             }
             (Self::Tagged(Tag::Signed(signer), part), Value::Signed(signed)) => {
                 signer == signed.signer() && part.fits(signed.content())
@@ -160,10 +160,12 @@ impl Pattern {
     pub fn admits(&self, path: &[usize], part: &Value) -> bool {
         let [at, rest @ ..] = path else { return self.fits(part) };
         match self {
-            Self::Product(_, parts) => parts.get(*at).is_some_and(|own| own.admits(rest, part)),
+            Self::Product(_, parts) => {
+                parts.get(*at).is_some_and(|pattern| pattern.admits(rest, part))
+            }
             Self::Is(value) => {
-                let own = value.components().and_then(|all| all.get(*at));
-                own.is_some_and(|own| Self::Is(own.clone()).admits(rest, part))
+                let component = value.components().and_then(|all| all.get(*at));
+                component.is_some_and(|component| Self::Is(component.clone()).admits(rest, part))
             }
             _ => true,
         }
@@ -202,7 +204,7 @@ impl Pattern {
             let field = fields.as_ref().and_then(|fields| fields.names().nth(at));
             let field = field.map_or((at + 1).to_string(), str::to_owned);
             let inside =
-                |own: Difference| Difference { path: format!(".{field}{}", own.path), ..own };
+                |inner: Difference| Difference { path: format!(".{field}{}", inner.path), ..inner };
             found.extend(part.differences(old, new).into_iter().map(inside));
         }
         found
@@ -229,7 +231,8 @@ fn fit_in_any_order(parts: &[Pattern], values: &[Value]) -> bool {
     }
 
     fn augment<'a>(part: &'a Pattern, slots: &mut [Slot<'a>]) -> bool {
-        while let Some(at) = slots.iter().position(|own| !own.is_visited && part.fits(own.value)) {
+        while let Some(at) = slots.iter().position(|slot| !slot.is_visited && part.fits(slot.value))
+        {
             let slot = slots.get_mut(at).expect("it was found");
             slot.is_visited = true;
             let displaced = slot.part;

@@ -58,7 +58,12 @@ impl Refusal {
             certainty: Certainty::Certain,
             line: Rc::clone(line),
             histories: run.histories.clone(),
-            arrived: run.inbox(line.node).all().filter(|own| run.is_alive(own)).cloned().collect(),
+            arrived: run
+                .inbox(line.node)
+                .all()
+                .filter(|envelope| run.is_alive(envelope))
+                .cloned()
+                .collect(),
             has_duplicates: run.has_duplicates,
         }
     }
@@ -116,7 +121,7 @@ impl Refusal {
             .setting
             .nodes
             .iter()
-            .find(|(own, _)| *own == node)
+            .find(|(other, _)| *other == node)
             .and_then(|(_, it)| it.as_ref());
         let values = process
             .machine
@@ -138,8 +143,10 @@ impl Refusal {
 
 fn contrast(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Contrast {
     let ways = whatever_the_state(run, line, &|_| true);
-    let closest =
-        ways.iter().map(|way| differences(run.model, line, way)).min_by_key(|own| own.stated.len());
+    let closest = ways
+        .iter()
+        .map(|way| differences(run.model, line, way))
+        .min_by_key(|contrast| contrast.stated.len());
     if let Some(mut contrast) = closest.filter(|contrast| !contrast.stated.is_empty()) {
         if !matches!(line.statement, Statement::Nothing | Statement::SendsNoMore) {
             contrast
@@ -191,10 +198,15 @@ fn contrast(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Con
                 .inbox(node)
                 .all()
                 .rev()
-                .filter(|own| Kind::of(&own.message) == Some(wanted.kind));
-            let all = closest_of(wanted, all.cloned().collect(), |own| (&own.message, own.from));
-            let sentence = |own: &Rc<Envelope>| {
-                format!("{node} can receive {}", shown(model, &own.message, "from", own.from))
+                .filter(|envelope| Kind::of(&envelope.message) == Some(wanted.kind));
+            let all = closest_of(wanted, all.cloned().collect(), |envelope| {
+                (&envelope.message, envelope.from)
+            });
+            let sentence = |envelope: &Rc<Envelope>| {
+                format!(
+                    "{node} can receive {}",
+                    shown(model, &envelope.message, "from", envelope.from)
+                )
             };
             let none = || format!("no `{}` is in flight to {node}", model.of(wanted.kind).name);
             or_else(all.iter().map(sentence).collect(), none)
@@ -247,7 +259,7 @@ fn receipt_hint(
             declared.name
         ));
     }
-    let is_same = |own: &Rc<Envelope>| !own.is_local() && wanted.fits(&own.message, own.from);
+    let is_same = |sent: &Rc<Envelope>| !sent.is_local() && wanted.fits(&sent.message, sent.from);
     let earlier =
         run.history(node).iter().rev().find(|entry| entry.received().is_some_and(is_same));
     let earlier = place(earlier?.line.as_ref()?.origin);
@@ -263,7 +275,7 @@ fn closest_of<T>(
     let distance = |candidate: &T| {
         let (message, peer) = parts(candidate);
         let is_other = Kind::of(message) != Some(wanted.kind);
-        let elsewhere = wanted.peer.zip(peer).is_some_and(|(own, peer)| own != peer);
+        let elsewhere = wanted.peer.zip(peer).is_some_and(|(stated, peer)| stated != peer);
         let differences =
             if is_other { 0 } else { wanted.body.differences(&message.body, &message.body).len() };
         (is_other, differences + usize::from(elsewhere))

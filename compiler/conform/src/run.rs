@@ -139,7 +139,9 @@ impl<'m> Run<'m> {
         };
         match state.faulted.is_empty() {
             true => offers,
-            false => offers.iter().filter(|own| !state.faulted.contains(own)).cloned().collect(),
+            false => {
+                offers.iter().filter(|offer| !state.faulted.contains(offer)).cloned().collect()
+            }
         }
     }
 
@@ -151,7 +153,7 @@ impl<'m> Run<'m> {
         let boots = setting.boot && (is_fresh || matches!(trigger, Trigger::Boot));
         let message =
             trigger.message().cloned().or_else(|| boots.then(|| self.model.schema.boot()));
-        let mut machine = match setting.nodes.iter().find(|(own, _)| is_fresh && *own == node) {
+        let mut machine = match setting.nodes.iter().find(|(other, _)| is_fresh && *other == node) {
             Some((_, origin)) => origin.clone(),
             None => state.after.machine.clone(),
         };
@@ -202,7 +204,7 @@ impl<'m> Run<'m> {
     pub fn push(&mut self, node: Loc, mut entry: Entry) {
         let mut owed: Vec<_> = self.owed.iter().collect();
         for sent in entry.event.iter_mut().flat_map(|event| &mut event.sent) {
-            if let Some(at) = owed.iter().position(|own| own.is_like(sent)) {
+            if let Some(at) = owed.iter().position(|other| other.is_like(sent)) {
                 *sent = Rc::clone(owed.remove(at));
             }
         }
@@ -220,7 +222,7 @@ impl<'m> Run<'m> {
         for sent in entry.sent() {
             match sent.receipts.get() {
                 0 => self.put(sent),
-                _ => self.owed.retain(|own| own.id != sent.id),
+                _ => self.owed.retain(|other| other.id != sent.id),
             }
         }
         self.history_mut(node).insert(position, entry);

@@ -220,11 +220,15 @@ impl<'m> Search<'m> {
         let is_own_fault = |line: &&Rc<Line>| match &line.statement {
             Statement::Receives(wanted) => {
                 let is_finished = |peer| heads.iter().all(|head| head.node != peer);
-                let is_similar = |own: &Rc<Envelope>| {
-                    Kind::of(&own.message) == Some(wanted.kind) && own.from == wanted.peer
+                let is_similar = |envelope: &Rc<Envelope>| {
+                    Kind::of(&envelope.message) == Some(wanted.kind) && envelope.from == wanted.peer
                 };
-                let latest =
-                    self.run.inbox(line.node).all().rev().find(|own| own.from == wanted.peer);
+                let latest = self
+                    .run
+                    .inbox(line.node)
+                    .all()
+                    .rev()
+                    .find(|envelope| envelope.from == wanted.peer);
                 wanted.peer.is_none_or(is_finished) || latest.is_some_and(is_similar)
             }
             _ => true,

@@ -55,10 +55,11 @@ pub fn whatever_the_state(
             actions.into_iter().map(Trigger::Action).map(event).collect()
         }
         Statement::Receives(wanted) => {
-            let arrived = run.inbox(node).fitting(wanted, |own| run.is_alive(own) && allows(own));
+            let arrived =
+                run.inbox(node).fitting(wanted, |sent| run.is_alive(sent) && allows(sent));
             let mut inputs = inputs(run.model, node, wanted);
             inputs.retain(|input| {
-                arrived.iter().all(|own| own.from.is_some() || own.message != *input)
+                arrived.iter().all(|sent| sent.from.is_some() || sent.message != *input)
             });
             let inputs = inputs.into_iter().map(Trigger::Input);
             arrived.into_iter().map(Trigger::Receipt).chain(inputs).map(event).collect()
@@ -85,7 +86,7 @@ pub fn variable(state: &NodeState, index: usize) -> Option<(&Value, &Value)> {
 fn stating(wanted: &Described, entry: &Entry) -> Vec<Entry> {
     let unstated = &entry.state.unstated;
     let is_first =
-        |at: usize, sent: &Envelope| !unstated.iter().take(at).any(|own| own.is_like(sent));
+        |at: usize, sent: &Envelope| !unstated.iter().take(at).any(|other| other.is_like(sent));
     let fitting = unstated.iter().enumerate();
     let fitting = fitting
         .filter(|(at, sent)| wanted.fits(&sent.message, Some(sent.to)) && is_first(*at, sent));
@@ -101,7 +102,8 @@ fn stating(wanted: &Described, entry: &Entry) -> Vec<Entry> {
 pub fn senders(run: &Run<'_>, node: Loc, state: &NodeState, wanted: &Described) -> Vec<Message> {
     let model = run.model;
     let index = wanted.kind.0;
-    let mut actions = model.messages.iter().filter(|own| own.direction == Direction::Action);
+    let mut actions =
+        model.messages.iter().filter(|message| message.direction == Direction::Action);
     if !actions.any(|action| action.summary.mentions(index)) {
         return Vec::new();
     }

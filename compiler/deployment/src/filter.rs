@@ -45,7 +45,7 @@ impl MessageFilter {
     /// Whether a message satisfies the condition for its header.
     pub fn follows(&self, msg: &Message) -> bool {
         let header = self.schema.header(msg);
-        let only = self.only.iter().find(|(own, _)| own == header);
+        let only = self.only.iter().find(|(known, _)| known == header);
         only.is_none_or(|(_, holds)| match holds.call(self.schema.body(msg)) {
             Ok(holds) => holds != Value::Bool(false),
             Err(fault) => {

@@ -171,8 +171,8 @@ impl Deployment {
 
     /// The name of the specification: its own, or that of its file.
     pub fn name(&self) -> String {
-        let own = self.analysis.hir.name.as_ref().map(ToString::to_string);
-        own.unwrap_or_else(|| {
+        let declared = self.analysis.hir.name.as_ref().map(ToString::to_string);
+        declared.unwrap_or_else(|| {
             let file = &self.analysis.sources.source(self.analysis.file).name;
             let stem = Path::new(file).file_stem().and_then(|stem| stem.to_str());
             stem.unwrap_or(file).to_owned()
@@ -202,7 +202,8 @@ impl Deployment {
         // Liars and upgrades leave some messages of the configuration out.
         let mut all = self.arrivals.iter();
         let arrival = |message| {
-            let (_, at) = all.find(|(own, _)| own == message).expect("the configuration has it");
+            let (_, at) =
+                all.find(|(other, _)| other == message).expect("the configuration has it");
             at.clone().unwrap_or(0..=0)
         };
         self.config.messages.iter().map(arrival).collect()
@@ -227,9 +228,10 @@ impl Deployment {
     /// content.
     pub fn incidents(&self, trace: &Trace) -> Vec<Incident> {
         let boots = if self.config.boot { self.config.internal().count() } else { 0 };
-        let first = self.config.messages.iter().map(|own| (&own.header, &own.text));
-        let first: Vec<_> =
-            first.chain(trace.posted().iter().map(|own| (&own.header, &own.text))).collect();
+        let first = self.config.messages.iter().map(|message| (&message.header, &message.text));
+        let first: Vec<_> = first
+            .chain(trace.posted().iter().map(|message| (&message.header, &message.text)))
+            .collect();
         history::incidents(trace, |number| {
             let (header, text) = first.get((number as usize).checked_sub(boots)?)?;
             // A body with signed values needs keys, and is not shown.
@@ -309,7 +311,9 @@ impl Deployment {
                 values: &self.values,
                 nodes: &nodes,
             };
-            Arc::new(system.map_or_else(Remembered::default, |own| Remembered::of(setting, &own)))
+            Arc::new(
+                system.map_or_else(Remembered::default, |system| Remembered::of(setting, &system)),
+            )
         };
         Arc::clone(self.remembered.get_or_init(of))
     }
@@ -319,7 +323,7 @@ impl Deployment {
     pub fn headers(&self) -> Vec<Header> {
         let hir = &self.analysis.hir;
         let literal = |message: &Message| {
-            message.header.literal().map(|tokens| Header::new(tokens.iter().map(|own| &**own)))
+            message.header.literal().map(|tokens| Header::new(tokens.iter().map(|token| &**token)))
         };
         let all: Option<Vec<Header>> = hir.messages.iter().map(literal).collect();
         all.unwrap_or_else(|| {

@@ -111,8 +111,9 @@ pub fn only(files: Vec<File>, names: &[String]) -> Result<Vec<File>, UnknownName
         files.iter().flat_map(|file| &file.entries).map(|entry| entry.name.clone()).collect();
     let is_known = |name: &String| known.iter().any(|known| known == name);
     // A word that is no name of the library stands for the names that contain it.
-    let fits = |name: &String, own: &SmolStr| own == name || !is_known(name) && own.contains(name);
-    if let Some(written) = names.iter().find(|name| !known.iter().any(|own| fits(name, own))) {
+    let fits =
+        |name: &String, entry: &SmolStr| entry == name || !is_known(name) && entry.contains(name);
+    if let Some(written) = names.iter().find(|name| !known.iter().any(|entry| fits(name, entry))) {
         let similar = evc_sema::similar(written, known.iter()).cloned();
         return Err(UnknownName { written: written.clone(), similar });
     }

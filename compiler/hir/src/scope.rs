@@ -101,8 +101,8 @@ pub fn bind(hir: &Hir, pat: &Pat, value: Expr, scope: &mut Scope) {
             }
         }
         (PatKind::Record(fields), ExprKind::Record(parts)) => {
-            for (field, own) in fields {
-                bind(hir, own, parts[hir.position(pat.ty, field)].clone(), scope);
+            for (field, inner) in fields {
+                bind(hir, inner, parts[hir.position(pat.ty, field)].clone(), scope);
             }
         }
         _ => pat.each_variable(&mut |id| {

@@ -17,10 +17,10 @@ impl Selection {
     pub fn extend(&mut self, other: Self) {
         match (self, other) {
             (Self::Whole, _) | (_, Self::Nothing) => {}
-            (Self::Fields(own), Self::Fields(other)) => {
-                own.iter_mut().zip(other).for_each(|(own, other)| own.extend(other));
+            (Self::Fields(fields), Self::Fields(other)) => {
+                fields.iter_mut().zip(other).for_each(|(field, other)| field.extend(other));
             }
-            (own, other) => *own = other,
+            (this, other) => *this = other,
         }
     }
 }

@@ -117,7 +117,10 @@ impl Con {
 
     /// The built-in constructor of that name, with the number of its arguments.
     pub fn named(name: &str) -> Option<(Self, usize)> {
-        BUILT_IN.iter().find(|(own, ..)| *own == name).map(|(_, con, arity)| (con.clone(), *arity))
+        BUILT_IN
+            .iter()
+            .find(|(known, ..)| *known == name)
+            .map(|(_, con, arity)| (con.clone(), *arity))
     }
 
     /// The names of the built-in constructors.
@@ -384,16 +387,18 @@ impl Types {
     /// Replaces a declared type without arguments by `ty`, everywhere. `ty` must not contain the
     /// declared type.
     pub fn define(&mut self, id: TypeDefId, ty: TyId) {
-        let own = self.declared(id);
-        if let Some(own) = own.filter(|own| self.shallow(*own) != self.shallow(ty)) {
+        let declared = self.declared(id);
+        if let Some(declared) =
+            declared.filter(|declared| self.shallow(*declared) != self.shallow(ty))
+        {
             self.solved += 1;
-            self.set(own, Node::Link { to: ty, since: Moment(self.solved) });
+            self.set(declared, Node::Link { to: ty, since: Moment(self.solved) });
         }
     }
 
     /// Whether a declared type was replaced.
     pub fn is_defined(&self, id: TypeDefId) -> bool {
-        self.declared(id).is_some_and(|own| self.shallow(own) != own)
+        self.declared(id).is_some_and(|declared| self.shallow(declared) != declared)
     }
 
     fn known(&self, con: ConId) -> &Known {

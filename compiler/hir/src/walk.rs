@@ -276,8 +276,8 @@ impl Property {
         let with = self.with.iter_mut().flat_map(|With { class, condition, .. }| {
             [Some(class), condition.as_mut().map(|(_, condition)| condition)]
         });
-        let own = [Some(&mut self.class), Some(&mut self.body)];
-        own.into_iter().chain(with).flatten().for_each(|part| part.apply(params));
+        let parts = [Some(&mut self.class), Some(&mut self.body)];
+        parts.into_iter().chain(with).flatten().for_each(|part| part.apply(params));
     }
 }
 

@@ -99,9 +99,9 @@ impl Memoized {
             calls: Calls::new(),
         };
         let shared = Arc::new(shared);
-        let mut own = Self { shared, parts: Row::new(), begun: false, stopped: false };
-        own.become_like(machine);
-        Some(own)
+        let mut memoized = Self { shared, parts: Row::new(), begun: false, stopped: false };
+        memoized.become_like(machine);
+        Some(memoized)
     }
 
     fn become_like(&mut self, machine: &Machine) {
@@ -123,8 +123,8 @@ impl Memoized {
         };
         let vars = machine.instance.vars.iter_mut().enumerate();
         vars.for_each(|(var, value)| {
-            let Ok(own) = layout.join(var, part);
-            *value = own;
+            let Ok(joined) = layout.join(var, part);
+            *value = joined;
         });
         (machine.begun, machine.instance.stopped) = (self.begun, self.stopped);
         machine

@@ -61,7 +61,7 @@ impl Operand {
     fn contains(&self, numbers: &BTreeSet<usize>) -> bool {
         match self {
             Self::Known(_) => false,
-            Self::Result(own) => numbers.contains(own),
+            Self::Result(number) => numbers.contains(number),
             Self::Tuple(parts) => parts.iter().any(|part| part.contains(numbers)),
             Self::Inl(inner) | Self::Inr(inner) => inner.contains(numbers),
         }
@@ -94,6 +94,8 @@ impl<'s> Responses<'s> {
     /// Whether the response of the process at a location to a message can depend on the body.
     pub fn look_at(&self, at: Loc, message: MessageId) -> bool {
         let action = self.system[self.system.root].on(message);
-        action.is_some_and(|own| Residue::new(&self.system, &self.known, at).looks_at_message(own))
+        action.is_some_and(|action| {
+            Residue::new(&self.system, &self.known, at).looks_at_message(action)
+        })
     }
 }

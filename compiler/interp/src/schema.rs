@@ -70,8 +70,8 @@ impl Messages {
         let all = |values: &[Value]| values.iter().all(|value| self.carries_well(value));
         match value {
             Value::Msg(msg) => {
-                let own = self.declared.iter().find(|own| own.header == msg.header);
-                own.is_none_or(|own| self.types.has(&msg.body, &own.ty))
+                let declared = self.declared.iter().find(|declared| declared.header == msg.header);
+                declared.is_none_or(|declared| self.types.has(&msg.body, &declared.ty))
                     && self.carries_well(&msg.body)
             }
             Value::Tuple(values) | Value::List(values) | Value::Bag(values) => all(values),

@@ -20,10 +20,10 @@ pub(crate) struct Stored {
 impl Stored {
     pub fn new(system: &System, sources: &SourceMap) -> Self {
         let machines = system.machines.iter();
-        let vars = machines.map(|own| own.vars.iter().map(|var| var.ty.clone()).collect());
-        let groups = system.machines.iter().map(|own| {
-            let ids = (0..own.groups.len() as u32).map(GroupId);
-            ids.map(|id| !own.spawns(Some(id)).is_empty()).collect()
+        let vars = machines.map(|machine| machine.vars.iter().map(|var| var.ty.clone()).collect());
+        let groups = system.machines.iter().map(|machine| {
+            let ids = (0..machine.groups.len() as u32).map(GroupId);
+            ids.map(|id| !machine.spawns(Some(id)).is_empty()).collect()
         });
         let vars = vars.collect();
         let groups = groups.collect();

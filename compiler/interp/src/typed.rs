@@ -54,18 +54,20 @@ impl Types {
 
     /// A value with the fields of its records in the order of its type.
     fn in_order(&self, value: &Value, ty: &Ty) -> Value {
-        let all = |values: &[Value], ty| values.iter().map(|own| self.in_order(own, ty)).collect();
+        let all = |values: &[Value], ty| {
+            values.iter().map(|element| self.in_order(element, ty)).collect()
+        };
         match (value, ty) {
             (Value::Record(record), Ty::Record(names, types))
                 if let Some(values) = record.in_order(names) =>
             {
                 let values = values.into_iter().zip(types.iter());
-                let values = values.map(|(own, ty)| self.in_order(own, ty));
+                let values = values.map(|(field, ty)| self.in_order(field, ty));
                 Value::product(self.fields(ty).as_ref(), values)
             }
-            (Value::Tuple(parts), Ty::Tuple(types)) if parts.len() == types.len() => {
-                Value::tuple(parts.iter().zip(types.iter()).map(|(own, ty)| self.in_order(own, ty)))
-            }
+            (Value::Tuple(parts), Ty::Tuple(types)) if parts.len() == types.len() => Value::tuple(
+                parts.iter().zip(types.iter()).map(|(part, ty)| self.in_order(part, ty)),
+            ),
             (Value::List(elements), Ty::List(ty)) => Value::List(all(elements, ty)),
             (Value::Bag(elements), Ty::Bag(ty)) => Value::Bag(all(elements, ty)),
             (Value::Map(entries), Ty::Map(key, item)) => {
@@ -77,10 +79,10 @@ impl Types {
             (Value::Signed(signed), Ty::Signed(ty)) if !self.has(signed.content(), ty) => {
                 Value::Signed(Signed::new(*signed.signer(), self.in_order(signed.content(), ty)))
             }
-            (Value::Data(own, inner), Ty::Named(name)) => {
+            (Value::Data(tag, inner), Ty::Named(name)) => {
                 let mut constructors = self.data.get(name).into_iter().flatten();
-                match constructors.find(|(name, _)| name == own.as_str()) {
-                    Some((_, ty)) => Value::Data(own.clone(), self.in_order(inner, ty).into()),
+                match constructors.find(|(name, _)| name == tag.as_str()) {
+                    Some((_, ty)) => Value::Data(tag.clone(), self.in_order(inner, ty).into()),
                     None => value.clone(),
                 }
             }
@@ -149,7 +151,11 @@ impl Types {
             }
             (Value::Record(record), Ty::Record(fields, types)) => {
                 record.has_fields(fields)
-                    && record.values().iter().zip(types.iter()).all(|(own, ty)| self.has(own, ty))
+                    && record
+                        .values()
+                        .iter()
+                        .zip(types.iter())
+                        .all(|(field, ty)| self.has(field, ty))
             }
             (Value::List(elements), Ty::List(ty)) | (Value::Bag(elements), Ty::Bag(ty)) => {
                 elements.iter().all(|element| self.has(element, ty))
@@ -162,8 +168,8 @@ impl Types {
             }
             (Value::Signed(signed), Ty::Signed(ty)) => self.has(signed.content(), ty),
             (value, Ty::Named(name)) => match (self.data.get(name), value) {
-                (Some(constructors), Value::Data(own, inner)) => {
-                    let found = constructors.iter().find(|(name, _)| name == own.as_str());
+                (Some(constructors), Value::Data(tag, inner)) => {
+                    let found = constructors.iter().find(|(name, _)| name == tag.as_str());
                     found.is_some_and(|(_, ty)| self.has(inner, ty))
                 }
                 (Some(_), _) => false,
@@ -216,9 +222,9 @@ impl Types {
                 wire::put_variant(1, out);
                 self.encode(inner, ty, out);
             }
-            (Value::Data(own, inner), Ty::Named(name)) if self.data.contains_key(name) => {
+            (Value::Data(tag, inner), Ty::Named(name)) if self.data.contains_key(name) => {
                 let constructors = self.data.get(name).into_iter().flatten();
-                let found = constructors.enumerate().find(|(_, (name, _))| name == own.as_str());
+                let found = constructors.enumerate().find(|(_, (name, _))| name == tag.as_str());
                 if let Some((index, (_, ty))) = found {
                     wire::put_variant(index as u32, out);
                     self.encode(inner, ty, out);

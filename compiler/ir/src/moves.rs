@@ -97,7 +97,7 @@ fn add_places(expr: &Expr, read: &mut Live) {
 /// Removes a local and its fields.
 fn forget(local: LocalId, live: &mut Live) {
     let whole = Place { local, field: None };
-    while let Some(place) = live.range(whole..).next().filter(|own| own.local == local).copied() {
+    while let Some(place) = live.range(whole..).next().filter(|next| next.local == local).copied() {
         live.remove(&place);
     }
 }

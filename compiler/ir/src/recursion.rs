@@ -38,19 +38,19 @@ impl Recursion {
             circle.iter().for_each(|index| set(&mut circle_of, *index, number));
             for index in &circle {
                 for other in at(&applied, *index) {
-                    let mut own = at(&known, other);
+                    let mut callee = at(&known, other);
                     if at(&circle_of, other) == number {
-                        own.recurs = true;
-                        own.counts = at(&repeated, other);
-                        set(&mut known, other, own);
+                        callee.recurs = true;
+                        callee.counts = at(&repeated, other);
+                        set(&mut known, other, callee);
                     } else {
-                        needs_others |= own.recurs || own.needs_others;
+                        needs_others |= callee.recurs || callee.needs_others;
                     }
                 }
             }
             for index in circle {
-                let own = at(&known, index);
-                set(&mut known, index, Known { needs_others, ..own });
+                let facts = at(&known, index);
+                set(&mut known, index, Known { needs_others, ..facts });
             }
         }
         Self { functions: known }
@@ -68,8 +68,8 @@ impl Recursion {
 
     /// Whether a function is recursive and applies no other recursive function.
     pub fn recurs_alone(&self, id: FunctionId) -> bool {
-        let own = at(&self.functions, id.index());
-        own.recurs && !own.needs_others
+        let facts = at(&self.functions, id.index());
+        facts.recurs && !facts.needs_others
     }
 }
 

@@ -87,10 +87,10 @@ impl Types {
         }
         match ty {
             Ty::Named(name) => {
-                if let Some(own) = self.0.get(name) {
-                    let mut own = own.clone();
-                    self.reveal(&mut own);
-                    *ty = own;
+                if let Some(revealed) = self.0.get(name) {
+                    let mut revealed = revealed.clone();
+                    self.reveal(&mut revealed);
+                    *ty = revealed;
                 }
             }
             Ty::Tuple(parts) | Ty::Record(_, parts) => {

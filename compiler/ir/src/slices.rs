@@ -75,8 +75,8 @@ pub fn slices(action: &Action) -> Option<Vec<Slice>> {
     }
     // The statements that have no effect, but may fault.
     let is_left = |at: usize, stmt: &Stmt| {
-        let own = std::slice::from_ref(stmt);
-        !covered.contains(&at) && may_fault(own) && !has_effect(own)
+        let alone = std::slice::from_ref(stmt);
+        !covered.contains(&at) && may_fault(alone) && !has_effect(alone)
     };
     let (_, rest) = closed(&action.body, BTreeSet::new(), &|sets, at, stmt| match stmt {
         stmt if is_left(at, stmt) => Some(stmt.clone()),
@@ -113,7 +113,7 @@ fn read(part: &Expr) -> Option<VarId> {
 /// The slice with an effect. Adds the places of its statements to `covered`.
 fn slice(effect: Effect, wanted: Wanted, block: &[Stmt], covered: &mut BTreeSet<usize>) -> Slice {
     let (places, body) = closed(block, wanted.sets.clone(), &|sets, at, stmt| {
-        let sends = wanted.sends.filter(|own| *own == at);
+        let sends = wanted.sends.filter(|place| *place == at);
         Wanted { sets: sets.clone(), sends, stops: wanted.stops }.of(stmt)
     });
     covered.extend(places);
@@ -150,8 +150,8 @@ fn with_bindings(
     let mut kept: Vec<(usize, Stmt)> = Vec::new();
     for (at, stmt) in block.iter().enumerate().rev() {
         let is_read = || kept.iter().any(|(_, later)| binds_for(stmt, std::slice::from_ref(later)));
-        let own = part(at, stmt).or_else(|| is_read().then(|| stmt.clone()));
-        kept.extend(own.map(|own| (at, own)));
+        let needed = part(at, stmt).or_else(|| is_read().then(|| stmt.clone()));
+        kept.extend(needed.map(|needed| (at, needed)));
     }
     kept.reverse();
     kept
@@ -162,21 +162,21 @@ fn with_bindings(
 pub fn with_effects(block: &[Stmt], is_kept: &dyn Fn(&StmtKind) -> bool) -> Vec<Stmt> {
     let is_full = |stmt: &Stmt| visit::blocks(stmt).iter().any(|block| !block.is_empty());
     let part = |at: usize, stmt: &Stmt| {
-        let mut own = stmt.clone();
-        for inner in visit::blocks_mut(&mut own) {
+        let mut pruned = stmt.clone();
+        for inner in visit::blocks_mut(&mut pruned) {
             *inner = with_effects(inner, is_kept);
         }
-        let is_needed = match &own.kind {
+        let is_needed = match &pruned.kind {
             StmtKind::Let(..) => {
                 let later = block.get(at + 1..).expect("the statement is in its block");
                 !binds_for(stmt, later)
             }
             StmtKind::If(..) | StmtKind::Case(..) | StmtKind::For(..) => {
-                !is_full(stmt) || is_full(&own)
+                !is_full(stmt) || is_full(&pruned)
             }
             effect => is_kept(effect),
         };
-        is_needed.then_some(own)
+        is_needed.then_some(pruned)
     };
     with_bindings(block, part).into_iter().map(|(_, stmt)| stmt).collect()
 }

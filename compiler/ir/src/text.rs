@@ -100,9 +100,9 @@ pub fn print(system: &System) -> String {
 
 fn whole(system: &System) -> String {
     let mut out = String::new();
-    let own = name(&system.name);
+    let title = name(&system.name);
     let file = names::escaped(&system.file, "\"");
-    let _ = write!(out, "system {own} from \"{file}\"");
+    let _ = write!(out, "system {title} from \"{file}\"");
     if system.root.index() > 0 {
         let _ = write!(out, " runs {}", name(&system[system.root].name));
     }
@@ -147,14 +147,14 @@ pub(crate) fn definition(
 }
 
 fn type_text(def: &TypeDef, out: &mut String) {
-    let own = names::type_name(&def.name);
+    let declared = names::type_name(&def.name);
     let _ = match &def.kind {
-        TypeKind::Parameter => writeln!(out, "type {own}"),
-        TypeKind::Abstract(kind) => writeln!(out, "abstype {own} = {}", ty(kind)),
+        TypeKind::Parameter => writeln!(out, "type {declared}"),
+        TypeKind::Abstract(kind) => writeln!(out, "abstype {declared} = {}", ty(kind)),
         TypeKind::Data(constructors) => {
             let all = constructors.iter();
-            let all = all.map(|(own, part)| format!("{} of {}", name(own), ty(part)));
-            writeln!(out, "data {own} = {}", all.collect::<Vec<_>>().join(" | "))
+            let all = all.map(|(tag, part)| format!("{} of {}", name(tag), ty(part)));
+            writeln!(out, "data {declared} = {}", all.collect::<Vec<_>>().join(" | "))
         }
     };
 }
@@ -184,9 +184,9 @@ fn function_text(system: &System, function: &Function, out: &mut String) {
     let params = function.locals.iter().take(function.params).zip(&printer.names);
     let params: Vec<_> =
         params.map(|(local, name)| format!("{name} : {}", ty(&local.ty))).collect();
-    let own = names::function(&function.name);
+    let declared = names::function(&function.name);
     let result = ty(&function.body.ty);
-    let _ = writeln!(out, "function {own}({}) : {result} =", params.join(", "));
+    let _ = writeln!(out, "function {declared}({}) : {result} =", params.join(", "));
     let _ = writeln!(out, "  {}", printer.expr(&function.body));
 }
 
@@ -224,15 +224,15 @@ fn machine_text(system: &System, machine: &Machine, out: &mut String) {
 
 /// A state variable with its type, perhaps with names of its components.
 fn variable(var: &StateVar) -> String {
-    let own = name(&var.name);
+    let label = name(&var.name);
     match &var.ty {
         Ty::Tuple(types) if !var.fields.is_empty() => {
             let fields = var.fields.iter().zip(types.iter());
             let fields: Vec<_> =
-                fields.map(|(own, part)| format!("{} : {}", name(own), ty(part))).collect();
-            format!("{own} : ({})", fields.join(", "))
+                fields.map(|(field, part)| format!("{} : {}", name(field), ty(part))).collect();
+            format!("{label} : ({})", fields.join(", "))
         }
-        whole => format!("{own} : {}", ty(whole)),
+        whole => format!("{label} : {}", ty(whole)),
     }
 }
 
@@ -263,8 +263,8 @@ pub fn trigger(system: &System, trigger: Trigger) -> String {
     }
 }
 
-fn numbered(own: String, number: u32) -> String {
-    if number < 2 { own } else { format!("{own}.{number}") }
+fn numbered(stem: String, number: u32) -> String {
+    if number < 2 { stem } else { format!("{stem}.{number}") }
 }
 
 /// The names of locals, with numbers that distinguish them from each other and from the names in
@@ -302,17 +302,17 @@ impl<'a> Printer<'a> {
         let typed = context::Typed::of(system, all.iter().copied()).places;
         let taken = taken(system, machine, all.iter().map(|(expr, _)| *expr));
         let names = distinct(locals, &taken).into_iter();
-        let names = names.map(|(own, number)| numbered(name(&own), number)).collect();
+        let names = names.map(|(stem, number)| numbered(name(&stem), number)).collect();
         Self { system, machine, locals, names, typed }
     }
 
     fn action(&self, action: &Action, out: &mut String) {
         let Some(machine) = self.machine else { return };
-        let own = trigger(self.system, action.trigger);
+        let event = trigger(self.system, action.trigger);
         let _ = match action.trigger {
-            Trigger::Receive(_) => write!(out, "  on {own} {}", self.pat(&action.pattern)),
-            Trigger::Other => write!(out, "  on {own}"),
-            Trigger::Offer => write!(out, "  {own}"),
+            Trigger::Receive(_) => write!(out, "  on {event} {}", self.pat(&action.pattern)),
+            Trigger::Other => write!(out, "  on {event}"),
+            Trigger::Offer => write!(out, "  {event}"),
         };
         if let Some(guard) = &action.guard {
             let _ = write!(out, " when {}", self.expr(guard));
@@ -363,9 +363,9 @@ impl<'a> Printer<'a> {
 
     /// A statement that takes one line.
     fn simple(&self, stmt: &Stmt) -> String {
-        let var = |id: VarId| self.machine.map_or(String::new(), |own| name(&own[id].name));
+        let var = |id: VarId| self.machine.map_or(String::new(), |machine| name(&machine[id].name));
         let group_name =
-            |id: GroupId| self.machine.map_or(String::new(), |own| name(&own[id].name));
+            |id: GroupId| self.machine.map_or(String::new(), |machine| name(&machine[id].name));
         match &stmt.kind {
             StmtKind::Let(pat, value) => format!("let {} = {}", self.pat(pat), self.expr(value)),
             StmtKind::Set(id, value) => format!("{} := {}", var(*id), self.expr(value)),
@@ -402,11 +402,11 @@ impl<'a> Printer<'a> {
     /// The local for the values that a group yields, with its type if the group has no machines
     /// that determine it.
     fn result(&self, group: GroupId, id: LocalId) -> String {
-        let own = self.local(id.index());
+        let text = self.local(id.index());
         let empty = self.machine.is_some_and(|machine| machine[group].machines.is_empty());
         match self.locals.get(id.index()) {
-            Some(local) if empty => format!("{own} : {}", ty(&local.ty)),
-            _ => own,
+            Some(local) if empty => format!("{text} : {}", ty(&local.ty)),
+            _ => text,
         }
     }
 
@@ -427,7 +427,7 @@ impl<'a> Printer<'a> {
             Shape::Inr(pat) => format!("inr {}", self.pat(pat)),
             Shape::Nil => "[]".to_owned(),
             Shape::Cons(head, tail) => format!("{} . {}", self.pat(head), self.pat(tail)),
-            Shape::Data(own, pat) => format!("{} {}", name(own), self.pat(pat)),
+            Shape::Data(tag, pat) => format!("{} {}", name(tag), self.pat(pat)),
         }
     }
 

@@ -123,13 +123,13 @@ impl Ty {
     }
 
     fn write(&self, f: &mut fmt::Formatter<'_>, at: u8) -> fmt::Result {
-        let own = match self {
+        let level = match self {
             Self::Function(..) => 0,
             Self::Sum(..) => 1,
             Self::Tuple(_) => 2,
             _ => 3,
         };
-        if own < at {
+        if level < at {
             f.write_str("(")?;
         }
         match self {
@@ -181,7 +181,7 @@ impl Ty {
                 to.write(f, 0)?;
             }
         }
-        if own < at { f.write_str(")") } else { Ok(()) }
+        if level < at { f.write_str(")") } else { Ok(()) }
     }
 }
 

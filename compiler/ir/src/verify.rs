@@ -183,7 +183,7 @@ impl<'a> Checker<'a> {
             Ty::List(_) => matches!(shapes[..], [Shape::Nil, Shape::Cons(..)]),
             ty => {
                 let all = self.constructors(ty)?;
-                let is = |shape: &Shape, name| matches!(shape, Shape::Data(own, _) if own == name);
+                let is = |shape: &Shape, name| matches!(shape, Shape::Data(tag, _) if tag == name);
                 let mut pairs = shapes.iter().zip(all);
                 shapes.len() == all.len() && pairs.all(|(shape, (name, _))| is(shape, name))
             }
@@ -203,7 +203,7 @@ impl<'a> Checker<'a> {
             }
             (Shape::Nil, Ty::List(_)) => Ok(()),
             (Shape::Data(name, pat), ty) => {
-                let found = self.constructors(ty)?.iter().find(|(own, _)| own == name);
+                let found = self.constructors(ty)?.iter().find(|(tag, _)| tag == name);
                 let (_, ty) = found.ok_or_else(|| format!("{name} is no constructor of {ty}"))?;
                 self.bind(pat, ty, path)
             }

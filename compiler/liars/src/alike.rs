@@ -31,7 +31,8 @@ pub(super) fn distinct(
     for lie in lies {
         let needs = signatures(&lie.msg.body, liars, false);
         let needs: BTreeSet<Fact> = needs.iter().map(|value| numbers[value]).collect();
-        if let Some(response) = listeners.and_then(|own| own.response(lie.to, &lie.msg)) {
+        if let Some(response) = listeners.and_then(|listeners| listeners.response(lie.to, &lie.msg))
+        {
             let key = (lie.to, lie.msg.index, lie.msg.authentic, response, needs.clone());
             if let Some(same) = first.get(&key) {
                 alike.insert((lie.to, lie.msg.clone()), same.clone());
@@ -61,12 +62,12 @@ fn facts(
     for Lie { to, msg, .. } in lies {
         for value in signatures(&msg.body, liars, false) {
             let response = || listeners?.response(*to, msg).filter(|_| value == msg.body);
-            let own = uses.entry(value.clone()).or_insert_with(|| Some((msg.index, Vec::new())));
-            match (own.as_mut(), response()) {
+            let usage = uses.entry(value.clone()).or_insert_with(|| Some((msg.index, Vec::new())));
+            match (usage.as_mut(), response()) {
                 (Some((index, effects)), Some(response)) if *index == msg.index => {
                     effects.push((*to, response));
                 }
-                _ => *own = None,
+                _ => *usage = None,
             }
         }
     }

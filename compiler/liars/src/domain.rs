@@ -67,14 +67,16 @@ impl<'a> Common<'a> {
 
     /// Notes a value, whose digest may occur.
     fn digest(&mut self, value: &Value, ty: &Ty) {
-        let Some(digest) = value.digest().filter(|own| !self.digests.contains_key(own)) else {
+        let Some(digest) = value.digest().filter(|digest| !self.digests.contains_key(digest))
+        else {
             return;
         };
         self.digests.insert(digest, ty.clone());
-        let place = self.everywhere.iter().position(|(own, _)| own == ty).unwrap_or_else(|| {
-            self.everywhere.push((ty.clone(), Domain::default()));
-            self.everywhere.len() - 1
-        });
+        let place =
+            self.everywhere.iter().position(|(other, _)| other == ty).unwrap_or_else(|| {
+                self.everywhere.push((ty.clone(), Domain::default()));
+                self.everywhere.len() - 1
+            });
         let mut domain = std::mem::take(&mut self.everywhere[place].1);
         domain.put(value, ty, self, false);
         self.everywhere[place].1 = domain;
@@ -83,11 +85,11 @@ impl<'a> Common<'a> {
     /// The domain that contains the value with this digest, if that value occurs.
     fn digested(&self, digest: &Digest) -> Option<&Domain> {
         let ty = self.digests.get(digest)?;
-        self.everywhere.iter().find(|(own, _)| own == ty).map(|(_, domain)| domain)
+        self.everywhere.iter().find(|(other, _)| other == ty).map(|(_, domain)| domain)
     }
 
     fn atom(&mut self, value: &Value, ty: &Ty) {
-        let place = self.atoms.iter().position(|(own, _)| own == ty).unwrap_or_else(|| {
+        let place = self.atoms.iter().position(|(other, _)| other == ty).unwrap_or_else(|| {
             self.atoms.push((ty.clone(), Vec::new()));
             self.atoms.len() - 1
         });
@@ -98,14 +100,14 @@ impl<'a> Common<'a> {
     }
 
     fn sign(&mut self, value: &Value, signed: &Signed<Value>, ty: &Ty) {
-        let place = self.signed.iter().position(|(own, ..)| own == ty).unwrap_or_else(|| {
+        let place = self.signed.iter().position(|(other, ..)| other == ty).unwrap_or_else(|| {
             self.signed.push((ty.clone(), Domain::default(), Vec::new()));
             self.signed.len() - 1
         });
         let mut contents = std::mem::take(&mut self.signed[place].1);
         contents.add(signed.content(), ty, self);
-        let (_, own, honest) = &mut self.signed[place];
-        *own = contents;
+        let (_, domain, honest) = &mut self.signed[place];
+        *domain = contents;
         if !self.liars.contains(signed.signer()) && !honest.contains(value) {
             honest.push(value.clone());
         }
@@ -116,8 +118,8 @@ impl<'a> Common<'a> {
         let Ty::Named(name) = ty else { return None };
         match &self.system.types.iter().find(|def| def.name == *name)?.kind {
             TypeKind::Data(all) => {
-                let own = all.iter().find(|(own, _)| own == constructor.as_str());
-                own.map(|(_, ty)| ty.clone())
+                let found = all.iter().find(|(name, _)| name == constructor.as_str());
+                found.map(|(_, ty)| ty.clone())
             }
             TypeKind::Parameter | TypeKind::Abstract(_) => None,
         }
@@ -135,8 +137,8 @@ impl Domain {
         if is_new {
             common.digest(value, ty);
         }
-        let mut all = |own: &mut Option<(Box<Self>, usize)>, elements: &[Value], ty: &Ty| {
-            let (domain, length) = own.get_or_insert_default();
+        let mut all = |slot: &mut Option<(Box<Self>, usize)>, elements: &[Value], ty: &Ty| {
+            let (domain, length) = slot.get_or_insert_default();
             *length = elements.len().max(*length);
             elements.iter().for_each(|element| domain.put(element, ty, &mut *common, is_new));
         };
@@ -152,11 +154,11 @@ impl Domain {
             }
             (Value::List(elements), Ty::List(ty)) => all(&mut self.lists, elements, ty),
             (Value::Bag(elements), Ty::Bag(ty)) => all(&mut self.bags, elements, ty),
-            (Value::Map(entries), Ty::Map(own, other)) => {
+            (Value::Map(entries), Ty::Map(key_ty, other)) => {
                 let (parts, length) = self.maps.get_or_insert_default();
                 *length = entries.len().max(*length);
                 for (key, value) in entries.iter() {
-                    parts[0].put(key, own, &mut *common, is_new);
+                    parts[0].put(key, key_ty, &mut *common, is_new);
                     parts[1].put(value, other, &mut *common, is_new);
                 }
             }
@@ -240,13 +242,17 @@ impl Domain {
         }
         for (inner, make) in [(&self.left, Value::Inl as fn(_) -> _), (&self.right, Value::Inr)] {
             let inner = inner.iter().flat_map(|inner| part(inner));
-            values.extend(inner.map(|own| make(own.into())));
+            values.extend(inner.map(|value| make(value.into())));
         }
         for (name, inner) in &self.data {
-            values.extend(part(inner).into_iter().map(|own| Value::Data(name.clone(), own.into())));
+            values.extend(
+                part(inner).into_iter().map(|value| Value::Data(name.clone(), value.into())),
+            );
         }
-        let signed =
-            self.signed.as_ref().and_then(|ty| common.signed.iter().find(|(own, ..)| own == ty));
+        let signed = self
+            .signed
+            .as_ref()
+            .and_then(|ty| common.signed.iter().find(|(other, ..)| other == ty));
         if let Some((_, contents, honest)) = signed {
             for content in part(contents) {
                 let sign = |liar: &Loc| Value::Signed(Signed::new(*liar, content.clone()));
@@ -280,46 +286,46 @@ impl Domain {
     /// The domain of a type whose values occur nowhere: atoms are those of other places. `around`
     /// are the types that contain it.
     pub(crate) fn of_type(ty: &Ty, common: &Common<'_>, around: &[&Ty]) -> Self {
-        let mut own = Self::default();
+        let mut domain = Self::default();
         if around.len() > DEPTH_MAX && around.contains(&ty) {
-            return own;
+            return domain;
         }
         let around = [around, &[ty]].concat();
         let inner = |ty: &Ty| Self::of_type(ty, common, &around);
         let atoms = || {
-            let known = common.atoms.iter().find(|(own, _)| own == ty);
+            let known = common.atoms.iter().find(|(other, _)| other == ty);
             known.map(|(_, values)| values.clone()).unwrap_or_default()
         };
         match ty {
-            Ty::Unit => own.atoms = vec![Value::Unit],
-            Ty::Bool => own.atoms = [false, true].map(Value::Bool).into(),
-            Ty::Int | Ty::Real | Ty::Str | Ty::Tok | Ty::Loc | Ty::Digest => own.atoms = atoms(),
+            Ty::Unit => domain.atoms = vec![Value::Unit],
+            Ty::Bool => domain.atoms = [false, true].map(Value::Bool).into(),
+            Ty::Int | Ty::Real | Ty::Str | Ty::Tok | Ty::Loc | Ty::Digest => domain.atoms = atoms(),
             Ty::Tuple(parts) | Ty::Record(_, parts) => {
                 let form = (parts.len(), ty.fields().map(Fields::new));
-                own.tuples.insert(form, parts.iter().map(inner).collect());
+                domain.tuples.insert(form, parts.iter().map(inner).collect());
             }
-            Ty::List(ty) => own.lists = Some((inner(ty).into(), 1)),
-            Ty::Bag(ty) => own.bags = Some((inner(ty).into(), 1)),
-            Ty::Map(key, value) => own.maps = Some(([inner(key), inner(value)].into(), 1)),
+            Ty::List(ty) => domain.lists = Some((inner(ty).into(), 1)),
+            Ty::Bag(ty) => domain.bags = Some((inner(ty).into(), 1)),
+            Ty::Map(key, value) => domain.maps = Some(([inner(key), inner(value)].into(), 1)),
             Ty::Sum(left, right) => {
-                (own.left, own.right) = (Some(inner(left).into()), Some(inner(right).into()));
+                (domain.left, domain.right) = (Some(inner(left).into()), Some(inner(right).into()));
             }
-            Ty::Signed(ty) => own.signed = Some((**ty).clone()),
+            Ty::Signed(ty) => domain.signed = Some((**ty).clone()),
             Ty::Named(name) => {
                 let def = common.system.types.iter().find(|def| def.name == *name);
                 match def.map(|def| &def.kind) {
                     Some(TypeKind::Data(constructors)) => {
                         for (name, ty) in constructors {
-                            own.data.insert(Tok::new(name), inner(ty));
+                            domain.data.insert(Tok::new(name), inner(ty));
                         }
                     }
                     Some(TypeKind::Abstract(ty)) => return inner(ty),
-                    Some(TypeKind::Parameter) | None => own.atoms = atoms(),
+                    Some(TypeKind::Parameter) | None => domain.atoms = atoms(),
                 }
             }
             Ty::Msg | Ty::Function(..) => {}
         }
-        own
+        domain
     }
 }
 
@@ -327,9 +333,9 @@ impl Domain {
 /// come first.
 fn combinations(places: &[Vec<Value>], most: usize) -> Vec<Vec<Value>> {
     let mut all = Vec::new();
-    let last: usize = places.iter().map(|own| own.len().saturating_sub(1)).sum();
+    let last: usize = places.iter().map(|values| values.len().saturating_sub(1)).sum();
     for rank in 0..=last {
-        if places.iter().all(|own| !own.is_empty()) && all.len() < most {
+        if places.iter().all(|values| !values.is_empty()) && all.len() < most {
             choose(places, rank, &mut Vec::new(), most, &mut all);
         }
     }
@@ -351,14 +357,14 @@ fn choose(
         }
         return;
     };
-    let room: usize = rest.iter().map(|own| own.len() - 1).sum();
+    let room: usize = rest.iter().map(|values| values.len() - 1).sum();
     let least = rank.saturating_sub(room);
-    for (own, value) in first.iter().enumerate().take(rank + 1).skip(least) {
+    for (at, value) in first.iter().enumerate().take(rank + 1).skip(least) {
         if all.len() == most {
             return;
         }
         begun.push(value.clone());
-        choose(rest, rank - own, begun, most, all);
+        choose(rest, rank - at, begun, most, all);
         begun.pop();
     }
 }
@@ -398,7 +404,7 @@ fn extended<T: Clone>(
         start = end;
     }
     let value = |at: usize| values[at].clone();
-    all.into_iter().map(|own| own.into_iter().map(value).collect()).collect()
+    all.into_iter().map(|indices| indices.into_iter().map(value).collect()).collect()
 }
 
 #[cfg(test)]

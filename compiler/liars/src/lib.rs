@@ -198,7 +198,7 @@ impl<'a> Universe<'a> {
 
     /// Adds a message that occurs.
     fn add(&mut self, header: &Header, body: &Value) {
-        let Some(index) = self.schema.headers().iter().position(|own| *own == header) else {
+        let Some(index) = self.schema.headers().iter().position(|other| *other == header) else {
             // The boot message is not declared.
             return;
         };
@@ -259,7 +259,7 @@ impl<'a> Universe<'a> {
         let ty = || Domain::of_type(&self.system.messages[index].ty, &self.common, &[]);
         let domain = self.domains[index].clone().unwrap_or_else(ty);
         let (bodies, is_all) = domain.values(&self.common, most);
-        let listener = |to: &Loc| listeners.and_then(|own| own.at(*to, index));
+        let listener = |to: &Loc| listeners.and_then(|listeners| listeners.at(*to, index));
         let listening: Option<Vec<_>> = honest.iter().map(listener).collect();
         let Some(listening) = listening.filter(|_| !is_all && !self.schema.authenticates()) else {
             return (bodies.into_iter().map(|body| (body, honest.to_vec())).collect(), is_all);
@@ -268,9 +268,9 @@ impl<'a> Universe<'a> {
         let mut effective = BTreeMap::<Value, Vec<Loc>>::new();
         let mut is_all = true;
         for (to, listener) in honest.iter().zip(listening) {
-            let (own, is_whole) = domain.effective(&self.common, most, &listener);
+            let (found, is_whole) = domain.effective(&self.common, most, &listener);
             is_all &= is_whole;
-            own.into_iter().for_each(|body| effective.entry(body).or_default().push(*to));
+            found.into_iter().for_each(|body| effective.entry(body).or_default().push(*to));
         }
         if !is_all && effective.len() < bodies.len() {
             // The search for the effective bodies did not finish.
@@ -290,7 +290,7 @@ impl<'a> Universe<'a> {
 /// Whether a value contains a location.
 fn mentions(value: &Value, loc: Loc) -> bool {
     match value {
-        Value::Loc(own) => *own == loc,
+        Value::Loc(other) => *other == loc,
         Value::Signed(signed) => *signed.signer() == loc || mentions(signed.content(), loc),
         Value::Tuple(parts) | Value::List(parts) | Value::Bag(parts) => {
             parts.iter().any(|part| mentions(part, loc))

@@ -76,8 +76,8 @@ impl<'a> Listeners<'a> {
     /// what the process ignores.
     pub fn at(&self, to: Loc, index: usize) -> Option<impl Listener> {
         let (_, process) = self.nodes.iter().find(|(loc, _)| *loc == to)?;
-        let own = ListeningNode { listeners: self, process, to, index: index as u32 };
-        (!self.told.contains(&index)).then_some(own)
+        let listener = ListeningNode { listeners: self, process, to, index: index as u32 };
+        (!self.told.contains(&index)).then_some(listener)
     }
 }
 

@@ -77,7 +77,7 @@ pub(crate) fn check(hir: &Hir, system: &mut System) -> Vec<Diagnostic> {
         let var = root.vars.iter().find(|var| var.parts.contains(&carry.part));
         let is_group = root.groups.iter().any(|group| group.parts.contains(&carry.part));
         let mut earlier = carries.iter().zip(&hir.carries).take(number);
-        if let Some((_, first)) = earlier.find(|(own, _)| own.part == carry.part) {
+        if let Some((_, first)) = earlier.find(|(other, _)| other.part == carry.part) {
             let title = format!("`{name}` is carried twice");
             let twice = error(span, title).here("again").label(first.part.span, "first here");
             found.push(twice.help("remove one: only two neighbouring versions ever meet"));

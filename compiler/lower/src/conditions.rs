@@ -116,5 +116,5 @@ pub(crate) fn implies(one: &Expr, other: &Expr) -> bool {
     let mut wanted = Vec::new();
     conjuncts(one, &mut known);
     conjuncts(other, &mut wanted);
-    wanted.iter().all(|part| known.iter().any(|own| is_among(own, part)))
+    wanted.iter().all(|part| known.iter().any(|fact| is_among(fact, part)))
 }

@@ -28,12 +28,12 @@ pub(crate) fn signatures(system: &System) -> Vec<Diagnostic> {
             let message = message.filter(|message| message.direction != Direction::Action);
             let known = Vec::new();
             let outside = BTreeMap::new();
-            let mut own = Action { system, machine, message, known, outside, found };
+            let mut walk = Action { system, machine, message, known, outside, found };
             if message.is_some() {
-                own.bind(&action.pattern, true);
+                walk.bind(&action.pattern, true);
             }
-            own.block(&action.body);
-            found = own.found;
+            walk.block(&action.body);
+            found = walk.found;
         }
     }
     found.dedup_by(|one, other| one.primary.span == other.primary.span);
@@ -102,9 +102,9 @@ impl<'s> Action<'s> {
                     self.bind_to(value, visit::stmt_patterns(stmt));
                 }
                 StmtKind::If(condition, yes, no) => {
-                    self.under(condition, |own| {
-                        own.block(yes);
-                        own.block(no);
+                    self.under(condition, |this| {
+                        this.block(yes);
+                        this.block(no);
                     });
                     continue;
                 }
@@ -121,14 +121,14 @@ impl<'s> Action<'s> {
                     self.signature(signer);
                 }
                 self.expr(condition);
-                self.under(condition, |own| {
-                    own.expr(yes);
-                    own.expr(no);
+                self.under(condition, |this| {
+                    this.expr(yes);
+                    this.expr(no);
                 });
             }
             ExprKind::And(a, b) | ExprKind::Or(a, b) => {
                 self.expr(a);
-                self.under(a, |own| own.expr(b));
+                self.under(a, |this| this.expr(b));
             }
             ExprKind::Let(_, value, _) | ExprKind::Case(value, _) | ExprKind::Each(_, value, _) => {
                 self.expr(value);

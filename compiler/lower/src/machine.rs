@@ -54,8 +54,8 @@ impl<'a> Lowering<'a> {
     }
 
     /// Reserves the name and id of a machine.
-    fn reserve(&mut self, own: SmolStr) -> MachineId {
-        self.machines.push((self.machine_names.take(own), None));
+    fn reserve(&mut self, name: SmolStr) -> MachineId {
+        self.machines.push((self.machine_names.take(name), None));
         MachineId(self.machines.len() as u32 - 1)
     }
 
@@ -186,10 +186,11 @@ impl<'a> Lowering<'a> {
                     }
                     continue;
                 }
-                let own = plan.guards.get(&id).cloned().unwrap_or_else(|| truth(true, init.span));
-                let own = both(guard.clone(), own);
-                if is_root && !implies(&own, &condition) {
-                    first.push(computed(init, Some(own)));
+                let needed =
+                    plan.guards.get(&id).cloned().unwrap_or_else(|| truth(true, init.span));
+                let needed = both(guard.clone(), needed);
+                if is_root && !implies(&needed, &condition) {
+                    first.push(computed(init, Some(needed)));
                 }
             }
         }

@@ -10,17 +10,17 @@ pub(crate) struct Names(BTreeMap<SmolStr, u32>);
 
 impl Names {
     /// Reserves a name. If it is taken, appends the first free number from 2 on.
-    pub fn take(&mut self, own: SmolStr) -> SmolStr {
-        let Some(mut number) = self.0.get(&own).copied() else {
-            self.0.insert(own.clone(), 2);
-            return own;
+    pub fn take(&mut self, stem: SmolStr) -> SmolStr {
+        let Some(mut number) = self.0.get(&stem).copied() else {
+            self.0.insert(stem.clone(), 2);
+            return stem;
         };
         loop {
-            let name = format_smolstr!("{own}{number}");
+            let name = format_smolstr!("{stem}{number}");
             number += 1;
             if !self.0.contains_key(&name) {
                 self.0.insert(name.clone(), 2);
-                self.0.insert(own, number);
+                self.0.insert(stem, number);
                 return name;
             }
         }

@@ -194,7 +194,7 @@ impl<'a> Lowering<'a> {
                 let ty = selected_ty(&self.types.revealed(&record.ty), selection);
                 let fields =
                     self.fields_of(Value::Dynamic(record), out).into_iter().zip(selections);
-                let fields = fields.map(|(value, own)| self.selected(value, own, out));
+                let fields = fields.map(|(value, selection)| self.selected(value, selection, out));
                 Ok(Expr::new(ExprKind::Tuple(fields.collect::<Lowered<_>>()?), ty, span))
             }
         }
@@ -229,7 +229,8 @@ fn selected_ty(ty: &Ty, selection: &Selection) -> Ty {
         (Selection::Whole, _) => ty.clone(),
         (Selection::Nothing, _) => Ty::Unit,
         (Selection::Fields(selections), Ty::Record(fields, types)) => {
-            let types = types.iter().zip(selections).map(|(ty, own)| selected_ty(ty, own));
+            let types =
+                types.iter().zip(selections).map(|(ty, selection)| selected_ty(ty, selection));
             Ty::Record(fields.clone(), types.collect())
         }
         (Selection::Fields(_), _) => panic!("only records have fields"),

@@ -315,7 +315,7 @@ impl Session {
             "kind": self.client.symbol(symbol_kind(entry.sort)),
             "range": range(entry.span),
             "selectionRange": range(entry.place),
-            "children": entry.inside.iter().map(|own| self.symbol(lines, own)).collect::<Value>(),
+            "children": entry.inside.iter().map(|child| self.symbol(lines, child)).collect::<Value>(),
         })
     }
 
@@ -405,11 +405,11 @@ impl Session {
             let around = shape::around(&checked.analysis.program, checked.text(), offset);
             around.into_iter().rev().fold(Value::Null, |parent, bytes| {
                 let bytes = bytes.start as u32..bytes.end as u32;
-                let mut own = json!({ "range": range(&lines, bytes, self.client.encoding) });
-                if let Some(fields) = own.as_object_mut().filter(|_| !parent.is_null()) {
+                let mut selection = json!({ "range": range(&lines, bytes, self.client.encoding) });
+                if let Some(fields) = selection.as_object_mut().filter(|_| !parent.is_null()) {
                     fields.insert("parent".to_owned(), parent);
                 }
-                own
+                selection
             })
         };
         Ok(params.positions.into_iter().map(selection).collect())

@@ -91,17 +91,18 @@ impl Client {
             encoding: offered.iter().flatten().find_map(known).unwrap_or(Encoding::Utf16),
             hover: Markup::of(text.hover.and_then(|hover| hover.content_format)),
             documentation: Markup::of(item.documentation_format),
-            shows_related: text.publish_diagnostics.and_then(|own| own.related_information)
+            shows_related: text.publish_diagnostics.and_then(|support| support.related_information)
                 == Some(true),
             nests_symbols: symbols.hierarchical_document_symbol_support == Some(true),
-            marks_parameters: parameter.and_then(|own| own.label_offset_support) == Some(true),
+            marks_parameters: parameter.and_then(|support| support.label_offset_support)
+                == Some(true),
             takes_fixes: text
                 .code_action
-                .is_some_and(|own| own.code_action_literal_support.is_some()),
-            prepares_renames: text.rename.and_then(|own| own.prepare_support) == Some(true),
-            watches_files: watched.and_then(|own| own.dynamic_registration) == Some(true),
-            symbols: symbols.symbol_kind.and_then(|own| own.value_set),
-            proposals: completion.completion_item_kind.and_then(|own| own.value_set),
+                .is_some_and(|support| support.code_action_literal_support.is_some()),
+            prepares_renames: text.rename.and_then(|support| support.prepare_support) == Some(true),
+            watches_files: watched.and_then(|support| support.dynamic_registration) == Some(true),
+            symbols: symbols.symbol_kind.and_then(|kinds| kinds.value_set),
+            proposals: completion.completion_item_kind.and_then(|kinds| kinds.value_set),
         }
     }
 

@@ -28,7 +28,8 @@ impl Closer {
         thread::spawn(move || {
             // If no one else holds the analysis, the text has changed and the analysis is outdated.
             let is_current = |checked: &Arc<Checked>| Arc::strong_count(checked) > 1;
-            let more = asked.iter().filter(|(_, own)| is_current(own) && own.complete());
+            let more =
+                asked.iter().filter(|(_, checked)| is_current(checked) && checked.complete());
             // Sending fails when the session has ended.
             let _ = more.map(|look| tell.send(look)).find(Result::is_err);
         });

@@ -51,7 +51,7 @@ fn coloured(checked: &Checked, found: &Use) -> Option<Coloured> {
         return None;
     }
     let name = kind(checked, found)?;
-    let kind = KINDS.iter().position(|own| *own == name)? as u32;
+    let kind = KINDS.iter().position(|known| *known == name)? as u32;
     let is_declared = found.place == Some(found.span);
     // Only texts of the library have names that are no URIs.
     let sources = &checked.analysis.sources;

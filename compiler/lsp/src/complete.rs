@@ -288,8 +288,8 @@ fn of_library(entry: &Entry) -> Proposal {
 /// The actions of a specification.
 fn actions(analysis: &Analysis) -> Vec<Proposal> {
     let hir = &analysis.hir;
-    let own = hir.messages.iter().filter(|message| message.include.is_none());
-    let actions = own.filter(|message| message.direction == Direction::Action);
+    let messages = hir.messages.iter().filter(|message| message.include.is_none());
+    let actions = messages.filter(|message| message.direction == Direction::Action);
     let proposal = |message: &Message| {
         let doc = message.doc.as_deref().map(unindented);
         let ty = hir.types.show(message.ty);
@@ -465,12 +465,12 @@ impl Scope<'_> {
     ) {
         found.push(Proposal::new(name.text.as_str(), Kind::Type, None));
         for (constructor, ty) in constructors {
-            let own = &constructor.text;
+            let variant = &constructor.text;
             let ty = self.analysis.sources.text(ty.span);
             for (label, detail, kind) in [
-                (own.to_string(), format!("{ty} -> {}", name.text), Kind::Constructor),
-                (format!("is_{own}"), format!("{} -> Bool", name.text), Kind::Function),
-                (format!("get_{own}"), format!("{} -> {ty}", name.text), Kind::Function),
+                (variant.to_string(), format!("{ty} -> {}", name.text), Kind::Constructor),
+                (format!("is_{variant}"), format!("{} -> Bool", name.text), Kind::Function),
+                (format!("get_{variant}"), format!("{} -> {ty}", name.text), Kind::Function),
             ] {
                 found.push(Proposal::new(label, kind, Some(detail)));
             }
@@ -524,5 +524,5 @@ const MAP_OPERATIONS: &[&str] =
 
 fn operations(name: &Name, operations: &[&str], found: &mut Vec<Proposal>) {
     let label = |operation: &&str| format!("{}'{operation}", name.text);
-    found.extend(operations.iter().map(|own| Proposal::new(label(own), Kind::Function, None)));
+    found.extend(operations.iter().map(|word| Proposal::new(label(word), Kind::Function, None)));
 }

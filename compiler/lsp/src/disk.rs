@@ -62,19 +62,19 @@ pub fn stamp(uri: &str) -> Option<Stamp> {
 
 fn is_specification(path: &Path) -> bool {
     let ending = path.extension().and_then(|ending| ending.to_str());
-    ending.is_some_and(|ending| ENDINGS.iter().any(|own| own.eq_ignore_ascii_case(ending)))
+    ending.is_some_and(|ending| ENDINGS.iter().any(|known| known.eq_ignore_ascii_case(ending)))
 }
 
 /// Whether a text belongs to the library.
 pub fn is_library(text: &str) -> bool {
-    library_files().iter().any(|(_, own)| *own == text)
+    library_files().iter().any(|(_, source)| *source == text)
 }
 
 /// The address of a file that contains a text of the library. If necessary, writes the file to the
 /// user's cache, because editors can only open files. `None` if there is no such text, or it cannot
 /// be written.
 pub fn library(name: &str) -> Option<Address> {
-    let (_, text) = library_files().iter().find(|(own, _)| *own == name)?;
+    let (_, text) = library_files().iter().find(|(file, _)| *file == name)?;
     let version = env!("CARGO_PKG_VERSION");
     let folder = cache()?.join("evc").join(version).join("library");
     let path = folder.join(name);

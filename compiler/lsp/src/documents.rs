@@ -154,9 +154,9 @@ impl Documents {
 
     /// Discards the analyses of a changed text and of those that depend on it.
     pub fn touch(&mut self, address: &Address) {
-        for (own, document) in &mut self.open {
+        for (other, document) in &mut self.open {
             let depends = |checked: &Arc<Checked>| checked.asked.contains_key(address);
-            if own == address || document.checked.as_ref().is_some_and(depends) {
+            if other == address || document.checked.as_ref().is_some_and(depends) {
                 document.checked = None;
                 document.shown = Shown::Nothing;
             }
@@ -196,7 +196,7 @@ impl Documents {
     /// The version of an open text, if `known` is still its current analysis.
     pub fn version(&self, address: &Address, known: &Arc<Checked>) -> Option<i32> {
         let document = self.open.get(address)?;
-        let is_same = |own: &Arc<Checked>| Arc::ptr_eq(own, known);
+        let is_same = |current: &Arc<Checked>| Arc::ptr_eq(current, known);
         document.checked.as_ref().is_some_and(is_same).then_some(document.version)
     }
 

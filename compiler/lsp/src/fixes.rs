@@ -21,11 +21,11 @@ pub struct Fix<'d> {
 
 /// The fixes for the diagnostics that touch a byte range.
 pub fn fixes<'d>(checked: &'d Checked, Range { start, end }: Range<u32>) -> Vec<Fix<'d>> {
-    let own = |found: &&Diagnostic| {
+    let touches = |found: &&Diagnostic| {
         let place = found.primary.span;
         place.file == checked.file() && place.start <= end && start <= place.end
     };
-    checked.diagnostics().iter().filter(own).filter_map(|found| fix(checked, found)).collect()
+    checked.diagnostics().iter().filter(touches).filter_map(|found| fix(checked, found)).collect()
 }
 
 fn fix<'d>(checked: &'d Checked, finding: &'d Diagnostic) -> Option<Fix<'d>> {
@@ -53,13 +53,13 @@ fn capital(text: &str) -> String {
 
 /// Converts an edit to a change; `None` if it concerns another text.
 fn change(checked: &Checked, edit: &Edit) -> Option<Change> {
-    let own = |span: &Span| span.file == checked.file();
+    let is_here = |span: &Span| span.file == checked.file();
     match edit {
-        Edit::Replace(span, text) => own(span)
+        Edit::Replace(span, text) => is_here(span)
             .then(|| Change { place: span.start as usize..span.end as usize, text: text.clone() }),
         Edit::Declare(text) => Some(declare(&checked.analysis.program, checked.text(), text)),
         Edit::Remove(span) => {
-            own(span).then(|| remove(&checked.analysis.program, checked.text(), *span))?
+            is_here(span).then(|| remove(&checked.analysis.program, checked.text(), *span))?
         }
     }
 }
@@ -125,7 +125,7 @@ fn in_list(item: &Item, text: &str, name: Span) -> Option<Range<usize>> {
         | ItemKind::Variable { names, .. } => names,
         _ => return None,
     };
-    let is_listed = names.len() > 1 && names.iter().any(|own| own.span == name);
+    let is_listed = names.len() > 1 && names.iter().any(|listed| listed.span == name);
     let before = text.get(..name.start as usize)?.trim_end().len();
     is_listed.then_some(before..name.end as usize)
 }

@@ -82,7 +82,9 @@ fn summary(analysis: &Analysis, found: &Use, name: &str) -> Option<String> {
         Referent::Type | Referent::Property | Referent::Argument | Referent::Unread => {
             written(analysis, found)
         }
-        Referent::Include if hir.refinements.iter().any(|own| own.span == found.span) => {
+        Referent::Include
+            if hir.refinements.iter().any(|refinement| refinement.span == found.span) =>
+        {
             Some(format!("refines {name}"))
         }
         Referent::Include => Some(format!("include {name}")),

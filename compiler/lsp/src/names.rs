@@ -38,7 +38,8 @@ impl Names {
     pub fn read(analysis: &Analysis) -> Self {
         let mut known: BTreeMap<Span, Use> = BTreeMap::new();
         let places = short_fields(analysis);
-        let is_short = |own: &Use| own.referent == Referent::Field && places.contains(&own.span);
+        let is_short =
+            |found: &Use| found.referent == Referent::Field && places.contains(&found.span);
         let (short, noted): (Vec<_>, Vec<_>) =
             analysis.hir.uses.iter().copied().partition(is_short);
         for found in declared(analysis).into_iter().chain(noted) {
@@ -121,9 +122,13 @@ fn declared(analysis: &Analysis) -> Vec<Use> {
             found.extend(constructors.iter().map(|constructor| name(constructor.span)));
         }
     }
-    found.extend(hir.properties.iter().map(|own| entry(own.span, Referent::Property, None)));
-    found.extend(hir.includes.iter().map(|own| entry(own.span, Referent::Include, None)));
-    found.extend(hir.refinements.iter().map(|own| entry(own.span, Referent::Include, None)));
+    found.extend(
+        hir.properties.iter().map(|property| entry(property.span, Referent::Property, None)),
+    );
+    found.extend(hir.includes.iter().map(|include| entry(include.span, Referent::Include, None)));
+    found.extend(
+        hir.refinements.iter().map(|refinement| entry(refinement.span, Referent::Include, None)),
+    );
     found
 }
 
@@ -134,7 +139,7 @@ pub fn declared_types(analysis: &Analysis) -> BTreeMap<Span, TyId> {
     let defs = hir.defs.iter().map(|def| (def.span, general(&def.scheme)));
     let locals = hir.locals.iter().map(|local| (local.span, general(&local.scheme)));
     let params = hir.params.iter().map(|param| (param.span, param.ty));
-    let constants = hir.constants.iter().map(|own| (own.span, general(&own.scheme)));
+    let constants = hir.constants.iter().map(|constant| (constant.span, general(&constant.scheme)));
     locals.chain(defs).chain(params).chain(constants).collect()
 }
 
@@ -142,12 +147,15 @@ pub fn declared_types(analysis: &Analysis) -> BTreeMap<Span, TyId> {
 pub fn short_fields(analysis: &Analysis) -> BTreeSet<Span> {
     fn collect(part: Part<'_>, found: &mut BTreeSet<Span>) {
         match part {
-            Part::Expr(Expr { kind: ExprKind::Record(own) | ExprKind::Update(_, own), .. }) => {
-                let short = own.iter().filter(|field| field.name.span == field.value.span);
+            Part::Expr(Expr {
+                kind: ExprKind::Record(fields) | ExprKind::Update(_, fields),
+                ..
+            }) => {
+                let short = fields.iter().filter(|field| field.name.span == field.value.span);
                 found.extend(short.map(|field| field.name.span));
             }
-            Part::Pattern(Pattern { kind: PatternKind::Record(own), .. }) => {
-                let short = own.iter().filter(|field| field.name.span == field.value.span);
+            Part::Pattern(Pattern { kind: PatternKind::Record(fields), .. }) => {
+                let short = fields.iter().filter(|field| field.name.span == field.value.span);
                 found.extend(short.map(|field| field.name.span));
             }
             _ => {}

@@ -72,28 +72,28 @@ fn entry((name, span): (&Name, Span), detail: &'static str, sort: Sort) -> Entry
 }
 
 fn declared(item: &Item, found: &mut Vec<Entry>) {
-    let own = |name, detail, sort| entry((name, item.span), detail, sort);
+    let named = |name, detail, sort| entry((name, item.span), detail, sort);
     match &item.kind {
         ItemKind::Parameter { name, .. }
         | ItemKind::SetParameter { name, .. }
         | ItemKind::MapParameter { name, .. } => {
-            found.push(own(name, "parameter", Sort::Parameter));
+            found.push(named(name, "parameter", Sort::Parameter));
         }
         ItemKind::TypeParameter { name, .. } => {
-            found.push(own(name, "type parameter", Sort::Type));
+            found.push(named(name, "type parameter", Sort::Type));
         }
         ItemKind::Constant { name, ty, .. } if ty.is_type() => {
-            found.push(own(name, "type", Sort::Type));
+            found.push(named(name, "type", Sort::Type));
         }
-        ItemKind::Constant { name, .. } => found.push(own(name, "constant", Sort::Value)),
+        ItemKind::Constant { name, .. } => found.push(named(name, "constant", Sort::Value)),
         ItemKind::TypeConstant { name, .. } | ItemKind::TypeAlias { name, .. } => {
-            found.push(own(name, "type", Sort::Type));
+            found.push(named(name, "type", Sort::Type));
         }
         ItemKind::Data { name, constructors } => {
             let inside = constructors
                 .iter()
                 .map(|(name, ty)| entry((name, ty.span), "constructor", Sort::Constructor));
-            found.push(Entry { inside: inside.collect(), ..own(name, "data", Sort::Type) });
+            found.push(Entry { inside: inside.collect(), ..named(name, "data", Sort::Type) });
         }
         ItemKind::Message { direction, name, .. } => {
             let detail = match direction {
@@ -102,22 +102,22 @@ fn declared(item: &Item, found: &mut Vec<Entry>) {
                 Direction::Output => "output",
                 Direction::Action => "action",
             };
-            found.push(own(name, detail, Sort::Message));
+            found.push(named(name, detail, Sort::Message));
         }
-        ItemKind::Include { file, .. } => found.push(own(file, "include", Sort::Include)),
-        ItemKind::Refines { file, .. } => found.push(own(file, "refines", Sort::Include)),
+        ItemKind::Include { file, .. } => found.push(named(file, "include", Sort::Include)),
+        ItemKind::Refines { file, .. } => found.push(named(file, "refines", Sort::Include)),
         ItemKind::Let(binding) => bound(binding, item.span, "let", found),
         ItemKind::LetRec(binding) => bound(binding, item.span, "letrec", found),
         ItemKind::Class { binding, .. } => bound(binding, item.span, "class", found),
-        ItemKind::Process(process) => found.push(own(&process.name, "process", Sort::Class)),
+        ItemKind::Process(process) => found.push(named(&process.name, "process", Sort::Class)),
         ItemKind::ClassRec(binding) => bound(binding, item.span, "classrec", found),
         ItemKind::AbsType { name, bindings, .. } => {
             let mut inside = Vec::new();
-            bindings.iter().for_each(|own| bound(own, own.span, "let", &mut inside));
-            found.push(Entry { inside, ..own(name, "abstype", Sort::Type) });
+            bindings.iter().for_each(|binding| bound(binding, binding.span, "let", &mut inside));
+            found.push(Entry { inside, ..named(name, "abstype", Sort::Type) });
         }
         ItemKind::Property(property) => {
-            found.push(own(&property.name, "property", Sort::Property));
+            found.push(named(&property.name, "property", Sort::Property));
         }
         _ => {}
     }

@@ -86,13 +86,13 @@ fn add(
     found: &mut References,
     declared: &mut BTreeSet<Place>,
 ) {
-    for own in names.of(wanted) {
-        let place = Place::of(analysis, own.span);
-        let is_declared = own.place == Some(own.span);
+    for usage in names.of(wanted) {
+        let place = Place::of(analysis, usage.span);
+        let is_declared = usage.place == Some(usage.span);
         if is_declared {
             declared.insert(place.clone());
         }
-        found.insert(place, (is_declared, analysis.sources.text(own.span).to_owned()));
+        found.insert(place, (is_declared, analysis.sources.text(usage.span).to_owned()));
     }
     // The declaration may be in the library, whose names are not listed.
     if let Symbol::Declared(place) = wanted {

@@ -146,8 +146,7 @@ impl Server<'_> {
         if let Message::Notification(notification) = &message
             && let Ok(News::Cancelled(id)) = convert::news(notification.clone())
         {
-            let is_it =
-                |message: &Message| matches!(message, Message::Request(own) if own.id == id);
+            let is_it = |message: &Message| matches!(message, Message::Request(request) if request.id == id);
             if let Some(at) = self.waiting.iter().position(is_it) {
                 self.waiting.remove(at);
                 let why = "the editor cancelled the request".to_owned();
@@ -239,7 +238,7 @@ impl Server<'_> {
             }
             News::Folders { opened, closed } => {
                 let closed: Vec<_> = closed.iter().map(|uri| Address::of(uri.as_str())).collect();
-                folders.retain(|own| !closed.contains(&Address::of(own)));
+                folders.retain(|folder| !closed.contains(&Address::of(folder)));
                 folders.extend(opened.iter().map(|uri| uri.as_str().to_owned()));
                 None
             }

@@ -132,9 +132,9 @@ impl<'a> Messages<'a> {
             let next = nodes.iter().find(|(loc, _)| done.get(loc) != Some(&count(loc)));
             let Some((loc, process)) = next else { return Ok(arriving) };
             done.insert(*loc, count(loc));
-            let own = arriving.get(loc).into_iter().flatten().chain(&self.finite);
-            let own: BTreeSet<Message> = own.cloned().collect();
-            let messages: Vec<Message> = own.into_iter().collect();
+            let messages = arriving.get(loc).into_iter().flatten().chain(&self.finite);
+            let messages: BTreeSet<Message> = messages.cloned().collect();
+            let messages: Vec<Message> = messages.into_iter().collect();
             let width = messages.len();
             let alphabet = Alphabet { boot: boot.clone(), messages };
             let reach = Reach { states_max: left, within: reach.within };
@@ -161,7 +161,7 @@ fn is_allowed(
     header: &Header,
     body: &Value,
 ) -> Result<bool, Refusal> {
-    let Some((_, holds)) = only.iter().find(|(own, _)| own == header) else { return Ok(true) };
+    let Some((_, holds)) = only.iter().find(|(known, _)| known == header) else { return Ok(true) };
     let holds = holds.call(body.clone()).map_err(|fault| {
         let message = format!("`{header} {body}`: {fault}");
         evc_deployment::DeploymentError::Condition(format!(
@@ -210,7 +210,7 @@ impl Bodies<'_> {
                     .collect()
             }
             Ty::Named(name) => {
-                let declared = self.system.types.iter().find(|own| own.name == *name)?;
+                let declared = self.system.types.iter().find(|def| def.name == *name)?;
                 let TypeKind::Data(constructors) = &declared.kind else { return None };
                 let mut values = Vec::new();
                 for (constructor, ty) in constructors {

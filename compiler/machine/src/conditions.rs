@@ -143,7 +143,7 @@ impl Marker<'_> {
 
     /// The mark of a condition.
     fn mark(&mut self, text: String, holds: ExprKind, span: Span) -> Stmt {
-        let known = self.texts.iter().position(|own| *own == text);
+        let known = self.texts.iter().position(|other| *other == text);
         let number = known.unwrap_or(self.texts.len());
         self.texts.extend(known.is_none().then_some(text));
         self.send(number as u32, holds, span)

@@ -19,9 +19,9 @@ pub fn diagram(machine: &StateMachine) -> Graph {
         for transition in machine.transitions(from) {
             let label = label(&transition);
             let Some(to) = transition.next.filter(|next| *next != from) else {
-                let own = graph.boxes.get_mut(from).expect("every state has a box");
+                let block = graph.boxes.get_mut(from).expect("every state has a box");
                 let beyond = if transition.next.is_none() { " → …" } else { "" };
-                own.lines.push(format!("{label}{beyond}"));
+                block.lines.push(format!("{label}{beyond}"));
                 continue;
             };
             let arrows = graph.arrows.get_mut(first..).unwrap_or_default();
@@ -36,7 +36,8 @@ pub fn diagram(machine: &StateMachine) -> Graph {
 
 /// A message, followed by what the process sends.
 fn label(transition: &Transition<'_>) -> String {
-    let mut sent: Vec<&str> = transition.sent.iter().map(|own| own.letter.name.as_str()).collect();
+    let mut sent: Vec<&str> =
+        transition.sent.iter().map(|send| send.letter.name.as_str()).collect();
     sent.dedup();
     if transition.fault.is_some() {
         sent.push("fault");

@@ -45,8 +45,8 @@ fn write_state(machine: &StateMachine, state: usize, out: &mut String) {
     out.push_str(",\"variables\":");
     let variables = machine.states.get(state).into_iter().flatten();
     write_object(variables.map(|variable| (variable.name.as_str(), &variable.value)), out);
-    let varying = machine.states.get(state).into_iter().flatten().filter(|own| own.varies());
-    let varying: Vec<&str> = varying.map(|own| own.name.as_str()).collect();
+    let varying = machine.states.get(state).into_iter().flatten().filter(|var| var.varies());
+    let varying: Vec<&str> = varying.map(|var| var.name.as_str()).collect();
     if !varying.is_empty() {
         out.push_str(",\"varying\":");
         write_array(varying, out, write_str);

@@ -121,8 +121,8 @@ impl StateMachine {
         let within = |loc: Loc, process: &Machine| {
             options.bounds.is_empty()
                 || states::variables(&remembered, loc, process).iter().all(|variable| {
-                    let mut own = options.bounds.iter();
-                    own.all(|bound| {
+                    let mut bounds = options.bounds.iter();
+                    bounds.all(|bound| {
                         let name = bound.variable.as_deref();
                         name.is_some_and(|name| !states::is_named(&variable.name, name))
                             || growth::size(&variable.value) <= bound.max
@@ -211,7 +211,7 @@ fn location(deployment: &Deployment, program: &Program, options: &Options) -> Re
     for loc in deployment.config.internal() {
         let process = program.at(loc).map_err(|fault| DeploymentError::Process { loc, fault })?;
         let kind = remembered.kind(loc);
-        if process.is_some() && !kinds.iter().any(|(own, _)| *own == kind) {
+        if process.is_some() && !kinds.iter().any(|(known, _)| *known == kind) {
             kinds.push((kind, loc));
         }
     }
@@ -240,11 +240,12 @@ fn check(deployment: &Deployment, program: &Program, bounds: &[Bound]) -> Result
     let mut names: Vec<String> = Vec::new();
     for loc in deployment.config.internal() {
         let process = program.at(loc).map_err(|fault| DeploymentError::Process { loc, fault })?;
-        let own = process.iter().flat_map(|own| states::variables(&remembered, loc, own));
-        own.for_each(|own| names.extend((!names.contains(&own.name)).then_some(own.name)));
+        let variables =
+            process.iter().flat_map(|process| states::variables(&remembered, loc, process));
+        variables.for_each(|var| names.extend((!names.contains(&var.name)).then_some(var.name)));
     }
     for name in bounds.iter().filter_map(|bound| bound.variable.as_deref()) {
-        if !names.iter().any(|own| states::is_named(own, name)) {
+        if !names.iter().any(|known| states::is_named(known, name)) {
             return Err(Refusal::Other {
                 message: format!("no process has a variable `{name}`"),
                 help: evc_base::alternatives(name, "variable", "variables", &names),
@@ -257,13 +258,13 @@ fn check(deployment: &Deployment, program: &Program, bounds: &[Bound]) -> Result
 fn letter<S: Schema<Msg = Message>>(system: &System, schema: &S, message: &Message) -> Letter {
     let declared = message.index.and_then(|index| system.messages.get(index as usize));
     let name =
-        declared.map_or_else(|| schema.header(message).to_string(), |own| own.name.to_string());
+        declared.map_or_else(|| schema.header(message).to_string(), |def| def.name.to_string());
     let signed = if message.authentic { "signed " } else { "" };
     let label = match &message.body {
         Value::Unit => format!("{signed}{name}"),
         body => format!("{signed}{name} {body:#}"),
     };
-    let doc = declared.and_then(|own| own.doc.clone());
+    let doc = declared.and_then(|def| def.doc.clone());
     Letter { label, name, body: message.body.clone(), doc }
 }
 

@@ -53,10 +53,10 @@ impl Unmarked {
         let mut marks = Vec::new();
         for (at, state) in marked.states().iter().enumerate() {
             for step in marked.steps(at) {
-                let (effect, own) = of(step.effect);
+                let (effect, marking) = of(step.effect);
                 if *effect != 0 || step.next as usize != at {
                     steps.push(Step { effect: *effect, ..*step });
-                    marks.push(own.clone());
+                    marks.push(marking.clone());
                 }
             }
             let (offers, _) = of(state.offers);
@@ -73,8 +73,8 @@ impl Unmarked {
         for state in states {
             let before = state.checked_sub(1).and_then(|before| self.table.states().get(before));
             let first = before.map_or(0, |before| before.end as usize);
-            let own = self.table.steps(*state).iter().zip(self.marks.iter().skip(first));
-            steps.extend(own.map(|(step, marks)| (step.message, marks)));
+            let marked = self.table.steps(*state).iter().zip(self.marks.iter().skip(first));
+            steps.extend(marked.map(|(step, marks)| (step.message, marks)));
         }
         let mut seen: BTreeMap<(u32, &str), BTreeSet<bool>> = BTreeMap::new();
         for (message, marks) in &steps {

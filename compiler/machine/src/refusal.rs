@@ -31,9 +31,10 @@ impl Refusal {
         let remembered = deployment.remembered();
         // A small sample shows what grows, if it covers all distances from the initial state.
         let every = processes.len().div_ceil(EXAMINED_MAX).max(1);
-        let own = processes.iter().step_by(every);
-        let own: Vec<_> = own.map(|own| states::variables(&remembered, loc, own)).collect();
-        let grown = growth::growing(&own);
+        let sample = processes.iter().step_by(every);
+        let sample: Vec<_> =
+            sample.map(|process| states::variables(&remembered, loc, process)).collect();
+        let grown = growth::growing(&sample);
         let count = processes.len() - 1;
         let message = format!("the process at `{loc}` has more than {count} states");
         let Some((name, _)) = grown.first() else {

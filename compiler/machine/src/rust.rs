@@ -39,9 +39,9 @@ pub fn rust<S: Schema<Msg = Message>>(
     let mut arms = String::new();
     let mut parts = String::new();
     for (at, machine) in machines.iter().enumerate() {
-        let is_same = |own: &&StateMachine| {
-            own.table.states() == machine.table.states()
-                && own.table.all_steps() == machine.table.all_steps()
+        let is_same = |other: &&StateMachine| {
+            other.table.states() == machine.table.states()
+                && other.table.all_steps() == machine.table.all_steps()
         };
         let shape = shapes.iter().position(is_same).unwrap_or_else(|| {
             numbers(machine, shapes.len(), &mut out);
@@ -154,9 +154,10 @@ pub fn at(_: &Fixed<Params>, loc: Loc) -> Result<Option<Node>, Fault> {
 /// Prints the states and steps of a machine.
 fn numbers(machine: &StateMachine, shape: usize, out: &mut String) {
     let states = machine.table.states().iter();
-    let states = states.map(|own| format!("state({}, {}, {})", own.end, own.offers, own.halted));
+    let states =
+        states.map(|state| format!("state({}, {}, {})", state.end, state.offers, state.halted));
     let steps = machine.table.all_steps().iter();
-    let steps = steps.map(|own| format!("step({}, {}, {})", own.message, own.effect, own.next));
+    let steps = steps.map(|step| format!("step({}, {}, {})", step.message, step.effect, step.next));
     let _ = write!(out, "\n#[rustfmt::skip]\nconst STATES{shape}: &[State] = &[");
     items(states, out);
     let _ = write!(out, "];\n\n#[rustfmt::skip]\nconst STEPS{shape}: &[Step] = &[");

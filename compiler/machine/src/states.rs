@@ -53,7 +53,7 @@ fn common(one: &Value, other: &Value) -> Value {
         (Value::List(these), Value::List(those)) => all(these, those).map(Value::List),
         (Value::Inl(one), Value::Inl(other)) => Some(Value::Inl(common(one, other).into())),
         (Value::Inr(one), Value::Inr(other)) => Some(Value::Inr(common(one, other).into())),
-        (Value::Data(name, one), Value::Data(own, other)) if name == own => {
+        (Value::Data(name, one), Value::Data(other_name, other)) if name == other_name => {
             Some(Value::Data(name.clone(), common(one, other).into()))
         }
         _ => None,
@@ -76,15 +76,15 @@ pub fn merged(
 ) -> Vec<Vec<Variable>> {
     let mut states: Vec<Vec<Variable>> = Vec::new();
     for (process, class) in processes.iter().zip(classes) {
-        let own = variables(remembered, loc, process);
+        let vars = variables(remembered, loc, process);
         match states.get_mut(*class as usize) {
             Some(first) => {
-                for (first, own) in first.iter_mut().zip(own) {
-                    first.common = common(&first.common, &own.value);
+                for (first, var) in first.iter_mut().zip(vars) {
+                    first.common = common(&first.common, &var.value);
                 }
             }
             // Classes are numbered in the order of their first processes.
-            None => states.push(own),
+            None => states.push(vars),
         }
     }
     states

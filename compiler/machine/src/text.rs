@@ -29,7 +29,7 @@ pub fn text(machine: &StateMachine) -> String {
 pub fn summary(machine: &StateMachine) -> String {
     let StateMachine { specification, loc, parameters, reachable, states, .. } = machine;
     // Functions cannot be printed.
-    let parameters = parameters.iter().filter(|own| !matches!(own.1, Value::Function(_)));
+    let parameters = parameters.iter().filter(|param| !matches!(param.1, Value::Function(_)));
     let parameters = parameters.map(|(name, value)| format!("{name} = {value:#}"));
     let parameters: Vec<String> = parameters.collect();
     let with = if parameters.is_empty() { "" } else { " with " };
@@ -45,7 +45,7 @@ pub fn summary(machine: &StateMachine) -> String {
 /// Writes the summary of the machine, and how its states are named.
 pub fn heading(machine: &StateMachine, out: &mut String) {
     wrapped(out, "", "  ", &summary(machine));
-    let names = machine.states.first().into_iter().flatten().map(|own| own.name.as_str());
+    let names = machine.states.first().into_iter().flatten().map(|var| var.name.as_str());
     let names: Vec<&str> = names.collect();
     let is_named = machine.names.first().is_some_and(|name| name.contains('/'));
     if is_named {
@@ -94,7 +94,7 @@ pub fn describe(machine: &StateMachine, state: usize, out: &mut String) {
         wrapped(out, "  ", "    ", &format!("waits for {}", waits.join("; ")));
     }
     out.push('\n');
-    let width = machine.transitions(state).map(|own| own.letter.label.chars().count()).max();
+    let width = machine.transitions(state).map(|step| step.letter.label.chars().count()).max();
     for transition in machine.transitions(state) {
         write_transition(machine, &transition, width.unwrap_or(0), out);
     }
@@ -103,18 +103,18 @@ pub fn describe(machine: &StateMachine, state: usize, out: &mut String) {
 /// Describes a state in the words of the specification. Variables that differ between the states
 /// that were merged come last.
 pub fn happened(state: &[Variable]) -> Vec<String> {
-    let part = |own: &Variable| match own.value {
-        Value::Bool(_) => words(&own.name),
-        _ => format!("{} {:#}", words(&own.name), own.common),
+    let part = |var: &Variable| match var.value {
+        Value::Bool(_) => words(&var.name),
+        _ => format!("{} {:#}", words(&var.name), var.common),
     };
     let parts = |holds: fn(&Variable) -> bool| -> String {
-        let parts: Vec<String> = state.iter().filter(|own| holds(own)).map(part).collect();
+        let parts: Vec<String> = state.iter().filter(|var| holds(var)).map(part).collect();
         parts.join(", ")
     };
-    let yes = parts(|own| !own.is_open() && own.value != Value::Bool(false));
-    let no = parts(|own| !own.is_open() && own.value == Value::Bool(false));
+    let yes = parts(|var| !var.is_open() && var.value != Value::Bool(false));
+    let no = parts(|var| !var.is_open() && var.value == Value::Bool(false));
     let any: Vec<String> =
-        state.iter().filter(|own| own.is_open()).map(|own| words(&own.name)).collect();
+        state.iter().filter(|var| var.is_open()).map(|var| words(&var.name)).collect();
     let lines = [("", yes), ("not: ", no), ("no longer matters: ", any.join(", "))];
     let lines = lines.into_iter().filter(|(_, line)| !line.is_empty());
     lines.map(|(head, line)| format!("{head}{line}")).collect()
@@ -129,7 +129,7 @@ pub fn prospects(machine: &StateMachine, state: usize) -> Vec<String> {
         let mut needed = 0;
         // A run without an effect can only be as long as there are states.
         while needed <= machine.states.len() {
-            let Some(step) = machine.transitions(at).find(|own| own.letter == letter) else {
+            let Some(step) = machine.transitions(at).find(|step| step.letter == letter) else {
                 break;
             };
             needed += 1;
@@ -138,9 +138,9 @@ pub fn prospects(machine: &StateMachine, state: usize) -> Vec<String> {
             if !step.sent.is_empty() || ends {
                 let mut effects: Vec<String> = Vec::new();
                 let mut sent: Vec<&str> = Vec::new();
-                for own in step.sent {
-                    if !sent.contains(&own.letter.name.as_str()) {
-                        sent.push(&own.letter.name);
+                for send in step.sent {
+                    if !sent.contains(&send.letter.name.as_str()) {
+                        sent.push(&send.letter.name);
                     }
                 }
                 if !sent.is_empty() {
@@ -179,7 +179,7 @@ fn write_transition(
 
 /// The conditions that hold, or the first one that does not.
 pub fn because(reasons: &[Reason]) -> String {
-    let held = reasons.iter().filter(|own| own.holds).map(|own| own.condition.as_str());
+    let held = reasons.iter().filter(|reason| reason.holds).map(|reason| reason.condition.as_str());
     let held: Vec<&str> = held.collect();
     match (held.as_slice(), reasons.first()) {
         ([], None) => String::new(),

@@ -210,10 +210,10 @@ impl Process for Liar {
 
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
         for copy in &self.copies {
-            let mut own = Effects::new();
+            let mut offered = Effects::new();
             // A copy that cannot say what it offers takes no action.
-            if copy.offer(&mut own).is_ok() {
-                fx.append(own);
+            if copy.offer(&mut offered).is_ok() {
+                fx.append(offered);
             }
         }
         Ok(())
@@ -336,8 +336,8 @@ fn mixed(value: &Value, other: &Value, at: Loc, rng: &mut Rng) -> Value {
 fn exchanged(all: &[Value], others: &[Value], at: Loc, rng: &mut Rng) -> Vec<Value> {
     let mut all = all.to_vec();
     let place = rng.below(all.len() as u64) as usize;
-    if let (Some(own), Some(other)) = (all.get_mut(place), any(others, rng)) {
-        *own = mixed(own, other, at, rng);
+    if let (Some(part), Some(other)) = (all.get_mut(place), any(others, rng)) {
+        *part = mixed(part, other, at, rng);
     }
     all
 }

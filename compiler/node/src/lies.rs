@@ -76,9 +76,9 @@ pub struct Knowledge {
 impl Knowledge {
     /// Nothing has been heard.
     pub fn new(lies: &Fixed<Lies>) -> Self {
-        let mut own = Self { lies: lies.clone(), facts: BTreeSet::new(), open: Vec::new() };
-        own.judge();
-        own
+        let mut knowledge = Self { lies: lies.clone(), facts: BTreeSet::new(), open: Vec::new() };
+        knowledge.judge();
+        knowledge
     }
 
     /// Adds what others have signed in a value.
@@ -88,10 +88,10 @@ impl Knowledge {
         }
         let known = self.facts.len();
         for heard in signatures(value, &self.lies.liars, true) {
-            if let Some((own, fact)) = self.lies.facts.get_key_value(&heard)
+            if let Some((stored, fact)) = self.lies.facts.get_key_value(&heard)
                 && self.facts.insert(*fact)
             {
-                copy_proofs(&heard, own);
+                copy_proofs(&heard, stored);
             }
         }
         if self.facts.len() > known {

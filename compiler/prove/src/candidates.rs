@@ -43,7 +43,7 @@ pub(crate) struct Candidate {
 impl Candidate {
     /// The formula at any moment, with some of its variables left free.
     pub(crate) fn open(&self, free: &[Variable]) -> Term {
-        let bound = self.variables.iter().filter(|own| !free.contains(own));
+        let bound = self.variables.iter().filter(|variable| !free.contains(variable));
         Term::forall(&bound.cloned().collect::<Vec<_>>(), &self.before)
     }
 }
@@ -93,7 +93,8 @@ impl Generator<'_, '_> {
                 counts.iter().zip(&later).map(|(one, other)| hint(variables, one, other)),
             ));
         }
-        let is_counted = |own: &&Variable| counts.iter().any(|count| count.params.contains(own));
+        let is_counted =
+            |variable: &&Variable| counts.iter().any(|count| count.params.contains(variable));
         let counted =
             (!counts.is_empty()).then(|| variables.iter().filter(is_counted).cloned().collect());
         let is_expected = matches!(origin, Origin::Claim(_));
@@ -125,7 +126,8 @@ impl Generator<'_, '_> {
         for views in combinations.iter().rev() {
             let origin = if views.is_empty() { Origin::Claim(index) } else { Origin::View(index) };
             let named = vocabulary.variables(self.theory, &claim.variables, views);
-            let variables: Vec<Variable> = named.iter().map(|(_, own)| own.clone()).collect();
+            let variables: Vec<Variable> =
+                named.iter().map(|(_, variable)| variable.clone()).collect();
             self.add(origin, &variables, |theory, moment| {
                 Statement::new(theory, vocabulary, moment, views).open(&named, &claim.matrix)
             });
@@ -146,7 +148,9 @@ impl Generator<'_, '_> {
         let mut left = vec![formula];
         while let Some(formula) = left.pop() {
             match formula {
-                Formula::Literal(Atom::Observes { class, event: own, .. }, _) if *own == event => {
+                Formula::Literal(Atom::Observes { class, event: observed, .. }, _)
+                    if *observed == event =>
+                {
                     views.push(self.view_of(*class)?);
                 }
                 Formula::Literal(..) => {}
@@ -197,7 +201,7 @@ impl Generator<'_, '_> {
             let earlier = self.theory.script.variable("earlier", ty);
             let numbers =
                 parts(&mut self.theory.script, ty, &earlier.name, &Ty::Int).into_iter().enumerate();
-            for (at, then) in numbers.filter(|(_, own)| own.guard.is(true)) {
+            for (at, then) in numbers.filter(|(_, part)| part.guard.is(true)) {
                 self.add(Origin::States, &[event.clone(), earlier.clone()], |theory, moment| {
                     let observes = theory.observes(class, &event.name, &earlier.name);
                     let state =
@@ -218,8 +222,13 @@ impl Generator<'_, '_> {
     pub(crate) fn spawns(&mut self) {
         let system = self.theory.script.system;
         let loc = self.theory.script.variable("loc", &Ty::Loc);
-        let flags =
-            self.theory.machine.vars.iter().enumerate().filter(|(_, own)| own.ty == Ty::Bool);
+        let flags = self
+            .theory
+            .machine
+            .vars
+            .iter()
+            .enumerate()
+            .filter(|(_, variable)| variable.ty == Ty::Bool);
         for (flag, _) in flags {
             for id in self.runs.start.instances.keys() {
                 let key = Key::new(&mut self.theory.script, &system[*id]);
@@ -300,11 +309,13 @@ impl Generator<'_, '_> {
 /// this formula, a quantifier around the cardinality has no trigger.
 fn hint(free: &[Variable], before: &Count, after: &Count) -> Term {
     let inner = |count: &Count| -> Vec<Variable> {
-        count.params.iter().filter(|own| !free.contains(own)).cloned().collect()
+        count.params.iter().filter(|param| !free.contains(param)).cloned().collect()
     };
     let these = inner(before);
     let those = inner(after);
-    if these.is_empty() || !these.iter().map(|own| &own.ty).eq(those.iter().map(|own| &own.ty)) {
+    if these.is_empty()
+        || !these.iter().map(|param| &param.ty).eq(those.iter().map(|param| &param.ty))
+    {
         return Term::new(true);
     }
     let size = after.size.with(&those, &names(&these).cloned().collect::<Vec<_>>());

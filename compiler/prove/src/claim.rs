@@ -115,9 +115,9 @@ impl Translation {
     /// A formula without free variables that implies that a proposition is false. Its events are
     /// all existential, so it stays true while a run goes on.
     pub(crate) fn negation(&mut self, expr: &Expr) -> Built {
-        let mut own = Self { is_nested: true, is_lemma: false, parts: 0, ..self.clone() };
-        let formula = own.proposition(expr, false, &Scope::new())?;
-        *self = Self { is_nested: false, is_lemma: self.is_lemma, ..own };
+        let mut nested = Self { is_nested: true, is_lemma: false, parts: 0, ..self.clone() };
+        let formula = nested.proposition(expr, false, &Scope::new())?;
+        *self = Self { is_nested: false, is_lemma: self.is_lemma, ..nested };
         Ok(formula)
     }
 
@@ -232,11 +232,11 @@ impl Translation {
             (ExprKind::Builtin(Builtin::Negation | Builtin::Not), [operand]) => {
                 self.proposition(operand, !truth, scope)
             }
-            (ExprKind::Builtin(own @ (Builtin::Equal | Builtin::Unequal)), [a, b])
+            (ExprKind::Builtin(builtin @ (Builtin::Equal | Builtin::Unequal)), [a, b])
                 if self.is(a.ty, &Con::Event) =>
             {
                 let same = Atom::Same(self.event(a, scope)?, self.event(b, scope)?);
-                Ok(Formula::Literal(same, truth == (*own == Builtin::Equal)))
+                Ok(Formula::Literal(same, truth == (*builtin == Builtin::Equal)))
             }
             (ExprKind::Builtin(Builtin::LocallyBefore), [a, b]) => {
                 Ok(locally_before(self.event(a, scope)?, self.event(b, scope)?, truth))
@@ -376,13 +376,13 @@ impl Translation {
                 "its conclusion observes a class other than that of a message",
             );
         }
-        let is_it = |own: &Class| {
-            own.before == before
-                && match (&own.expr.kind, &expr.kind) {
+        let is_it = |known: &Class| {
+            known.before == before
+                && match (&known.expr.kind, &expr.kind) {
                     (ExprKind::Global(a, these), ExprKind::Global(b, _)) => {
                         a == b && these.is_empty()
                     }
-                    _ => own.base().is_some() && own.base() == class.base(),
+                    _ => known.base().is_some() && known.base() == class.base(),
                 }
         };
         Ok(self.classes.iter().position(is_it).unwrap_or_else(|| {
@@ -438,7 +438,7 @@ impl Translation {
     }
 
     fn is(&self, ty: TyId, con: &Con) -> bool {
-        matches!(self.hir.types.view(ty), View::Con(own, _) if own == con)
+        matches!(self.hir.types.view(ty), View::Con(head, _) if head == con)
     }
 
     /// Whether each element of the sort of a type is a value of it.

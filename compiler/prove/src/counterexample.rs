@@ -72,13 +72,15 @@ impl Induction<'_, '_> {
         };
         let step = &self.runs.steps[index];
         let message = step.message.map(|id| &self.theory.script.system[id]);
-        let name = message.map_or("boot", |own| &own.name).to_owned();
+        let name = message.map_or("boot", |message| &message.name).to_owned();
 
         let mut places = vec![step.loc.clone()];
-        places.extend(names.iter().filter(|own| own.ty == Ty::Loc).map(|own| own.term.clone()));
-        let body = message.zip(step.body.clone()).map(|(own, body)| Asked {
+        places.extend(
+            names.iter().filter(|named| named.ty == Ty::Loc).map(|named| named.term.clone()),
+        );
+        let body = message.zip(step.body.clone()).map(|(message, body)| Asked {
             name: String::new(),
-            ty: own.ty.clone(),
+            ty: message.ty.clone(),
             terms: vec![body],
         });
         let groups = [
@@ -96,7 +98,7 @@ impl Induction<'_, '_> {
             let chosen: Vec<_> =
                 (0..others).map(|_| self.theory.script.variable("process", &Ty::Loc)).collect();
             let is_chosen = |place: &Term| {
-                Term::any(chosen.iter().map(|own| place.equals(&own.name)))
+                Term::any(chosen.iter().map(|process| place.equals(&process.name)))
                     .or(&place.equals(&step.loc))
             };
             question.facts.extend(places.iter().map(is_chosen));
@@ -107,9 +109,9 @@ impl Induction<'_, '_> {
                 continue;
             };
             let mut model = Model::read(&self.theory.script, &values);
-            let mut row = |own: &Asked| Row {
-                name: own.name.clone(),
-                values: own.terms.iter().map(|_| model.next(&own.ty)).collect(),
+            let mut row = |asked: &Asked| Row {
+                name: asked.name.clone(),
+                values: asked.terms.iter().map(|_| model.next(&asked.ty)).collect(),
             };
             let rows = groups.each_ref().map(|group| group.iter().map(&mut row).collect());
             return Ok(Counterexample { message: Some(name), change: Some(change(rows)), unknown });
@@ -152,12 +154,17 @@ impl Induction<'_, '_> {
     /// The state variables of classes, before a step or after it.
     fn states(&self, step: Option<&Step>, places: &[Term]) -> Vec<Asked> {
         let moment = step.map_or(&self.runs.before, |step| &step.after);
-        let variables =
-            self.theory.machine.vars.iter().enumerate().filter(|(_, own)| !own.parts.is_empty());
+        let variables = self
+            .theory
+            .machine
+            .vars
+            .iter()
+            .enumerate()
+            .filter(|(_, variable)| !variable.parts.is_empty());
         variables
-            .map(|(index, own)| Asked {
-                name: own.name.to_string(),
-                ty: own.ty.clone(),
+            .map(|(index, variable)| Asked {
+                name: variable.name.to_string(),
+                ty: variable.ty.clone(),
                 terms: places.iter().map(|place| moment.variable(index, place)).collect(),
             })
             .collect()
@@ -172,11 +179,11 @@ impl Induction<'_, '_> {
                 rows.push(Asked { name: param.name.to_string(), ty: Ty::Loc, terms });
             }
         }
-        let named = names.iter().filter(|own| !own.name.is_empty());
-        rows.extend(named.map(|own| Asked {
-            name: own.name.clone(),
-            ty: own.ty.clone(),
-            terms: vec![own.term.clone()],
+        let named = names.iter().filter(|constant| !constant.name.is_empty());
+        rows.extend(named.map(|constant| Asked {
+            name: constant.name.clone(),
+            ty: constant.ty.clone(),
+            terms: vec![constant.term.clone()],
         }));
         rows
     }

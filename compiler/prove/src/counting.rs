@@ -28,15 +28,16 @@ impl Sets {
     fn of(script: &mut Script<'_>, element: &Variable) -> Self {
         let symbols = &mut script.symbols;
         let of = &element.sort;
-        let sort =
-            Term::new(symbols.share(&format!("sets {of}"), |own| own.sort("Set").to_string()));
-        let has = symbols.share(&format!("has {of}"), |own| {
-            own.function("has", [&sort, of], &Term::new("Bool"))
+        let sort = Term::new(
+            symbols.share(&format!("sets {of}"), |symbols| symbols.sort("Set").to_string()),
+        );
+        let has = symbols.share(&format!("has {of}"), |symbols| {
+            symbols.function("has", [&sort, of], &Term::new("Bool"))
         });
         let mut sets = Self { element: element.clone(), sort, has, size: String::new() };
-        sets.size = symbols.share(&format!("size {of}"), |own| {
-            sets.size = own.function("size", [&sets.sort], &Term::new("Int"));
-            sets.explain(own);
+        sets.size = symbols.share(&format!("size {of}"), |symbols| {
+            sets.size = symbols.function("size", [&sets.sort], &Term::new("Int"));
+            sets.explain(symbols);
             sets.size.clone()
         });
         sets
@@ -57,7 +58,7 @@ impl Sets {
 
     /// An element that depends on some sets.
     fn witness(&self, symbols: &mut Symbols, sets: &[Variable]) -> Term {
-        let sorts = sets.iter().map(|own| &own.sort);
+        let sorts = sets.iter().map(|set| &set.sort);
         Term::apply(symbols.function("witness", sorts, &self.element.sort), names(sets))
     }
 
@@ -99,16 +100,19 @@ impl Sets {
         number: Option<&Term>,
     ) -> Term {
         let variables = [params, from_ref(&self.element)].concat();
-        let symbol = symbols.share(&format!("set {} {condition}", binders(&variables)), |own| {
-            let symbol = own.function("set", params.iter().map(|own| &own.sort), &self.sort);
-            let has = self.has(&Term::apply(&symbol, names(params)), &self.element.name);
-            own.axiom(&symbol, Term::triggered(&variables, &[&has], &has.equals(condition)));
-            if let Some(number) = number {
-                let size = self.size(&Term::apply(&symbol, names(params)));
-                own.axiom(&symbol, Term::triggered(params, &[&size], &size.equals(number)));
-            }
-            symbol
-        });
+        let symbol =
+            symbols.share(&format!("set {} {condition}", binders(&variables)), |symbols| {
+                let symbol =
+                    symbols.function("set", params.iter().map(|param| &param.sort), &self.sort);
+                let has = self.has(&Term::apply(&symbol, names(params)), &self.element.name);
+                symbols
+                    .axiom(&symbol, Term::triggered(&variables, &[&has], &has.equals(condition)));
+                if let Some(number) = number {
+                    let size = self.size(&Term::apply(&symbol, names(params)));
+                    symbols.axiom(&symbol, Term::triggered(params, &[&size], &size.equals(number)));
+                }
+                symbol
+            });
         Term::apply(symbol, names(params))
     }
 }
@@ -160,7 +164,7 @@ fn count_by_location(
         format!("count {} {} {condition}", binders(params), binders(from_ref(element)));
     let symbol = script.symbols.share(&description, |symbols| {
         let symbol =
-            symbols.function("count", params.iter().map(|own| &own.sort), &Term::new("Int"));
+            symbols.function("count", params.iter().map(|param| &param.sort), &Term::new("Int"));
         let number = Term::apply(&symbol, names(params));
         let fact = locations.at_most(&number).and(&number.at_most(&locations).or(&collide));
         symbols.axiom(&symbol, Term::triggered(params, &[&number], &fact));

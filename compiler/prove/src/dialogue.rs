@@ -52,7 +52,7 @@ impl Effort {
     /// The commands that prepare a solver for a question.
     fn options(self, program: Program) -> String {
         let Self { work, uses_models } = self;
-        let own = match program {
+        let specific = match program {
             Program::Z3 => format!(
                 "(set-option :smt.auto_config false)\n(set-option :pi.max_multi_patterns 1)\n(set-option :smt.mbqi {uses_models})\n"
             ),
@@ -63,7 +63,7 @@ impl Effort {
         };
         format!(
             "(reset)\n(set-option :produce-unsat-cores true)\n(set-option :produce-models true)\n\
-             {own}(set-logic ALL)\n(push 1)\n"
+             {specific}(set-logic ALL)\n(push 1)\n"
         )
     }
 
@@ -81,8 +81,8 @@ impl Effort {
 impl Question {
     /// All its terms.
     pub(crate) fn terms(&self) -> impl Iterator<Item = &Term> {
-        let sorts = self.constants.iter().map(|own| &own.sort);
-        let premises = self.premises.iter().map(|(_, own)| own);
+        let sorts = self.constants.iter().map(|constant| &constant.sort);
+        let premises = self.premises.iter().map(|(_, premise)| premise);
         sorts.chain(&self.facts).chain(premises).chain(&self.shown)
     }
 
@@ -117,7 +117,7 @@ impl Question {
         match answer.trim() {
             "unsat" => {
                 let core = exchange(solver, "(get-unsat-core)\n")?;
-                let names = core.split(|own: char| !own.is_alphanumeric());
+                let names = core.split(|character: char| !character.is_alphanumeric());
                 let numbers = names.filter_map(|name| name.strip_prefix("premise")?.parse().ok());
                 Ok(Answer::Contradiction(numbers.map(|at: usize| self.premises[at].0).collect()))
             }

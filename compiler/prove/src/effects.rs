@@ -90,9 +90,10 @@ impl Default for Effects<'_> {
 impl Effects<'_> {
     /// The effects of all instances whose keys meet a condition, given the effects of one instance.
     pub(crate) fn of_each(mut self, key: &[Variable], condition: &Term) -> Self {
-        let sends = self.sends.known.iter_mut().map(|own| (&mut own.variables, &mut own.guard));
-        let spawns = self.spawns.iter_mut().map(|own| (&mut own.variables, &mut own.guard));
-        let yields = self.yields.iter_mut().map(|own| (&mut own.variables, &mut own.guard));
+        let sends = self.sends.known.iter_mut().map(|send| (&mut send.variables, &mut send.guard));
+        let spawns = self.spawns.iter_mut().map(|spawn| (&mut spawn.variables, &mut spawn.guard));
+        let yields =
+            self.yields.iter_mut().map(|yielded| (&mut yielded.variables, &mut yielded.guard));
         for (variables, guard) in sends.chain(spawns).chain(yields) {
             variables.splice(..0, key.iter().cloned());
             *guard = condition.and(guard);

@@ -66,7 +66,7 @@ impl<'s, 'a> Evaluation<'s, 'a> {
     /// The state variables with the updates so far.
     pub(crate) fn next_state(&mut self) -> Vec<Term> {
         let after = self.process().after.clone();
-        after.iter().map(|own| self.scope.term(own)).collect()
+        after.iter().map(|value| self.scope.term(value)).collect()
     }
 
     pub(crate) fn term(&mut self, expr: &'a Expr) -> Term {
@@ -125,15 +125,16 @@ impl<'s, 'a> Evaluation<'s, 'a> {
     /// The type of the argument of a shape of a data type.
     pub(crate) fn arguments(&self, shape: &Shape, ty: &Ty) -> Vec<Ty> {
         let (Shape::Data(label, _), Ty::Named(name)) = (shape, ty) else { return Vec::new() };
-        let declared = self.scope.script.system.types.iter().find(|own| own.name == *name);
-        let Some(evc_ir::TypeKind::Data(all)) = declared.map(|own| &own.kind) else {
+        let declared =
+            self.scope.script.system.types.iter().find(|declared| declared.name == *name);
+        let Some(evc_ir::TypeKind::Data(all)) = declared.map(|declared| &declared.kind) else {
             panic!("`{name}` is no data type");
         };
-        all.iter().filter(|(own, _)| own == label).map(|(_, ty)| ty.clone()).collect()
+        all.iter().filter(|(name, _)| name == label).map(|(_, ty)| ty.clone()).collect()
     }
 
     fn constructor(&mut self, ty: &Ty, label: &str) -> Option<Constructor> {
-        self.scope.script.constructors(ty).into_iter().find(|own| own.label == label)
+        self.scope.script.constructors(ty).into_iter().find(|known| known.label == label)
     }
 
     pub(crate) fn expr(&mut self, expr: &'a Expr) -> Value<'a> {
@@ -243,9 +244,11 @@ impl<'s, 'a> Evaluation<'s, 'a> {
                 self.scope.script.constructors(&value.ty)[0].test(&whole)
             }
             Unary::IsEmpty => match &value.form {
-                Form::Elements(all) => {
-                    Term::any(all.iter().map(|own| Term::exists(&own.variables, &own.guard))).not()
-                }
+                Form::Elements(all) => Term::any(
+                    all.iter()
+                        .map(|generator| Term::exists(&generator.variables, &generator.guard)),
+                )
+                .not(),
                 _ => self.scope.script.list(&value.ty)[0].test(&self.scope.term(&value)),
             },
             Unary::ToBag | Unary::ToList => return Value { ty: ty.clone(), form: value.form },

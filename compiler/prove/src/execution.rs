@@ -169,8 +169,10 @@ impl<'a> Execution<'_, '_, 'a> {
                     self.evaluation.locals.insert(*id, Value { ty: ty.clone(), form });
                 } else if let Some(ty) = passed_on {
                     let yielded = self.yielded(*group, &Ty::Bag(ty.clone().into()));
-                    let reached =
-                        |own: Generator<'a>| Generator { guard: guard.and(&own.guard), ..own };
+                    let reached = |generator: Generator<'a>| Generator {
+                        guard: guard.and(&generator.guard),
+                        ..generator
+                    };
                     self.effects.yields.extend(yielded.into_iter().map(reached));
                 }
             }
@@ -206,7 +208,7 @@ impl<'a> Execution<'_, '_, 'a> {
                 all.extend(scope.generators(&unknown));
                 continue;
             };
-            let types: Vec<&Ty> = key.iter().map(|own| &own.ty).collect();
+            let types: Vec<&Ty> = key.iter().map(|variable| &variable.ty).collect();
             let mut chosen = |name: String, ty: &Ty| {
                 let name = format!("{name} of machine {}", child.index());
                 Term::apply(scope.script.operation(&name, &types, ty), names(key))
@@ -219,11 +221,10 @@ impl<'a> Execution<'_, '_, 'a> {
                 is_mine.push(chosen(format!("parent key {at}"), &part.ty).equals(&part.name));
             }
             let is_mine = Term::all(is_mine);
-            all.extend(
-                yields
-                    .iter()
-                    .map(|own| Generator { guard: is_mine.and(&own.guard), ..own.clone() }),
-            );
+            all.extend(yields.iter().map(|generator| Generator {
+                guard: is_mine.and(&generator.guard),
+                ..generator.clone()
+            }));
         }
         all
     }
@@ -231,12 +232,12 @@ impl<'a> Execution<'_, '_, 'a> {
     /// Spawns an instance if the placement of its machine holds.
     fn spawn(&mut self, guard: &Term, machine: MachineId, args: &'a [Expr]) {
         let values: Vec<Value<'a>> = args.iter().map(|arg| self.evaluation.expr(arg)).collect();
-        let arguments = values.iter().map(|own| self.evaluation.scope.term(own)).collect();
+        let arguments = values.iter().map(|value| self.evaluation.scope.term(value)).collect();
         let variables = self.variables();
         let process = Process::new(&self.evaluation.process().loc, Term::new(true), values);
         let Scope { script, bound } = &mut self.evaluation.scope;
         // A loop over a parameter may be assumed to visit each location once.
-        script.has_counted |= variables.iter().any(|own| own.ty == Ty::Loc);
+        script.has_counted |= variables.iter().any(|variable| variable.ty == Ty::Loc);
         let placement = &script.system[machine].placement;
         let scope = Scope { script, bound: bound.clone() };
         let guard = guard.and(&Evaluation::new(scope, Some(process)).term(placement));
@@ -249,12 +250,12 @@ impl<'a> Execution<'_, '_, 'a> {
         let whole = self.evaluation.scope.term(message);
         let declared = self.evaluation.scope.script.system.messages.iter().zip(0..);
         let is_observation = |header: &Header| {
-            header.literal().is_some_and(|tokens| tokens.iter().any(|own| own == HEADER))
+            header.literal().is_some_and(|tokens| tokens.iter().any(|token| token == HEADER))
         };
-        for (own, id) in declared.filter(|(own, _)| !is_observation(&own.header)) {
+        for (kind, id) in declared.filter(|(kind, _)| !is_observation(&kind.header)) {
             match self.evaluation.scope.script.message(MessageId(id)) {
                 Some(constructor) => {
-                    let body = Value::term(&own.ty, constructor.field(0, &whole));
+                    let body = Value::term(&kind.ty, constructor.field(0, &whole));
                     self.send(&guard.and(&constructor.test(&whole)), MessageId(id), to, &body);
                 }
                 None => self.effects.sends.open = Some(span),

@@ -78,7 +78,7 @@ impl Induction<'_, '_> {
             let known = failures.len();
             // The guesses come first, so that no long attempt relies on a false guess.
             let mut open: Vec<usize> = alive.difference(&self.invariants).copied().collect();
-            open.sort_by_key(|own| self.candidates[*own].is_expected);
+            open.sort_by_key(|candidate| self.candidates[*candidate].is_expected);
             for candidate in open {
                 let is_thorough = is_thorough && self.candidates[candidate].is_expected;
                 if is_thorough && failures.len() > known {
@@ -176,12 +176,13 @@ impl Induction<'_, '_> {
         alive: &BTreeSet<usize>,
         attempt: Attempt,
     ) -> Question {
-        let own = &self.candidates[candidate];
-        let mut question = Question { constants: own.variables.clone(), ..Question::default() };
-        question.facts = self.theory.script.symbols.costly_in(Costly::Equation, [&own.before]);
+        let subject = &self.candidates[candidate];
+        let mut question = Question { constants: subject.variables.clone(), ..Question::default() };
+        question.facts = self.theory.script.symbols.costly_in(Costly::Equation, [&subject.before]);
         let is_recursive = !question.facts.is_empty();
         let mut premises = alive.clone();
-        let expected = alive.range(..candidate).filter(|own| self.candidates[**own].is_expected);
+        let expected =
+            alive.range(..candidate).filter(|number| self.candidates[**number].is_expected);
         let latest = expected.rev().nth(attempts::LATEST);
         premises.retain(|number| {
             let other = &self.candidates[*number];
@@ -201,13 +202,13 @@ impl Induction<'_, '_> {
         match condition {
             Condition::Start => {
                 premises.clear();
-                question.facts.extend([self.assumptions.start.clone(), own.start.not()]);
+                question.facts.extend([self.assumptions.start.clone(), subject.start.not()]);
             }
             Condition::Consequence => {
                 premises.retain(|other| *other < candidate || self.invariants.contains(other));
-                question.facts.extend([self.assumptions.before.clone(), own.before.not()]);
+                question.facts.extend([self.assumptions.before.clone(), subject.before.not()]);
                 if is_recursive {
-                    self.assume_smaller(own, &mut question);
+                    self.assume_smaller(subject, &mut question);
                 }
             }
             Condition::Step(index) => {
@@ -215,16 +216,18 @@ impl Induction<'_, '_> {
                 question.facts.extend(self.step(index));
                 // The instance for the same values is the premise that a step needs most.
                 question.facts.extend([
-                    own.before.clone(),
-                    own.hints[index].clone(),
-                    own.after[index].not(),
+                    subject.before.clone(),
+                    subject.hints[index].clone(),
+                    subject.after[index].not(),
                 ]);
                 let ty = step.message.map(|id| self.theory.script.system[id].ty.clone());
                 bodies.extend(ty.zip(step.body.clone()));
                 bodies.push((Ty::Loc, step.loc.clone()));
             }
         }
-        bodies.extend(own.variables.iter().map(|own| (own.ty.clone(), own.name.clone())));
+        bodies.extend(
+            subject.variables.iter().map(|variable| (variable.ty.clone(), variable.name.clone())),
+        );
         for number in premises {
             let other = &self.candidates[number];
             let whole = Term::forall(&other.variables, &other.before);
@@ -246,8 +249,9 @@ impl Induction<'_, '_> {
             }
             if attempt.has_instances {
                 // Triggers find the locations, most of which are witnesses, not constants.
-                let is_chosen =
-                    |own: &&Variable| own.ty != Ty::Loc && own.ty.components().is_none();
+                let is_chosen = |variable: &&Variable| {
+                    variable.ty != Ty::Loc && variable.ty.components().is_none()
+                };
                 let variables = other.counted.as_ref().unwrap_or(&other.variables);
                 let chosen: Vec<Variable> = variables.iter().filter(is_chosen).cloned().collect();
                 premise.extend(self.instances(other, &chosen, &bodies));
@@ -256,7 +260,7 @@ impl Induction<'_, '_> {
         }
         // The views of a claim precede the claim, so they hold after the step whether or not the
         // claim does.
-        if let (Condition::Step(index), Origin::Claim(goal)) = (condition, own.origin) {
+        if let (Condition::Step(index), Origin::Claim(goal)) = (condition, subject.origin) {
             for number in alive.range(..candidate) {
                 let view = &self.candidates[*number];
                 if view.origin == Origin::View(goal) && view.counted.is_some() {
@@ -286,7 +290,10 @@ impl Induction<'_, '_> {
     /// number as its first integer. That is the induction that recursive functions need.
     fn assume_smaller(&mut self, candidate: &Candidate, question: &mut Question) {
         let script = &mut self.theory.script;
-        let Some(number) = candidate.variables.iter().find(|own| own.ty == Ty::Int) else { return };
+        let Some(number) = candidate.variables.iter().find(|variable| variable.ty == Ty::Int)
+        else {
+            return;
+        };
         let least = script.variable("least", &Ty::Int);
         let is_smaller = Term::int(0).at_most(&number.name).and(&number.name.less(&least.name));
         let holds = Term::forall(&candidate.variables, &is_smaller.implies(&candidate.before));
@@ -311,7 +318,7 @@ impl Induction<'_, '_> {
                 return Vec::new();
             }
             let longer = |tuple: &Vec<Term>| {
-                choices.iter().map(|own| [tuple, from_ref(own)].concat()).collect::<Vec<_>>()
+                choices.iter().map(|choice| [tuple, from_ref(choice)].concat()).collect::<Vec<_>>()
             };
             tuples = tuples.iter().flat_map(longer).collect();
         }
@@ -328,8 +335,9 @@ impl Induction<'_, '_> {
 
     /// Whether the invariants exclude the step with an index.
     pub(crate) fn is_impossible(&mut self, step: usize) -> io::Result<bool> {
-        let invariants = self.invariants.iter().map(|own| &self.candidates[*own]);
-        let invariants = invariants.map(|own| Term::forall(&own.variables, &own.before));
+        let invariants = self.invariants.iter().map(|number| &self.candidates[*number]);
+        let invariants =
+            invariants.map(|invariant| Term::forall(&invariant.variables, &invariant.before));
         self.is_contradictory(
             Term::all(self.step(step).into_iter().chain(invariants)),
             Effort::QUICK,

@@ -34,7 +34,9 @@ impl Key {
     pub(crate) fn new(script: &mut Script<'_>, machine: &Machine) -> Self {
         let arguments = machine.vars[..machine.arguments()].iter();
         Self {
-            arguments: arguments.map(|own| script.variable(&own.name, &own.ty)).collect(),
+            arguments: arguments
+                .map(|argument| script.variable(&argument.name, &argument.ty))
+                .collect(),
             copy: script.variable("copy", &Ty::Int),
         }
     }
@@ -61,7 +63,10 @@ impl Key {
 
     /// The values of the arguments.
     pub(crate) fn values<'a>(&self) -> Vec<Value<'a>> {
-        self.arguments.iter().map(|own| Value::term(&own.ty, own.name.clone())).collect()
+        self.arguments
+            .iter()
+            .map(|argument| Value::term(&argument.ty, argument.name.clone()))
+            .collect()
     }
 }
 
@@ -108,7 +113,9 @@ impl Instances {
         };
         let halted = changing("halted", &Ty::Bool, &self.halted);
         let variables = machine.vars[machine.arguments()..].iter().zip(&self.variables);
-        let variables = variables.map(|(own, first)| changing(&own.name, &own.ty, first)).collect();
+        let variables = variables
+            .map(|(variable, first)| changing(&variable.name, &variable.ty, first))
+            .collect();
         Self { spawned, halted, variables }
     }
 }

@@ -76,7 +76,7 @@ pub fn learn(
         language(&plain.hir, names, &problem.translation.classes);
     let writer = Writer { names, helpers: &helpers, missing };
 
-    let can_change = predicates.iter().any(|own| !own.kind.is_rigid());
+    let can_change = predicates.iter().any(|predicate| !predicate.kind.is_rigid());
     if claims.is_empty() || !can_change || predicates.len() > PREDICATES_MAX {
         return Ok(None);
     }
@@ -95,7 +95,8 @@ pub fn learn(
 
     let text = writer.proof(&claims, &abstraction.predicates, &cubes);
     let findings = prove(&task(&analyse(&text), &claims)?, solver)?;
-    let is_proved = findings.judgements.iter().all(|own| matches!(own.verdict, Verdict::Proved));
+    let is_proved =
+        findings.judgements.iter().all(|judgement| matches!(judgement.verdict, Verdict::Proved));
     Ok(is_proved.then_some(text))
 }
 
@@ -142,7 +143,7 @@ fn search(abstraction: &Abstraction, solver: &mut Solver) -> io::Result<Learned>
             established.push(claim);
         }
     }
-    let claims = established.iter().map(|own| abstraction.claims[*own].name.clone()).collect();
+    let claims = established.iter().map(|claim| abstraction.claims[*claim].name.clone()).collect();
     let cubes = search.minimised(&established)?;
     session.close()?;
     Ok(Learned { claims, cubes })

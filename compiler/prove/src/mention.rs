@@ -48,16 +48,17 @@ impl Mention {
             InstanceAspect::Spawned => (Subject::Spawned(0), &Ty::Bool),
             InstanceAspect::SpawnedTwice => (Subject::Spawned(1), &Ty::Bool),
             InstanceAspect::Halted => (Subject::Halted, &Ty::Bool),
-            InstanceAspect::Variable(own) => {
-                let known: Vec<&str> = variables.iter().map(|own| own.name.as_str()).collect();
-                let index = position("variable", own, &known, span)?;
+            InstanceAspect::Variable(wanted) => {
+                let known: Vec<&str> =
+                    variables.iter().map(|variable| variable.name.as_str()).collect();
+                let index = position("variable", wanted, &known, span)?;
                 (Subject::Variable(index), &variables[index].ty)
             }
         };
 
         let Ty::Function(_, rest) = ty else { panic!("each word takes a location") };
         let Ty::Function(given, read) = &**rest else { panic!("each word takes arguments") };
-        let types: Vec<Ty> = arguments.iter().map(|own| own.ty.clone()).collect();
+        let types: Vec<Ty> = arguments.iter().map(|argument| argument.ty.clone()).collect();
         // An abstract type at the end of a tuple is not flattened into the tuple.
         let is_nested = types.len() > 1 && given.components() == Some(&types);
         let expected = if types.is_empty() { Ty::Unit } else { Ty::product(types) };
@@ -96,7 +97,7 @@ impl Mention {
             }
         };
         let mut terms = vec![params[0].name.clone()];
-        terms.extend(values.iter().map(|own| scope.term(own)));
+        terms.extend(values.iter().map(|value| scope.term(value)));
         let (symbol, copy) = match self.subject {
             Subject::Spawned(copy) => (&instances.spawned, copy),
             Subject::Halted => (&instances.halted, 0),
@@ -109,7 +110,7 @@ impl Mention {
 
 /// The index of a name among the known ones of a kind.
 fn position(kind: &str, name: &str, known: &[&str], span: Span) -> Result<usize, Box<Diagnostic>> {
-    known.iter().position(|own| *own == name).ok_or_else(|| {
+    known.iter().position(|other| *other == name).ok_or_else(|| {
         let help = alternatives(name, kind, &format!("{kind}s"), known);
         let message = format!("unknown {kind} `{name}`");
         Diagnostic::error(codes::UNKNOWN_NAME, span, message).help(help).into()

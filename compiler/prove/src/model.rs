@@ -58,7 +58,7 @@ impl<'m, 'a> Model<'m, 'a> {
     fn known(&mut self, value: &Printed, ty: &Ty) -> Option<String> {
         let (head, args) = value.application()?;
         let mut constructors = self.script.declared(ty).iter();
-        let constructor = constructors.find(|own| own.symbol == head);
+        let constructor = constructors.find(|known| known.symbol == head);
         let mut fields = || {
             let fields = args.iter().zip(&constructor?.fields);
             Some(fields.map(|(arg, ty)| self.text(arg, ty)).collect::<Vec<_>>())
@@ -70,15 +70,15 @@ impl<'m, 'a> Model<'m, 'a> {
             Ty::Str => format!("{:?}", self.script.texts.get(head.parse::<usize>().ok()?)?),
             Ty::Tok => format!("`{}`", self.script.texts.get(head.parse::<usize>().ok()?)?),
             Ty::Loc => {
-                if !self.locations.iter().any(|own| own == head) {
+                if !self.locations.iter().any(|known| known == head) {
                     self.locations.push(head.to_owned());
                 }
-                format!("p{}", self.locations.iter().position(|own| own == head)? + 1)
+                format!("p{}", self.locations.iter().position(|known| known == head)? + 1)
             }
             Ty::Unit | Ty::Tuple(_) => format!("({})", fields()?.join(", ")),
             Ty::Record(names, _) => {
                 let named =
-                    names.iter().zip(fields()?).map(|(name, own)| format!("{name} := {own}"));
+                    names.iter().zip(fields()?).map(|(name, field)| format!("{name} := {field}"));
                 format!("{{{}}}", named.collect::<Vec<_>>().join("; "))
             }
             Ty::Sum(..) | Ty::Named(_) => {
@@ -89,7 +89,7 @@ impl<'m, 'a> Model<'m, 'a> {
             }
             Ty::List(element) => format!("[{}]", self.elements(value, element)?.join("; ")),
             Ty::Bag(element) => format!("{{{}}}", self.elements(value, element)?.join("; ")),
-            Ty::Map(key, own) => self.map(value, key, own)?,
+            Ty::Map(key, entry) => self.map(value, key, entry)?,
             Ty::Real | Ty::Msg | Ty::Digest | Ty::Signed(_) | Ty::Function(..) => return None,
         })
     }
@@ -111,15 +111,16 @@ impl<'m, 'a> Model<'m, 'a> {
             (head, [inner]) if head == found => Some(this.text(inner, value)),
             _ => None,
         };
-        while let Some(("store", [rest, own, entry])) = array.application() {
-            let own = self.text(own, key);
+        while let Some(("store", [rest, index, entry])) = array.application() {
+            let index = self.text(index, key);
             let entry = text(self, entry);
-            entries.entry(own).or_insert(entry);
+            entries.entry(index).or_insert(entry);
             array = rest;
         }
         let [Printed::List(_), others] = array.parts() else { return None };
         entries.entry(UNPRINTABLE.to_owned()).or_insert(text(self, others));
-        let shown = entries.into_iter().filter_map(|(key, own)| Some(format!("{key} -> {}", own?)));
+        let shown =
+            entries.into_iter().filter_map(|(key, entry)| Some(format!("{key} -> {}", entry?)));
         let shown = shown.collect::<Vec<_>>().join("; ");
         Some(if shown.is_empty() { "{->}".to_owned() } else { format!("{{{shown}}}") })
     }
@@ -158,7 +159,7 @@ impl Printed {
                 body.expanded(&inner)
             }
             (Self::List(parts), _) => {
-                Self::List(parts.iter().map(|own| own.expanded(names)).collect())
+                Self::List(parts.iter().map(|part| part.expanded(names)).collect())
             }
         }
     }

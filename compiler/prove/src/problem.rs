@@ -76,7 +76,7 @@ impl Problem {
         for (description, expr) in
             constraints.chain(assumptions.map(|expr| (format!("`{}`", name(hir, expr)), expr)))
         {
-            match attempt(&mut translation, file, |own| own.negation(expr)) {
+            match attempt(&mut translation, file, |translation| translation.negation(expr)) {
                 Ok(excuse) => {
                     excuses.push(excuse);
                     assumed.push(description);
@@ -95,7 +95,9 @@ impl Problem {
                 name: qualified(hir, property.include, &property.name),
                 is_lemma: translation.is_lemma,
                 is_local: !translation.is_lemma,
-                claim: attempt(&mut translation, file, |own| own.property(property)),
+                claim: attempt(&mut translation, file, |translation| {
+                    translation.property(property)
+                }),
             };
             goals.push((property.span, goal));
         }
@@ -106,7 +108,7 @@ impl Problem {
                 name: name(hir, expr),
                 is_lemma: translation.is_lemma,
                 is_local: false,
-                claim: attempt(&mut translation, file, |own| own.guarantee(expr)),
+                claim: attempt(&mut translation, file, |translation| translation.guarantee(expr)),
             };
             goals.push((expr.span, goal));
         }
@@ -191,9 +193,9 @@ fn lower(
     translation: &Translation,
     file: &str,
 ) -> Result<(System, Vec<FunctionId>), Vec<Diagnostic>> {
-    let observed = translation.classes.iter().map(|own| Observation {
-        class: &own.expr,
-        before: own.before,
+    let observed = translation.classes.iter().map(|class| Observation {
+        class: &class.expr,
+        before: class.before,
         selection: &Selection::Whole,
     });
     lower_with_functions(

@@ -208,7 +208,7 @@ fn search(
 ) -> io::Result<Search> {
     let candidates = induction.candidates;
     let those = |is_wanted: &dyn Fn(Origin) -> bool| -> BTreeSet<usize> {
-        (0..candidates.len()).filter(|own| is_wanted(candidates[*own].origin)).collect()
+        (0..candidates.len()).filter(|number| is_wanted(candidates[*number].origin)).collect()
     };
     let wanted =
         those(&|origin| matches!(origin, Origin::Claim(goal) if is_selected(&goals[goal])));
@@ -242,8 +242,9 @@ fn verdict(
 ) -> io::Result<Verdict> {
     let candidates = induction.candidates;
     let origin = |failure: &Failure| candidates[failure.candidate].origin;
-    let Some(at) = failures.iter().position(|own| origin(own) == Origin::Claim(index)) else {
-        let is_it = |own: &usize| candidates[*own].origin == Origin::Claim(index);
+    let Some(at) = failures.iter().position(|failure| origin(failure) == Origin::Claim(index))
+    else {
+        let is_it = |number: &usize| candidates[*number].origin == Origin::Claim(index);
         assert!(
             induction.invariants.iter().any(is_it),
             "a claim that was not dropped is an invariant"
@@ -264,11 +265,11 @@ fn verdict(
     }
     // The boot message only shows a state that violates the claim. A view shows how that state
     // arises.
-    let is_boot = |own: &Failure| match own.condition {
+    let is_boot = |failure: &Failure| match failure.condition {
         Condition::Step(step) => induction.runs.steps[step].message.is_none(),
         Condition::Start | Condition::Consequence => false,
     };
-    let view = failures.iter().find(|own| origin(own) == Origin::View(index));
+    let view = failures.iter().find(|failure| origin(failure) == Origin::View(index));
     let failure = view.filter(|_| is_boot(&failures[at])).unwrap_or(&failures[at]);
     let names = names(induction.theory, vocabulary, claim, &candidates[failure.candidate]);
     Ok(Verdict::NotProved(induction.counterexample(failure, &names)?.into()))

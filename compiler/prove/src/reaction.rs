@@ -91,7 +91,8 @@ impl<'r, 'a> Reactions<'r, 'a> {
         let loc = &self.event.loc;
         let instances = &self.before[&id];
         let variables = machine.vars[machine.arguments()..].iter().zip(&instances.variables);
-        let variables = variables.map(|(own, symbol)| Value::term(&own.ty, key.at(symbol, loc)));
+        let variables =
+            variables.map(|(variable, symbol)| Value::term(&variable.ty, key.at(symbol, loc)));
         let state = key.values().into_iter().chain(variables).collect();
         let process = Process::new(loc, key.at(&instances.spawned, loc).not(), state);
 
@@ -129,13 +130,14 @@ impl<'r, 'a> Reactions<'r, 'a> {
         let own = &self.event.loc;
         let before = &self.before[&id];
         let reaction = self.done.get(&id);
-        let key = reaction.map_or_else(|| Key::new(script, machine), |own| own.key.clone());
+        let key =
+            reaction.map_or_else(|| Key::new(script, machine), |reaction| reaction.key.clone());
         let loc = script.variable("loc", &Ty::Loc);
         let params = key.after(&loc);
         let is_own = loc.name.equals(own);
         let mut after = before.clone();
 
-        let spawns: Vec<&Spawn> = self.spawns.iter().filter(|own| own.machine == id).collect();
+        let spawns: Vec<&Spawn> = self.spawns.iter().filter(|spawn| spawn.machine == id).collect();
         let mut is_new = Term::new(false);
         if !spawns.is_empty() {
             let born = births(script, machine, &spawns, &before.spawned, own);
@@ -143,7 +145,8 @@ impl<'r, 'a> Reactions<'r, 'a> {
             // The axioms "each spawn has an instance" and "each instance has a spawn" would trigger
             // each other without end. So the first fact is part of the definition instead.
             let new = Key::new(script, machine);
-            let has_origin = spawns.iter().map(|own| Term::exists(&own.variables, &own.has(&new)));
+            let has_origin =
+                spawns.iter().map(|spawn| Term::exists(&spawn.variables, &spawn.has(&new)));
             let is_first = new.copy.name.equals(&Term::int(0)).and(&Term::any(has_origin));
             let is_born = Term::apply(&born, names(&new.variables())).or(&is_first);
             let is_spawned = new.at(&before.spawned, &loc.name).or(&is_own.and(&is_born));
@@ -191,11 +194,14 @@ fn births(
     let statement = script.skolem("statement", &params, &Ty::Int);
     let mut origins = Vec::new();
     for (spawn, number) in spawns.iter().zip(0..) {
-        let choices = spawn.variables.iter().map(|own| script.skolem("origin", &params, &own.ty));
+        let choices =
+            spawn.variables.iter().map(|variable| script.skolem("origin", &params, &variable.ty));
         let choices: Vec<String> = choices.collect();
         let chosen: Vec<Term> = choices.iter().map(of_key).collect();
-        let is_shared =
-            choices.iter().chain([&statement]).map(|own| of_key(own).equals(&of_first(own)));
+        let is_shared = choices
+            .iter()
+            .chain([&statement])
+            .map(|symbol| of_key(symbol).equals(&of_first(symbol)));
         let is_same_spawn = Term::all(is_shared).and(&Term::new(spawn.is_once));
         origins.push(Term::all([
             of_key(&statement).equals(&Term::int(number)),

@@ -140,8 +140,8 @@ fn declarations(defined: &System, compiled: &System, span: Span) -> Built<System
     }
     let mut both = compiled.clone();
     for ty in &defined.types {
-        match compiled.types.iter().find(|own| own.name == ty.name) {
-            Some(own) if own == ty => {}
+        match compiled.types.iter().find(|other| other.name == ty.name) {
+            Some(other) if other == ty => {}
             Some(_) => return refuse(span, &format!("two types have the name `{}`", ty.name)),
             None => both.types.push(ty.clone()),
         }
@@ -192,7 +192,7 @@ impl Comparison<'_, '_> {
         let mapping = self.sides.mapping;
         let mut updated = self.sides.updated().into_iter();
         mapping.iter().all(|(id, var)| var.is_some() || self.sides.element(*id).is_none())
-            && updated.all(|var| mapping.values().any(|own| *own == Some(var)))
+            && updated.all(|var| mapping.values().any(|mapped| *mapped == Some(var)))
     }
 
     /// The result of all cases. A model shows a difference only if the mapping is certain: it is

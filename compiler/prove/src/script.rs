@@ -130,7 +130,7 @@ impl<'a> Script<'a> {
 
     /// A new function of the variables in scope.
     pub(crate) fn skolem(&mut self, hint: &str, bound: &[Variable], ty: &Ty) -> String {
-        self.function(hint, &bound.iter().map(|own| &own.ty).collect::<Vec<_>>(), ty)
+        self.function(hint, &bound.iter().map(|variable| &variable.ty).collect::<Vec<_>>(), ty)
     }
 
     /// A new unknown value, which may depend on the variables in scope.
@@ -161,10 +161,12 @@ impl<'a> Script<'a> {
 
     /// The term of a string or token.
     pub(crate) fn text(&mut self, text: &str) -> Term {
-        if !self.texts.iter().any(|own| own == text) {
+        if !self.texts.iter().any(|known| known == text) {
             self.texts.push(text.to_owned());
         }
-        Term::new(self.texts.iter().position(|own| own == text).expect("it has just been added"))
+        Term::new(
+            self.texts.iter().position(|known| known == text).expect("it has just been added"),
+        )
     }
 
     /// Whether a list or bag has an element.
@@ -240,9 +242,13 @@ impl<'a> Script<'a> {
             }
             // A message has a body and a signature. The last constructor is for all other messages.
             Ty::Msg => {
-                let messages =
-                    self.system.messages.iter().filter(|own| !self.may_have_messages(&own.ty));
-                let known = messages.map(|own| alternative(&own.name, &[&own.ty, &Ty::Int]));
+                let messages = self
+                    .system
+                    .messages
+                    .iter()
+                    .filter(|message| !self.may_have_messages(&message.ty));
+                let known =
+                    messages.map(|message| alternative(&message.name, &[&message.ty, &Ty::Int]));
                 self.datatype(ty, known.chain([alternative("", &[&Ty::Int])]).collect())
             }
             Ty::Real
@@ -295,14 +301,19 @@ impl<'a> Script<'a> {
 
     /// The constructors of a data type that does not contain itself.
     fn data(&self, name: &str) -> Option<&'a [(SmolStr, Ty)]> {
-        let constructors =
-            |name: &str| match &self.system.types.iter().find(|own| own.name == name)?.kind {
-                TypeKind::Data(constructors) => Some(&constructors[..]),
-                TypeKind::Parameter | TypeKind::Abstract(_) => None,
-            };
-        let own = constructors(name)?;
+        let constructors = |name: &str| match &self
+            .system
+            .types
+            .iter()
+            .find(|declared| declared.name == name)?
+            .kind
+        {
+            TypeKind::Data(constructors) => Some(&constructors[..]),
+            TypeKind::Parameter | TypeKind::Abstract(_) => None,
+        };
+        let variants = constructors(name)?;
         let mut seen = BTreeSet::new();
-        let mut left: Vec<&Ty> = own.iter().map(|(_, ty)| ty).collect();
+        let mut left: Vec<&Ty> = variants.iter().map(|(_, ty)| ty).collect();
         while let Some(ty) = left.pop() {
             left.extend(ty.parts());
             if let Ty::Named(inner) = ty
@@ -311,7 +322,7 @@ impl<'a> Script<'a> {
                 left.extend(constructors(inner).into_iter().flatten().map(|(_, ty)| ty));
             }
         }
-        (!seen.contains(name)).then_some(own)
+        (!seen.contains(name)).then_some(variants)
     }
 
     /// Whether values of a type are equal only if they are identical. This is false for bags: they
@@ -323,7 +334,9 @@ impl<'a> Script<'a> {
                 Some(data) => data.iter().all(|(_, ty)| self.is_exact(ty)),
                 None => {
                     let mut types = self.system.types.iter();
-                    types.any(|own| own.name == *name && own.kind == TypeKind::Parameter)
+                    types.any(|declared| {
+                        declared.name == *name && declared.kind == TypeKind::Parameter
+                    })
                 }
             },
             _ => ty.parts().into_iter().all(|part| self.is_exact(part)),

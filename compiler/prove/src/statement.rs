@@ -78,7 +78,7 @@ impl Vocabulary<'_> {
     ) -> Vec<(LocalId, Variable)> {
         let Translation { signatures, locations, .. } = self.translation;
         let is_implied = |id: &LocalId| {
-            locations.iter().any(|(event, own)| own == id && !views.contains_key(event))
+            locations.iter().any(|(event, location)| location == id && !views.contains_key(event))
         };
         let ids = ids.iter().filter(|id| !views.contains_key(id) && !is_implied(id));
         ids.map(|id| {
@@ -133,7 +133,8 @@ impl<'s, 'a> Statement<'s, 'a> {
     fn quantified(&mut self, is_all: bool, ids: &[LocalId], body: &Formula) -> Term {
         let variables = self.vocabulary.variables(self.theory, ids, self.views);
         let body = self.open(&variables, body);
-        let variables: Vec<Variable> = variables.into_iter().map(|(_, own)| own).collect();
+        let variables: Vec<Variable> =
+            variables.into_iter().map(|(_, variable)| variable).collect();
         if is_all { Term::forall(&variables, &body) } else { Term::exists(&variables, &body) }
     }
 

@@ -84,7 +84,7 @@ impl Symbols {
     ) -> Vec<Term> {
         let reached = self.reached(terms, &mut Declared::default());
         let facts = reached.iter().flat_map(|entry| &entry.costly);
-        facts.filter(|(own, _)| *own == kind).map(|(_, fact)| fact.clone()).collect()
+        facts.filter(|(other, _)| *other == kind).map(|(_, fact)| fact.clone()).collect()
     }
 
     /// Notes that a symbol stands for an expression whose value is not known.

@@ -74,7 +74,7 @@ impl Term {
     pub(crate) fn occurring(&self, variables: &[Variable]) -> Vec<Variable> {
         let mut found = Vec::new();
         for word in words(&self.0) {
-            if let Some(variable) = variables.iter().find(|own| own.name.text() == word)
+            if let Some(variable) = variables.iter().find(|variable| variable.name.text() == word)
                 && !found.contains(variable)
             {
                 found.push(variable.clone());
@@ -86,7 +86,8 @@ impl Term {
     /// The term with values for some variables.
     pub(crate) fn with(&self, variables: &[Variable], values: &[Self]) -> Self {
         let pairs = variables.iter().zip(values);
-        let pairs: String = pairs.map(|(own, value)| format!("({} {value})", own.name)).collect();
+        let pairs: String =
+            pairs.map(|(variable, value)| format!("({} {value})", variable.name)).collect();
         if pairs.is_empty() {
             self.clone()
         } else {
@@ -195,7 +196,7 @@ pub(crate) fn binders(variables: &[Variable]) -> String {
 
 /// The names of some variables.
 pub(crate) fn names(variables: &[Variable]) -> impl Iterator<Item = &Term> {
-    variables.iter().map(|own| &own.name)
+    variables.iter().map(|variable| &variable.name)
 }
 
 /// The symbols, variables and literals of a text.

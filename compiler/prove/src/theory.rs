@@ -46,7 +46,7 @@ impl<'a> Theory<'a> {
 
     /// The types of the values of the observed classes.
     pub(crate) fn classes(&self) -> Vec<&'a Ty> {
-        self.script.system.messages[self.declared..].iter().map(|own| &own.ty).collect()
+        self.script.system.messages[self.declared..].iter().map(|message| &message.ty).collect()
     }
 
     fn observation(&self, class: usize) -> MessageId {
@@ -77,18 +77,19 @@ impl<'a> Theory<'a> {
         let Self { script, machine, declared } = self;
         let system = script.system;
         let variables = machine.vars.iter();
-        let variables =
-            variables.map(|own| script.function(&own.name, &[&Ty::Loc], &own.ty)).collect();
+        let variables = variables
+            .map(|variable| script.function(&variable.name, &[&Ty::Loc], &variable.ty))
+            .collect();
         let relations = system.messages.iter();
         let mut sent: Vec<String> = relations
-            .map(|own| script.function(&own.name, &[&Ty::Loc, &own.ty], &Ty::Bool))
+            .map(|message| script.function(&message.name, &[&Ty::Loc, &message.ty], &Ty::Bool))
             .collect();
         let observed = sent.split_off(*declared);
         let events = Term::new(script.function("events", &[], &Ty::Int));
         script.symbols.axiom(events.text(), Term::int(0).at_most(&events));
         let begun = script.function("begun", &[&Ty::Loc], &Ty::Bool);
         let instances = start.instances.iter();
-        let instances = instances.map(|(id, own)| (*id, own.any_later(script, &system[*id])));
+        let instances = instances.map(|(id, first)| (*id, first.any_later(script, &system[*id])));
         let mut moment = Moment {
             events,
             begun,
@@ -155,7 +156,8 @@ impl<'a> Theory<'a> {
         loc: &Term,
     ) -> Evaluation<'_, 'a> {
         let variables = self.machine.vars.iter().enumerate();
-        let state = variables.map(|(index, own)| Value::term(&own.ty, moment.variable(index, loc)));
+        let state = variables
+            .map(|(index, variable)| Value::term(&variable.ty, moment.variable(index, loc)));
         let process = Process::new(loc, moment.has_begun(loc).not(), state.collect());
         Evaluation::new(self.scope(bound), Some(process))
     }
@@ -183,7 +185,8 @@ impl<'a> Theory<'a> {
         let root = self.script.system.root;
         let action = event.action(self.machine);
         let evaluation = &mut self.evaluation(moment, &[], &event.loc);
-        let effects = action.map(|own| execute(evaluation, root, own, event.body.clone(), yields));
+        let effects =
+            action.map(|action| execute(evaluation, root, action, event.body.clone(), yields));
         (effects.unwrap_or_default(), evaluation.next_state())
     }
 

@@ -97,11 +97,15 @@ impl<'a> Scope<'_, 'a> {
                 let parts: Vec<Term> = parts.iter().map(|part| self.term(part)).collect();
                 self.script.constructors(&value.ty)[0].build(&parts)
             }
-            Form::Elements(all) if all.iter().all(|own| own.variables.is_empty()) => {
+            Form::Elements(all) if all.iter().all(|generator| generator.variables.is_empty()) => {
                 let [nil, cons] = self.script.list(&value.ty);
-                all.iter().rev().fold(nil.build([]), |rest, own| {
-                    let longer = cons.build([&self.term(&own.element), &rest]);
-                    self.script.named(&self.bound, &value.ty, own.guard.choose(&longer, &rest))
+                all.iter().rev().fold(nil.build([]), |rest, generator| {
+                    let longer = cons.build([&self.term(&generator.element), &rest]);
+                    self.script.named(
+                        &self.bound,
+                        &value.ty,
+                        generator.guard.choose(&longer, &rest),
+                    )
                 })
             }
             Form::Elements(_) => {
@@ -139,7 +143,9 @@ impl<'a> Scope<'_, 'a> {
 
     /// The generators of a list or bag. Their variables are none of those in scope.
     pub(crate) fn generators(&mut self, value: &Value<'a>) -> Vec<Generator<'a>> {
-        let captures = |own: &Generator<'_>| own.variables.iter().any(|it| self.bound.contains(it));
+        let captures = |generator: &Generator<'_>| {
+            generator.variables.iter().any(|it| self.bound.contains(it))
+        };
         if let Form::Elements(all) = &value.form
             && !all.iter().any(captures)
         {
@@ -152,7 +158,8 @@ impl<'a> Scope<'_, 'a> {
             // their bodies use take each variable once.
             Form::Elements(all) => {
                 let outer = self.bound.clone();
-                let hidden = |it: &Variable| all.iter().any(|own| own.variables.contains(it));
+                let hidden =
+                    |it: &Variable| all.iter().any(|generator| generator.variables.contains(it));
                 self.bound.retain(|it| !hidden(it));
                 let guard = self.contains(value, &element.name);
                 self.bound = outer;
@@ -185,13 +192,13 @@ impl<'a> Scope<'_, 'a> {
             return group_size(self.script, &value.ty, group);
         }
         let generators = self.generators(value);
-        if generators.iter().any(|own| !own.is_once || own.variables.len() > 1) {
+        if generators.iter().any(|generator| !generator.is_once || generator.variables.len() > 1) {
             let whole = Value::term(&value.ty, self.term(value));
             return Term::apply("abs", [&self.opaque("length", &[whole], &Ty::Int)]);
         }
-        let lengths = generators.iter().map(|own| match &own.variables[..] {
-            [] => own.guard.choose(&Term::int(1), &Term::int(0)),
-            [variable, ..] => count(self.script, &self.bound, variable, &own.guard, None),
+        let lengths = generators.iter().map(|generator| match &generator.variables[..] {
+            [] => generator.guard.choose(&Term::int(1), &Term::int(0)),
+            [variable, ..] => count(self.script, &self.bound, variable, &generator.guard, None),
         });
         lengths.reduce(|sum, next| sum.plus(&next)).unwrap_or_else(|| Term::int(0))
     }
@@ -239,12 +246,12 @@ impl<'a> Scope<'_, 'a> {
             (Form::Elements(_), Form::Elements(_)) => {
                 let these = self.generators(yes);
                 let those = self.generators(no);
-                let guarded = |own: &Generator<'a>, condition: &Term| Generator {
-                    guard: condition.and(&own.guard),
-                    ..own.clone()
+                let guarded = |generator: &Generator<'a>, condition: &Term| Generator {
+                    guard: condition.and(&generator.guard),
+                    ..generator.clone()
                 };
-                let these = these.iter().map(|own| guarded(own, condition));
-                let those = those.iter().map(|own| guarded(own, &condition.not()));
+                let these = these.iter().map(|generator| guarded(generator, condition));
+                let those = those.iter().map(|generator| guarded(generator, &condition.not()));
                 Form::Elements(these.chain(those).collect())
             }
             _ => {

@@ -110,8 +110,8 @@ fn enter_declared(
 ) -> Option<Meaning> {
     match (kind, args, value) {
         (TypeDefKind::Data(constructors), _, Value::Data(name, inner)) => {
-            let own = constructors.iter().find(|own| own.name == name.as_str())?;
-            Some(Meaning::Data(name.clone(), enter(reference, inner, own.ty)?.into()))
+            let variant = constructors.iter().find(|variant| variant.name == name.as_str())?;
+            Some(Meaning::Data(name.clone(), enter(reference, inner, variant.ty)?.into()))
         }
         (TypeDefKind::Abstract(ty), ..) => enter(reference, value, *ty),
         (TypeDefKind::Constant { library: Some(_), .. }, [], Value::Digest(_)) => {
@@ -239,8 +239,8 @@ impl Reference {
     ) -> Option<Value> {
         match (kind, args, meaning) {
             (TypeDefKind::Data(constructors), _, Meaning::Data(name, inner)) => {
-                let own = constructors.iter().find(|own| own.name == name.as_str())?;
-                Some(Value::Data(name.clone(), self.leave(inner, own.ty, span)?.into()))
+                let variant = constructors.iter().find(|variant| variant.name == name.as_str())?;
+                Some(Value::Data(name.clone(), self.leave(inner, variant.ty, span)?.into()))
             }
             (TypeDefKind::Abstract(ty), ..) => self.leave(meaning, *ty, span),
             (

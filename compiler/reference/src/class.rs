@@ -202,7 +202,8 @@ impl Here<'_> {
         o: &Arc<Order>,
         e: usize,
     ) -> Result<Bag, Fault> {
-        let takeover = self.past.takeover.as_ref().filter(|own| own.place == e && o.from == 0);
+        let takeover =
+            self.past.takeover.as_ref().filter(|takeover| takeover.place == e && o.from == 0);
         if let Some(value) = takeover.and_then(|takeover| takeover.states.get(&class.span)) {
             let types = &self.reference.program.hir.types;
             let meaning = match types.view(state.init.ty) {

@@ -205,8 +205,8 @@ impl Reference {
         let bind = |env: Env, (local, value): (_, &Datum)| env.with(local, value.meaning.clone());
         let env = variables.into_iter().fold(Env::default(), bind);
         let meaning = match self.eval(expr, &env).map_err(NoDatum::Fault)? {
-            Meaning::Proposition(own) => {
-                let truth = judge::without_events(self, &own.code, &own.env);
+            Meaning::Proposition(closure) => {
+                let truth = judge::without_events(self, &closure.code, &closure.env);
                 return truth.map(Datum::bool).map_err(NoDatum::Undecided);
             }
             meaning => meaning,

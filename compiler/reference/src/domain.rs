@@ -37,9 +37,10 @@ impl Reference {
             Con::Named(id, _) => {
                 let size = |ty| self.size_within(ty, &[outer, &[*id]].concat());
                 match (&hir[*id].kind, &sizes().collect::<Vec<_>>()[..]) {
-                    (TypeDefKind::Data(constructors), _) => {
-                        constructors.iter().map(|own| size(own.ty)).fold(0, usize::saturating_add)
-                    }
+                    (TypeDefKind::Data(constructors), _) => constructors
+                        .iter()
+                        .map(|variant| size(variant.ty))
+                        .fold(0, usize::saturating_add),
                     (TypeDefKind::Abstract(ty), _) => size(*ty),
                     (TypeDefKind::Constant { library: Some(library), .. }, sizes) => {
                         size_in_library(*library, sizes)
@@ -94,7 +95,7 @@ impl Reference {
         for ty in types {
             let values = self.few(*ty)?;
             let longer = |row: &Vec<Meaning>| -> Vec<Vec<Meaning>> {
-                values.iter().map(|own| [row, std::slice::from_ref(own)].concat()).collect()
+                values.iter().map(|value| [row, std::slice::from_ref(value)].concat()).collect()
             };
             rows = rows.iter().flat_map(longer).collect();
         }

@@ -279,8 +279,8 @@ impl Reference {
         let TypeDefKind::Data(constructors) = &self.program.hir[ty].kind else {
             return Err(self.ill_typed(span));
         };
-        let own = constructors.get(index as usize).ok_or_else(|| self.ill_typed(span))?;
-        Ok(operator(Operator::Data(function, Tok::new(&own.name))))
+        let variant = constructors.get(index as usize).ok_or_else(|| self.ill_typed(span))?;
+        Ok(operator(Operator::Data(function, Tok::new(&variant.name))))
     }
 
     fn application(&self, function: &Expr, argument: &Expr, env: &Env, span: Span) -> Evaluated {

@@ -135,15 +135,16 @@ impl Reference {
     pub fn unclaimed(&self) -> Vec<String> {
         let hir = &self.program.hir;
         let is_claimed = |id: DefId| {
-            let is_it = |expr: &Expr| matches!(expr.kind, ExprKind::Global(own, _) if own == id);
+            let is_it =
+                |expr: &Expr| matches!(expr.kind, ExprKind::Global(global, _) if global == id);
             hir.guarantees.iter().any(is_it)
         };
-        let own = (0..).map(DefId).zip(&hir.defs).skip(hir.library);
-        let own = own.filter(|(id, def)| {
+        let defs = (0..).map(DefId).zip(&hir.defs).skip(hir.library);
+        let defs = defs.filter(|(id, def)| {
             let is_proposition = matches!(hir.types.view(def.scheme.ty), View::Con(Con::Prop, _));
             is_proposition && def.include.is_none() && !is_claimed(*id)
         });
-        own.map(|(_, def)| def.name.to_string()).collect()
+        defs.map(|(_, def)| def.name.to_string()).collect()
     }
 
     /// The property or proposition of that name.
@@ -156,17 +157,17 @@ impl Reference {
             return Ok(*claim);
         }
         let hir = &self.program.hir;
-        let own = (0..).map(DefId).zip(&hir.defs).skip(hir.library);
-        let own: Vec<_> = own.filter(|(_, def)| def.include.is_none()).collect();
+        let defs = (0..).map(DefId).zip(&hir.defs).skip(hir.library);
+        let defs: Vec<_> = defs.filter(|(_, def)| def.include.is_none()).collect();
         let is_claim = |ty| matches!(hir.types.view(ty), View::Con(Con::Prop | Con::Bool, _));
-        match own.iter().rev().find(|(_, def)| def.name == name) {
+        match defs.iter().rev().find(|(_, def)| def.name == name) {
             Some((id, def)) if is_claim(def.scheme.ty) => Ok(Claim::Definition(*id)),
             Some((_, def)) => {
                 let ty = hir.types.show(def.scheme.ty);
                 Err(NoClaim::NoProposition { name: name.to_owned(), ty })
             }
             None => {
-                let defined = own.iter().filter(|(_, def)| is_claim(def.scheme.ty));
+                let defined = defs.iter().filter(|(_, def)| is_claim(def.scheme.ty));
                 let known = defined.map(|(_, def)| def.name.to_string());
                 let known = known.chain(claims.iter().map(|claim| self.name(*claim))).collect();
                 Err(NoClaim::Unknown { name: name.to_owned(), known })
@@ -531,8 +532,8 @@ impl<'a> Judge<'a> {
     fn depended(&self, expr: &Expr) -> Arc<[ParamId]> {
         let Program { hir, depended, .. } = &*self.reference.program;
         let mut known = depended.lock().unwrap_or_else(PoisonError::into_inner);
-        let own = known.entry(std::ptr::from_ref(expr).addr());
-        own.or_insert_with(|| parameters(hir, [expr]).into()).clone()
+        let entry = known.entry(std::ptr::from_ref(expr).addr());
+        entry.or_insert_with(|| parameters(hir, [expr]).into()).clone()
     }
 
     /// The samples on which a result depends.

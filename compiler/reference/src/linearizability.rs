@@ -108,10 +108,10 @@ impl<T: Clone + Ord> History<T> {
         let mut left: Vec<_> = seen.iter().cloned().collect();
         let mut others = BTreeSet::new();
         while let Some(mut linearization) = left.pop() {
-            if let Some(own) = linearization.results.remove(call) {
-                match own == *result {
+            if let Some(expected) = linearization.results.remove(call) {
+                match expected == *result {
                     true => self.linearizations.insert(linearization),
-                    false => others.insert(own),
+                    false => others.insert(expected),
                 };
                 continue;
             }

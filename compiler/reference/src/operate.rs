@@ -22,8 +22,8 @@ impl Reference {
                 (DataFunction::Build, [inner], _) => {
                     Ok(Meaning::Data(name.clone(), inner.clone().into()))
                 }
-                (DataFunction::Test, [Meaning::Data(own, _)], _) => Ok(Meaning::bool(own == name)),
-                (DataFunction::Get, [Meaning::Data(own, inner)], _) if own == name => {
+                (DataFunction::Test, [Meaning::Data(tag, _)], _) => Ok(Meaning::bool(tag == name)),
+                (DataFunction::Get, [Meaning::Data(tag, inner)], _) if tag == name => {
                     Ok((**inner).clone())
                 }
                 (DataFunction::Get, [Meaning::Data(..)], _) => {

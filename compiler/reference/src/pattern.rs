@@ -26,10 +26,12 @@ impl Reference {
             // A value that stands for a fault can be passed on, but not matched.
             (_, Meaning::Faulty(fault)) => return Err((**fault).clone()),
             (PatKind::Unit, _) => true,
-            (PatKind::Int(own), Meaning::Atom(Value::Int(value))) => own == value,
-            (PatKind::Bool(own), Meaning::Atom(Value::Bool(value))) => own == value,
-            (PatKind::Str(own), Meaning::Atom(Value::Str(value))) => own.as_str() == &**value,
-            (PatKind::Tok(own), Meaning::Atom(Value::Tok(value))) => own == value.as_str(),
+            (PatKind::Int(literal), Meaning::Atom(Value::Int(value))) => literal == value,
+            (PatKind::Bool(literal), Meaning::Atom(Value::Bool(value))) => literal == value,
+            (PatKind::Str(literal), Meaning::Atom(Value::Str(value))) => {
+                literal.as_str() == &**value
+            }
+            (PatKind::Tok(literal), Meaning::Atom(Value::Tok(value))) => literal == value.as_str(),
             (PatKind::Inl(inner), Meaning::Inl(value))
             | (PatKind::Inr(inner), Meaning::Inr(value)) => return self.matches(inner, value, env),
             (PatKind::Inl(_), Meaning::Inr(_)) | (PatKind::Inr(_), Meaning::Inl(_)) => false,
@@ -38,7 +40,7 @@ impl Reference {
                     return Err(self.ill_typed(pat.span));
                 };
                 match constructors.get(*index as usize) {
-                    Some(own) if own.name == name.as_str() => {
+                    Some(variant) if variant.name == name.as_str() => {
                         return self.matches(inner, value, env);
                     }
                     _ => false,
@@ -56,9 +58,9 @@ impl Reference {
                 return self.components(pat, pats, parts, env);
             }
             (PatKind::Record(fields), Meaning::Record(_, values)) => {
-                return fields.iter().try_fold(Some(env), |env, (field, own)| {
+                return fields.iter().try_fold(Some(env), |env, (field, inner)| {
                     let value = self.program.hir.field(pat.ty, field, values);
-                    env.map_or(Ok(None), |env| self.matches(own, value, env))
+                    env.map_or(Ok(None), |env| self.matches(inner, value, env))
                 });
             }
             _ => return Err(self.ill_typed(pat.span)),

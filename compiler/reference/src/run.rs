@@ -255,7 +255,8 @@ impl Run {
 
     /// The same run with an event for each output with one of those headers.
     pub(crate) fn with_outputs(&self, headers: &BTreeSet<Header>) -> Self {
-        let outputs = self.outputs.iter().filter(|(_, own)| headers.contains(&own.msg.header));
+        let outputs =
+            self.outputs.iter().filter(|(_, output)| headers.contains(&output.msg.header));
         let mut outputs = outputs.peekable();
         let mut run = Self { lives: self.lives.clone(), end: self.end.clone(), ..Self::default() };
         run.others.clone_from(&self.others);

@@ -64,7 +64,8 @@ impl Schema for Messages {
 
     fn message(&self, header: &Header, body: &Value) -> Result<Message, SchemaError> {
         let headers = self.reference.headers().iter().enumerate();
-        let alike: Vec<usize> = headers.filter(|(_, own)| *own == header).map(|(i, _)| i).collect();
+        let alike: Vec<usize> =
+            headers.filter(|(_, other)| *other == header).map(|(i, _)| i).collect();
         let Some(first) = alike.first() else {
             return Err(SchemaError::UnknownHeader(header.clone()));
         };

@@ -136,7 +136,7 @@ fn param(hir: &Hir, id: ParamId, param: &Param) -> Option<String> {
     let with_its_type = hir.type_defs.iter().any(|def| match &def.kind {
         TypeDefKind::Parameter { decider } => *decider == Some(id),
         TypeDefKind::Set { implementation } | TypeDefKind::Map { implementation } => {
-            matches!(implementation.kind, ExprKind::Param(own) if own == id)
+            matches!(implementation.kind, ExprKind::Param(other) if other == id)
         }
         _ => false,
     });

@@ -113,9 +113,9 @@ impl Pattern {
             PatKind::Wild | PatKind::Var(_) => Self::Any,
             PatKind::Unit => of(Head::Unit, &[]),
             PatKind::Tuple(parts) => Self::tuple(parts, fields),
-            PatKind::Record(own) => {
+            PatKind::Record(written) => {
                 let parts = fields.iter().map(|field| {
-                    let part = own.iter().find(|(name, _)| name == field);
+                    let part = written.iter().find(|(name, _)| name == field);
                     part.map_or(Self::Any, |(_, part)| Self::of(part, fields))
                 });
                 Self::Of(Head::Record(fields.to_vec()), parts.collect())
@@ -331,7 +331,7 @@ pub fn show(hir: &Hir, values: &Pattern) -> String {
 fn text(hir: &Hir, pattern: &Pattern, at: Precedence) -> String {
     let Pattern::Of(head, parts) = pattern else { return "_".to_owned() };
     let part = |index: usize, at| parts.get(index).map_or_else(String::new, |p| text(hir, p, at));
-    let (text, own) = match head {
+    let (text, precedence) = match head {
         Head::Unit => ("()".to_owned(), Precedence::Argument),
         Head::Int(value) if *value < 0 => {
             (format!("~{}", value.unsigned_abs()), Precedence::Argument)
@@ -359,7 +359,7 @@ fn text(hir: &Hir, pattern: &Pattern, at: Precedence) -> String {
             (format!("{name} {}", part(0, Precedence::Argument)), Precedence::Operand)
         }
     };
-    if own < at { format!("({text})") } else { text }
+    if precedence < at { format!("({text})") } else { text }
 }
 
 fn tuple(hir: &Hir, pattern: &Pattern) -> String {

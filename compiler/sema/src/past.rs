@@ -179,9 +179,9 @@ impl<'h> Search<'h> {
     }
 
     fn add(&mut self, at: &Closure<'h>, kind: PresentKind) {
-        let own = at.expr.span;
-        let span = at.from.map_or(own, |from| from.span);
-        let inside = at.from.filter(|from| !from.library).map(|_| own);
+        let place = at.expr.span;
+        let span = at.from.map_or(place, |from| from.span);
+        let inside = at.from.filter(|from| !from.library).map(|_| place);
         self.found.push(Present { span, inside, kind });
     }
 }

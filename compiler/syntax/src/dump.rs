@@ -16,12 +16,12 @@ const WIDTH: usize = 100;
 /// The tokens, one per line: `line:column`, kind, text.
 pub fn dump_tokens(file: FileId, text: &str) -> String {
     let mut sources = SourceMap::new();
-    let own = sources.add("", text);
+    let source = sources.add("", text);
     let mut out = String::new();
     let (mut tokens, _) = lexer::lex(file, text, 0);
     contextual::reserve(text, &mut tokens);
     for (start, token, end) in tokens {
-        let span = Span::new(own, start, end);
+        let span = Span::new(source, start, end);
         let position = sources.position(span);
         let sort = token.kind(sources.text(span));
         let slice = sources.text(span).replace('\n', "\\n");
@@ -342,7 +342,7 @@ fn pattern(p: &Pattern) -> Node {
         PatternKind::Unit => Node::Leaf("()".into()),
         PatternKind::Tuple(parts) => list("tuple", parts.iter().map(pattern)),
         PatternKind::List(parts) => list("list", parts.iter().map(pattern)),
-        PatternKind::Record(own) => list("record", fields(own, pattern)),
+        PatternKind::Record(entries) => list("record", fields(entries, pattern)),
         PatternKind::Cons(a, b) => list(".", [pattern(a), pattern(b)]),
         PatternKind::Constructor(name, inner) => list(name.text.as_str(), [pattern(inner)]),
         PatternKind::Ascribe(inner, t) => list(":", [pattern(inner), ty(t)]),
@@ -355,7 +355,7 @@ fn ty(t: &Type) -> Node {
         TypeKind::Constructor(name, args) if args.is_empty() => leaf(name),
         TypeKind::Constructor(name, args) => list(name.text.as_str(), args.iter().map(ty)),
         TypeKind::Product(parts) => list("*", parts.iter().map(ty)),
-        TypeKind::Record(own) => list("record", fields(own, ty)),
+        TypeKind::Record(entries) => list("record", fields(entries, ty)),
         TypeKind::Sum(a, b) => list("+", [ty(a), ty(b)]),
         TypeKind::Arrow(a, b) => list("->", [ty(a), ty(b)]),
         TypeKind::DependentArrow(name, a, b) => list("->", [leaf(name), ty(a), ty(b)]),
@@ -407,8 +407,10 @@ fn expr(e: &Expr) -> Node {
             list(quantifier(*q), clauses.iter().map(clause).chain([expr(body)]))
         }
         ExprKind::Comprehension(collected, clauses) => comprehension(collected, clauses),
-        ExprKind::Record(own) => list("record", fields(own, expr)),
-        ExprKind::Update(e, own) => list("with", [expr(e)].into_iter().chain(fields(own, expr))),
+        ExprKind::Record(entries) => list("record", fields(entries, expr)),
+        ExprKind::Update(e, entries) => {
+            list("with", [expr(e)].into_iter().chain(fields(entries, expr)))
+        }
         ExprKind::Access(e, name) => list("field", [expr(e), leaf(name)]),
         ExprKind::Observes(c, v, e) => list("observes", [expr(c), expr(v), expr(e)]),
         ExprKind::Ascribe(e, t) => list(":", [expr(e), ty(t)]),

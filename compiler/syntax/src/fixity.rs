@@ -487,8 +487,8 @@ impl<'d> Grouper<'d> {
         }
         let last = self.flat(spine);
         let associates = |name: &Name| {
-            let own = self.scope.is_built_in(&name.text);
-            own && ASSOCIATIVE.contains(&name.text.as_str())
+            let is_built_in = self.scope.is_built_in(&name.text);
+            is_built_in && ASSOCIATIVE.contains(&name.text.as_str())
         };
         if beside.len() > ROW_MIN && beside.iter().all(|(operator, _)| associates(operator)) {
             return row(strength.right, beside, last, span);

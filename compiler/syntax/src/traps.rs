@@ -217,7 +217,8 @@ pub(crate) fn explain(scene: &Scene<'_, '_>, failure: &Failure) -> Diagnostic {
             .edit(Edit::Replace((scene.span)(end, end), closing.to_owned()));
     }
     let articles = ["the name ", "the ", "a ", "an "];
-    let unexpected = articles.iter().find_map(|own| found.strip_prefix(own)).unwrap_or(&found);
+    let unexpected =
+        articles.iter().find_map(|article| found.strip_prefix(article)).unwrap_or(&found);
     let general = error(format!("unexpected {unexpected}"));
     let naming = phrase.contains("a name") || phrase.contains("a pattern");
     // The first word of a declaration has no meaning in brackets, so it is meant as a name.

@@ -193,7 +193,7 @@ impl Search<'_> {
                 Choice::Lie(_) => colours_at(None),
                 _ => 0,
             };
-        let own = causes | 1 << NEW_COLOUR;
+        let painted = causes | 1 << NEW_COLOUR;
         let mut colours = node.colours.clone();
         let mut seen = None;
         let mut see = |loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>| {
@@ -202,10 +202,10 @@ impl Search<'_> {
                 sends.iter().any(|send| self.task.deployment.liars.contains(&send.to));
             let places = part.outputs.iter().map(|output| output.to).chain([loc]).map(Some);
             for place in places.chain(tells_liars.then_some(None)) {
-                *colours.entry(place).or_default() |= own;
+                *colours.entry(place).or_default() |= painted;
             }
             seen = Some(part);
-            own
+            painted
         };
         let state = system.take_coloured(&node.state, index, &mut see);
         let network = system.network();
@@ -233,11 +233,11 @@ impl Search<'_> {
                 recoloured.ok_or_else(|| Refused::new("it depends on too many causes"))?;
             let mut state = state.clone();
             state.recolour(network, |colours| renaming.apply(colours));
-            let colours = colours.iter().map(|(place, own)| (*place, renaming.apply(*own)));
+            let colours = colours.iter().map(|(place, set)| (*place, renaming.apply(*set)));
             successors.push(Node {
                 state,
                 residual,
-                colours: colours.filter(|(_, own)| *own != 0).collect(),
+                colours: colours.filter(|(_, set)| *set != 0).collect(),
             });
         }
         Ok((successors, letter.is_some()))
@@ -338,7 +338,7 @@ impl Search<'_> {
         };
         if let Some(breach) = breach {
             match self.task.confirm_breach(claim, &breach, self.observable.system.network())? {
-                Ok(own) => found = Some(own),
+                Ok(confirmed) => found = Some(confirmed),
                 Err(refuted) => explored = Err(refuted.into()),
             }
         }

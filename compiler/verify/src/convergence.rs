@@ -56,7 +56,8 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     );
     observable.check()?;
     let nodes = evc_deployment::machines(&task.plain, task.deployment.config.internal())?;
-    let nodes: Vec<Loc> = nodes.into_iter().filter_map(|(loc, own)| own.map(|_| loc)).collect();
+    let nodes: Vec<Loc> =
+        nodes.into_iter().filter_map(|(loc, machine)| machine.map(|_| loc)).collect();
     let messages = task.messages()?;
     for (at, claim) in claims.into_iter().enumerate() {
         let observed = observable.observations.declared + at;
@@ -67,8 +68,8 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         let confirmed =
             breach.flatten().map(|breach| task.confirm_breach(claim, &breach, bounds.lossy()));
         let evidence = match (confirmed.transpose()?, states.obstacle) {
-            (Some(Ok(own)), _) => {
-                searched.found = Found::shorter(searched.found, own);
+            (Some(Ok(found)), _) => {
+                searched.found = Found::shorter(searched.found, found);
                 Evidence::Violated
             }
             (Some(Err(refuted)), _) => Evidence::Unknown(refuted.into()),
@@ -159,7 +160,7 @@ impl<'a> States<'a> {
             return *known;
         }
         let values = |number: u32| self.values[number as usize].clone();
-        let states: Vec<_> = observed.iter().map(|(loc, own)| (*loc, values(*own))).collect();
+        let states: Vec<_> = observed.iter().map(|(loc, number)| (*loc, values(*number))).collect();
         let verdict = self.reference.judge_states(self.claim, &states, self.messages);
         self.applies |= matches!(verdict, Verdict::Held(_) | Verdict::Violated(_));
         let is_right = !matches!(verdict, Verdict::Violated(_));
@@ -191,8 +192,8 @@ impl StateJudge<DifferentialProcess> for States<'_> {
             }
         };
         let observed = self.observed as u32;
-        let own = sends.into_iter().filter(|send| send.msg.index == Some(observed));
-        let values: Vec<Value> = own.map(|send| send.msg.body).collect();
+        let outputs = sends.into_iter().filter(|send| send.msg.index == Some(observed));
+        let values: Vec<Value> = outputs.map(|send| send.msg.body).collect();
         Some(*self.numbers.entry(values.clone()).or_insert_with(|| {
             self.values.push(values);
             self.values.len() as u32 - 1

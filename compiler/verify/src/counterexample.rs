@@ -71,7 +71,7 @@ pub struct Found {
 impl Found {
     /// The shorter of two counterexamples, or the first if they are equally long.
     pub(crate) fn shorter(first: Option<Self>, second: Self) -> Option<Self> {
-        first.into_iter().chain([second]).min_by_key(|own| own.choices.len())
+        first.into_iter().chain([second]).min_by_key(|found| found.choices.len())
     }
 }
 
@@ -301,8 +301,8 @@ fn with_stops(trace: &Trace, nodes: &[Loc], before: u64) -> Trace {
     let count = nodes.len() as u64;
     let mut records = trace.records().to_vec();
     let mut incidents = trace.incidents().to_vec();
-    let events = records.iter_mut().map(|own| (&mut own.step, own.time_ms));
-    let others = incidents.iter_mut().map(|own| (&mut own.step, own.time_ms));
+    let events = records.iter_mut().map(|record| (&mut record.step, record.time_ms));
+    let others = incidents.iter_mut().map(|incident| (&mut incident.step, incident.time_ms));
     let mut time_ms = 0;
     for (step, own_ms) in events.chain(others) {
         match *step < before {

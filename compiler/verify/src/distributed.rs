@@ -57,7 +57,7 @@ impl Distributed {
         let nodes: Result<_, Fault> = nodes.collect();
         Ok(nodes.map_err(Refused::new).map(|nodes| Self {
             actions: refinement.steps.iter().map(|step| step.action).collect(),
-            directions: refinement.spec.messages.iter().map(|own| own.direction).collect(),
+            directions: refinement.spec.messages.iter().map(|message| message.direction).collect(),
             states: [State { nodes, sent: BTreeSet::new() }].into_iter().collect(),
         }))
     }
@@ -85,9 +85,9 @@ impl Distributed {
         let is_possible = match self.directions[index as usize] {
             Direction::Input => true,
             Direction::Internal => {
-                let is_same = |own: &Message| own.index == step.index && own.body == step.body;
+                let is_same = |msg: &Message| msg.index == step.index && msg.body == step.body;
                 let mut sent = state.sent.iter().filter(|(to, _)| *to == loc);
-                return Ok(sent.find(|(_, own)| is_same(own)).map(|(_, own)| own.clone()));
+                return Ok(sent.find(|(_, msg)| is_same(msg)).map(|(_, msg)| msg.clone()));
             }
             Direction::Action => {
                 let mut offers = Effects::new();

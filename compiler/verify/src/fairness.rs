@@ -10,7 +10,7 @@ use evc_runtime::{Header, Schema};
 /// The headers of the fair actions.
 pub(crate) fn actions(reference: &Reference) -> BTreeSet<Header> {
     let declared = reference.hir().messages.iter();
-    let fair = declared.zip(reference.headers()).filter(|(own, _)| own.fair);
+    let fair = declared.zip(reference.headers()).filter(|(message, _)| message.fair);
     fair.map(|(_, header)| header.clone()).collect()
 }
 

@@ -232,8 +232,8 @@ impl Findings {
                     Status::NotEvaluated(reason.to_string())
                 }
             };
-            let own = self.claims.iter_mut().find(|own| own.claim == claim);
-            *own.expect("rounds judge the claims of the plan") =
+            let judgement = self.claims.iter_mut().find(|judgement| judgement.claim == claim);
+            *judgement.expect("rounds judge the claims of the plan") =
                 Judgement { claim, status, environment };
         }
         self.found = found;
@@ -262,7 +262,7 @@ impl Findings {
             Role::Liveness => {
                 self.liveness_coverage = self
                     .liveness_coverage
-                    .filter(|own| own.states > coverage.states)
+                    .filter(|known| known.states > coverage.states)
                     .or(Some(coverage));
                 self.limit = self.limit.or(limit);
             }
@@ -278,22 +278,25 @@ impl Findings {
     /// Takes back all verdicts, because what the searches have observed cannot be trusted.
     pub(crate) fn withdraw(&mut self, reason: &str) {
         self.found.take_if(|found| found.claim.is_some());
-        self.claims.iter_mut().for_each(|own| own.status = Status::NotEvaluated(reason.to_owned()));
+        self.claims
+            .iter_mut()
+            .for_each(|judgement| judgement.status = Status::NotEvaluated(reason.to_owned()));
     }
 
     /// Records what liars have tried. A violation ends the rounds in which they get more values, so
     /// no other claim is known to hold then.
     pub(crate) fn record_lies(&mut self, lying: Lying) {
-        for own in self.claims.iter_mut().filter(|_| self.found.is_some()) {
-            own.status = own.status.clone().max(Status::Covered);
+        for judgement in self.claims.iter_mut().filter(|_| self.found.is_some()) {
+            judgement.status = judgement.status.clone().max(Status::Covered);
         }
         self.lying = Some(lying);
     }
 
     /// Whether the verdicts so far depend on time passing in every run.
     pub(crate) fn needs_time(&self) -> bool {
-        let mut all = self.claims.iter().map(|own| own.environment).chain([self.faults]);
-        self.limit.is_none() && all.any(|own| own != Environment::AnyNetwork)
+        let mut all =
+            self.claims.iter().map(|judgement| judgement.environment).chain([self.faults]);
+        self.limit.is_none() && all.any(|environment| environment != Environment::AnyNetwork)
     }
 
     /// Takes back the verdicts that need every run, if `reason` says why the searches have missed
@@ -301,16 +304,20 @@ impl Findings {
     pub(crate) fn miss(&mut self, reason: Option<Limit>) {
         let Some(limit) = reason else { return };
         self.limit = Some((limit, self.liveness_coverage.unwrap_or(self.coverage)));
-        for own in self.claims.iter_mut().filter(|own| own.environment != Environment::AnyNetwork) {
-            own.status = own.status.clone().max(Status::Covered);
+        for judgement in self
+            .claims
+            .iter_mut()
+            .filter(|judgement| judgement.environment != Environment::AnyNetwork)
+        {
+            judgement.status = judgement.status.clone().max(Status::Covered);
         }
     }
 
     /// The runs for which all safety properties, and the absence of faults, were shown. If there
     /// are only liveness properties, the result is the runs on the network of the bounds.
     pub fn environment(&self) -> Environment {
-        let all = self.claims.iter().map(|own| own.environment);
-        match all.filter(|own| *own != Environment::CompleteRuns).max() {
+        let all = self.claims.iter().map(|judgement| judgement.environment);
+        match all.filter(|environment| *environment != Environment::CompleteRuns).max() {
             _ if self.found.is_some() && self.liveness_coverage.is_none() => Environment::Searched,
             None if self.claims.is_empty() => self.faults,
             None => Environment::Searched,
@@ -320,7 +327,7 @@ impl Findings {
 
     /// The overall result: no stronger than the verdict on the weakest claim.
     pub fn conclusion(&self) -> Conclusion {
-        let weakest = self.claims.iter().map(|own| &own.status).max();
+        let weakest = self.claims.iter().map(|judgement| &judgement.status).max();
         match (weakest, self.limit) {
             _ if self.found.is_some() => Conclusion::Violated,
             (_, Some((limit, coverage))) => Conclusion::Cut(limit, coverage),
@@ -328,7 +335,9 @@ impl Findings {
             (Some(Status::Covered | Status::Unasked | Status::NotEvaluated(_)), _) => {
                 Conclusion::Undecided
             }
-            _ if self.lying.as_ref().is_some_and(|own| !own.is_complete()) => Conclusion::MoreLies,
+            _ if self.lying.as_ref().is_some_and(|lying| !lying.is_complete()) => {
+                Conclusion::MoreLies
+            }
             (Some(Status::Vacuous(_) | Status::Unsupposed(_)), _) => Conclusion::Vacuous,
             (Some(Status::Held(_)) | None, _) => Conclusion::Verified,
         }

@@ -293,7 +293,7 @@ impl Stepper<'_> {
     /// moments after these steps.
     fn compare(&mut self, moment: &Moment, graph: &Graph) -> Result<Vec<Moment>, Refused> {
         let (other, ..) = &graph.moments[graph.number(&self.views.of(moment)?) as usize];
-        let own = self.steps(moment)?;
+        let steps = self.steps(moment)?;
         let others = self.steps(other)?;
         let effects = |steps: &[Step]| -> Result<Vec<_>, Refused> {
             let effect = |Step { viewed, sights, faults, after, .. }: &Step| {
@@ -301,8 +301,8 @@ impl Stepper<'_> {
             };
             steps.iter().map(effect).collect()
         };
-        let [these, those] = [effects(&own)?, effects(&others)?];
-        let more = own.iter().zip(&these).find(|(_, effect)| !those.contains(effect));
+        let [these, those] = [effects(&steps)?, effects(&others)?];
+        let more = steps.iter().zip(&these).find(|(_, effect)| !those.contains(effect));
         let fewer = others.iter().zip(&those).find(|(_, effect)| !these.contains(effect));
         if let Some((step, _)) = more.or(fewer) {
             return Err(Refused::new(format!(
@@ -311,7 +311,7 @@ impl Stepper<'_> {
                 self.words(&step.choices[0])
             )));
         }
-        Ok(own.into_iter().map(|step| step.after).collect())
+        Ok(steps.into_iter().map(|step| step.after).collect())
     }
 
     /// For each of the first rounds, compares one moment of each view in which that round can be
@@ -361,9 +361,9 @@ impl Stepper<'_> {
             }
             if seed % 2 == 1
                 && rng.below(4) > 0
-                && next.iter().any(|own| own.latest > moment.latest)
+                && next.iter().any(|later| later.latest > moment.latest)
             {
-                next.retain(|own| own.latest > moment.latest);
+                next.retain(|later| later.latest > moment.latest);
             }
             if next.is_empty() {
                 break;
@@ -387,10 +387,12 @@ impl Stepper<'_> {
             let waiting = self.fair_actions(&moment, breach);
             let once = self.follow(&mut moment, cycle)?;
             let again = self.follow(&mut moment, cycle)?;
-            let is_starved = |own: &Choice<Message>| waiting.contains(own) && !once.contains(own);
+            let is_starved =
+                |choice: &Choice<Message>| waiting.contains(choice) && !once.contains(choice);
             let mut still = self.fair_actions(&moment, breach).into_iter();
-            match still.find(|own| !cycle.is_empty() && self.views.concern(own) && is_starved(own))
-            {
+            match still.find(|choice| {
+                !cycle.is_empty() && self.views.concern(choice) && is_starved(choice)
+            }) {
                 Some(action) => Err(Refused::new(format!(
                     "a run that may violate it puts off {}, which is partly forgotten",
                     self.words(&action)
@@ -412,8 +414,9 @@ impl Stepper<'_> {
     fn fair_actions(&self, moment: &Moment, breach: &Breach<Message>) -> Vec<Choice<Message>> {
         let mut choices = self.observable.system.choices(&moment.state);
         let stopped = BTreeSet::from_iter(&breach.stopped);
-        choices.retain(|own| {
-            matches!(own, Choice::Act(node, _) if !stopped.contains(node)) && self.task.is_due(own)
+        choices.retain(|choice| {
+            matches!(choice, Choice::Act(node, _) if !stopped.contains(node))
+                && self.task.is_due(choice)
         });
         choices
     }
@@ -470,8 +473,8 @@ impl Graph {
 
     /// The choices that lead to the first moment of the state with a number.
     fn path(&self, number: u32) -> Vec<Choice<Message>> {
-        let states = std::iter::successors(Some(number), |own| self.moments[*own as usize].1);
-        let mut parts: Vec<_> = states.map(|own| &self.moments[own as usize].2[..]).collect();
+        let states = std::iter::successors(Some(number), |state| self.moments[*state as usize].1);
+        let mut parts: Vec<_> = states.map(|state| &self.moments[state as usize].2[..]).collect();
         parts.reverse();
         parts.concat()
     }

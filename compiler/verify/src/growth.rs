@@ -90,7 +90,7 @@ impl Size {
                 }
                 Value::Inl(inner) | Value::Inr(inner) | Value::Data(_, inner) => left.push(inner),
                 Value::Map(entries) => {
-                    left.extend(entries.iter().flat_map(|(key, own)| [key, own]))
+                    left.extend(entries.iter().flat_map(|(key, value)| [key, value]))
                 }
                 Value::Msg(message) => left.push(&message.body),
                 Value::Signed(signed) => left.push(signed.content()),
@@ -192,7 +192,7 @@ impl Walk<'_> {
             if sizes.values().any(|size| size.parts > PARTS_MAX) {
                 let initial = self.sizes(self.system.initial());
                 let was_small =
-                    |part: &Part| initial.get(part).is_none_or(|own| own.parts < PARTS_MAX / 2);
+                    |part: &Part| initial.get(part).is_none_or(|first| first.parts < PARTS_MAX / 2);
                 sizes.retain(|part, size| size.parts > PARTS_MAX && was_small(part));
                 let longer = |(part, size)| (part, Grown { size, steps, is_longer: true });
                 return sizes.into_iter().map(longer).collect();
@@ -201,7 +201,9 @@ impl Walk<'_> {
                 continue;
             }
             if let Some(earlier) = &growing {
-                sizes.retain(|part, size| earlier.get(part).is_some_and(|own| size.exceeds(*own)));
+                sizes.retain(|part, size| {
+                    earlier.get(part).is_some_and(|before| size.exceeds(*before))
+                });
                 let since = |(part, size): (&Part, &Size)| {
                     let is_longer = size.parts > earlier[part].parts;
                     (part.clone(), Grown { size: *size, steps, is_longer })
@@ -240,9 +242,9 @@ impl Walk<'_> {
         let kind = (
             discriminant(choice),
             choice.loc(),
-            message.map(|own| self.schema.header(own).clone()),
+            message.map(|msg| self.schema.header(msg).clone()),
         );
-        if let Some((_, weight)) = self.weights.iter().find(|(own, _)| *own == kind) {
+        if let Some((_, weight)) = self.weights.iter().find(|(known, _)| *known == kind) {
             return *weight;
         }
         let weight = WEIGHTS[rng.below(WEIGHTS.len() as u64) as usize];
@@ -264,7 +266,7 @@ impl Walk<'_> {
             }
         }
         let mut copies: BTreeMap<(Loc, &Message), u64> = BTreeMap::new();
-        for (flight, count) in state.in_flight().filter(|(own, _)| !own.turn.is_request()) {
+        for (flight, count) in state.in_flight().filter(|(flight, _)| !flight.turn.is_request()) {
             *copies.entry((flight.to, &flight.msg)).or_default() += count;
         }
         for ((to, message), count) in copies {
@@ -299,7 +301,8 @@ fn sentence(task: &Task<'_>, part: &Part, Grown { size, steps, is_longer }: &Gro
                 format!(" ({}:{})", sources.source(span.file).name, sources.position(span).line)
             });
             let Network { duplicate, lies, .. } = task.bounds.network;
-            let is_open = deployment.configuration.clients.iter().any(|own| own.times.is_none());
+            let is_open =
+                deployment.configuration.clients.iter().any(|client| client.times.is_none());
             let inputs = if is_open {
                 " or with `times` in `[[clients]]`"
             } else if lies == Network::ANY && !deployment.liars.is_empty() {

@@ -68,12 +68,12 @@ impl Instances {
 
     /// Whether some claim is general.
     pub(crate) fn has_general(&self) -> bool {
-        self.claims.iter().any(|(_, own)| !own.general.is_empty())
+        self.claims.iter().any(|(_, arguments)| !arguments.general.is_empty())
     }
 
     /// The claims that rounds judge.
     pub(crate) fn claims(&self) -> Vec<Claim> {
-        self.instances.iter().map(|own| own.claim).collect()
+        self.instances.iter().map(|instance| instance.claim).collect()
     }
 
     /// The values that are tried for each general claim, given the values in `occurring`.
@@ -82,7 +82,8 @@ impl Instances {
         whole: &Task<'_>,
         occurring: &Occurring,
     ) -> Outcome<BTreeMap<Claim, Result<Candidates, Refused>>> {
-        let mut general = self.claims.iter().filter(|(_, own)| !own.general.is_empty()).peekable();
+        let mut general =
+            self.claims.iter().filter(|(_, arguments)| !arguments.general.is_empty()).peekable();
         if general.peek().is_none() {
             return Ok(BTreeMap::new());
         }
@@ -103,7 +104,7 @@ impl Instances {
             match candidates
                 .values
                 .iter()
-                .fold(1, |count: usize, own| count.saturating_mul(own.len()))
+                .fold(1, |count: usize, values| count.saturating_mul(values.len()))
             {
                 ..=INSTANCES_MAX => Ok(candidates),
                 count => Err(Refused::new(format!(
@@ -111,7 +112,7 @@ impl Instances {
                 ))),
             }
         };
-        Ok(general.map(|own| (own.0, candidates(own))).collect())
+        Ok(general.map(|entry| (entry.0, candidates(entry))).collect())
     }
 
     /// Makes the instances for the values that occur. Returns the task with parameters for these
@@ -122,7 +123,7 @@ impl Instances {
         self.instances = plain
             .map(|(claim, _)| Instance { claim: *claim, of: *claim, values: Vec::new() })
             .collect();
-        let needs_locations = self.claims.iter().any(|(_, own)| own.has_others);
+        let needs_locations = self.claims.iter().any(|(_, arguments)| arguments.has_others);
         if self.tried.is_empty() && !needs_locations {
             return Ok(None);
         }
@@ -139,8 +140,8 @@ impl Instances {
                 let params =
                     values.iter().map(|value| add_parameter(&mut deployment, ty, value.clone()));
                 let with = |param| {
-                    choices.iter().map(move |own| {
-                        own.clone().into_iter().chain([(*variable, param)]).collect()
+                    choices.iter().map(move |choice| {
+                        choice.clone().into_iter().chain([(*variable, param)]).collect()
                     })
                 };
                 choices = params.flat_map(with).collect();
@@ -202,10 +203,10 @@ impl Instances {
             return Ok(false);
         };
         let is_certain = match self.candidates(whole, &self.certain)?.remove(&instance.of) {
-            Some(Ok(own)) => instance
+            Some(Ok(certain)) => instance
                 .values
                 .iter()
-                .all(|(_, value)| own.values.iter().flatten().any(|own| own == value)),
+                .all(|(_, value)| certain.values.iter().flatten().any(|known| known == value)),
             Some(Err(_)) => false,
             None => true,
         };
@@ -229,9 +230,13 @@ impl Instances {
         {
             return Ok(None);
         }
-        for Instance { claim, of, .. } in self.instances.iter().filter(|own| own.claim != own.of) {
+        for Instance { claim, of, .. } in
+            self.instances.iter().filter(|instance| instance.claim != instance.of)
+        {
             let automaton = Automaton::of_violation(&task.reference, *claim);
-            let Ok(system) = automaton.and_then(|own| task.lower(&own.observed)) else { continue };
+            let Ok(system) = automaton.and_then(|automaton| task.lower(&automaton.observed)) else {
+                continue;
+            };
             if task.observable(&system, found.network)?.faults(&found.choices) {
                 return Ok(Some(*of));
             }
@@ -240,29 +245,36 @@ impl Instances {
     }
 
     fn instance(&self, claim: Claim) -> &Instance {
-        self.instances.iter().find(|own| own.claim == claim).expect("rounds judge only instances")
+        self.instances
+            .iter()
+            .find(|instance| instance.claim == claim)
+            .expect("rounds judge only instances")
     }
 
     /// Replaces the verdicts on instances by those on the claims of the text.
     pub(crate) fn gather(&self, whole: &Task<'_>, findings: &mut Findings) -> Outcome {
         let is_partial = findings.found.is_some() || findings.limit.is_some();
         let judgement = |(claim, _): &(Claim, Arguments)| {
-            let own = findings.claims.iter().filter(|own| self.instance(own.claim).of == *claim);
-            let environment = own.clone().map(|own| own.environment).max();
-            let mut status =
-                match (own.clone().map(|own| own.status.clone()).max(), self.tried.get(claim)) {
-                    (Some(status), _) => status,
-                    // More values may occur in the states that were not visited.
-                    (None, Some(Err(reason))) if !is_partial || self.faulty.contains(claim) => {
-                        Status::NotEvaluated(reason.to_string())
-                    }
-                    (None, _) if is_partial => Status::Covered,
-                    (None, _) => Status::Vacuous(BTreeMap::new()),
-                };
+            let parts =
+                findings.claims.iter().filter(|part| self.instance(part.claim).of == *claim);
+            let environment = parts.clone().map(|part| part.environment).max();
+            let mut status = match (
+                parts.clone().map(|part| part.status.clone()).max(),
+                self.tried.get(claim),
+            ) {
+                (Some(status), _) => status,
+                // More values may occur in the states that were not visited.
+                (None, Some(Err(reason))) if !is_partial || self.faulty.contains(claim) => {
+                    Status::NotEvaluated(reason.to_string())
+                }
+                (None, _) if is_partial => Status::Covered,
+                (None, _) => Status::Vacuous(BTreeMap::new()),
+            };
             // The verdict covers only the values that each instance has tried, and only these
             // instances.
             if let Status::Held(samples) | Status::Vacuous(samples) = &mut status {
-                samples.extend(own.filter_map(|own| own.status.samples()).flat_map(Clone::clone));
+                samples
+                    .extend(parts.filter_map(|part| part.status.samples()).flat_map(Clone::clone));
                 if let Some(Ok(tried)) = self.tried.get(claim) {
                     samples.extend(tried.samples.clone());
                 }

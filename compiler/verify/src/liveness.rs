@@ -101,8 +101,8 @@ pub(crate) fn judge(
     rules.let_stop(task.bounds.stops.clone());
     if let Some(breach) = runs.breach(&rules, task.bounds.keeping) {
         return Ok(match confirm(claim.claim, &breach)? {
-            Ok(own) => {
-                *found = Found::shorter(found.take(), own);
+            Ok(confirmed) => {
+                *found = Found::shorter(found.take(), confirmed);
                 Evidence::Violated
             }
             Err(Refuted::Judged(reason)) => Evidence::NeedsCauses(Some(reason)),
@@ -132,7 +132,7 @@ fn covers_infinite_runs(
     // If infinitely many events are not effects of some event, they cannot all come before it.
     let has_effects = claim.violation.automaton.form.reading == Reading::Effects;
     // If a run has only finitely many of these sights, it is as good as one that ends after them.
-    let sights = if all.iter().any(|own| own.recurs) {
+    let sights = if all.iter().any(|residual| residual.recurs) {
         claim.violation.sights().collect()
     } else if (0..all.len()).filter(is_due).any(returns)
         || has_effects && bounds.keeping == Keeping::Always

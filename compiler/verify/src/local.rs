@@ -89,9 +89,9 @@ impl Local {
         };
         let local = analyse(false, monitor);
         match &local {
-            Some(own) if proves && monitor.claims.iter().all(|claim| claim.is_proved) => {
+            Some(analysis) if proves && monitor.claims.iter().all(|claim| claim.is_proved) => {
                 monitor.is_proved =
-                    own.reachability.faults() == 0 || bounds.faults == Faults::Allowed;
+                    analysis.reachability.faults() == 0 || bounds.faults == Faults::Allowed;
                 local
             }
             // The exact analysis proves more, but only for the budgets of this network.
@@ -119,24 +119,24 @@ impl Local {
             alarms.iter().filter(|alarm| !is_excused(alarm)).map(claim_of).collect();
         let at_one_node: BTreeSet<usize> =
             self.reachability.alarms(rules).iter().map(claim_of).collect();
-        for (number, (claim, own)) in
+        for (number, (claim, analysed)) in
             monitor.claims.iter_mut().zip(&self.monitor.claims).enumerate()
         {
-            let residuals = &own.violation;
+            let residuals = &analysed.violation;
             let form = residuals.automaton.form;
             // Several nodes can send outputs to one location.
             let is_local = form.is_single || form.is_local && !residuals.automaton.has_outputs();
             let is_safe = !possible.contains(&number) || is_local && !at_one_node.contains(&number);
             let is_proved = is_safe
-                && own.obstacle.is_none()
-                && own.is_read_exactly(Network::RELIABLE)
+                && analysed.obstacle.is_none()
+                && analysed.is_read_exactly(Network::RELIABLE)
                 && !residuals.first().iter().any(|first| residuals.is_alarm(first))
                 && !residuals.all.iter().any(|residual| residual.recurs);
             if is_proved && !claim.is_proved {
                 claim.is_proved = true;
                 claim.violation.samples.clone_from(&residuals.samples);
             }
-            claim.postpone(own.needs_complete_runs());
+            claim.postpone(analysed.needs_complete_runs());
         }
     }
 

@@ -67,18 +67,18 @@ impl ClaimMonitor {
         let mut postponed = Vec::new();
         for claim in claims {
             match MonitoredClaim::new(task, *claim, goal)? {
-                Ok(own) if own.is_postponed => postponed.push(*claim),
-                Ok(own) => open.push(own),
+                Ok(monitored) if monitored.is_postponed => postponed.push(*claim),
+                Ok(monitored) => open.push(monitored),
                 Err(reason) => refused.push((*claim, reason)),
             }
         }
         let lower = |claims: &[MonitoredClaim]| {
-            task.lower(&claims.iter().flat_map(|own| own.observed.clone()).collect::<Vec<_>>())
+            task.lower(&claims.iter().flat_map(|claim| claim.observed.clone()).collect::<Vec<_>>())
         };
         let system = lower(&open).or_else(|_| {
-            open.retain(|own| {
-                let lowered = task.lower(&own.observed);
-                lowered.map_err(|reason| refused.push((own.claim, reason))).is_ok()
+            open.retain(|claim| {
+                let lowered = task.lower(&claim.observed);
+                lowered.map_err(|reason| refused.push((claim.claim, reason))).is_ok()
             });
             lower(&open).map_err(|_| input("the properties cannot be observed together"))
         })?;
@@ -107,7 +107,10 @@ impl ClaimMonitor {
     /// A monitor for the analysis of single processes, which computes at most `work` steps between
     /// residuals for each claim. `self` must not have observed anything.
     pub(crate) fn for_proof(&self, work: u64) -> Self {
-        Self { claims: self.claims.iter().map(|own| own.for_proof(work)).collect(), ..self.clone() }
+        Self {
+            claims: self.claims.iter().map(|claim| claim.for_proof(work)).collect(),
+            ..self.clone()
+        }
     }
 
     /// The evidence about each claim: `judge` returns it for those that are observed.
@@ -120,7 +123,7 @@ impl ClaimMonitor {
         let postponed = self.postponed.iter().map(|claim| (*claim, Evidence::NeedsCompleteRuns));
         self.claims
             .iter()
-            .map(|own| (own.claim, judge(own)))
+            .map(|claim| (claim.claim, judge(claim)))
             .chain(refused)
             .chain(postponed)
             .collect()
@@ -129,7 +132,7 @@ impl ClaimMonitor {
     /// The messages and class values that were observed.
     pub(crate) fn occurring(&self, task: &Task<'_>) -> Occurring {
         let mut occurring = self.observations.occurring();
-        for claim in self.claims.iter().filter(|own| task.counts_values(own.claim)) {
+        for claim in self.claims.iter().filter(|claim| task.counts_values(claim.claim)) {
             for (observed, values) in
                 claim.known.keys().flat_map(|seen| claim.observed.iter().zip(&seen.values))
             {
@@ -148,16 +151,17 @@ impl ClaimMonitor {
 
     /// The index of the claim that a complete run violates if a mark is set.
     pub(crate) fn unkept(&self, mark: usize) -> usize {
-        let due = self.due.iter().find(|(own, _)| *own == mark);
+        let due = self.due.iter().find(|(other, _)| *other == mark);
         due.expect("only marks of open liveness properties are due").1
     }
 
     /// The visibility of each sight. `claims` are the same claims, some of which may be proved.
     pub(crate) fn visibility(&self, claims: &[MonitoredClaim]) -> Vec<Visibility> {
-        let visibility = |(own, other): (&MonitoredClaim, &MonitoredClaim)| match other.is_proved {
+        let visibility = |(claim, other): (&MonitoredClaim, &MonitoredClaim)| match other.is_proved
+        {
             false if other.is_postponed => Visibility::Unseen,
-            false => own.visibility(),
-            true if other.applies() || !own.applies() => Visibility::Unseen,
+            false => claim.visibility(),
+            true if other.applies() || !claim.applies() => Visibility::Unseen,
             // Only whether it is vacuous is still open.
             true => Visibility::Free,
         };

@@ -54,7 +54,8 @@ pub fn verify(
     let system = evc_analysis::lower(&deployment.analysis).map_err(VerifyError::NotLowered)?;
     reference.at_ease(|reference| {
         let whole = Task::new(engines, deployment.clone(), reference.clone(), &system)?;
-        let obstacle = |claim| engines.upgrade.and_then(|own| own.obstacle(reference, claim));
+        let obstacle =
+            |claim| engines.upgrade.and_then(|upgrade| upgrade.obstacle(reference, claim));
         let judged: Vec<Claim> =
             claims.iter().copied().filter(|it| obstacle(*it).is_none()).collect();
         let liars =
@@ -272,7 +273,7 @@ impl<'a> Plan<'a> {
         meter.end(&searched.coverage);
         if searched.limit.is_some() && searched.found.is_none() {
             // The limit may have come before this round got as far as its trial.
-            let trial = self.kept.trial.filter(|own| own.states > searched.coverage.states);
+            let trial = self.kept.trial.filter(|trial| trial.states > searched.coverage.states);
             searched.coverage = trial.unwrap_or(searched.coverage);
         }
         self.kept = Kept::default();

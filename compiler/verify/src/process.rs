@@ -137,7 +137,7 @@ impl Generated {
     ) -> Option<String> {
         let pair = self.pair.clone();
         let mut fx = Effects::new();
-        let own = match pair.translated(msg) {
+        let generated = match pair.translated(msg) {
             Ok(msg) => match self.state.as_mut().filter(|state| !state.halted()) {
                 Some(state) => state.step(msg, &mut fx),
                 None => Ok(()),
@@ -148,13 +148,13 @@ impl Generated {
             Ok(()) => "has no fault".to_owned(),
             Err(fault) => format!("has the fault `{fault}`"),
         };
-        match (done, &own) {
+        match (done, &generated) {
             (Err(_), Err(_)) => return None,
             (Ok(()), Ok(())) => {}
             _ => {
-                let own = what(&own);
+                let generated = what(&generated);
                 let done = what(done);
-                return Some(format!("generated Rust {own}, but the interpreter {done}"));
+                return Some(format!("generated Rust {generated}, but the interpreter {done}"));
             }
         }
         let is_declared = |send: &&Send<Message>| {
@@ -162,18 +162,18 @@ impl Generated {
         };
         let sent = sent.iter().filter(is_declared);
         let sent: Vec<_> = sent.map(|send| Sent::of(&pair.interpreted, send)).collect();
-        let own = fx.sends().iter().map(|send| Sent::of(&pair.generated, send));
-        let difference = differ("sends", &own.collect::<Vec<_>>(), &sent);
+        let generated = fx.sends().iter().map(|send| Sent::of(&pair.generated, send));
+        let difference = differ("sends", &generated.collect::<Vec<_>>(), &sent);
         if difference.is_some() || !pair.is_comparison {
             return difference;
         }
         let state = self.state.as_ref().expect("only processes of both programs are compared");
         let halted = |halted| [if halted { "has halted" } else { "goes on" }];
         let variable = |(name, value)| Variable(name, value);
-        let [own, other] = [state.state(), machine.state()]
+        let [generated, other] = [state.state(), machine.state()]
             .map(|state| state.into_iter().map(variable).collect::<Vec<_>>());
         differ("then", &halted(state.halted()), &halted(machine.halted()))
-            .or_else(|| differ("shows the state", &own, &other))
+            .or_else(|| differ("shows the state", &generated, &other))
     }
 }
 
@@ -232,9 +232,9 @@ fn differ<T: PartialEq + Display>(
         [] => "nothing".to_owned(),
         _ => format!("`{}`", list.iter().map(T::to_string).collect::<Vec<_>>().join("; ")),
     };
-    let own = words(generated);
+    let rust = words(generated);
     let other = words(interpreted);
-    Some(format!("generated Rust {what} {own}, but the interpreter {what} {other}"))
+    Some(format!("generated Rust {what} {rust}, but the interpreter {what} {other}"))
 }
 
 /// The processes of some locations, with generated ones if there is a generated program.
@@ -248,7 +248,7 @@ pub fn processes(
         input(format!("cannot install a generated process at `{loc}`: {fault}"))
     };
     let beside = |(loc, machine): (Loc, Option<Machine>)| {
-        let mut own = None;
+        let mut follower = None;
         if let Some((remote, pair)) = generated {
             let process = remote.at(loc).map_err(|fault| failed(loc, &fault))?;
             // A machine that observes classes runs everywhere.
@@ -261,11 +261,12 @@ pub fn processes(
             }
             let state = process.as_ref().map(RemoteState::of).transpose();
             let state = state.map_err(|fault| failed(loc, &fault))?;
-            own = Some(Box::new(Generated { state, pair: pair.clone() }));
+            follower = Some(Box::new(Generated { state, pair: pair.clone() }));
         }
         let is_there = machine.is_some() || unhandled == Unhandled::Observed;
-        let machine = machine.map(|machine| Interpreted::new(machine, own.is_some()));
-        let process = DifferentialProcess { machine, generated: own, followed: None, unhandled };
+        let machine = machine.map(|machine| Interpreted::new(machine, follower.is_some()));
+        let process =
+            DifferentialProcess { machine, generated: follower, followed: None, unhandled };
         Ok((loc, is_there.then_some(process)))
     };
     machines(program, locs)?.into_iter().map(beside).collect()

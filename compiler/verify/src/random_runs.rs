@@ -44,7 +44,8 @@ const LIES: usize = 4;
 pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
     let lossy = Network { copies: task.bounds.network.copies, ..task.bounds.lossy() };
     let harsh = Network { duplicate: REPETITIONS, crash: 1, expects: true, ..Network::RELIABLE };
-    let is_proved = findings.claims.iter().all(|own| own.environment == Environment::AnyNetwork);
+    let is_proved =
+        findings.claims.iter().all(|judgement| judgement.environment == Environment::AnyNetwork);
     let mut work = 0;
     let mut made = 0;
     for seed in 0..RUNS {
@@ -64,30 +65,30 @@ pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
         // One run cannot show that no continuation fulfils a property.
         let is_complete =
             is_complete && task.bounds.keeping == Keeping::Always && task.cuts_runs().is_none();
-        let is_judged = |own: &&mut Judgement| is_complete || is_safety(own);
+        let is_judged = |judgement: &&mut Judgement| is_complete || is_safety(judgement);
         let judged: Vec<&mut Judgement> = findings.claims.iter_mut().filter(is_judged).collect();
-        let claims: Vec<Claim> = judged.iter().map(|own| own.claim).collect();
+        let claims: Vec<Claim> = judged.iter().map(|judgement| judgement.claim).collect();
         let judgement = task.reference.judge_measured(&run, &claims);
         made += choices.len() as u64;
         work += judgement.work + choices.len() as u64 * CHOICE_WORK;
-        for (own, verdict) in judged.into_iter().zip(judgement.verdicts) {
-            match (verdict, &own.status) {
+        for (entry, verdict) in judged.into_iter().zip(judgement.verdicts) {
+            match (verdict, &entry.status) {
                 (Verdict::Vacuous(reason), Status::Vacuous(_)) if reason.violation().is_some() => {
-                    own.status = Status::Unsupposed(reason.to_string());
+                    entry.status = Status::Unsupposed(reason.to_string());
                 }
                 (Verdict::Violated(_), status) => {
-                    let end = if is_safety(own) { End::Any } else { End::Over };
-                    let claim = Some(own.claim);
+                    let end = if is_safety(entry) { End::Any } else { End::Over };
+                    let claim = Some(entry.claim);
                     let suspect =
                         Suspect { network, claim, end, choices: &choices, is_shortest: false };
                     let Ok(found) = task.confirm(&suspect)? else {
-                        own.status =
+                        entry.status =
                             Status::NotEvaluated("a random run seems to violate it".into());
                         continue;
                     };
                     findings.found = Some(found);
                     findings.is_contradicted = *status < Status::Covered && !status.is_sampled();
-                    own.status = Status::Violated;
+                    entry.status = Status::Violated;
                     return Ok(());
                 }
                 _ => {}

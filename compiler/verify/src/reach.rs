@@ -63,8 +63,8 @@ fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
     let base = name.strip_suffix("'base").unwrap_or(name);
     let defs = (0..).map(DefId).zip(&hir.defs).skip(hir.library);
     // A later definition hides earlier ones of its name.
-    let own = defs.filter(|(_, def)| def.include.is_none() && def.name == name).last();
-    if let Some((id, def)) = own {
+    let latest = defs.filter(|(_, def)| def.include.is_none() && def.name == name).last();
+    if let Some((id, def)) = latest {
         let ty = def.scheme.ty;
         let span = def.span;
         let expr = |kind| Expr { kind, ty, span };
@@ -78,7 +78,8 @@ fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
         };
     }
     let mut messages = (0..).map(MessageId).zip(&hir.messages);
-    if let Some((id, message)) = messages.find(|(_, own)| own.include.is_none() && own.name == base)
+    if let Some((id, message)) =
+        messages.find(|(_, message)| message.include.is_none() && message.name == base)
     {
         let value = message.ty;
         let span = message.span;
@@ -86,14 +87,14 @@ fn goal(hir: &mut Hir, name: &str) -> Result<Expr, NoGoal> {
         let kind = ExprKind::Component(id, Component::Base);
         return Ok(observed(hir, Expr { kind, ty, span }, value));
     }
-    if hir.properties.iter().any(|own| own.include.is_none() && own.name == name) {
+    if hir.properties.iter().any(|property| property.include.is_none() && property.name == name) {
         return Err(NoGoal::Property(name.to_owned()));
     }
     let is_goal = |ty| matches!(hir.types.view(ty), View::Con(Con::Prop | Con::Class, _));
     let defs = hir.defs.iter().skip(hir.library);
     let defs = defs.filter(|def| def.include.is_none() && is_goal(def.scheme.ty));
-    let messages = hir.messages.iter().filter(|own| own.include.is_none());
-    let known = defs.map(|def| &def.name).chain(messages.map(|own| &own.name));
+    let messages = hir.messages.iter().filter(|message| message.include.is_none());
+    let known = defs.map(|def| &def.name).chain(messages.map(|message| &message.name));
     Err(NoGoal::Unknown { name: name.to_owned(), known: known.map(ToString::to_string).collect() })
 }
 

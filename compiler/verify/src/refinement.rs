@@ -106,15 +106,15 @@ impl Refinement {
         meter: &mut dyn Meter,
     ) -> Outcome<Ending> {
         let claim = round.claims[0];
-        let own = match kept {
-            Some(own) => own,
+        let search = match kept {
+            Some(search) => search,
             None => match Self::new(task, claim, meter)? {
-                Ok(own) => kept.insert(own),
+                Ok(search) => kept.insert(search),
                 Err(reason) => return Ok(Searched::refused(&[claim], &reason).into()),
             },
         };
-        let quotient = Self::merges(task).then(|| own.quotient(task, round, meter)).flatten();
-        let Self { observable, steps } = own;
+        let quotient = Self::merges(task).then(|| search.quotient(task, round, meter)).flatten();
+        let Self { observable, steps } = search;
         let options = round.options(&task.bounds);
         let transactions = round.method == Method::Transactions;
         let mut progress = |progress: &Progress| meter.watch(progress);
@@ -177,7 +177,7 @@ impl Refinement {
                 let refinement = &task.deployment.analysis.hir.refinements[at as usize];
                 match refinement.is_distributed() {
                     true => Distributed::new(task, refinement)?
-                        .map(|own| Specification::Distributed(own.into())),
+                        .map(|spec| Specification::Distributed(spec.into())),
                     false => explore(task, refinement, meter)?.map(|(automaton, actions)| {
                         steps.rules = Monitor::refining(automaton);
                         Specification::Single(
@@ -188,13 +188,13 @@ impl Refinement {
                 }
             }
             _ => Linearizable::new(&task.reference, claim)
-                .map(|own| Specification::Linearizable(own.into())),
+                .map(|spec| Specification::Linearizable(spec.into())),
         };
         if let Ok(Specification::Linearizable(_)) = specification {
             steps.headers.extend(task.reference.observed_headers(claim));
         }
         Ok(specification
-            .map(|own| Self { observable, steps: Steps { specification: Some(own), ..steps } }))
+            .map(|spec| Self { observable, steps: Steps { specification: Some(spec), ..steps } }))
     }
 
     /// The processes with the same future behaviour, if they can be explored alone.
@@ -303,7 +303,7 @@ fn explore(
         Ok(process) => process.expect("its main class is everywhere"),
         Err(fault) => return Ok(Err(Refused::new(fault))),
     };
-    let states_max = Some(task.bounds.states_max.map_or(STATES_MAX, |own| own.min(STATES_MAX)));
+    let states_max = Some(task.bounds.states_max.map_or(STATES_MAX, |limit| limit.min(STATES_MAX)));
     let options =
         Options { states_max, depth_max: None, faults: Faults::Allowed, ..task.bounds.options() };
     let mut progress = |progress: &Progress| meter.watch(progress);

@@ -47,8 +47,9 @@ struct CopyChoice {
 impl Replayed {
     /// The next way to choose among equal messages, if this was not the last one.
     pub(crate) fn next_copies(&self) -> Option<Vec<usize>> {
-        let last = self.copies.iter().rposition(|own| own.chosen + 1 < own.count)?;
-        let mut next: Vec<usize> = self.copies[..=last].iter().map(|own| own.chosen).collect();
+        let last = self.copies.iter().rposition(|copies| copies.chosen + 1 < copies.count)?;
+        let mut next: Vec<usize> =
+            self.copies[..=last].iter().map(|copies| copies.chosen).collect();
         next[last] += 1;
         Some(next)
     }
@@ -151,8 +152,8 @@ impl<'a> Stage<'a> {
     pub(crate) fn new(setup: &Setup<'a>, copies: &'a [usize]) -> Outcome<Self> {
         let Setup { deployment, program, network, .. } = *setup;
         let config = &deployment.config;
-        let plain = |(loc, own): (Loc, Option<Machine>)| {
-            (loc, own.map(|machine| Interpreted::Machine(machine.into())))
+        let plain = |(loc, machine): (Loc, Option<Machine>)| {
+            (loc, machine.map(|machine| Interpreted::Machine(machine.into())))
         };
         let nodes: Vec<_> = match setup.upgrade {
             Some(upgrade) => {
@@ -210,10 +211,11 @@ impl<'a> Stage<'a> {
 
     /// The number of a request in the simulator. Posts the request if it was not reserved.
     fn request(&mut self, flight: &Flight<Message>) -> u64 {
-        let place = self.reserved.iter().position(|(own, _)| own == flight).unwrap_or_else(|| {
-            self.reserve(&Choice::Deliver(flight.clone()));
-            self.reserved.len() - 1
-        });
+        let place =
+            self.reserved.iter().position(|(other, _)| other == flight).unwrap_or_else(|| {
+                self.reserve(&Choice::Deliver(flight.clone()));
+                self.reserved.len() - 1
+            });
         self.reserved.remove(place).1
     }
 
@@ -270,7 +272,7 @@ impl<'a> Stage<'a> {
     /// possible in this run: liars can only pass on what an honest process has signed.
     fn tell(&mut self, lie: &Lie<Message>) -> Outcome<Step> {
         let is_meant =
-            |own: &&Message| self.setup.lies.is_some_and(|lies| lies.stands_for(lie, own));
+            |msg: &&Message| self.setup.lies.is_some_and(|lies| lies.stands_for(lie, msg));
         let heard: Vec<Message> = self.said.iter().filter(is_meant).cloned().collect();
         let sent = heard.iter().chain([&lie.msg]).find_map(|msg| self.sent(lie.to, msg));
         let step = match sent {
@@ -298,7 +300,7 @@ impl<'a> Stage<'a> {
             }
             Choice::Boot(loc) => {
                 let pending = self.world.pending().into_iter().rev();
-                let mut boots = pending.filter(|own| is_boot(own) && own.to == *loc);
+                let mut boots = pending.filter(|pending| is_boot(pending) && pending.to == *loc);
                 let boot = boots.next().expect("a node that boots has a boot message");
                 vec![trace::Choice::Deliver(boot.message)]
             }
@@ -308,10 +310,11 @@ impl<'a> Stage<'a> {
                 let header = schema.header(action);
                 let body = schema.body(action);
                 let mut offered = self.world.offered().into_iter();
-                let own = offered
-                    .find(|own| own.at == *loc && own.header == *header && own.value == body);
-                let own = own.expect("the world has every action that a process offers");
-                vec![trace::Choice::Act(*loc, own.place)]
+                let offer = offered.find(|offer| {
+                    offer.at == *loc && offer.header == *header && offer.value == body
+                });
+                let offer = offer.expect("the world has every action that a process offers");
+                vec![trace::Choice::Act(*loc, offer.place)]
             }
             // The simulator determines the actions after each event, and records the fault there.
             Choice::Offer(_) => Vec::new(),
@@ -334,10 +337,12 @@ impl<'a> Stage<'a> {
     fn sent(&self, to: Loc, msg: &Message) -> Option<u64> {
         let schema = self.world.schema();
         let mut gone =
-            self.world.pending().into_iter().filter(|own| self.gone.contains(&own.message));
+            self.world.pending().into_iter().filter(|pending| self.gone.contains(&pending.message));
         // A node that restarts forgets its messages to itself.
-        let is_meant = |own: &Pending| own.to == to && own.from != Some(to) && is(schema, msg, own);
-        gone.find(is_meant).map(|own| own.message)
+        let is_meant = |pending: &Pending| {
+            pending.to == to && pending.from != Some(to) && is(schema, msg, pending)
+        };
+        gone.find(is_meant).map(|pending| pending.message)
     }
 
     /// The number of a message in flight.
@@ -346,12 +351,15 @@ impl<'a> Stage<'a> {
         // If a message stays in flight, the system has only one copy, however often it was sent.
         if self.system.network().keeps(flight) {
             all.extend(
-                self.world.pending().into_iter().filter(|own| self.gone.contains(&own.message)),
+                self.world
+                    .pending()
+                    .into_iter()
+                    .filter(|pending| self.gone.contains(&pending.message)),
             );
         }
         let mut causes = BTreeSet::new();
-        all.retain(|own| {
-            self.is_same(flight, own) && causes.insert(own.cause.map(|own| own.event))
+        all.retain(|pending| {
+            self.is_same(flight, pending) && causes.insert(pending.cause.map(|cause| cause.event))
         });
         let mut chosen = 0;
         if all.len() > 1 && !matches!(flight.turn, DeliveryConstraint::Link(_)) {
@@ -370,34 +378,39 @@ impl<'a> Stage<'a> {
     /// excludes them.
     fn leave_out(&mut self, event: u64, sends: &[Send<Message>]) {
         let schema = self.world.schema();
-        let is_sent = |own: &Pending| {
-            let is_same = |send: &&Send<Message>| send.to == own.to && is(schema, &send.msg, own);
+        let is_sent = |pending: &Pending| {
+            let is_same =
+                |send: &&Send<Message>| send.to == pending.to && is(schema, &send.msg, pending);
             sends.iter().any(|send| is_same(&send))
         };
         let mut sent = self.pending();
-        sent.retain(|own| own.cause.is_some_and(|cause| cause.event == event) && !is_sent(own));
-        self.gone.extend(sent.iter().map(|own| own.message));
+        sent.retain(|pending| {
+            pending.cause.is_some_and(|cause| cause.event == event) && !is_sent(pending)
+        });
+        self.gone.extend(sent.iter().map(|pending| pending.message));
     }
 
     /// Advances the time as in the system, and records which messages are not in flight there.
     fn compare(&mut self) {
         let boots = self.state.processes().any(|(loc, _)| self.state.boots(loc));
         if self.system.network().delays == Delays::Timed && !boots {
-            let listens =
-                |own: &Pending| self.state.process(own.to).is_some_and(|process| !process.halted());
+            let listens = |pending: &Pending| {
+                self.state.process(pending.to).is_some_and(|process| !process.halted())
+            };
             let pending = self.pending().into_iter();
-            let next_ms = pending.filter(listens).map(|own| own.due_ms).min();
+            let next_ms = pending.filter(listens).map(|pending| pending.due_ms).min();
             // If no message is in flight, no time passes.
             self.now_ms = self.now_ms.max(next_ms.unwrap_or(self.now_ms));
         }
         let in_flight = self.state.in_flight();
-        let mut in_flight: Vec<_> = in_flight.filter(|(own, _)| !own.turn.is_request()).collect();
+        let mut in_flight: Vec<_> =
+            in_flight.filter(|(flight, _)| !flight.turn.is_request()).collect();
         let mut gone = Vec::new();
-        for own in self.pending() {
+        for pending in self.pending() {
             let mut same = in_flight.iter_mut();
-            match same.find(|(flight, count)| *count > 0 && self.is_same(flight, &own)) {
+            match same.find(|(flight, count)| *count > 0 && self.is_same(flight, &pending)) {
                 Some((_, count)) => *count -= 1,
-                None => gone.push(own.message),
+                None => gone.push(pending.message),
             }
         }
         let is_kept = |flight: &Flight<Message>| self.system.network().keeps(flight);
@@ -409,20 +422,22 @@ impl<'a> Stage<'a> {
     /// The messages in flight, without boot messages and requests.
     fn pending(&self) -> Vec<Pending> {
         let mut pending = self.world.pending();
-        let is_request = |own: &Pending| self.reserved.iter().any(|(_, it)| *it == own.message);
-        pending
-            .retain(|own| !self.gone.contains(&own.message) && !is_boot(own) && !is_request(own));
+        let is_request =
+            |pending: &Pending| self.reserved.iter().any(|(_, it)| *it == pending.message);
+        pending.retain(|pending| {
+            !self.gone.contains(&pending.message) && !is_boot(pending) && !is_request(pending)
+        });
         pending
     }
 
     /// Whether a message of the simulator corresponds to one of the system.
-    fn is_same(&self, flight: &Flight<Message>, own: &Pending) -> bool {
+    fn is_same(&self, flight: &Flight<Message>, pending: &Pending) -> bool {
         let network = self.system.network();
-        let is_local = own.from == Some(own.to) && network.is_harmful();
-        let is_late = network.delays == Delays::Timed && own.due_ms > self.now_ms;
-        let turn = match own.from {
-            _ if is_late => DeliveryConstraint::Later(own.due_ms - self.now_ms),
-            Some(from) if own.linked && network.links == Links::Fifo => {
+        let is_local = pending.from == Some(pending.to) && network.is_harmful();
+        let is_late = network.delays == Delays::Timed && pending.due_ms > self.now_ms;
+        let turn = match pending.from {
+            _ if is_late => DeliveryConstraint::Later(pending.due_ms - self.now_ms),
+            Some(from) if pending.linked && network.links == Links::Fifo => {
                 DeliveryConstraint::Link(from)
             }
             _ => DeliveryConstraint::Free,
@@ -432,31 +447,31 @@ impl<'a> Stage<'a> {
             DeliveryConstraint::Again => DeliveryConstraint::Free,
             turn => turn,
         };
-        let is_there = (flight.to, flight.local, own_turn) == (own.to, is_local, turn);
-        let is_lossy = own.from.is_some_and(|from| self.system.may_cut(from, own.to));
-        is_there && flight.lossy == is_lossy && is(self.world.schema(), &flight.msg, own)
+        let is_there = (flight.to, flight.local, own_turn) == (pending.to, is_local, turn);
+        let is_lossy = pending.from.is_some_and(|from| self.system.may_cut(from, pending.to));
+        is_there && flight.lossy == is_lossy && is(self.world.schema(), &flight.msg, pending)
     }
 }
 
 /// Whether one of the choices needs a copy of the same message.
 fn is_needed(flight: &Flight<Message>, later: &[Choice<Message>]) -> bool {
     later.iter().any(|choice| match choice {
-        Choice::Deliver(own) | Choice::Duplicate(own) | Choice::Lose(own) => {
-            (own.to, own.local, &own.msg) == (flight.to, flight.local, &flight.msg)
-                && own.lossy == flight.lossy
-                && !own.turn.is_request()
+        Choice::Deliver(other) | Choice::Duplicate(other) | Choice::Lose(other) => {
+            (other.to, other.local, &other.msg) == (flight.to, flight.local, &flight.msg)
+                && other.lossy == flight.lossy
+                && !other.turn.is_request()
         }
         _ => false,
     })
 }
 
 /// Whether a pending message has this content.
-fn is(schema: &Messages, msg: &Message, own: &Pending) -> bool {
-    let is_signed = schema.authentic(msg) == own.signed;
-    is_signed && *schema.header(msg) == own.header && schema.body(msg) == own.value
+fn is(schema: &Messages, msg: &Message, pending: &Pending) -> bool {
+    let is_signed = schema.authentic(msg) == pending.signed;
+    is_signed && *schema.header(msg) == pending.header && schema.body(msg) == pending.value
 }
 
 /// Whether a pending message is a boot message.
-fn is_boot(own: &Pending) -> bool {
-    own.header == Header::boot() && own.value == Value::Unit
+fn is_boot(pending: &Pending) -> bool {
+    pending.header == Header::boot() && pending.value == Value::Unit
 }

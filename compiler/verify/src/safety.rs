@@ -53,19 +53,19 @@ impl Safety {
         round: &Round,
         meter: &mut dyn Meter,
     ) -> Outcome<Ending> {
-        if let Some(own) = kept {
-            return own.search(task, round, meter);
+        if let Some(search) = kept {
+            return search.search(task, round, meter);
         }
-        let own = kept.insert(Self::new(task, round, meter)?);
-        if let Some(found) = own.false_initially(task)? {
+        let search = kept.insert(Self::new(task, round, meter)?);
+        if let Some(found) = search.false_initially(task)? {
             let coverage = Coverage { states: 1, ..Coverage::default() };
-            return own.done(task, coverage, None, Some(found));
+            return search.done(task, coverage, None, Some(found));
         }
-        if let Some(coverage) = own.probe_vacuity(task, meter) {
-            return own.done(task, coverage, Some(Limit::Observer), None);
+        if let Some(coverage) = search.probe_vacuity(task, meter) {
+            return search.done(task, coverage, Some(Limit::Observer), None);
         }
-        own.reduce(&task.bounds, round, meter);
-        own.search(task, round, meter)
+        search.reduce(&task.bounds, round, meter);
+        search.search(task, round, meter)
     }
 
     fn new(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Self> {
@@ -111,14 +111,14 @@ impl Safety {
     /// Finds a claim that is violated before any event.
     fn false_initially(&mut self, task: &Task<'_>) -> Outcome<Option<Found>> {
         let network = self.observable.system.network();
-        for own in &mut self.monitor.claims {
-            if own.violation.first().iter().any(|first| first.now == Truth::True) {
-                let claim = Some(own.claim);
+        for monitored in &mut self.monitor.claims {
+            if monitored.violation.first().iter().any(|first| first.now == Truth::True) {
+                let claim = Some(monitored.claim);
                 let suspect =
                     Suspect { network, claim, end: End::Any, choices: &[], is_shortest: true };
                 match task.confirm(&suspect)? {
                     Ok(found) => return Ok(Some(found)),
-                    Err(reason) => own.obstacle = Some(reason),
+                    Err(reason) => monitored.obstacle = Some(reason),
                 }
             }
         }
@@ -212,7 +212,7 @@ impl Safety {
             return Ok(report);
         };
         let verdict = match (report.verdict, known) {
-            (own @ (Verdict::Violated(_) | Verdict::Incomplete(Limit::Observer)), _) => own,
+            (verdict @ (Verdict::Violated(_) | Verdict::Incomplete(Limit::Observer)), _) => verdict,
             (Verdict::Verified, _) => return Err(input(evc_check::Unrepeatable)),
             (
                 Verdict::Incomplete(limit) | Verdict::Unshown(_, limit),
@@ -241,8 +241,9 @@ impl Safety {
             Verdict::Verified => None,
         };
         let mut found = self.nearest.take();
-        if let Some(found) =
-            found.as_mut().filter(|own| (coverage.depth_covered as usize) + 1 < own.choices.len())
+        if let Some(found) = found
+            .as_mut()
+            .filter(|found| (coverage.depth_covered as usize) + 1 < found.choices.len())
         {
             found.length = Length::Any;
         }
@@ -305,7 +306,7 @@ impl Safety {
             }
         };
         let is_nearer =
-            self.nearest.as_ref().is_none_or(|own| found.choices.len() < own.choices.len());
+            self.nearest.as_ref().is_none_or(|nearest| found.choices.len() < nearest.choices.len());
         if *is_shortest && self.monitor.wants_more && is_nearer {
             // This round could not detect all violations, and one of them may be nearer.
             self.nearest = Some(found);
@@ -328,9 +329,9 @@ impl Safety {
         assert!(!is_proved || self.monitor.is_proved, "only a proof replaces a search");
         let network = self.observable.system.network();
         let violated = found.as_ref().and_then(|found| Some(found.claim.as_ref()?.0));
-        let claims = self.monitor.evidence(|own| match own.evidence(network) {
-            _ if violated == Some(own.claim) => Evidence::Violated,
-            _ if !network.expects && own.obstacle.is_none() && own.needs_complete_runs() => {
+        let claims = self.monitor.evidence(|claim| match claim.evidence(network) {
+            _ if violated == Some(claim.claim) => Evidence::Violated,
+            _ if !network.expects && claim.obstacle.is_none() && claim.needs_complete_runs() => {
                 Evidence::NeedsCompleteRuns
             }
             evidence => evidence,
@@ -349,7 +350,7 @@ impl Safety {
             symmetry: self
                 .symmetry
                 .as_ref()
-                .and_then(|own| symmetry_report::said(own, schema, coverage.states)),
+                .and_then(|symmetry| symmetry_report::said(symmetry, schema, coverage.states)),
             unshown: None,
         };
         let (environment, role) = match network.expects {

@@ -93,8 +93,10 @@ impl Setup<'_> {
         system: System<DifferentialProcess>,
     ) -> Outcome<System<DifferentialProcess>> {
         let Environment { crashes, kept, cuts, .. } = self.deployment.environment.clone();
-        let client =
-            |own: evc_deployment::Client<_>| Client { requests: own.requests, times: own.times };
+        let client = |client: evc_deployment::Client<_>| Client {
+            requests: client.requests,
+            times: client.times,
+        };
         let clients =
             self.deployment.clients(&self.program.schema())?.into_iter().map(client).collect();
         let system = system.with_failures(Failures { crashing: crashes.nodes, kept, cuts });

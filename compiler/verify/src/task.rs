@@ -122,7 +122,7 @@ impl<'a> Task<'a> {
     pub(crate) fn lower(&self, observed: &[Observed]) -> Result<Lowered, Refused> {
         let mut observed = observed.to_vec();
         if self.observes_whole_values {
-            observed.iter_mut().for_each(|own| own.selection = Selection::Whole);
+            observed.iter_mut().for_each(|class| class.selection = Selection::Whole);
         }
         let observations: Vec<_> = observed.iter().map(observation).collect();
         let analysis = &self.deployment.analysis;
@@ -255,7 +255,7 @@ impl Observable {
         let Some((last, others)) = choices.split_last() else { return false };
         let mut state = self.system.initial().clone();
         for choice in others {
-            let index = self.system.choices(&state).iter().position(|own| own == choice);
+            let index = self.system.choices(&state).iter().position(|other| other == choice);
             let Some(index) = index else { return false };
             state = self.system.take_coloured(&state, index, &mut |loc, msg, sends| {
                 self.observations.take(loc, msg, sends);
@@ -300,7 +300,7 @@ impl Observer<DifferentialProcess> for Unobserving {
     }
 
     fn is_fair(&self, action: &Message) -> bool {
-        self.observations.as_ref().is_some_and(|own| own.is_fair(action))
+        self.observations.as_ref().is_some_and(|observer| observer.is_fair(action))
     }
 
     fn rules(&self) -> &Monitor {

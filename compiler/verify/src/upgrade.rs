@@ -81,7 +81,7 @@ impl Upgrade {
                     Happening::Crashed(loc) => drop(crashed.insert(loc)),
                     Happening::Recovered(loc, recovery) => {
                         crashed.remove(&loc);
-                        nodes.retain(|own, _| *own != loc || recovery == Recovery::Kept);
+                        nodes.retain(|node, _| *node != loc || recovery == Recovery::Kept);
                     }
                     Happening::Lost { .. } | Happening::Duplicated { .. } => {}
                 }
@@ -114,8 +114,8 @@ fn expressions(reference: &Reference, claim: Claim) -> Vec<&Expr> {
         Claim::Property(id) => {
             let property = &hir[id];
             let with = property.with.iter().map(|with| &with.class);
-            let own = [&property.class, &property.body].into_iter();
-            own.chain(with).chain(&property.assumptions).collect()
+            let parts = [&property.class, &property.body].into_iter();
+            parts.chain(with).chain(&property.assumptions).collect()
         }
         Claim::Refinement(at) => {
             hir.refinements[at as usize].steps.iter().map(|step| &step.class).collect()

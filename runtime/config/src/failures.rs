@@ -71,7 +71,7 @@ impl FromStr for Selection {
         let count = |text: &str| {
             text.trim().parse().map_err(|_| format!("expected {FORMS}, found `{text}`"))
         };
-        let is_number = |own: char| own.is_ascii_digit() || "-+.".contains(own);
+        let is_number = |character: char| character.is_ascii_digit() || "-+.".contains(character);
         if text.chars().all(is_number) {
             return Ok(Self { count: count(text)?, nodes: None });
         }

@@ -294,7 +294,7 @@ impl Tables<'_> {
             } else if key == "delays" {
                 let word = self.one_of(key, value, ["any", "timed"]);
                 self.document.verify.is_timed = word == Some("timed");
-            } else if let Some((_, most)) = Verify::KEYS.iter().find(|(own, _)| *own == key) {
+            } else if let Some((_, most)) = Verify::KEYS.iter().find(|(known, _)| *known == key) {
                 let number = match key == "lies" && value.get_ref().as_str() == Some("any") {
                     true => Some(*most),
                     false => self.number(key, value, *most),

@@ -28,10 +28,10 @@ impl Byzantine {
         for part in text.split(['{', '}', ';', ',']) {
             let name = part.trim();
             let name =
-                name.strip_prefix("LOC(").and_then(|own| own.strip_suffix(')')).unwrap_or(name);
+                name.strip_prefix("LOC(").and_then(|rest| rest.strip_suffix(')')).unwrap_or(name);
             if !name.is_empty() {
-                let own = start + part.find(name).unwrap_or(0);
-                names.push((name.to_owned(), place(own, own + name.len())));
+                let offset = start + part.find(name).unwrap_or(0);
+                names.push((name.to_owned(), place(offset, offset + name.len())));
             }
             start += part.len() + 1;
         }

@@ -144,8 +144,8 @@ impl EventOrdering {
         if clock.len() <= location {
             clock.resize(location + 1, 0);
         }
-        if let Some(own) = clock.get_mut(location) {
-            *own = index + 1;
+        if let Some(count) = clock.get_mut(location) {
+            *count = index + 1;
         }
         self.clocks.push(clock);
         self.events.push(Event { location, index, cause });

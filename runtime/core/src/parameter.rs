@@ -84,7 +84,7 @@ macro_rules! params {
                 let _ = &mut values;
                 $(let $field = values.next($crate::named!($field $($name)?), $ty);)*
                 let wrong: &[Option<&String>] = &[$($field.as_ref().err()),*];
-                let wrong: Vec<&str> = wrong.iter().flatten().map(|own| own.as_str()).collect();
+                let wrong: Vec<&str> = wrong.iter().flatten().map(|error| error.as_str()).collect();
                 if !wrong.is_empty() {
                     return Err(wrong.join("; "));
                 }

@@ -101,8 +101,8 @@ pub fn limit(usual: u32, ample: u32) -> u32 {
 /// # Panics
 /// With [`NO_ROOM`] if there is no space for a stack, or if the function panics.
 pub fn elsewhere<T: Send>(act: impl FnOnce(Floor) -> T + Send) -> T {
-    match OWN.get().filter(|own| own.is_nearly_empty()) {
-        Some(own) => act(own.floor()),
+    match OWN.get().filter(|stack| stack.is_nearly_empty()) {
+        Some(stack) => act(stack.floor()),
         None => sized(|bytes| act(Stack { top: here(), bytes }.floor())),
     }
 }

@@ -437,8 +437,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let mut gauges = Vec::new();
         let local_dialers = self.local_dialers();
         let plain = self.nodes.iter().filter(|prepared| prepared.node.is_plain);
-        let neighbours: BTreeMap<Loc, _> =
-            plain.map(|own| (own.node.watch.at, own.listener.inbox.neighbour())).collect();
+        let neighbours: BTreeMap<Loc, _> = plain
+            .map(|prepared| (prepared.node.watch.at, prepared.listener.inbox.neighbour()))
+            .collect();
         for Prepared { mut node, listener, routes, first, .. } in self.nodes {
             let loc = node.watch.at;
             let mut queues = Vec::new();
@@ -448,8 +449,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
                 let (link, work) = Link::new(route, node.watch.clone(), node.stopping.clone());
                 node.links.spawn(work);
                 queues.push((to, link.waiting()));
-                let own = node.companion.as_ref().filter(|(asked, _)| asked.at == to);
-                let client = own.map(|(_, slot)| slot.local());
+                let companion = node.companion.as_ref().filter(|(asked, _)| asked.at == to);
+                let client = companion.map(|(_, slot)| slot.local());
                 let client = client.or_else(|| self.clients.get(&to).cloned());
                 let neighbour = neighbours.get(&to).cloned().map(Shortcut::Node);
                 let shortcut = client.map(Shortcut::Client).or(neighbour);

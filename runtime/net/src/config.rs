@@ -426,15 +426,15 @@ impl Config {
                 }
             }
         }
-        let value = |name: &&str| known.iter().find(|(own, _)| own == name);
+        let value = |name: &&str| known.iter().find(|(other, _)| other == name);
         for name in names.iter().filter(|name| value(name).is_none() && !unknown.contains(**name)) {
             let file = self.file.clone();
             let name = (*name).to_owned();
             wrong.push(ConfigError::MissingParameter { file, name });
         }
-        let own = |name| value(name).expect("it has one, or it is reported").1.clone();
+        let value_of = |name| value(name).expect("it has one, or it is reported").1.clone();
         match wrong.len() {
-            0 => Ok(names.iter().map(own).collect()),
+            0 => Ok(names.iter().map(value_of).collect()),
             1 => Err(wrong.remove(0)),
             _ => Err(ConfigError::Several(wrong)),
         }
@@ -507,7 +507,7 @@ impl Config {
         let place = self.places.iter().find(|place| place.loc.name() == wanted.unwrap_or(name));
         let place = place.map(|place| Value::Loc(place.loc));
         let constructor = || {
-            let name = Tok::new(self.constructors.iter().find(|own| *own == name)?);
+            let name = Tok::new(self.constructors.iter().find(|known| *known == name)?);
             let build = move |argument| Ok(Value::Data(name.clone(), Arc::new(argument)));
             Some(Value::Function(Function::new(build)))
         };

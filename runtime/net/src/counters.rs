@@ -101,9 +101,9 @@ impl Counters {
     ) -> Self {
         let headers = headers.into_iter().map(|header| (header.clone(), (0, 0))).collect();
         let causes = CAUSES.into_iter().flat_map(|(cause, about)| {
-            let own = (about == About::Node).then_some(None);
+            let itself = (about == About::Node).then_some(None);
             let others = others.clone().filter(move |_| about == About::Other).map(Some);
-            own.into_iter().chain(others).map(move |of| ((cause, of), Entry::default()))
+            itself.into_iter().chain(others).map(move |of| ((cause, of), Entry::default()))
         });
         let causes = Mutex::new(causes.collect());
         Self { headers: Some(Mutex::new(headers)), causes, ..Self::default() }

@@ -37,7 +37,7 @@ impl<M> Destinations<M> {
 
     /// Adds the destination of a location that has none.
     pub fn insert(&mut self, to: Loc, destination: Destination<M>) {
-        let at = self.locations.partition_point(|own| *own < to);
+        let at = self.locations.partition_point(|loc| *loc < to);
         self.locations.insert(at, to);
         self.all.insert(at, destination);
     }
@@ -45,7 +45,7 @@ impl<M> Destinations<M> {
     #[inline]
     fn position(&self, to: Loc) -> Option<usize> {
         match self.locations.len() {
-            0..=FEW => self.locations.iter().position(|own| *own == to),
+            0..=FEW => self.locations.iter().position(|loc| *loc == to),
             _ => self.locations.binary_search(&to).ok(),
         }
     }

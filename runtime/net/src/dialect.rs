@@ -40,9 +40,9 @@ impl<'d> Dialect<'d> {
             frames = rest;
             let sealed = signing::unsealed(payload);
             message.clear();
-            let own = sealed.map_or(payload, |(message, _)| message);
-            let length = |message: &[u8]| payload.len() - own.len() + message.len();
-            match self.numbers.write(own, &mut message).expect("this side has encoded it") {
+            let original = sealed.map_or(payload, |(message, _)| message);
+            let length = |message: &[u8]| payload.len() - original.len() + message.len();
+            match self.numbers.write(original, &mut message).expect("this side has encoded it") {
                 Renumbered::Unknown(header) => lost(Loss::Version(header.clone())),
                 Renumbered::Written if length(&message) > PAYLOAD_BYTES_MAX => {
                     lost(Loss::TooLong(FrameError::TooLong(length(&message))));

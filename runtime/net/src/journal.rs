@@ -315,7 +315,8 @@ impl<M> Journal<M> {
         let at = *at;
         let ask = ask.clone();
         let after = self.contacts.sent.get(&at).copied().unwrap_or(0);
-        let finish = Box::new(move |own| saving.finish(move || state(BTreeMap::from([(at, own)]))));
+        let finish =
+            Box::new(move |bytes| saving.finish(move || state(BTreeMap::from([(at, bytes)]))));
         // The state is not needed if the client has ended.
         let tell = move || drop(ask.send(Request { after, finish }));
         self.held.push_back((self.entries, Held::Client(Box::new(tell))));

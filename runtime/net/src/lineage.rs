@@ -12,7 +12,7 @@ pub(crate) const ANY: u128 = u128::MAX;
 
 /// The digest of the version of a process.
 pub(crate) fn version(storage: &Storage) -> u128 {
-    storage.description.as_ref().and_then(|own| own.version().ok()).unwrap_or(UNKNOWN)
+    storage.description.as_ref().and_then(|described| described.version().ok()).unwrap_or(UNKNOWN)
 }
 
 /// The history of a node.

@@ -316,9 +316,9 @@ impl<S: Schema> Shared<S> {
                     duplicates -= 1;
                 } else {
                     match self.decode(from, met, numbers.as_ref(), &payload) {
-                        Ok(Some(Decoded { msg, claims: own, size: more })) => {
+                        Ok(Some(Decoded { msg, claims: carried, size: more })) => {
                             size += more;
-                            claims.extend(own.into_iter().map(|claim| (batch.len(), claim)));
+                            claims.extend(carried.into_iter().map(|claim| (batch.len(), claim)));
                             batch.push(Delivery {
                                 from: Some((from, number)),
                                 msg,
@@ -374,9 +374,9 @@ impl<S: Schema> Shared<S> {
         if let Some(origin) = origin {
             let mut claims = claims.drain(..).peekable();
             for (place, delivery) in batch.iter_mut().enumerate() {
-                let own = std::iter::from_fn(|| claims.next_if(|(of, _)| *of == place));
+                let taken = std::iter::from_fn(|| claims.next_if(|(of, _)| *of == place));
                 delivery.unverified =
-                    Some(origin.unverified(own.map(|(_, claim)| claim).collect()));
+                    Some(origin.unverified(taken.map(|(_, claim)| claim).collect()));
             }
         }
         verified.map_err(|(_, error)| Rejection::Signature(error))

@@ -220,7 +220,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         let deadline = Instant::now() + FLUSH_TIME_MAX;
         loop {
             self.release().await;
-            let Some(journal) = self.journal.as_ref().filter(|own| !own.has_ended()) else {
+            let Some(journal) = self.journal.as_ref().filter(|journal| !journal.has_ended()) else {
                 return false;
             };
             if !journal.is_saving() {
@@ -436,7 +436,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
         let event = self.events;
         self.events += 1;
-        let mut sends = fx.drain().enumerate().map(|(send, own)| (Sent { event, send }, own));
+        let mut sends = fx.drain().enumerate().map(|(send, effect)| (Sent { event, send }, effect));
         while let Some((sent, Send { delay_ms, to, msg })) = sends.next() {
             if delay_ms > 0 {
                 self.queues.delay(delay_ms, to, msg, sent);

@@ -79,7 +79,7 @@ macro_rules! program {
                 use $crate::program::WithoutConstructors as _;
                 match <$spec::Params>::CONSTRUCTORS {
                     [] => $constructors,
-                    own => own,
+                    declared => declared,
                 }
             };
 

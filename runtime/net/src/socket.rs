@@ -108,8 +108,8 @@ impl Peer {
     /// Whether an address of a configuration is this one.
     pub async fn is_at(&self, address: &str) -> io::Result<bool> {
         Ok(match (self, unix_socket(address)) {
-            (Self::Unix(own), Some(path)) => **own == *path,
-            (Self::Tcp(own), None) => lookup_host(address).await?.any(|found| found == *own),
+            (Self::Unix(bound), Some(path)) => **bound == *path,
+            (Self::Tcp(bound), None) => lookup_host(address).await?.any(|found| found == *bound),
             _ => false,
         })
     }

@@ -76,8 +76,8 @@ impl Spool {
     /// If the system provides no thread.
     pub fn start(name: &str, sink: impl Sink) -> io::Result<Self> {
         let shared = Arc::new(Shared::default());
-        let own = Arc::clone(&shared);
-        thread::Builder::new().name(name.to_owned()).spawn(move || own.write(sink))?;
+        let writer = Arc::clone(&shared);
+        thread::Builder::new().name(name.to_owned()).spawn(move || writer.write(sink))?;
         Ok(Self(shared))
     }
 

@@ -70,10 +70,10 @@ impl<F: Files> Untouched<F> {
     /// # Errors
     /// If the system refuses something.
     pub fn open(self, run: u64) -> Result<Store<F>, StoreError> {
-        let Self { mut files, run: own, last, next } = self;
+        let Self { mut files, run: stored_run, last, next } = self;
         // A program that was killed may have created or written more than it had synced.
         files.sync_folder().map_err(system("sync", files.path("")))?;
-        let mut folder = Folder::new(files, own.unwrap_or(run));
+        let mut folder = Folder::new(files, stored_run.unwrap_or(run));
         for name in folder.names()?.iter().filter(|name| name.ends_with(NEW)) {
             folder.remove(name)?;
         }

@@ -128,10 +128,10 @@ fn write_failures(failures: &Failures, out: &mut String) -> Result<(), Error> {
         links.map(|links| string(order(links))),
         drop.map(|count| count.to_string()),
         dup.map(|count| count.to_string()),
-        stops.as_ref().map(|own| string(&own.to_string())),
-        crashes.as_ref().map(|own| string(&own.to_string())),
-        recovery.as_ref().map(|own| string(&own.to_string())),
-        cuts.as_ref().map(|own| string(&own.to_string())),
+        stops.as_ref().map(|nodes| string(&nodes.to_string())),
+        crashes.as_ref().map(|nodes| string(&nodes.to_string())),
+        recovery.as_ref().map(|nodes| string(&nodes.to_string())),
+        cuts.as_ref().map(|nodes| string(&nodes.to_string())),
     ];
     for (key, value) in Failures::KEYS.iter().zip(values) {
         value.map_or(Ok(()), |value| writeln!(out, "{key} = {value}"))?;

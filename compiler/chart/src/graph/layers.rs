@@ -96,11 +96,11 @@ impl Layers {
         let step = if graph.arrows.iter().any(is_labelled) { 2 } else { 1 };
         let mut successors = vec![Vec::new(); graph.boxes.len()];
         for arrow in &graph.arrows {
-            successors.get_mut(arrow.from).into_iter().for_each(|own| own.push(arrow.to));
+            successors.get_mut(arrow.from).into_iter().for_each(|targets| targets.push(arrow.to));
         }
         let mut is_ranked = vec![false; graph.boxes.len()];
         for from in postorder(&successors).into_iter().rev() {
-            is_ranked.get_mut(from).into_iter().for_each(|own| *own = true);
+            is_ranked.get_mut(from).into_iter().for_each(|ranked| *ranked = true);
             for to in successors.get(from).into_iter().flatten() {
                 if is_ranked.get(*to) == Some(&false) {
                     self[*to].layer = self[*to].layer.max(self[from].layer + step);
@@ -162,7 +162,7 @@ impl Layers {
                 let size = sizes::label(&arrow.labels);
                 self[spot].right = BESIDE + size.width;
                 self[spot].height = size.height;
-                widths.get_mut(self[spot].layer).into_iter().for_each(|own| *own += size.width);
+                widths.get_mut(self[spot].layer).into_iter().for_each(|total| *total += size.width);
             }
         }
         self.ways = ways;
@@ -176,7 +176,7 @@ impl Layers {
         let mut widths: Vec<i32> = Vec::new();
         for spot in self.spots.iter().filter(|spot| !is_loose(spot)) {
             widths.resize(widths.len().max(spot.layer + 1), 0);
-            widths.get_mut(spot.layer).into_iter().for_each(|own| *own += width(spot));
+            widths.get_mut(spot.layer).into_iter().for_each(|total| *total += width(spot));
         }
         let room = widths.iter().copied().max().unwrap_or(0).max(LOOSE_WIDTH_MIN);
         let mut layer = widths.len();

@@ -72,7 +72,7 @@ fn crossings(layers: &Layers, left: usize, right: usize) -> usize {
     let on = |side: Side| -> usize {
         let those = side(&layers[right]);
         let crossed =
-            |own: &usize| those.iter().filter(|other| layers[**other].x < layers[*own].x).count();
+            |end: &usize| those.iter().filter(|other| layers[**other].x < layers[*end].x).count();
         side(&layers[left]).iter().map(crossed).sum()
     };
     on(ABOVE) + on(BELOW)
@@ -84,9 +84,9 @@ fn crossings_below(layers: &Layers, row: &[usize]) -> usize {
     let mut ends: Vec<i32> = Vec::new();
     let mut count = 0;
     for spot in row {
-        let mut own: Vec<i32> = layers[*spot].below.iter().map(|end| layers[*end].x).collect();
-        own.sort_unstable();
-        for end in own {
+        let mut below: Vec<i32> = layers[*spot].below.iter().map(|end| layers[*end].x).collect();
+        below.sort_unstable();
+        for end in below {
             let place = ends.partition_point(|other| *other <= end);
             count += ends.len() - place;
             ends.insert(place, end);

@@ -54,7 +54,7 @@ impl Part<'_> {
     /// The value of a condition at these locations, if it is known.
     fn holds(&self, condition: &Expr) -> Option<bool> {
         let condition = self.constants.inlined(condition);
-        let found = self.known.iter().find(|(own, _)| own.is_same(&condition));
+        let found = self.known.iter().find(|(known, _)| known.is_same(&condition));
         found.map(|(_, holds)| *holds)
     }
 

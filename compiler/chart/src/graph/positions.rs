@@ -50,8 +50,8 @@ pub fn position(layers: &mut Layers) {
     let mut neighbours = vec![Neighbours::default(); layers.spots.len()];
     for row in &rows {
         for (left, right) in row.iter().zip(row.iter().skip(1)) {
-            neighbours.get_mut(*left).into_iter().for_each(|own| own.right = Some(*right));
-            neighbours.get_mut(*right).into_iter().for_each(|own| own.left = Some(*left));
+            neighbours.get_mut(*left).into_iter().for_each(|beside| beside.right = Some(*right));
+            neighbours.get_mut(*right).into_iter().for_each(|beside| beside.left = Some(*left));
         }
     }
     layers.spots.iter_mut().for_each(|spot| spot.x = 0);
@@ -70,8 +70,8 @@ fn choose_sides(layers: &mut Layers) {
     let mut ends = vec![None; layers.spots.len()];
     for way in &layers.ways {
         for spot in way.spots.iter().filter(|spot| layers[**spot].block.is_none()) {
-            let own = way.spots.first().copied().zip(way.spots.last().copied());
-            ends.get_mut(*spot).into_iter().for_each(|ends| *ends = own);
+            let pair = way.spots.first().copied().zip(way.spots.last().copied());
+            ends.get_mut(*spot).into_iter().for_each(|ends| *ends = pair);
         }
     }
     for row in layers.rows.clone() {

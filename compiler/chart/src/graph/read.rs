@@ -38,9 +38,9 @@ fn block(system: &System, part: &Part<'_>) -> Block {
     let changes =
         |at: usize| reaches.iter().any(|reach| reach.changes.iter().any(|id| id.index() == at));
     // The variables of other roles are omitted.
-    let own =
+    let vars =
         machine.vars.iter().enumerate().filter(|(at, _)| part.known.is_empty() || changes(*at));
-    let state = own.map(|(index, var)| {
+    let state = vars.map(|(index, var)| {
         let word = if index < given { "given " } else { "" };
         format!("{word}{} : {}", var.name, var.ty)
     });
@@ -68,7 +68,11 @@ pub fn flow(system: &System) -> Graph {
             let later = part.later(action);
             if later.acts {
                 let from = cause(&mut graph, system, action.trigger);
-                graph.boxes.get_mut(from).into_iter().for_each(|own| own.handled_by(&part.title));
+                graph
+                    .boxes
+                    .get_mut(from)
+                    .into_iter()
+                    .for_each(|block| block.handled_by(&part.title));
                 later.sends.iter().for_each(|id| lead(&mut graph, system, from, *id));
             }
             let at_first: Vec<_> = reach.sends.difference(&later.sends).collect();
@@ -83,7 +87,7 @@ pub fn flow(system: &System) -> Graph {
                         .boxes
                         .get_mut(from)
                         .into_iter()
-                        .for_each(|own| own.handled_by(&part.title));
+                        .for_each(|block| block.handled_by(&part.title));
                     from
                 }
                 _ => graph.found(AT_FIRST, || Block::new(AT_FIRST)),

@@ -162,7 +162,7 @@ impl<'a> Analysis<'a> {
             ExprKind::First => self.is_later.then_some(false),
             _ => {
                 let part = self.constants.inlined(part);
-                self.known.iter().find(|(own, _)| own.is_same(&part)).map(|(_, holds)| *holds)
+                self.known.iter().find(|(known, _)| known.is_same(&part)).map(|(_, holds)| *holds)
             }
         })
     }

@@ -92,7 +92,7 @@ impl Colours {
                 (0..COUNT).map(|at| at / HUES.len() * HUES.len() + (wish + at) % HUES.len());
             let free = others.clone().find(|colour| taken.get(*colour) == Some(&false));
             let colour = free.unwrap_or(wish);
-            taken.get_mut(colour).into_iter().for_each(|own| *own = true);
+            taken.get_mut(colour).into_iter().for_each(|is_taken| *is_taken = true);
             colours.entry(header.clone()).or_insert(colour);
         }
         Self(colours)

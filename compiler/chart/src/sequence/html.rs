@@ -31,7 +31,7 @@ pub fn html(chart: &Chart) -> String {
     // readers.
     let listing = escaped(&text(&chart.folded(TEXT_EVENTS_MAX), Some(0)));
     let violated = chart.violated.as_ref();
-    let violated = violated.map(|own| format!(" <b>{}</b>", escaped(&own.title)));
+    let violated = violated.map(|claim| format!(" <b>{}</b>", escaped(&claim.title)));
     let parts = [
         ("title", title),
         ("style", format!("{STYLE}{}", colours())),

@@ -193,7 +193,7 @@ pub(super) fn place(chart: &Chart) -> Placement {
     }
     let (rows, bands) = heights(chart.rows.len());
     let height = rows.last().max(bands.last()).map_or(0, |last| last + SPACE);
-    let violated = chart.violated.as_ref().map_or(0, |own| columns(&own.title) + 1);
+    let violated = chart.violated.as_ref().map_or(0, |claim| columns(&claim.title) + 1);
     let about = pixels(columns(&chart.circumstances) + violated) * 8;
     let title = pixels(columns(&chart.spec)) * 11 + about;
     let banners = chart.rows.iter().filter_map(|row| banner(chart, row));

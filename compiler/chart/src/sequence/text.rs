@@ -107,8 +107,8 @@ impl Columns {
 /// The width of the longest event number, plus one.
 fn numbers(chart: &Chart) -> usize {
     let number = |row: &Row| match row {
-        Row::Arrow(Arrow { end: End::Event { number: own, .. }, .. }) => {
-            columns(&number(chart, *own))
+        Row::Arrow(Arrow { end: End::Event { number: event, .. }, .. }) => {
+            columns(&number(chart, *event))
         }
         _ => "boot".len(),
     };
@@ -394,9 +394,9 @@ impl Drawing<'_> {
     }
 
     fn number(&self, arrow: &Arrow, line: &mut Line) {
-        if let End::Event { number: own, .. } = arrow.end {
-            let number = number(self.chart, own);
-            let is_marked = self.chart.mark(own).is_some();
+        if let End::Event { number: event, .. } = arrow.end {
+            let number = number(self.chart, event);
+            let is_marked = self.chart.mark(event).is_some();
             let style = if is_marked { self.palette.bad } else { self.palette.faint };
             let x = self.columns.numbers.saturating_sub(columns(&number) + 1);
             line.paint(x, &number, style);

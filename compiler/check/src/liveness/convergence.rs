@@ -103,7 +103,8 @@ pub(super) fn broken(
 /// some time on, as far as the graph was explored.
 fn can_settle(graph: &Graph, wrong: &[bool]) -> Vec<bool> {
     let open = Open::without(graph, wrong).honest();
-    let groups = SccMap::new(&open, (0..graph.len() as u32).filter(|own| !wrong[*own as usize]));
+    let groups =
+        SccMap::new(&open, (0..graph.len() as u32).filter(|state| !wrong[*state as usize]));
     let stays = |state: u32| {
         let is_right = !wrong[state as usize];
         !graph.is_explored(state) || is_right && (open.is_over(state) || groups.is_fair(state))

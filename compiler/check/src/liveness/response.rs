@@ -59,8 +59,8 @@ pub(crate) fn broken(
     let mut pairs: BTreeMap<usize, Vec<u32>> =
         rules.all_due().iter().map(|mark| (*mark, Vec::new())).collect();
     for (pair, number) in product.pairs.iter().zip(0..) {
-        if let Some(own) = pair.mark().and_then(|mark| pairs.get_mut(&mark)) {
-            own.push(number);
+        if let Some(numbers) = pair.mark().and_then(|mark| pairs.get_mut(&mark)) {
+            numbers.push(number);
         }
     }
     let mut best: Option<Broken> = None;
@@ -70,13 +70,13 @@ pub(crate) fn broken(
         }
         let fulfils = graph.events.iter().map(|event| rules.clears(mark, &event.sights)).collect();
         let open = Open { fulfils, ..Open::new(graph) };
-        let roots = || pairs.iter().map(|own| product.pairs[*own as usize].state);
+        let roots = || pairs.iter().map(|pair| product.pairs[*pair as usize].state);
         let components = SccMap::new(&open, roots());
         let has_lies = graph.events.iter().any(|event| event.is_lie);
         let honest = has_lies.then(|| SccMap::new(&open.clone().honest(), roots()));
         let could_keep = |state| Some(honest.as_ref().unwrap_or(&components).can_keep(state));
         let found = open.broken(product, &pairs, &components, keeping, work, could_keep);
-        best = best.into_iter().chain(found).min_by_key(|own| own.edges.len());
+        best = best.into_iter().chain(found).min_by_key(|lasso| lasso.edges.len());
     }
     best
 }
@@ -87,7 +87,7 @@ pub(crate) fn repeats(graph: &Graph, sights: &BTreeSet<SightId>, may_stop: bool)
     let is_seen = |edge: Edge| graph.events[edge.event].sights.iter().any(|at| sights.contains(at));
     let open = Open::new(graph);
     let components = SccMap::new(&open, 0..graph.len() as u32);
-    let mut states = (0..graph.len() as u32).filter(|own| may_stop || components.is_fair(*own));
+    let mut states = (0..graph.len() as u32).filter(|state| may_stop || components.is_fair(*state));
     states.any(|state| open.inside(&components, state).any(|(_, edge)| is_seen(edge)))
 }
 
@@ -221,15 +221,15 @@ impl<'a> Open<'a> {
                 }
                 *work -= 1;
                 let there = there.entry(edge.to).or_insert_with(|| {
-                    self.graph.arrivals(edge.to).fold(0, |there, own| there | bit(own))
+                    self.graph.arrivals(edge.to).fold(0, |there, arrival| there | bit(arrival))
                 });
                 let arrived = self.graph.arrival(edge).map_or(0, bit);
-                let own = (edge.to, at.1 | arrived | all & !*there);
-                if own == (start, all) {
+                let after = (edge.to, at.1 | arrived | all & !*there);
+                if after == (start, all) {
                     return Some(back(&reached, at, number));
                 }
-                reached.entry(own).or_insert_with(|| {
-                    next.push_back((own, length + 1));
+                reached.entry(after).or_insert_with(|| {
+                    next.push_back((after, length + 1));
                     Some((at, number))
                 });
             }
@@ -261,8 +261,8 @@ impl<'a> Open<'a> {
     /// The messages that are still due after an edge.
     fn left(&self, due: &BTreeSet<MessageId>, edge: Edge) -> BTreeSet<MessageId> {
         let arrives = self.graph.arrival(edge);
-        let there = self.graph.arrivals(edge.to).filter(|own| Some(*own) != arrives);
-        there.filter(|own| due.contains(own)).collect()
+        let there = self.graph.arrivals(edge.to).filter(|message| Some(*message) != arrives);
+        there.filter(|message| due.contains(message)).collect()
     }
 
     /// The shortest path inside a component that ends with an edge for which `is_last` returns

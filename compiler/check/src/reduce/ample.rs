@@ -76,8 +76,10 @@ impl<P: Process> Ample<P> {
         let mut descendants = vec![FixedBitSet::with_capacity(count); count];
         for (node, processes) in reachability.processes.entries() {
             for message in &reachability.messages[node].all {
-                for outcome in
-                    processes.all.iter().filter_map(|own| outcome(reachability, *own, *message))
+                for outcome in processes
+                    .all
+                    .iter()
+                    .filter_map(|process| outcome(reachability, *process, *message))
                 {
                     let offered = &reachability.cache.offered(outcome.process).actions;
                     for next in outcome.effect.flights.iter().chain(offered) {
@@ -106,7 +108,7 @@ impl<P: Process> Ample<P> {
     pub(crate) fn is_finite(&self) -> bool {
         let mut all = self.descendants.ids();
         !self.reachability.has_actions
-            && all.all(|own| !self.descendants[own].contains(own.index()))
+            && all.all(|message| !self.descendants[message].contains(message.index()))
     }
 
     /// A sufficient subset of the choices in the state of a row; `None` if all are needed.
@@ -172,8 +174,8 @@ impl<P: Process> Ample<P> {
                 Kind::Deliver if cache.changes_nothing(state, *pending, watcher) => continue,
                 Kind::Boot | Kind::Deliver | Kind::Act => {}
             }
-            let own = self.number(cache, *pending)?;
-            let Some(conflicts) = self.conflicts(own) else { continue };
+            let message = self.number(cache, *pending)?;
+            let Some(conflicts) = self.conflicts(message) else { continue };
             if *kind == Kind::Boot || conflicts.is_disjoint(&future) {
                 return Some(moves.iter().copied().filter(|(_, other)| other == pending).collect());
             }

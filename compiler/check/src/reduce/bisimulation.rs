@@ -88,10 +88,10 @@ impl<P: Process> Equivalence<P> for Bisimulation<P> {
     }
 
     fn is_idle(&self, node: NodeId, process: ProcessId, message: MessageId) -> bool {
-        let own = &self.nodes[node];
+        let classes = &self.nodes[node];
         let process = self.reachability.processes[node].place(process);
         let both = process.zip(self.reachability.messages[node].place(message));
-        both.is_some_and(|(process, at)| own.idle[own.same[process]].contains(at))
+        both.is_some_and(|(process, at)| classes.idle[classes.same[process]].contains(at))
     }
 }
 
@@ -149,12 +149,13 @@ impl Table {
             }
         }
         // The initial process of a node that boots may have no actions, and none like it.
-        let kind =
-            |own: &ProcessId| (reachability.cache.listens(*own), reachability.offer_fault(*own));
+        let kind = |process: &ProcessId| {
+            (reachability.cache.listens(*process), reachability.offer_fault(*process))
+        };
         let kinds: Vec<_> = processes.iter().map(kind).collect();
-        let first = |own| kinds.iter().position(|kind| kind == own);
+        let first = |wanted| kinds.iter().position(|kind| kind == wanted);
         let firsts =
-            kinds.iter().map(|own| first(own).expect("a process is like itself")).collect();
+            kinds.iter().map(|kind| first(kind).expect("a process is like itself")).collect();
         Self { width: messages.len(), steps, firsts }
     }
 

@@ -57,8 +57,8 @@ impl<'s, P: Process> PrecedenceAnalysis<'s, P> {
         let mut all = none.clone();
         all.insert_range(..);
         let mut processes: IdVec<NodeId, Vec<Excused>> = IdVec::new();
-        for own in reachability.processes.iter() {
-            let mut pasts = vec![all.clone(); own.all.len()];
+        for rows in reachability.processes.iter() {
+            let mut pasts = vec![all.clone(); rows.all.len()];
             pasts[0].clone_from(&none);
             processes.push(pasts);
         }
@@ -107,19 +107,19 @@ impl<'s, P: Process> PrecedenceAnalysis<'s, P> {
             }
         });
         for (place, after) in &news {
-            let own = match *place {
+            let past = match *place {
                 Place::Process(node, process) => &mut self.processes[node][process],
                 Place::Message(message) => &mut self.messages[message],
             };
-            own.intersect_with(after);
+            past.intersect_with(after);
         }
         !news.is_empty()
     }
 
     /// Calls `look` for each possible step with the set of what has always happened before it.
     fn each_step(&self, look: &mut dyn FnMut(NodeId, &Outcome, &Excused)) {
-        for (node, own) in self.reachability.processes.entries() {
-            for (process, past) in own.all.iter().zip(&self.processes[node]) {
+        for (node, rows) in self.reachability.processes.entries() {
+            for (process, past) in rows.all.iter().zip(&self.processes[node]) {
                 for message in &self.reachability.messages[node].all {
                     let Some(step) = self.reachability.cache.step_known(*process, *message) else {
                         continue;

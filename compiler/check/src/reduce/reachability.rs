@@ -199,8 +199,8 @@ impl<P: Process> LocalReachability<P> {
     }
 
     fn sizes(&self) -> IdVec<NodeId, Counts> {
-        let size = |(own, to): (&Rows, &Members<MessageId>)| Counts {
-            rows: own.all.len(),
+        let size = |(rows, to): (&Rows, &Members<MessageId>)| Counts {
+            rows: rows.all.len(),
             messages: to.all.len(),
         };
         self.rows.iter().zip(self.common.iter()).map(size).collect()
@@ -318,12 +318,12 @@ impl<P: Process> LocalReachability<P> {
     /// allows on its own. Unless the analysis is exact, the process may restart at any time.
     pub fn alarms(&self, rules: &Monitor) -> BTreeSet<BadTransition> {
         let mut found = BTreeSet::new();
-        for (node, own) in self.processes.entries() {
-            let mut marks = vec![rules.initial(); own.all.len()];
+        for (node, rows) in self.processes.entries() {
+            let mut marks = vec![rules.initial(); rows.all.len()];
             let mut is_done = false;
             while !is_done {
                 is_done = true;
-                for (at, process) in own.all.iter().enumerate() {
+                for (at, process) in rows.all.iter().enumerate() {
                     let before = marks[at].clone();
                     // Past sights still count after a restart.
                     is_done &= self.is_exact || !join(&mut marks[0], &before);
@@ -348,16 +348,16 @@ impl<P: Process> LocalReachability<P> {
 
 /// Inserts a message into a row.
 fn put(row: &mut Row, message: MessageId) {
-    let at = messages(row).take_while(|own| *own < message).count() + 1;
+    let at = messages(row).take_while(|other| *other < message).count() + 1;
     row.insert(at, message.number());
 }
 
 /// Adds marks to those of a process. Returns whether any was new.
-fn join(own: &mut [u64], new: &[u64]) -> bool {
+fn join(marks: &mut [u64], new: &[u64]) -> bool {
     let mut is_more = false;
-    for (own, new) in own.iter_mut().zip(new) {
-        is_more |= new & !*own != 0;
-        *own |= new;
+    for (word, new) in marks.iter_mut().zip(new) {
+        is_more |= new & !*word != 0;
+        *word |= new;
     }
     is_more
 }

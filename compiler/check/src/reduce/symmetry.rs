@@ -168,14 +168,14 @@ impl<P: Process> Symmetry<P> {
     /// The groups of interchangeable things: nodes, which their boot messages stand for, or initial
     /// messages. Their messages are numbered from `first` on.
     fn groups<T: Clone>(&self, first: usize, things: &[T]) -> Vec<Vec<T>> {
-        let images = |own: usize| -> BTreeSet<MessageId> {
-            let own = MessageId::new(own as u32);
+        let images = |at: usize| -> BTreeSet<MessageId> {
+            let message = MessageId::new(at as u32);
             let images =
-                self.orbits.automorphisms.iter().map(|automorphism| automorphism.first()[own]);
-            images.chain([own]).collect()
+                self.orbits.automorphisms.iter().map(|automorphism| automorphism.first()[message]);
+            images.chain([message]).collect()
         };
         let groups: BTreeSet<_> = (first..first + things.len()).map(images).collect();
-        let thing = |own: MessageId| things[own.index() - first].clone();
+        let thing = |message: MessageId| things[message.index() - first].clone();
         let groups = groups.into_iter().filter(|group| group.len() > 1);
         groups.map(|group| group.into_iter().map(thing).collect()).collect()
     }
@@ -240,8 +240,8 @@ fn things<P: Process>(
     initial: &PackedState,
 ) -> IdVec<MessageId, Thing> {
     let node = |(at, node): (NodeId, &NodeState)| {
-        let own = initial.flights.iter().filter(|(flight, _)| cache.destination(*flight) == at);
-        let mut messages: Vec<u32> = own.map(|(_, count)| *count).collect();
+        let flights = initial.flights.iter().filter(|(flight, _)| cache.destination(*flight) == at);
+        let mut messages: Vec<u32> = flights.map(|(_, count)| *count).collect();
         messages.sort_unstable();
         let system = cache.system();
         let loc = cache.loc(at);
@@ -270,8 +270,9 @@ fn automorphisms(things: &IdVec<MessageId, Thing>) -> Vec<Automorphism> {
     for moving in (0..=things.len()).rev() {
         let mut found = Vec::new();
         if permute(things, moving, &mut IdVec::new(), &mut found) {
-            let moves =
-                |first: &IdVec<MessageId, _>| first.entries().any(|(own, image)| own != *image);
+            let moves = |first: &IdVec<MessageId, _>| {
+                first.entries().any(|(message, image)| message != *image)
+            };
             return found.into_iter().filter(moves).map(Automorphism::new).collect();
         }
     }
@@ -286,13 +287,13 @@ fn permute(
     begun: &mut IdVec<MessageId, MessageId>,
     found: &mut Vec<IdVec<MessageId, MessageId>>,
 ) -> bool {
-    let own = MessageId::new(begun.len() as u32);
-    let Some(thing) = things.get(own) else {
+    let message = MessageId::new(begun.len() as u32);
+    let Some(thing) = things.get(message) else {
         found.push(begun.clone());
         return found.len() <= TRIED_MAX;
     };
     let is_alike = |image: MessageId, other: &Thing| match (thing, other) {
-        (Thing::Node { is_fixed: true, .. }, _) => image == own,
+        (Thing::Node { is_fixed: true, .. }, _) => image == message,
         (
             Thing::Message { to, count, turn },
             Thing::Message { to: other, count: others, turn: same },
@@ -304,8 +305,8 @@ fn permute(
         _ => thing == other,
     };
     let fits = |(image, other): &(MessageId, &Thing)| {
-        let moves = own.index() < moving && image.index() < moving;
-        let is_free = (moves || *image == own) && begun.iter().all(|known| known != image);
+        let moves = message.index() < moving && image.index() < moving;
+        let is_free = (moves || *image == message) && begun.iter().all(|known| known != image);
         is_free && is_alike(*image, other)
     };
     let images: Vec<MessageId> = things.entries().filter(fits).map(|(image, _)| image).collect();

@@ -119,8 +119,8 @@ impl Transactions {
                 new.insert(fact);
             }
         });
-        for own in self.all.iter_mut().filter(|_| !new.is_empty()) {
-            own.is_outdated |= !own.lacks.is_disjoint(&new);
+        for known in self.all.iter_mut().filter(|_| !new.is_empty()) {
+            known.is_outdated |= !known.lacks.is_disjoint(&new);
         }
     }
 
@@ -131,8 +131,8 @@ impl Transactions {
 
     fn of(&self, node: NodeId, place: ComponentId, view: &[u64]) -> Option<&[Transaction]> {
         let view = self.views.get(view)?;
-        let own = &self.all[self.cache[node].get((place.number(), *view))? as usize];
-        (!own.is_outdated).then_some(&own.all)
+        let known = &self.all[self.cache[node].get((place.number(), *view))? as usize];
+        (!known.is_outdated).then_some(&known.all)
     }
 
     /// Appends the states to which transactions lead from a state.
@@ -172,7 +172,7 @@ impl Transactions {
         if self.of(node, place, view).is_some() {
             return;
         }
-        let own = loop {
+        let known = loop {
             let changes = watcher.rules().changes();
             let passed = Vec::new();
             let ended = Vec::new();
@@ -197,16 +197,17 @@ impl Transactions {
             }
             break Known { all, lacks: search.lacks, is_outdated: false };
         };
-        let facts: usize = own.all.iter().map(|own| own.needs.len()).sum();
-        self.bytes += (own.all.len() * size_of::<Transaction>() + facts * size_of::<Fact>()) as u64;
+        let facts: usize = known.all.iter().map(|transaction| transaction.needs.len()).sum();
+        self.bytes +=
+            (known.all.len() * size_of::<Transaction>() + facts * size_of::<Fact>()) as u64;
         let next = self.views.len() as u32;
         let view = *self.views.entry(view.to_vec()).or_insert(next);
         let key = (place.number(), view);
         match self.cache[node].get(key) {
-            Some(index) => self.all[index as usize] = own,
+            Some(index) => self.all[index as usize] = known,
             None => {
                 self.cache[node].insert(key, self.all.len() as u32);
-                self.all.push(own);
+                self.all.push(known);
             }
         }
     }
@@ -252,8 +253,8 @@ impl Quiet<'_> {
                 }
                 let needs = union(&self.passed[at].needs, &facts);
                 let same: &mut Vec<usize> = numbers.entry(step.after).or_default();
-                match same.iter().find(|own| is_subset(&self.passed[**own].needs, &needs)) {
-                    Some(own) if *own > at => self.passed[*own].from.push((at, facts)),
+                match same.iter().find(|other| is_subset(&self.passed[**other].needs, &needs)) {
+                    Some(other) if *other > at => self.passed[*other].from.push((at, facts)),
                     Some(_) => {}
                     None => {
                         same.push(self.passed.len());
@@ -288,8 +289,8 @@ impl Quiet<'_> {
     /// events with sights.
     fn inside(&self) -> Vec<EventId> {
         let mut events = Vec::new();
-        for own in &self.passed {
-            let steps = self.collapsed.known_steps(self.node, own.place).unwrap_or_default();
+        for passed in &self.passed {
+            let steps = self.collapsed.known_steps(self.node, passed.place).unwrap_or_default();
             let inside = steps.iter().filter(|step| {
                 let event = self.collapsed.event(step.event);
                 self.collapsed.stays_inside(event) && !self.collapsed.sights(event).is_empty()
@@ -343,16 +344,16 @@ impl Quiet<'_> {
             }
             let earlier = self.steps(self.passed[before].place, cache, watcher);
             let earlier =
-                earlier.iter().find(|own| self.collapsed.are_alike(own.event, last.event));
+                earlier.iter().find(|step| self.collapsed.are_alike(step.event, last.event));
             let Some(earlier) = earlier.copied() else { continue };
             if !is_subset(self.collapsed.needs(earlier.event), needs) {
                 continue;
             }
             let then = self.steps(earlier.after, cache, watcher);
-            let follows = |own: &LocalTransition| {
-                own.after == last.after
-                    && is_subset(self.collapsed.needs(own.event), needs)
-                    && self.is_quiet(*own, watcher.rules())
+            let follows = |step: &LocalTransition| {
+                step.after == last.after
+                    && is_subset(self.collapsed.needs(step.event), needs)
+                    && self.is_quiet(*step, watcher.rules())
             };
             if earlier.after == last.after || then.iter().any(follows) {
                 return true;

@@ -55,8 +55,8 @@ pub fn alone<P: Process<Msg: Sync> + Sync>(
     let mut actions = BTreeMap::new();
     let known = &search.cache;
     let collapsed = &search.collapsed;
-    for own in collapsed.transitions(NodeId::new(0)) {
-        for transition in own {
+    for outgoing in collapsed.transitions(NodeId::new(0)) {
+        for transition in outgoing {
             if let Some(fault) = collapsed.fault(transition.event) {
                 return Err(Endless::Fault(fault.clone()));
             }
@@ -64,7 +64,7 @@ pub fn alone<P: Process<Msg: Sync> + Sync>(
         let step = |transition: &crate::space::component::LocalTransition| {
             (collapsed.event(transition.event).pending.number(), transition.after.number())
         };
-        automaton.push(own.iter().map(step));
+        automaton.push(outgoing.iter().map(step));
     }
     for pending in known.messages().skip(known.nodes()) {
         actions.insert(known.message(pending), pending.number());

@@ -242,7 +242,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         while !symmetry.learn(&mut self.cache, &mut self.collapsed, self.watcher) {
             symmetry.orbits.begin(&initial);
         }
-        self.symmetry = Some(symmetry).filter(|own| !own.orbits.automorphisms.is_empty());
+        self.symmetry = Some(symmetry).filter(|symmetry| !symmetry.orbits.automorphisms.is_empty());
         if self.symmetry.is_some() {
             self.cache.keep_actions();
         }
@@ -252,7 +252,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn are_transactions_outdated(&mut self) -> bool {
         // A witness search has rules of its own.
         let transactions = self.transactions.as_mut().filter(|_| self.witness_search.is_none());
-        transactions.is_some_and(|own| own.are_outdated(self.watcher.rules()))
+        transactions.is_some_and(|known| known.are_outdated(self.watcher.rules()))
     }
 
     /// Whether the search misses something, because nodes can do too much unnoticed.
@@ -445,8 +445,8 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn explore(&mut self, depth: u32) -> ControlFlow<End> {
         let end = self.level.len().min(self.done + self.size);
         let sources = self.level[self.done..end].to_vec();
-        if let Some(own) = &mut self.transactions {
-            own.learn(&self.collapsed);
+        if let Some(transactions) = &mut self.transactions {
+            transactions.learn(&self.collapsed);
         }
         if self.has_many_transactions() || self.are_transactions_outdated() {
             return ControlFlow::Break(End::Limit(Limit::Misled));
@@ -540,7 +540,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         sources: &[StateId],
         only: Option<&[Option<Vec<Chosen>>]>,
     ) -> ControlFlow<End> {
-        let (own, others) =
+        let (batch, others) =
             self.successor_batches.split_last_mut().expect("one is for what is late");
         for at in others.iter().flat_map(|successor_batch| &successor_batch.late) {
             let source = sources[*at];
@@ -556,7 +556,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                     orbits: self.symmetry.as_ref().map(|symmetry| &symmetry.orbits),
                     transactions: self.transactions.as_ref(),
                 };
-                let missing = own.explore(source, field, only);
+                let missing = batch.explore(source, field, only);
                 if missing.is_empty() {
                     break;
                 }
@@ -606,11 +606,11 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
                     return ControlFlow::Break(End::Limit(Limit::Misled));
                 }
             }
-            if own.wrong.is_some() {
+            if batch.wrong.is_some() {
                 break;
             }
         }
-        own.partition(self.visited.size());
+        batch.partition(self.visited.size());
         ControlFlow::Continue(())
     }
 

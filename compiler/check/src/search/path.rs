@@ -52,8 +52,8 @@ impl<P: Process> Path<'_, '_, P> {
             let event = self.collapsed.event(last);
             if self.has_transactions {
                 let node = self.cache.destination(event.pending);
-                let before = self.within(node, &row, |_, own| own == last)?;
-                for event in before.into_iter().filter(|own| *own != last) {
+                let before = self.within(node, &row, |_, event| event == last)?;
+                for event in before.into_iter().filter(|event| *event != last) {
                     let after = self.after(&row, event)?;
                     choices.push(self.choice(&row, event, &after)?);
                     row = after;
@@ -133,7 +133,7 @@ impl<P: Process> Path<'_, '_, P> {
         let mut found = Successors::default();
         self.collapsed.successors(row, &mut found);
         let mut rows = found.rows.chunks_exact(row.len()).zip(&found.events);
-        rows.find(|(_, own)| **own == event).map(|(row, _)| row.to_vec())
+        rows.find(|(_, other)| **other == event).map(|(row, _)| row.to_vec())
     }
 
     /// The same events, where neighbours that commute are sorted.

@@ -125,8 +125,8 @@ fn hash_all<'h>(rows: &[u32], width: usize, hashes: &'h mut [u64; TOGETHER]) -> 
         width,
         #[inline(always)]
         |width| {
-            for (own, row) in hashes.iter_mut().zip(rows.chunks_exact(width)) {
-                *own = hash(row);
+            for (slot, row) in hashes.iter_mut().zip(rows.chunks_exact(width)) {
+                *slot = hash(row);
             }
         },
     );
@@ -251,8 +251,8 @@ impl Shard {
         black_box(hashes.iter().fold(0, |all, hash| all ^ self.slots.touch(*hash)));
         let mut guesses = [0; TOGETHER];
         let guesses = &mut guesses[..hashes.len()];
-        for (own, hash) in guesses.iter_mut().zip(hashes) {
-            *own = self.slots.guess(*hash);
+        for (guess, hash) in guesses.iter_mut().zip(hashes) {
+            *guess = self.slots.guess(*hash);
         }
         let in_memory = |guess: &u32| (*guess as usize).saturating_sub(self.spilled.len());
         touch(&self.rows, batch.width, guesses.iter().map(in_memory));
@@ -277,9 +277,9 @@ impl Shard {
         if self.words == 0 {
             return is_equal;
         }
-        let own = &self.marks[number as usize * self.words..][..self.words];
-        let marks = own.iter().zip(batch.marks(index));
-        is_equal & (marks.fold(0, |missing, (own, new)| missing | new & !own) == 0)
+        let stored = &self.marks[number as usize * self.words..][..self.words];
+        let marks = stored.iter().zip(batch.marks(index));
+        is_equal & (marks.fold(0, |missing, (old, new)| missing | new & !old) == 0)
     }
 
     /// Moves the states before a number to disk.
@@ -348,10 +348,10 @@ impl Shard {
     /// Adds marks to a state. New marks may require that it is explored again.
     fn mark(&mut self, number: u32, marks: &[u64]) {
         let start = number as usize * self.words;
-        let own = &mut self.marks[start..start + self.words];
-        assert_eq!(marks.len(), own.len(), "all states have as many marks");
-        let new = |(own, new): (&u64, &u64)| new & !own != 0;
-        if !own.iter().zip(marks).any(new) {
+        let stored = &mut self.marks[start..start + self.words];
+        assert_eq!(marks.len(), stored.len(), "all states have as many marks");
+        let new = |(old, new): (&u64, &u64)| new & !old != 0;
+        if !stored.iter().zip(marks).any(new) {
             return;
         }
         let waits = &mut self.waits[number as usize];
@@ -363,7 +363,7 @@ impl Shard {
         if !std::mem::replace(waits, true) {
             self.again.push(number);
         }
-        own.iter_mut().zip(marks).for_each(|(own, new)| *own |= new);
+        stored.iter_mut().zip(marks).for_each(|(old, new)| *old |= new);
     }
 
     /// Moves on to the next depth. Returns the states that have to be explored again there.

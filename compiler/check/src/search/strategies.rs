@@ -236,7 +236,7 @@ impl<P: Process> Walker<'_, '_, P> {
         }
         for event in way.into_iter().rev() {
             self.look()?;
-            let at = self.found.events.iter().position(|own| *own == event);
+            let at = self.found.events.iter().position(|other| *other == event);
             let at = at.expect("an event that was possible in a state is possible again");
             if self.is_deep() {
                 break;
@@ -395,7 +395,7 @@ impl<P: Process> Walker<'_, '_, P> {
         self.needed.resize(len, 0);
         self.explored.resize(len, 0);
         let needed = &self.needed[self.words_of(state)];
-        if needed.iter().zip(marks).any(|(needed, own)| own & !needed != 0) {
+        if needed.iter().zip(marks).any(|(needed, word)| word & !needed != 0) {
             let run = event.map_or(0, |event| {
                 let run = self.run();
                 self.extended(run, event)
@@ -430,7 +430,7 @@ impl<P: Process> Walker<'_, '_, P> {
         let was_open = self.is_open(state);
         let words = self.words_of(state);
         let all = if is_explored { &mut self.explored } else { &mut self.needed };
-        all[words].iter_mut().zip(marks).for_each(|(own, new)| *own |= new);
+        all[words].iter_mut().zip(marks).for_each(|(old, new)| *old |= new);
         match (was_open, self.is_open(state)) {
             (false, true) => self.open += 1,
             (true, false) => self.open -= 1,
@@ -452,7 +452,7 @@ impl<P: Process> Walker<'_, '_, P> {
     /// Whether the state of a step was explored with its marks.
     fn is_explored(&self, step: &Step) -> bool {
         let explored = &self.explored[self.words_of(step.state)];
-        explored.iter().zip(&step.marks).all(|(explored, own)| own & !explored == 0)
+        explored.iter().zip(&step.marks).all(|(explored, word)| word & !explored == 0)
     }
 
     /// Ends the search if a limit is reached, and reports the progress from time to time.

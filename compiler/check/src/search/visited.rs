@@ -137,8 +137,8 @@ impl Visited {
     /// Moves on to the next depth. Returns the states that have to be explored again there.
     pub(crate) fn deepen(&mut self) -> Vec<StateId> {
         let all = self.shards.iter_mut().enumerate();
-        let again = |(shard, own): (usize, &mut Shard)| {
-            own.deepen().into_iter().map(move |number| id(shard, number))
+        let again = |(shard, states): (usize, &mut Shard)| {
+            states.deepen().into_iter().map(move |number| id(shard, number))
         };
         all.flat_map(again).collect()
     }

@@ -146,7 +146,9 @@ impl SuccessorBatch {
         let start = self.len();
         match field.transactions {
             None => field.collapsed.successors(row, &mut self.found),
-            Some(own) => own.successors(field.collapsed, row, &field.view(source), &mut self.found),
+            Some(known) => {
+                known.successors(field.collapsed, row, &field.view(source), &mut self.found)
+            }
         }
         if field.rules.is_lazy() && self.found.missing.is_empty() {
             self.find_missing_stages(row, start, field);
@@ -159,7 +161,7 @@ impl SuccessorBatch {
         let (shard, number) = place(source);
         let is_new = number >= field.level.0[shard];
         if let Some(only) = only {
-            let is_enough = |own: &mut Self| !own.comes_back(start, width, field, only);
+            let is_enough = |batch: &mut Self| !batch.comes_back(start, width, field, only);
             if field.visited.is_reduced(source) || is_new && is_enough(self) {
                 keep(&mut self.found, start, width, field.collapsed, only);
                 self.reduced.push(source);
@@ -186,7 +188,7 @@ impl SuccessorBatch {
     fn mark(&mut self, source: StateId, start: usize, field: ExpansionContext<'_>) -> Tally {
         let width = field.visited.size().width;
         let mut tally = Tally::default();
-        let own = field.visited.marks(source);
+        let before = field.visited.marks(source);
         let mut marks = std::mem::take(&mut self.followed);
         for at in start..self.found.events.len() {
             let number = self.found.events[at];
@@ -199,7 +201,7 @@ impl SuccessorBatch {
             let sights = field.collapsed.sights(event);
             if !sights.is_empty() {
                 marks.clear();
-                marks.extend_from_slice(own);
+                marks.extend_from_slice(before);
                 for sight in sights {
                     let alarm = field.rules.alarms(*sight, &marks).next();
                     let wrong = alarm.map(|alarm| (source, number, Wrong::BadTransition(alarm)));
@@ -212,7 +214,7 @@ impl SuccessorBatch {
                 self.found.events.truncate(at);
                 break;
             }
-            let marks = if sights.is_empty() { own } else { &marks };
+            let marks = if sights.is_empty() { before } else { &marks };
             self.reach(at * width..at * width + width, source, marks, field);
         }
         self.followed = marks;
@@ -371,7 +373,7 @@ pub(crate) fn leap<P: Process<Msg: Sync> + Sync>(
 pub(crate) fn add(visited: &mut Visited, successor_batches: &[SuccessorBatch], threads: usize) {
     let size = visited.size();
     let all: usize = successor_batches.iter().map(SuccessorBatch::len).sum();
-    let grouped: usize = successor_batches.iter().map(|own| own.partition.len()).sum();
+    let grouped: usize = successor_batches.iter().map(|batch| batch.partition.len()).sum();
     assert_eq!(grouped, all, "all successors were grouped by their shards");
     let threads = if all >= SHARED_MIN { threads.clamp(1, SHARDS) } else { 1 };
     // One shard after the other, so that its index and its newest rows stay in the cache.

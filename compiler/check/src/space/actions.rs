@@ -67,12 +67,12 @@ impl<P: Process> Actions<'_, P> {
         action: &Pending<P::Msg>,
         taken: &Taken<P>,
     ) -> Option<LocalTransition> {
-        let Taken { process, digest: own, sends } = taken;
+        let Taken { process, digest: hashed, sends } = taken;
         let message = self.cache.pending.find(action)?;
         let is_same = |known: &Sent<_>| known.0 == message && known.1 == *sends;
         let effect = self.cache.effects.find_by(digest(&(message, sends)), is_same)?;
         let process =
-            self.cache.processes.find_by(*own, |known| known.as_ref() == Some(process))?;
+            self.cache.processes.find_by(*hashed, |known| known.as_ref() == Some(process))?;
         self.collapsed.leap(node, process, effect)
     }
 }

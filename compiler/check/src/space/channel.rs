@@ -19,19 +19,19 @@ pub(crate) fn arrived<P: Process>(
 ) -> Vec<u32> {
     let node = NodeState::of(&row);
     let again = cache.again(message);
-    let delivered = messages(&row).position(|own| Some(own) == again);
+    let delivered = messages(&row).position(|other| Some(other) == again);
     if let Some(at) = delivered {
         // Once sent again, it has to be delivered again.
         row.remove(at + 1);
     }
-    let count = messages(&row).filter(|own| *own == message).count();
+    let count = messages(&row).filter(|other| *other == message).count();
     if !cache.takes(node.process()) || count > 0 && count >= cache.copies(message) as usize {
         return row;
     }
     let link = cache.link(message);
-    let at = row[1..].partition_point(|own| match (cache.link(MessageId::new(*own)), link) {
-        (None, None) => *own < message.number(),
-        (own, link) => own <= link,
+    let at = row[1..].partition_point(|other| match (cache.link(MessageId::new(*other)), link) {
+        (None, None) => *other < message.number(),
+        (other, link) => other <= link,
     });
     row.insert(at + 1, message.number());
     row
@@ -130,8 +130,9 @@ pub(crate) fn pause<P: Process>(
         DeliveryConstraint::Later(ms) => ms,
         _ => 0,
     });
-    let own = NodeState::of(row);
-    let is_busy = own.boots() || cache.act_count(node, own.process()).is_ok_and(|count| count > 0);
+    let state = NodeState::of(row);
+    let is_busy =
+        state.boots() || cache.act_count(node, state.process()).is_ok_and(|count| count > 0);
     if is_busy { Some(0) } else { left.min() }
 }
 

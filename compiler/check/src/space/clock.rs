@@ -24,8 +24,8 @@ impl Clock {
     pub(crate) fn add(&mut self, node: NodeId, place: ComponentId, pause_ms: Option<u64>) {
         let pauses = &mut self.pauses[node];
         if pauses.get(place).is_none() {
-            let own = pauses.push(pause_ms.map_or(SpanId::NEVER, |ms| self.spans.number(ms).0));
-            assert_eq!(own, place, "components are added in the order of their numbers");
+            let number = pauses.push(pause_ms.map_or(SpanId::NEVER, |ms| self.spans.number(ms).0));
+            assert_eq!(number, place, "components are added in the order of their numbers");
         }
     }
 

@@ -231,8 +231,8 @@ impl CollapsedStates {
     pub(crate) fn transitions(&self, node: NodeId) -> impl Iterator<Item = &[LocalTransition]> {
         let places = &self.columns[node.column()];
         let known =
-            (0..places.len() as u32).map(|own| places.local_transitions(ComponentId::new(own)));
-        known.map(|own| own.expect("a search has explored every state"))
+            (0..places.len() as u32).map(|place| places.local_transitions(ComponentId::new(place)));
+        known.map(|steps| steps.expect("a search has explored every state"))
     }
 
     /// Interns a component and returns its number.
@@ -375,11 +375,11 @@ impl CollapsedStates {
         let is_told = cache.has_lies() && (self.network.lies == Network::ANY || is_left(Kind::Lie));
         self.node_columns().any(|(node, places)| {
             let place = places.row(component(row, node.column()));
-            let own = NodeState::of(place);
-            own.boots()
-                || cache.listens(own.process()) && messages(place).next().is_some()
-                || cache.act_count(node, own.process()) != Ok(0)
-                || is_told && cache.listens(own.process())
+            let state = NodeState::of(place);
+            state.boots()
+                || cache.listens(state.process()) && messages(place).next().is_some()
+                || cache.act_count(node, state.process()) != Ok(0)
+                || is_told && cache.listens(state.process())
                 || loses && messages(place).any(|flight| cache.can_be_lost(flight))
                 || crashes && cache.may_crash(node)
         })
@@ -393,11 +393,11 @@ impl CollapsedStates {
     /// The memory it takes, in bytes.
     pub(crate) fn bytes(&self) -> u64 {
         let columns: u64 = self.columns.iter().map(ComponentTable::bytes).sum();
-        let own = self.events.capacity() * (size_of::<Event>() + 32)
+        let tables = self.events.capacity() * (size_of::<Event>() + 32)
             + self.additions.capacity() * size_of::<(ColumnId, Addition)>()
             + self.sights.capacity() * size_of::<SightId>()
             + self.open.capacity();
-        columns + own as u64 + self.clock.as_ref().map_or(0, Clock::bytes)
+        columns + tables as u64 + self.clock.as_ref().map_or(0, Clock::bytes)
     }
 }
 

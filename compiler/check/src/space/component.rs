@@ -60,26 +60,26 @@ impl ComponentTable {
             return known;
         }
         self.rows.extend_from_slice(row);
-        let own = self.ends.push(self.rows.len() as u32);
+        let place = self.ends.push(self.rows.len() as u32);
         self.cache.push(UNKNOWN);
         if let [node] = row {
             let at = *node as usize;
             self.bare.resize(self.bare.len().max(at + 1), NONE);
-            self.bare[at] = own.number();
-            return own;
+            self.bare[at] = place.number();
+            return place;
         }
         let rows = &self.rows;
         let ends = &self.ends;
         let hash_of = |number| hash_index::hash(part(rows, ends, ComponentId::new(number)));
-        self.slots.insert(hash(row), own.number(), hash_of);
-        own
+        self.slots.insert(hash(row), place.number(), hash_of);
+        place
     }
 
     /// The number of a component, if it is known.
     pub(crate) fn find(&self, row: &[u32]) -> Option<ComponentId> {
         if let [node] = row {
-            let own = self.bare.get(*node as usize).filter(|own| **own != NONE);
-            return own.copied().map(ComponentId::new);
+            let number = self.bare.get(*node as usize).filter(|number| **number != NONE);
+            return number.copied().map(ComponentId::new);
         }
         let is_it = |number| self.row(ComponentId::new(number)) == row;
         self.slots.find(hash(row), is_it).map(ComponentId::new)
@@ -141,8 +141,8 @@ impl ComponentTable {
     }
 }
 
-fn part<'a>(rows: &'a [u32], ends: &IdVec<ComponentId, u32>, own: ComponentId) -> &'a [u32] {
-    let before = own.number().checked_sub(1).map(ComponentId::new);
+fn part<'a>(rows: &'a [u32], ends: &IdVec<ComponentId, u32>, place: ComponentId) -> &'a [u32] {
+    let before = place.number().checked_sub(1).map(ComponentId::new);
     let start = before.map_or(0, |before| ends[before] as usize);
-    &rows[start..ends[own] as usize]
+    &rows[start..ends[place] as usize]
 }

@@ -18,10 +18,10 @@ pub(crate) fn of(state: &PackedState) -> Vec<u32> {
 pub(crate) fn unfold(component: &[u32], state: &mut PackedState) {
     let (spent, outputs) = component.split_at(BUDGETS);
     state.spent.copy_from_slice(spent);
-    for own in outputs {
-        match Addition::as_fact(*own) {
+    for number in outputs {
+        match Addition::as_fact(*number) {
             Some(fact) => state.facts.push(fact),
-            None => state.outputs.push(OutputId::new(own - BUDGETS as u32)),
+            None => state.outputs.push(OutputId::new(number - BUDGETS as u32)),
         }
     }
 }
@@ -49,11 +49,11 @@ pub(crate) fn left(component: &[u32], network: Network) -> u8 {
 
 /// Whether liars know these facts.
 pub(crate) fn knows(component: &[u32], needs: &[Fact]) -> bool {
-    let own = &component[BUDGETS..];
-    needs.iter().all(|fact| own.binary_search(&Addition::fact(*fact).number()).is_ok())
+    let learned = &component[BUDGETS..];
+    needs.iter().all(|fact| learned.binary_search(&Addition::fact(*fact).number()).is_ok())
 }
 
 /// The facts that liars know.
 pub(crate) fn facts(component: &[u32]) -> impl Iterator<Item = Fact> {
-    component[BUDGETS..].iter().filter_map(|own| Addition::as_fact(*own))
+    component[BUDGETS..].iter().filter_map(|number| Addition::as_fact(*number))
 }

@@ -36,7 +36,7 @@ impl<I: Id, T: Eq + Hash> Interner<I, T> {
 
     /// Interns a value with that digest.
     pub(crate) fn number_by(&mut self, digest: Digest, thing: T) -> (I, bool) {
-        if let Some(number) = self.find_by(digest, |own| *own == thing) {
+        if let Some(number) = self.find_by(digest, |known| *known == thing) {
             return (number, false);
         }
         self.bytes += AROUND + size_of::<T>() as u64 + digest.bytes();
@@ -49,7 +49,7 @@ impl<I: Id, T: Eq + Hash> Interner<I, T> {
 
     /// The number of a value, if it is interned.
     pub(crate) fn find(&self, thing: &T) -> Option<I> {
-        self.find_by(digest(thing), |own| own == thing)
+        self.find_by(digest(thing), |known| known == thing)
     }
 
     /// The number of the value with that digest for which `is_it` returns true.
@@ -101,8 +101,8 @@ impl Pairs {
     /// The number of a pair, if the map contains it.
     pub(crate) fn get(&self, pair: (u32, u32)) -> Option<u32> {
         let key = key(pair);
-        let (own, number) = self.slots[self.slot(key)];
-        (own == key).then_some(number)
+        let (stored, number) = self.slots[self.slot(key)];
+        (stored == key).then_some(number)
     }
 
     /// Adds a pair that the map does not contain.

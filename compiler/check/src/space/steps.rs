@@ -175,9 +175,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             PackedState { facts: state.facts.iter().copied().collect(), ..PackedState::default() };
         for node in state.nodes.iter() {
             let process = known.process(node.process.as_deref().cloned());
-            let own = NodeState::new(process, node.boots);
-            packed.nodes.push(own);
-            known.origins.push(node.process.is_some().then_some(own));
+            let initial = NodeState::new(process, node.boots);
+            packed.nodes.push(initial);
+            known.origins.push(node.process.is_some().then_some(initial));
         }
         for (flight, count) in state.in_flight() {
             let to = known.node(flight.to).expect("messages are in flight to nodes");
@@ -189,10 +189,10 @@ impl<'a, P: Process> TransitionCache<'a, P> {
 
     /// From now on, replaces each process by its representative.
     pub(crate) fn reduce(&mut self, quotient: &'a dyn Equivalence<P>) {
-        let processes = self.processes.ids().map(|own| self.processes.get(own));
-        self.twins.0 = processes.map(|own| quotient.process(own)).collect();
+        let processes = self.processes.ids().map(|number| self.processes.get(number));
+        self.twins.0 = processes.map(|process| quotient.process(process)).collect();
         let messages = self.pending.ids();
-        self.twins.1 = messages.map(|own| quotient.message(self, own)).collect();
+        self.twins.1 = messages.map(|message| quotient.message(self, message)).collect();
         self.quotient = Some(quotient);
         self.keep_actions();
     }
@@ -267,7 +267,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         let Some(quotient) = self.quotient else { return process };
         let process = Some(process);
         // While an automorphism is tested, a node may get a process that it has in no run.
-        let same = quotient.process(&process).and_then(|own| quotient.settled(node, own));
+        let same = quotient.process(&process).and_then(|twin| quotient.settled(node, twin));
         same.or(process).expect("a process is like another one, not like none")
     }
 
@@ -290,7 +290,7 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     }
 
     fn node(&self, loc: Loc) -> Option<NodeId> {
-        self.locs.find(|own| *own == loc)
+        self.locs.find(|other| *other == loc)
     }
 
     fn process(&mut self, process: Option<P>) -> ProcessId {
@@ -373,16 +373,16 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             let flights = state.flights.iter().enumerate().filter(|(at, _)| is_next(*at));
             flights.map(|(_, (flight, _))| (*flight, self.route(*flight)))
         };
-        let arriving = flights().filter(|(_, own)| ready(own.to));
+        let arriving = flights().filter(|(_, route)| ready(route.to));
         moves.extend(arriving.map(|(flight, _)| (Kind::Deliver, flight)));
         let [lost, duplicated, crashed, _] = state.spent;
         if network.duplicate != Network::ANY && duplicated < network.duplicate {
-            let repeats = |own: &Route| !own.is_local && own.turn == DeliveryConstraint::Free;
-            let passing = flights().filter(|(_, own)| repeats(own) && ready(own.to));
+            let repeats = |route: &Route| !route.is_local && route.turn == DeliveryConstraint::Free;
+            let passing = flights().filter(|(_, route)| repeats(route) && ready(route.to));
             moves.extend(passing.map(|(flight, _)| (Kind::Duplicate, flight)));
         }
-        let passing = flights().filter(|(flight, own)| {
-            own.is_lossy || lost < network.drop && self.can_be_lost(*flight)
+        let passing = flights().filter(|(flight, route)| {
+            route.is_lossy || lost < network.drop && self.can_be_lost(*flight)
         });
         moves.extend(passing.map(|(flight, _)| (self.loss(flight), flight)));
         if crashed < network.crash {
@@ -416,8 +416,8 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     /// determine them.
     pub(crate) fn actions_of(&mut self, state: &PackedState, moves: &mut Vec<Chosen>) -> bool {
         let mut is_determined = true;
-        for (node, own) in state.nodes.entries().filter(|(_, node)| !node.boots()) {
-            let offers = self.offers(node, own.process());
+        for (node, local) in state.nodes.entries().filter(|(_, node)| !node.boots()) {
+            let offers = self.offers(node, local.process());
             moves.extend(offers.actions.iter().map(|action| (Kind::Act, *action)));
             is_determined &= offers.fault.is_none();
         }
@@ -430,8 +430,8 @@ impl<'a, P: Process> TransitionCache<'a, P> {
             let (flight, _) = state.flights[at];
             Some((self.destination(flight), self.link(flight)?))
         };
-        let own = link(at);
-        own.is_none() || at.checked_sub(1).and_then(link) != own
+        let current = link(at);
+        current.is_none() || at.checked_sub(1).and_then(link) != current
     }
 
     /// The receiver of a pending message.
@@ -626,9 +626,9 @@ impl<'a, P: Process> TransitionCache<'a, P> {
         if let Some(offers) = &self.offers[process] {
             return Arc::clone(offers);
         }
-        let own = Arc::clone(self.processes.get(process));
-        let offered =
-            Option::as_ref(&own).map_or(Ok(Vec::new()), |own| offers(own, self.loc(node)));
+        let shared = Arc::clone(self.processes.get(process));
+        let offered = Option::as_ref(&shared)
+            .map_or(Ok(Vec::new()), |process| offers(process, self.loc(node)));
         let act = |action| self.pend(Pending::Act(node, action));
         let offers = Arc::new(match offered {
             Ok(actions) => Offers { actions: actions.into_iter().map(act).collect(), fault: None },
@@ -654,8 +654,8 @@ impl<'a, P: Process> TransitionCache<'a, P> {
     /// # Errors
     /// If the process faults when it determines its actions.
     pub(crate) fn act_count(&self, node: NodeId, process: ProcessId) -> Result<usize, Fault> {
-        let own = Option::as_ref(self.processes.get(process));
-        own.map_or(Ok(0), |own| Ok(offers(own, self.loc(node))?.len()))
+        let process = Option::as_ref(self.processes.get(process));
+        process.map_or(Ok(0), |process| Ok(offers(process, self.loc(node))?.len()))
     }
 
     /// Reconstructs a state with its processes and messages.

@@ -57,7 +57,8 @@ impl Translation<'_> {
     /// Records the variables in the arguments of a class, if the translation looks for them.
     pub(super) fn note_arguments(&mut self, class: &Expr) {
         let free = self.free(class);
-        let origin = |id: LocalId| self.formulas.variables.get(&id).and_then(|own| own.origin);
+        let origin =
+            |id: LocalId| self.formulas.variables.get(&id).and_then(|variable| variable.origin);
         self.arguments.iter_mut().for_each(|all| all.extend(free.iter().copied().map(origin)));
     }
 
@@ -79,12 +80,13 @@ impl Translation<'_> {
         let params = (0..).map(ParamId).zip(&self.hir.params);
         let params = params.filter(|(_, param)| self.is(param.ty, &Con::Loc));
         let mut params = params.filter_map(|(id, _)| expr(ExprKind::Param(id)));
-        params.find(|param| reference.evaluate(param, []).is_ok_and(|own| own == *value))
+        params.find(|param| reference.evaluate(param, []).is_ok_and(|datum| datum == *value))
     }
 
     /// The number of a class among the observed ones.
     fn number(&mut self, class: &Expr, before: bool) -> Built<u32> {
-        let is_it = |own: &Observed| own.before == before && is_same(&own.class, class);
+        let is_it =
+            |observed: &Observed| observed.before == before && is_same(&observed.class, class);
         if let Some(known) = self.observed.iter().position(is_it) {
             return Ok(known as u32);
         }
@@ -112,7 +114,7 @@ impl Translation<'_> {
         }
         // The equality of a declared type may differ from that of structures.
         let is_declared = |view: View<'_>| matches!(view, View::Con(Con::Named(..), _));
-        if [a, b].iter().any(|own| self.hir.types.any(own.ty, &is_declared)) {
+        if [a, b].iter().any(|side| self.hir.types.any(side.ty, &is_declared)) {
             return Ok(None);
         }
         Ok(Some(match (self.term(a)?, self.term(b)?) {

@@ -110,18 +110,19 @@ impl Translation<'_> {
             false if self.is_so_far => Events::EverySoFar,
             false => Events::Every,
         };
-        made.iter().rev().fold(body, |mut body, own| {
-            if !self.events.contains(own) {
-                return self.formulas.value(is_some, *own, &[], body);
+        made.iter().rev().fold(body, |mut body, variable| {
+            if !self.events.contains(variable) {
+                return self.formulas.value(is_some, *variable, &[], body);
             }
             // An event has exactly one location, so either quantifier can bind it.
-            let location = self.formulas.locations[own];
+            let location = self.formulas.locations[variable];
             if self.formulas.mentions(body, location) {
-                let at = self.formulas.literal(Atom::At(*own, self.location(*own)), is_some);
+                let at =
+                    self.formulas.literal(Atom::At(*variable, self.location(*variable)), is_some);
                 body = self.formulas.join(is_some, [at, body]);
                 body = self.formulas.value(is_some, location, &[], body);
             }
-            self.formulas.event(events, *own, body)
+            self.formulas.event(events, *variable, body)
         })
     }
 

@@ -223,15 +223,15 @@ pub fn package(
         Some((old, _)) => package::successor(specification, &head, &old.file),
         None => package::program(specification, &head, None),
     };
-    let own = [
+    let files = [
         ("Cargo.toml", format!("{GENERATED} from `{origin}`.\n{manifest}")),
         ("Cargo.lock", package::lock(&name)),
         ("src/main.rs", main),
         ("src/spec.rs", rust.module()),
     ];
     let old = old.map(|(_, rust)| ("src/old.rs", rust.module()));
-    let own = own.into_iter().chain(old).map(|(path, text)| (path.to_owned(), text));
-    for (path, text) in own.chain(package::runtime()) {
+    let files = files.into_iter().chain(old).map(|(path, text)| (path.to_owned(), text));
+    for (path, text) in files.chain(package::runtime()) {
         let path = folder.join(path);
         if std::fs::read_to_string(&path).is_ok_and(|old| old == text) {
             continue;

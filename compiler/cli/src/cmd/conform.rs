@@ -206,9 +206,9 @@ fn refused(
             },
         ),
     };
-    let place = |own: evc_conform::Origin| match own.file == origin.file {
-        true => format!("line {}", own.number),
-        false => log.place(own),
+    let place = |other: evc_conform::Origin| match other.file == origin.file {
+        true => format!("line {}", other.number),
+        false => log.place(other),
     };
     format!(
         "{}: {bad}{verdict}{bad:#}\n{}{note}",

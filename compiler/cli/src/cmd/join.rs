@@ -46,8 +46,8 @@ impl Results {
 
     fn join(&mut self, other: Self) -> Outcome {
         match (self, other) {
-            (Self::Runs(own), Self::Runs(other)) => own.join(other),
-            (Self::Search(own), Self::Search(other)) => own.join(other),
+            (Self::Runs(survey), Self::Runs(other)) => survey.join(other),
+            (Self::Search(tally), Self::Search(other)) => tally.join(other),
             _ => return Err(input("the parts have results of different commands")),
         }
         Ok(())
@@ -67,13 +67,13 @@ pub fn run(arguments: &Arguments) -> Outcome {
     let count = count_parts(&all)?;
     // A part that was run again counts once. With a limit of time, its results may differ.
     let mut parts: BTreeMap<u32, Results> = BTreeMap::new();
-    for Report { part, results, .. } in all.into_iter().map(|own| own.report) {
+    for Report { part, results, .. } in all.into_iter().map(|placed| placed.report) {
         if parts.get(&part.index).is_none_or(|known| known.worst().is_none()) {
             parts.insert(part.index, results);
         }
     }
     let missing = (0..count).filter(|index| !parts.contains_key(index));
-    let missing: Vec<String> = missing.take(MISSING_MAX).map(|own| own.to_string()).collect();
+    let missing: Vec<String> = missing.take(MISSING_MAX).map(|index| index.to_string()).collect();
     let absent = count as usize - parts.len();
     let mut text = format!("{} of {}\n", parts.len(), counted(count, "part"));
 
@@ -115,8 +115,9 @@ fn read(files: &[String]) -> Outcome<Vec<Placed>> {
             };
             let place = format!("{file}:{number}");
             let report = serde_json::from_str::<Report<Results>>(json).ok();
-            let is_usable =
-                |own: &Report<_>| own.format == FORMAT && own.part.index < own.part.count;
+            let is_usable = |report: &Report<_>| {
+                report.format == FORMAT && report.part.index < report.part.count
+            };
             let Some(report) = report.filter(is_usable) else {
                 return Err(input(format!(
                     "{place}: expected the report of a part, found a damaged one"
@@ -135,8 +136,8 @@ fn count_parts(all: &[Placed]) -> Outcome<u32> {
         return Err(input("no part has reported its results in these files")
             .help("name the output of `evc sim --part` or `evc verify --part`"));
     };
-    let differs = |own: &&Placed| {
-        own.report.search != report.search || own.report.part.count != report.part.count
+    let differs = |other: &&Placed| {
+        other.report.search != report.search || other.report.part.count != report.part.count
     };
     match all.iter().find(differs) {
         Some(Placed { place, .. }) => Err(input(format!(

@@ -134,8 +134,9 @@ fn module(deployment: &Session, options: Options, output: &Output) -> Outcome<St
         StateMachine::of(deployment, &deployment.system, &options)
     };
     let machines = names.into_iter().map(machine).collect::<Result<Vec<_>, _>>()?;
-    let depends = deployment.system.messages.iter().any(|own| own.header.literal().is_none());
-    let is_open = deployment.system.types.iter().any(|own| own.kind == TypeKind::Parameter);
+    let depends =
+        deployment.system.messages.iter().any(|message| message.header.literal().is_none());
+    let is_open = deployment.system.types.iter().any(|ty| ty.kind == TypeKind::Parameter);
     if depends || is_open {
         let what = if depends { "headers" } else { "types" };
         let message = format!("`--format rust` needs messages whose {what} are not parameters");

@@ -100,7 +100,7 @@ fn start() -> Outcome<Solver> {
 /// Analyses a specification with the text of its proof, and prints the errors in that.
 fn with_proof(file: &str, path: &str, text: &str, output: &Output) -> Outcome<Analysis> {
     let analysis = evc_driver::analyse_with_proof(&Disk, file, path, text).map_err(environment)?;
-    let errors = analysis.diagnostics.iter().filter(|own| own.is_error());
+    let errors = analysis.diagnostics.iter().filter(|diagnostic| diagnostic.is_error());
     output.report(&analysis.sources, &errors.cloned().collect::<Vec<_>>())?;
     Ok(analysis)
 }
@@ -115,7 +115,7 @@ fn prove(
 ) -> Outcome<Findings> {
     let analysis = with_proof.unwrap_or(plain);
     let Analysis { hir, sources, file, .. } = analysis;
-    let proof = with_proof.and_then(|own| own.included.last().copied());
+    let proof = with_proof.and_then(|analysis| analysis.included.last().copied());
     let task = Task { hir, sources, file: *file, proof, selected };
     evc_prove::prove(&task, solver).map_err(|error| failure(error, analysis, output))
 }
@@ -147,10 +147,10 @@ fn learn(
 
 /// The names of the claims of the specification whose induction has failed.
 fn unproved(findings: &Findings) -> Vec<String> {
-    let claims = findings.judgements.iter().filter(|own| !own.is_lemma);
-    let failed =
-        claims.filter(|own| matches!(own.verdict, Verdict::NotProved(_) | Verdict::Dependent(_)));
-    failed.map(|own| own.name.clone()).collect()
+    let claims = findings.judgements.iter().filter(|judgement| !judgement.is_lemma);
+    let failed = claims
+        .filter(|claim| matches!(claim.verdict, Verdict::NotProved(_) | Verdict::Dependent(_)));
+    failed.map(|claim| claim.name.clone()).collect()
 }
 
 fn failure(error: ProveError, analysis: &Analysis, output: &Output) -> Failure {

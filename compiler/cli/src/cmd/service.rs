@@ -94,7 +94,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     }
     let program = &*package::name(&arguments.file, &deployment.name());
     let placed = placed(arguments, &deployment)?;
-    let programs: Vec<_> = placed.iter().map(|own| own.variant.program(program)).collect();
+    let programs: Vec<_> = placed.iter().map(|placed| placed.variant.program(program)).collect();
     let programs = &programs;
     match arguments.manager {
         Manager::Systemd => {
@@ -141,8 +141,9 @@ fn builds(file: &str, deployment: &Deployment, placed: &[Placed]) -> String {
     let file = shell_word(file);
     let tls = if deployment.config.tls.is_some() { " --tls" } else { "" };
     let line = |variant: &Variant| {
-        let nodes = placed.iter().filter(|own| own.variant == *variant);
-        let nodes: Vec<_> = nodes.map(|own| own.node.name().escape_debug().to_string()).collect();
+        let nodes = placed.iter().filter(|placed| placed.variant == *variant);
+        let nodes: Vec<_> =
+            nodes.map(|placed| placed.node.name().escape_debug().to_string()).collect();
         let command = format!("evc build {file}{tls} --variant {variant}");
         (!nodes.is_empty()).then(|| format!("{command}  # {}\n", nodes.join(", ")))
     };

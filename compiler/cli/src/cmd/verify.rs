@@ -276,7 +276,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             print(&format!("{gap}configuration: {}\n", name.display()))?;
         }
         let analysis = analyse(file, output)?;
-        let configurations = tasks.iter().map(|own| &own.configuration);
+        let configurations = tasks.iter().map(|task| &task.configuration);
         let inputs = Inputs::of(&analysis).and(configurations).and(&arguments.from);
         inputs
             .protect(arguments.trace.iter().chain(&arguments.chart).chain(&arguments.emit_test))?;
@@ -287,7 +287,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         watch.upgrade =
             upgrade::prepare(arguments, &mut deployment, config, &watch.bounds, output)?;
         let is_wrong = !matches!(worst, Ok(()) | Err(Failure::Incomplete));
-        let others = tasks.iter().skip(at + 1).map(|own| own.configuration.clone()).collect();
+        let others = tasks.iter().skip(at + 1).map(|task| task.configuration.clone()).collect();
         let rest = Rest { network: watch.bounds.network, others, is_wrong };
         watch.limits.enforce(move |forced| rest.give_up(forced));
         let outcome = match arguments.agree {
@@ -507,7 +507,8 @@ impl Arguments {
                 false => {
                     let left_out: Vec<_> =
                         self.without.iter().map(|shortcut| shortcut.reduction()).collect();
-                    let all = Shortcut::value_variants().iter().map(|own| own.reduction());
+                    let all =
+                        Shortcut::value_variants().iter().map(|shortcut| shortcut.reduction());
                     all.filter(|reduction| !left_out.contains(reduction)).collect()
                 }
             },
@@ -549,7 +550,7 @@ fn duplicates(text: &str) -> Result<u32, String> {
 }
 
 /// The value of an option, or else that of the configuration.
-fn count(own: Option<u32>, said: &Verify, key: &str) -> Option<u32> {
+fn count(option: Option<u32>, said: &Verify, key: &str) -> Option<u32> {
     let fits = |said| u32::try_from(said).expect("a configuration has no greater count");
-    own.or_else(|| said.get(key).map(fits))
+    option.or_else(|| said.get(key).map(fits))
 }

@@ -109,18 +109,18 @@ fn program(messages: &[u8]) -> Outcome<PathBuf> {
     program.ok_or_else(|| environment("cargo does not report the path of the program"))
 }
 
-/// Copies a program from the target folder `place` to the same relative path in `own`, unless it is
+/// Copies a program from the target folder `place` to the same relative path in `out`, unless it is
 /// already there. Returns the new path.
-fn deliver(program: &Path, place: &Path, own: &Path) -> std::io::Result<PathBuf> {
+fn deliver(program: &Path, place: &Path, out: &Path) -> std::io::Result<PathBuf> {
     let built = fs::canonicalize(program)?;
     let inside = built.strip_prefix(fs::canonicalize(place)?).map_err(std::io::Error::other)?;
-    let path = own.join(inside);
+    let path = out.join(inside);
     let is_there = fs::canonicalize(&path).is_ok_and(|there| there == built)
         || fs::read(&path).is_ok_and(|old| fs::read(&built).is_ok_and(|new| old == new));
     if !is_there {
         // Renames the copy, because the old program may be running.
         let copy = path.with_extension("new");
-        fs::create_dir_all(path.parent().unwrap_or(own))?;
+        fs::create_dir_all(path.parent().unwrap_or(out))?;
         fs::copy(&built, &copy)?;
         fs::rename(&copy, &path)?;
     }

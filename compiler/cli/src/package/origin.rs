@@ -26,8 +26,8 @@ pub fn module(rust: &Rust<'_>, analysis: &Analysis) -> String {
 /// One line for each text: its digest, and its path relative to the specification's folder. `None`
 /// if a text is not a file whose name fits on a line.
 fn texts(analysis: &Analysis) -> Option<String> {
-    let own = &analysis.sources.source(analysis.file).name;
-    let folder = own.rfind(['/', '\\']).and_then(|end| own.get(..=end)).unwrap_or_default();
+    let name = &analysis.sources.source(analysis.file).name;
+    let folder = name.rfind(['/', '\\']).and_then(|end| name.get(..=end)).unwrap_or_default();
     let files = std::iter::once(&analysis.file).chain(&analysis.included);
     let line = |file: &FileId| {
         let source = analysis.sources.source(*file);

@@ -134,11 +134,11 @@ impl MachineContext<'_> {
 
     /// The name of the method of an action.
     pub fn method(self, trigger: Trigger) -> Ident {
-        let own = match trigger {
+        let name = match trigger {
             Trigger::Receive(id) => self.context.names.methods.get(id.index()).cloned(),
             Trigger::Other | Trigger::Offer => None,
         };
-        own.unwrap_or_else(|| format_ident!("other"))
+        name.unwrap_or_else(|| format_ident!("other"))
     }
 
     /// Where the machine's results go: the name and type of the argument.

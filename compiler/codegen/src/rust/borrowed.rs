@@ -17,8 +17,8 @@ impl Borrowed {
     /// loop cannot assign a new value to a borrowed parameter.
     pub fn new(functions: &[Function], loops: impl Fn(FunctionId) -> bool) -> Self {
         let maps = |function: &Function| {
-            let own = function.locals.iter().take(function.params).zip(0..);
-            let maps = own.filter(|(local, _)| match &local.ty {
+            let params = function.locals.iter().take(function.params).zip(0..);
+            let maps = params.filter(|(local, _)| match &local.ty {
                 // A function that makes a record of the same type moves the fields.
                 ty @ Ty::Record(..) => !types::is_copy(ty) && !makes(&function.body, ty),
                 ty => matches!(ty, Ty::Map(..)),
@@ -30,15 +30,15 @@ impl Borrowed {
         while !is_done {
             is_done = true;
             for (index, function) in functions.iter().enumerate() {
-                let own = FunctionId(index as u32);
+                let id = FunctionId(index as u32);
                 let all = borrowed.0.get(index).cloned().unwrap_or_default();
                 let keeps = |map: &LocalId| {
-                    (!loops(own) || !turns(own, *map, &function.body))
+                    (!loops(id) || !turns(id, *map, &function.body))
                         && borrowed.only_looks(*map, &function.body)
                 };
                 let kept: BTreeSet<_> = all.iter().copied().filter(keeps).collect();
                 is_done &= kept == all;
-                borrowed.0.iter_mut().skip(index).take(1).for_each(|own| own.clone_from(&kept));
+                borrowed.0.iter_mut().skip(index).take(1).for_each(|entry| entry.clone_from(&kept));
             }
         }
         borrowed
@@ -76,9 +76,9 @@ impl Borrowed {
 }
 
 /// Whether a function applies itself with another value for the parameter `map`.
-fn turns(own: FunctionId, map: LocalId, body: &Expr) -> bool {
+fn turns(function: FunctionId, map: LocalId, body: &Expr) -> bool {
     visit::any(body, &|kind| match kind {
-        ExprKind::Invoke(id, args) if *id == own => {
+        ExprKind::Invoke(id, args) if *id == function => {
             args.get(map.index()).is_some_and(|arg| arg.kind != ExprKind::Local(map))
         }
         _ => false,

@@ -281,7 +281,7 @@ impl Scope<'_> {
             (Shape::Cons(head, tail), Ty::List(element)) => vec![(head, element), (tail, ty)],
             (Shape::Data(name, pat), Ty::Named(owner)) => {
                 let all = facts::constructors(self.context.system, owner);
-                let found = all.iter().find(|(own, _)| own == name);
+                let found = all.iter().find(|(known, _)| known == name);
                 found.map(|(_, ty)| (pat, ty)).into_iter().collect()
             }
             _ => Vec::new(),

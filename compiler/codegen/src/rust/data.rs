@@ -23,14 +23,15 @@ impl Context<'_> {
     pub(super) fn alias(&self, ty: &Ty) -> Option<&Ident> {
         let tells = types::leaves(ty) > 2 && !self.is_open(ty);
         let types = self.system.types.iter().zip(&self.names.data).filter(|_| tells);
-        let own = |kind: &TypeKind| matches!(kind, TypeKind::Abstract(own) if own == ty);
-        let mut named = types.filter(|(def, _)| own(&def.kind)).map(|(_, (name, _))| name);
+        let is_alias =
+            |kind: &TypeKind| matches!(kind, TypeKind::Abstract(aliased) if aliased == ty);
+        let mut named = types.filter(|(def, _)| is_alias(&def.kind)).map(|(_, (name, _))| name);
         named.next().filter(|_| named.next().is_none())
     }
 
     /// Whether a type contains a type parameter.
     fn is_open(&self, ty: &Ty) -> bool {
-        let is_param = |name| self.type_params().any(|(own, _)| own == name);
+        let is_param = |name| self.type_params().any(|(param, _)| param == name);
         matches!(ty, Ty::Named(name) if is_param(name))
             || ty.parts().into_iter().any(|part| self.is_open(part))
     }
@@ -43,10 +44,10 @@ impl Context<'_> {
         });
         let mut aliases = TokenStream::new();
         // An alias may refer to earlier aliases.
-        for (name, own, ty) in types.collect::<Vec<_>>().into_iter().rev() {
+        for (name, declared, ty) in types.collect::<Vec<_>>().into_iter().rev() {
             let word = name.to_string();
             if imports::mentions(code, &word) || imports::mentions(&aliases, &word) {
-                let doc = docs([format!("The type `{own}`.").as_str()]);
+                let doc = docs([format!("The type `{declared}`.").as_str()]);
                 let ty = self.written(ty);
                 aliases = quote!(#doc pub type #name = #ty; #aliases);
             }
@@ -89,7 +90,7 @@ impl Context<'_> {
             Ty::Function(..) => of(quote!(Function)),
             Ty::Named(name) => match self.data(name) {
                 Some((name, _)) => quote!(#name),
-                None => match self.type_params().find(|(own, _)| *own == name) {
+                None => match self.type_params().find(|(param, _)| *param == name) {
                     Some((_, name)) => quote!(#name),
                     None => quote!(Value),
                 },
@@ -109,9 +110,9 @@ impl Context<'_> {
     pub(super) fn variant(&self, ty: &Ty, constructor: &str) -> (TokenStream, Option<bool>) {
         let Ty::Named(name) = ty else { panic!("only values of data types have constructors") };
         let all = facts::constructors(self.system, name).iter().enumerate();
-        let mut own = all.filter(|(_, (name, _))| name == constructor);
+        let mut matching = all.filter(|(_, (name, _))| name == constructor);
         let (index, (_, argument)) =
-            own.next().expect("verified IR names constructors of the type");
+            matching.next().expect("verified IR names constructors of the type");
         let (name, variants) = self.data(name).expect("the type is a data type");
         let variant = variants.get(index).expect("every constructor has a variant");
         let boxed = (*argument != Ty::Unit).then(|| self.holds(argument, ty));

@@ -173,8 +173,8 @@ impl<'a> Scope<'a> {
     }
 
     pub fn at(&self, expr: &Expr, level: Level) -> TokenStream {
-        let (tokens, own) = self.tokens(expr);
-        if own < level { quote!((#tokens)) } else { tokens }
+        let (tokens, actual) = self.tokens(expr);
+        if actual < level { quote!((#tokens)) } else { tokens }
     }
 
     /// Like [`Self::at`]. If `alone`, no other operand determines the type of this one.
@@ -245,7 +245,7 @@ impl<'a> Scope<'a> {
             ExprKind::Binary(op, a, b) => self.binary(*op, a, b, expr),
             ExprKind::Data(name, part) => tight(self.construction(&expr.ty, name, part)),
             ExprKind::Message(id, body, signed) => tight(self.message(*id, body, *signed)),
-            ExprKind::Primitive(own, args) => self.library(*own, args, expr),
+            ExprKind::Primitive(primitive, args) => self.library(*primitive, args, expr),
             ExprKind::Each(pat, source, body) => self.each(pat, source, body, expr),
             ExprKind::Fold(fold) => self.fold(fold, expr),
             ExprKind::Invoke(id, args) => tight(self.invocation(*id, args, expr.span)),
@@ -478,15 +478,15 @@ impl<'a> Scope<'a> {
 
     /// A calculation that cannot fault.
     fn calculation(&self, op: Binary, a: &Expr, b: &Expr) -> (TokenStream, Level) {
-        let (symbol, own, right) = match op {
+        let (symbol, level, right) = match op {
             Binary::Add => (quote!(+), Level::Sum, Level::Product),
             Binary::Subtract => (quote!(-), Level::Sum, Level::Product),
             Binary::Multiply => (quote!(*), Level::Product, Level::Unary),
             _ => (quote!(/), Level::Product, Level::Unary),
         };
-        let a = self.typed(a, own, literals::is_open(b));
+        let a = self.typed(a, level, literals::is_open(b));
         let b = self.at(b, right);
-        (quote!(#a #symbol #b), own)
+        (quote!(#a #symbol #b), level)
     }
 
     fn comparison(&self, op: Binary, a: &Expr, b: &Expr) -> (TokenStream, Level) {

@@ -263,13 +263,13 @@ impl Facts {
 /// Whether all applications of a function in an expression are tail calls.
 fn is_last(id: FunctionId, expr: &Expr) -> bool {
     let none = |expr: &Expr| {
-        !visit::any(expr, &|kind| matches!(kind, ExprKind::Invoke(own, _) if *own == id))
+        !visit::any(expr, &|kind| matches!(kind, ExprKind::Invoke(callee, _) if *callee == id))
     };
     match &expr.kind {
         ExprKind::Let(_, value, body) => none(value) && is_last(id, body),
         ExprKind::If(condition, yes, no) => none(condition) && is_last(id, yes) && is_last(id, no),
         ExprKind::Case(value, arms) => none(value) && arms.iter().all(|(_, arm)| is_last(id, arm)),
-        ExprKind::Invoke(own, args) if *own == id => args.iter().all(none),
+        ExprKind::Invoke(callee, args) if *callee == id => args.iter().all(none),
         _ => none(expr),
     }
 }

@@ -38,18 +38,19 @@ impl Context<'_> {
             (false, false) => (scope.ending(body), result),
         };
         let params = known.reads_params.then(|| quote!(params: &Fixed<Params>));
-        let own = function.locals.iter().take(function.params).enumerate().map(|(index, local)| {
-            let id = LocalId(index as u32);
-            let pat = opened
-                .get(&id)
-                .map_or_else(|| scope.pat(&Pat::Local(id)), |it| scope.pat_of(it, &local.ty));
-            let name = pat;
-            let ty = self.ty(&local.ty);
-            let changes = changed.contains(&index).then(|| quote!(mut));
-            let borrows = scope.borrowed.contains(&id).then(|| quote!(&));
-            quote!(#changes #name: #borrows #ty)
-        });
-        let args: Vec<_> = params.into_iter().chain(own).collect();
+        let declared =
+            function.locals.iter().take(function.params).enumerate().map(|(index, local)| {
+                let id = LocalId(index as u32);
+                let pat = opened
+                    .get(&id)
+                    .map_or_else(|| scope.pat(&Pat::Local(id)), |it| scope.pat_of(it, &local.ty));
+                let name = pat;
+                let ty = self.ty(&local.ty);
+                let changes = changed.contains(&index).then(|| quote!(mut));
+                let borrows = scope.borrowed.contains(&id).then(|| quote!(&));
+                quote!(#changes #name: #borrows #ty)
+            });
+        let args: Vec<_> = params.into_iter().chain(declared).collect();
         let many = (args.len() > 7).then(|| {
             let reason = "one for each part of what the specification gives";
             quote!(#[allow(clippy::too_many_arguments, reason = #reason)])
@@ -109,7 +110,7 @@ impl Scope<'_> {
                 let arms = arms.iter().map(|(shape, arm)| (shape, self.turn(id, arm, changed)));
                 self.block_choice(value, arms.collect())
             }
-            ExprKind::Invoke(own, args) if *own == id => {
+            ExprKind::Invoke(callee, args) if *callee == id => {
                 let new = args
                     .iter()
                     .enumerate()

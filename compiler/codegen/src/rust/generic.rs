@@ -37,7 +37,7 @@ impl Generic<'_> {
     fn needs(&self, tokens: TokenStream) -> Needed {
         let needed = tokens.into_iter().flat_map(|token| match token {
             TokenTree::Group(group) => self.needs(group.stream()),
-            TokenTree::Ident(word) => match self.params.iter().position(|own| *own == word) {
+            TokenTree::Ident(word) => match self.params.iter().position(|param| *param == word) {
                 Some(place) => Needed::from([place]),
                 None => self.types.get(&word.to_string()).cloned().unwrap_or_default(),
             },
@@ -48,8 +48,8 @@ impl Generic<'_> {
 
     /// The names of some parameters, in the order of the list.
     fn names(&self, needed: &Needed) -> Vec<&Ident> {
-        let own = self.params.iter().enumerate().filter(|(place, _)| needed.contains(place));
-        own.map(|(_, name)| name).collect()
+        let params = self.params.iter().enumerate().filter(|(place, _)| needed.contains(place));
+        params.map(|(_, name)| name).collect()
     }
 
     /// Analyses all types again. Returns whether it found that some need more parameters.
@@ -78,14 +78,14 @@ impl Generic<'_> {
 
     fn item(&mut self, item: &mut Item) {
         let needed = match item {
-            Item::Struct(own) => {
-                self.types.get(&own.ident.to_string()).cloned().unwrap_or_default()
+            Item::Struct(def) => {
+                self.types.get(&def.ident.to_string()).cloned().unwrap_or_default()
             }
-            Item::Enum(own) => self.types.get(&own.ident.to_string()).cloned().unwrap_or_default(),
-            Item::Impl(own) => self.needs(own.self_ty.to_token_stream()),
-            Item::Fn(own) => self.needs(own.sig.to_token_stream()),
-            Item::Macro(own) => {
-                own.mac.tokens = self.named(own.mac.tokens.clone());
+            Item::Enum(def) => self.types.get(&def.ident.to_string()).cloned().unwrap_or_default(),
+            Item::Impl(block) => self.needs(block.self_ty.to_token_stream()),
+            Item::Fn(function) => self.needs(function.sig.to_token_stream()),
+            Item::Macro(call) => {
+                call.mac.tokens = self.named(call.mac.tokens.clone());
                 return;
             }
             _ => Needed::new(),

@@ -11,8 +11,13 @@ use super::{facts, types};
 
 impl Scope<'_> {
     /// The application of a library function.
-    pub fn library(&self, own: Primitive, args: &[Expr], expr: &Expr) -> (TokenStream, Level) {
-        match (own, args) {
+    pub fn library(
+        &self,
+        primitive: Primitive,
+        args: &[Expr],
+        expr: &Expr,
+    ) -> (TokenStream, Level) {
+        match (primitive, args) {
             (Primitive::Length, [of]) if let Some(count) = self.counted(of) => count,
             (Primitive::Length | Primitive::MapSize, [of]) => {
                 let of = self.list(bare(of));
@@ -56,7 +61,7 @@ impl Scope<'_> {
                 let a = self.looked_at(a);
                 let b = self.looked_at(b);
                 let site = self.context.site(expr.span);
-                let module = match own {
+                let module = match primitive {
                     Primitive::SameLists => quote!(list::same_lists),
                     _ => quote!(list::same_bags),
                 };

@@ -393,10 +393,10 @@ impl Scope<'_> {
     /// Defines the components of a fold's final state as separate variables. The loop already uses
     /// the names in `parts`; a component that is not read afterwards keeps its name from the fold.
     pub fn folding(&self, parts: &[Pat], fold: &Fold) -> Option<TokenStream> {
-        let (FoldKind::Forward, Pat::Tuple(own)) = (fold.kind, &fold.state) else { return None };
-        let own = own.iter().map(|pat| if let Pat::Local(id) = pat { Some(*id) } else { None });
-        let own: Vec<_> = own.collect::<Option<_>>()?;
-        for (id, part) in own.iter().zip(parts) {
+        let (FoldKind::Forward, Pat::Tuple(pats)) = (fold.kind, &fold.state) else { return None };
+        let ids = pats.iter().map(|pat| if let Pat::Local(id) = pat { Some(*id) } else { None });
+        let ids: Vec<_> = ids.collect::<Option<_>>()?;
+        for (id, part) in ids.iter().zip(parts) {
             match part {
                 Pat::Local(name) if self.reads(*name) => self.rename(*id, self.local(*name)),
                 Pat::Local(_) | Pat::Wild => {}

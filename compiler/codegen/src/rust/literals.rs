@@ -51,8 +51,8 @@ pub fn tells(kind: &ExprKind) -> bool {
     match kind {
         ExprKind::Unary(op, _) => matches!(op, Unary::ToBag | Unary::ToList),
         ExprKind::Binary(op, ..) => matches!(op, Binary::Cons | Binary::Append),
-        ExprKind::Primitive(own, _) => {
-            matches!(own, Primitive::Nth | Primitive::Sign | Primitive::Content)
+        ExprKind::Primitive(primitive, _) => {
+            matches!(primitive, Primitive::Nth | Primitive::Sign | Primitive::Content)
         }
         ExprKind::And(..)
         | ExprKind::Or(..)

@@ -38,8 +38,8 @@ impl Context<'_> {
         let mut next = 0;
         while let Some(id) = found.get(next) {
             next += 1;
-            let own = self.machine(*id);
-            for kind in own.groups().flat_map(|(id, _)| own.kinds(id)) {
+            let machine = self.machine(*id);
+            for kind in machine.groups().flat_map(|(id, _)| machine.kinds(id)) {
                 if !found.contains(&kind) {
                     found.push(kind);
                 }

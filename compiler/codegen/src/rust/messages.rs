@@ -206,7 +206,7 @@ impl Context<'_> {
     pub(super) fn open_types<'t>(&self, parts: impl Iterator<Item = &'t Ty>) -> String {
         let parts: Vec<_> = parts.collect();
         let has = |name: &str| {
-            let is_it = |part: &Ty| matches!(part, Ty::Named(own) if *own == *name);
+            let is_it = |part: &Ty| matches!(part, Ty::Named(other) if *other == *name);
             parts.iter().any(|ty| facts::each_type(self.system, ty, &mut |part| is_it(part)))
         };
         let names = self.type_params().filter(|(open, _)| has(open.as_str()));

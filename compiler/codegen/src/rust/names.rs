@@ -127,18 +127,18 @@ impl RecordNames {
 
     /// Names a record after its declaration, after a variable that holds it, or after its fields.
     fn new(system: &System, ty: &Ty, types: &mut Set) -> Self {
-        let own = ty.fields().expect("it is a record");
+        let labels = ty.fields().expect("it is a record");
         let mut vars = system.machines.iter().flat_map(|machine| &machine.vars);
         let held = || vars.find(|var| var.ty == *ty).map(|var| &var.name);
         let name = match system.records.get(ty).or_else(held) {
             Some(name) => name.to_string(),
-            None => own.get(..2).unwrap_or(own).join("_"),
+            None => labels.get(..2).unwrap_or(labels).join("_"),
         };
         // A machine keeps its name.
         let is_machine = system.machines.iter().any(|machine| machine.name == name);
         let name = if is_machine { format!("{name}_state") } else { name };
         let mut fields = Set::new(&[]);
-        let fields = own.iter().map(|field| fields.snake(field)).collect();
+        let fields = labels.iter().map(|field| fields.snake(field)).collect();
         Self { ty: types.unimported(&name), fields }
     }
 }

@@ -50,10 +50,10 @@ impl MachineContext<'_> {
             let mut found = false;
             visit::each_stmt(stmts, &mut |stmt| {
                 found |= matches!(stmt.kind, StmtKind::Step { .. })
-                    || matches!(stmt.kind, StmtKind::Spawn { group: own, .. } if own == group);
+                    || matches!(stmt.kind, StmtKind::Spawn { group: other, .. } if other == group);
             });
             visit::each_expr(stmts, &mut |part| {
-                found |= matches!(part.kind, ExprKind::Childless(own) if own == group);
+                found |= matches!(part.kind, ExprKind::Childless(other) if other == group);
             });
             found
         };

@@ -18,7 +18,7 @@ impl Context<'_> {
     }
 
     fn record(&self, ty: &Ty) -> TokenStream {
-        let Ty::Record(own, types) = ty else { panic!("`{ty}` is no record") };
+        let Ty::Record(labels, types) = ty else { panic!("`{ty}` is no record") };
         let names = self.names.record(ty);
         let name = &names.ty;
         let fields = names.fields.iter().zip(types.iter()).map(|(name, ty)| {
@@ -30,7 +30,7 @@ impl Context<'_> {
         let is_datum = !has_functions && (self.facts.has_messages || !has(|it| *it == Ty::Msg));
         let copy = types::is_copy(ty).then(|| quote!(Copy,));
         let compared = (!has_functions).then(|| quote!(, PartialEq, Eq, PartialOrd, Ord, Hash));
-        let rows = names.fields.iter().zip(own.iter()).map(|(field, own)| named(field, own));
+        let rows = names.fields.iter().zip(labels.iter()).map(|(field, label)| named(field, label));
         let rows = tokens(&[rows.collect::<Vec<_>>().join(", ")]);
         let (unread, conversions) = match (is_datum, self.facts.is_given_record(ty)) {
             (true, _) => (None, quote!(evc_runtime::record!(#name { #rows });)),
@@ -42,7 +42,7 @@ impl Context<'_> {
         };
         let complex = types.iter().any(|ty| self.is_complex(ty)).then(types::complex);
         let doc = match self.system.records.get(ty) {
-            Some(own) => format!("The record `{}`.", printable(own)),
+            Some(declared) => format!("The record `{}`.", printable(declared)),
             None => "A record.".to_owned(),
         };
         let doc = docs([doc.as_str()]);
@@ -92,10 +92,10 @@ impl Scope<'_> {
         };
         let (base, _) = copies().find(|(from, _)| from.ty == *ty)?;
         let ExprKind::Local(id) = base.kind else { return None };
-        let own: Vec<_> = copies().filter(|(from, _)| from.is_same(base)).collect();
+        let shared: Vec<_> = copies().filter(|(from, _)| from.is_same(base)).collect();
         let is_free = |value: &Expr| types::is_copy(&value.ty) || self.is_last(value);
-        let is_base = own.len() > 1
-            && own.iter().all(|(_, value)| is_free(value))
+        let is_base = shared.len() > 1
+            && shared.iter().all(|(_, value)| is_free(value))
             && !self.borrowed.contains(&id)
             && !self.is_lazy(id);
         is_base.then_some(base)
@@ -126,7 +126,7 @@ impl Scope<'_> {
 /// If a value is the field at index `at` of a record, returns the record.
 fn copied(at: usize, value: &Expr) -> Option<&Expr> {
     match &value.kind {
-        ExprKind::Unary(Unary::Field(own), record) if *own as usize == at => Some(record),
+        ExprKind::Unary(Unary::Field(index), record) if *index as usize == at => Some(record),
         _ => None,
     }
 }

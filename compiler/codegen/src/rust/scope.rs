@@ -71,28 +71,28 @@ impl<'a> Scope<'a> {
     }
 
     /// The scope in which a machine is constructed: its variables are still locals.
-    pub fn start(own: MachineContext<'a>) -> Self {
-        let mut taken = own.context.names.locals(&["loc", "params"]);
-        taken.take(own.names.vars.iter().map(ToString::to_string));
-        let machine = own.machine;
+    pub fn start(context: MachineContext<'a>) -> Self {
+        let mut taken = context.context.names.locals(&["loc", "params"]);
+        taken.take(context.names.vars.iter().map(ToString::to_string));
+        let machine = context.machine;
         let starts = machine.vars.iter().filter_map(|var| var.init.as_ref());
         let exprs: Vec<_> = starts.chain([&machine.placement]).collect();
         let locals = &machine.locals;
-        let mut scope = Self::new(own.context, Some(own), locals, &mut taken, &[], &exprs);
+        let mut scope = Self::new(context.context, Some(context), locals, &mut taken, &[], &exprs);
         scope.moves = Moves::in_exprs(&exprs);
         scope
     }
 
     /// The scope of a machine's method.
     pub fn method(
-        own: MachineContext<'a>,
+        machine: MachineContext<'a>,
         locals: &[Local],
         taken: &mut Set,
         body: &[Stmt],
     ) -> Self {
         let mut exprs = Vec::new();
         visit::each_stmt(body, &mut |stmt| exprs.extend(visit::exprs(stmt)));
-        let mut scope = Self::new(own.context, Some(own), locals, taken, body, &exprs);
+        let mut scope = Self::new(machine.context, Some(machine), locals, taken, body, &exprs);
         scope.moves = Moves::in_block(body);
         scope.view.set(View::Method);
         scope
@@ -111,7 +111,7 @@ impl<'a> Scope<'a> {
         // because a machine can have many variables.
         let is_function = |kind: &ExprKind| matches!(kind, ExprKind::Lambda(..));
         let captures = exprs.iter().any(|expr| visit::any(expr, &is_function));
-        let vars = own.iter().flat_map(|own| &own.names.vars);
+        let vars = own.iter().flat_map(|machine| &machine.names.vars);
         let vars = vars.flat_map(|name| [name.to_string(), format!("next_{name}")]);
         let captured = ["params".to_owned(), "loc".to_owned()].into_iter().chain(vars);
         let captured = captured.filter(|_| captures);
@@ -201,16 +201,16 @@ impl<'a> Scope<'a> {
 
     /// Gives a local another name.
     pub fn rename(&self, id: LocalId, name: Ident) {
-        if let Some(own) = self.locals.borrow_mut().get_mut(id.index()) {
-            *own = name;
+        if let Some(local) = self.locals.borrow_mut().get_mut(id.index()) {
+            *local = name;
         }
     }
 
     /// Generates reads of a local as reads of a component of a variable.
     pub fn is_part(&self, id: LocalId, var: VarId, index: usize) {
-        let own = self.machine();
-        let field = own.fields(var).get(index);
-        let var = own.names.vars.get(var.index());
+        let machine = self.machine();
+        let field = machine.fields(var).get(index);
+        let var = machine.names.vars.get(var.index());
         self.stand_for(id, quote!(self.#var.#field));
     }
 
@@ -305,15 +305,16 @@ impl<'a> Scope<'a> {
 
     /// The precomputed result of a parameter for the machine's location, if there is one.
     pub fn constant(&self, id: ParamId) -> Option<TokenStream> {
-        let own = self.own.filter(|own| own.is_root() && self.view.get() == View::Method)?;
-        let name = own.names.constants.get(id.index());
+        let machine =
+            self.own.filter(|machine| machine.is_root() && self.view.get() == View::Method)?;
+        let name = machine.names.constants.get(id.index());
         Some(quote!(self.#name))
     }
 
     /// Whether a variable contains the machine's location, if that is precomputed.
     pub fn membership(&self, id: VarId) -> Option<TokenStream> {
-        let own = self.own.filter(|_| self.view.get() == View::Method)?;
-        let (_, name) = own.memberships().into_iter().find(|(var, _)| *var == id)?;
+        let machine = self.own.filter(|_| self.view.get() == View::Method)?;
+        let (_, name) = machine.memberships().into_iter().find(|(var, _)| *var == id)?;
         Some(quote!(self.#name))
     }
 
@@ -450,12 +451,12 @@ fn block_changes(block: &[Stmt], closures: &mut BTreeSet<LocalId>) {
         visit::blocks(stmt).into_iter().for_each(|inner| block_changes(inner, closures));
         let StmtKind::Let(Pat::Local(id), value) = &stmt.kind else { continue };
         let rest = block.get(at + 1..).unwrap_or_default();
-        let last = rest.iter().rposition(|own| visit::reads(std::slice::from_ref(own), *id));
+        let last = rest.iter().rposition(|later| visit::reads(std::slice::from_ref(later), *id));
         let held = last.and_then(|last| rest.get(..=last)).unwrap_or_default();
         let mut changes = false;
-        visit::each_stmt(held, &mut |own| {
+        visit::each_stmt(held, &mut |later| {
             changes |= !matches!(
-                own.kind,
+                later.kind,
                 StmtKind::Let(..) | StmtKind::If(..) | StmtKind::Case(..) | StmtKind::For(..)
             );
         });

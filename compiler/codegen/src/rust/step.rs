@@ -25,11 +25,11 @@ pub struct Needs {
 }
 
 impl Needs {
-    pub fn of(own: MachineContext<'_>, action: &Action) -> Self {
+    pub fn of(machine: MachineContext<'_>, action: &Action) -> Self {
         let authentic = reads(action, &|kind| *kind == ExprKind::Authentic);
         let mut needs = Self { message: false, authentic, out: false };
         visit::each_stmt(&action.body, &mut |stmt| match &stmt.kind {
-            StmtKind::Step { group, message, into } if own.group(*group).is_some() => {
+            StmtKind::Step { group, message, into } if machine.group(*group).is_some() => {
                 needs.message |= message.is_none();
                 needs.out |= into.is_none();
             }
@@ -182,9 +182,9 @@ impl MachineContext<'_> {
                     let call = self.handled(action, &args, by_ref);
                     arms.push(quote!(Msg::#variant #pattern => #call));
                 }
-                own => {
+                action => {
                     let parts = (count > 0).then(|| quote!((..)));
-                    left(own.or(of_others), quote!(Msg::#variant #parts));
+                    left(action.or(of_others), quote!(Msg::#variant #parts));
                 }
             }
         }

@@ -168,9 +168,9 @@ impl MachineContext<'_> {
         let ty = self.group_type(id);
         let is_single = kinds.len() == 1;
         let arms = kinds.iter().filter_map(|kind| {
-            let own = self.context.machine(*kind);
-            let number = own.number()?;
-            let name = &own.names.ty;
+            let machine = self.context.machine(*kind);
+            let number = machine.number()?;
+            let name = &machine.names.ty;
             let variant = (!is_single).then(|| quote!(.map(#ty::#name)));
             Some(quote!(#number => #name::restored(params, input) #variant,))
         });

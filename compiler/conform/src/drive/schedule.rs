@@ -71,7 +71,8 @@ impl Schedule {
     /// The next step; `None` if nothing can happen.
     pub fn next(&mut self, run: &Run<'_>) -> Option<Move> {
         let in_flight = self.in_flight(run);
-        let has_actions = run.model.messages.iter().any(|own| own.direction == Direction::Action);
+        let has_actions =
+            run.model.messages.iter().any(|message| message.direction == Direction::Action);
         let acting = run.model.nodes().filter(|node| match *node == self.driven {
             true => has_actions,
             false => !run.offers(*node, run.state(*node)).is_empty(),
@@ -79,8 +80,8 @@ impl Schedule {
         let acting: Vec<Loc> = acting.collect();
         let clients = self.left.clients.iter().filter(|(times, _)| *times > 0).count();
         let weight = |envelope: &Envelope| if envelope.is_local() { 1 } else { MESSAGE_WEIGHT };
-        let total =
-            in_flight.iter().map(|own| weight(own)).sum::<u64>() + (acting.len() + clients) as u64;
+        let total = in_flight.iter().map(|envelope| weight(envelope)).sum::<u64>()
+            + (acting.len() + clients) as u64;
         if total == 0 {
             return None;
         }
@@ -120,7 +121,7 @@ impl Schedule {
         let all = run.model.nodes().flat_map(|node| run.inbox(node).all());
         let mut links = BTreeSet::new();
         let mut found = Vec::new();
-        for envelope in all.filter(|own| run.is_alive(own)) {
+        for envelope in all.filter(|envelope| run.is_alive(envelope)) {
             let is_linked = envelope.from.is_some() && !envelope.is_local();
             let count = *arrivals.entry(envelope.id).or_insert_with(|| match is_linked {
                 true if rng.chance(left.loss) => 0,

@@ -30,7 +30,9 @@ impl Usage {
         for (span, (path, _)) in &self.0 {
             missing.entry(path).or_insert(*span);
         }
-        missing.retain(|path, _| !self.0.values().any(|(own, is_found)| *is_found && own == *path));
+        missing.retain(|path, _| {
+            !self.0.values().any(|(other, is_found)| *is_found && other == *path)
+        });
         let warning = |(path, span)| {
             let message = format!("no line that this text applies to has a member `{path}`");
             let found = Diagnostic::warning(codes::UNUSED, span, message).here("not compared");
@@ -112,7 +114,7 @@ impl<'a> Filler<'a> {
             (Form::Applied(name, inner), Ty::Named(data))
                 if let Named::Data(constructors) = model.named(data) =>
             {
-                let Some((_, ty)) = constructors.iter().find(|(own, _)| own == name) else {
+                let Some((_, ty)) = constructors.iter().find(|(known, _)| known == name) else {
                     let names: Vec<_> = constructors.iter().map(|(name, _)| name).collect();
                     let hint = alternatives(name, "constructor", "constructors", &names);
                     return Err(unknown(codes::UNKNOWN_NAME, span, "constructor", name, hint));
@@ -233,8 +235,8 @@ impl<'a> Filler<'a> {
             Ty::Map(key, value) => (Collection::Map, key, Some(&**value)),
             _ => panic!("`{ty}` is a collection"),
         };
-        let entry = |key: Pattern, own: Pattern| match kind {
-            Collection::Map => Pattern::Product(None, vec![key, own]),
+        let entry = |key: Pattern, value: Pattern| match kind {
+            Collection::Map => Pattern::Product(None, vec![key, value]),
             Collection::List | Collection::Bag => key,
         };
         let any_value = || value.map_or(Pattern::Any, Pattern::any);
@@ -250,13 +252,13 @@ impl<'a> Filler<'a> {
             return Ok(Pattern::collection(kind, all.collect::<Filled<_>>()?));
         }
         let mut all = Vec::new();
-        for (key, own) in elements {
-            let own = match (own, value) {
+        for (key, template) in elements {
+            let filled = match (template, value) {
                 (None, _) => any_value(),
-                (Some(own), Some(value)) => self.pattern(own, value)?,
+                (Some(template), Some(value)) => self.pattern(template, value)?,
                 (Some(_), None) => return Err(wrong_type(span, ty)),
             };
-            all.push(entry(self.pattern(key, element)?, own));
+            all.push(entry(self.pattern(key, element)?, filled));
         }
         Ok(Pattern::collection(kind, all))
     }

@@ -74,8 +74,9 @@ impl Inbox {
         for (_, equal) in contents.filter(|(message, _)| wanted.body.fits(&message.body)) {
             let start = found.len();
             for envelope in equal.values() {
-                let is_new =
-                    || found.iter().skip(start).all(|own: &Rc<Envelope>| own.from != envelope.from);
+                let is_new = || {
+                    found.iter().skip(start).all(|other: &Rc<Envelope>| other.from != envelope.from)
+                };
                 if wanted.fits(&envelope.message, envelope.from) && allows(envelope) && is_new() {
                     found.push(Rc::clone(envelope));
                     if wanted.peer.is_some() {

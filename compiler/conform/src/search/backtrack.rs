@@ -157,9 +157,11 @@ impl Search<'_> {
             return false;
         }
         self.trail.has_races = true;
-        let present = self.run.inbox(line.node).fitting(wanted, |own| self.run.is_alive(own));
+        let present =
+            self.run.inbox(line.node).fitting(wanted, |envelope| self.run.is_alive(envelope));
         let mut later = self.trail.withdrawn.fitting(line.node, wanted);
-        later.any(|sent| present.iter().all(|own| !own.is_like(sent) || own.from != sent.from))
+        later
+            .any(|sent| present.iter().all(|other| !other.is_like(sent) || other.from != sent.from))
     }
 
     /// Whether the current state was found to have no continuation.
@@ -178,8 +180,8 @@ impl Search<'_> {
         self.run.count_step();
         let node = |(node, queue): (&Loc, &Queue)| {
             let inbox = self.run.inbox(*node);
-            let is_awaited = |own: &&Rc<Envelope>| queue.awaited > 0 && own.id >= queue.awaited;
-            let awaited = inbox.all().rev().take_while(is_awaited).map(|own| own.fingerprint());
+            let is_awaited = |sent: &&Rc<Envelope>| queue.awaited > 0 && sent.id >= queue.awaited;
+            let awaited = inbox.all().rev().take_while(is_awaited).map(|sent| sent.fingerprint());
             let awaited = (queue.awaited > 0).then(|| awaited.fold(0, u64::wrapping_add));
             fingerprint(&(queue.lines.len(), self.run.state(*node), inbox.fingerprint, awaited))
         };

@@ -95,21 +95,22 @@ impl Search<'_> {
             let lines = self.queues.get(&node).into_iter().flat_map(|queue| &queue.lines);
             lines.take(RECENT_ENTRIES).map(|line| &line.statement)
         };
-        let is_alike = |own: &Described, peer: Option<Loc>| {
-            own.kind == wanted.kind
-                && own.body.overlaps(&wanted.body)
-                && own.peer.zip(peer).is_none_or(|(a, b)| a == b)
+        let is_alike = |other: &Described, peer: Option<Loc>| {
+            other.kind == wanted.kind
+                && other.body.overlaps(&wanted.body)
+                && other.peer.zip(peer).is_none_or(|(a, b)| a == b)
         };
         let senders = self
             .run
             .model
             .nodes()
-            .filter(|own| *own != line.node && wanted.peer.is_none_or(|it| it == *own));
-        let sends = senders
-            .flat_map(next)
-            .filter(|own| matches!(own, Statement::Sends(it) if is_alike(it, Some(line.node))));
-        let receipts = next(line.node)
-            .filter(|own| matches!(own, Statement::Receives(it) if is_alike(it, wanted.peer)));
+            .filter(|node| *node != line.node && wanted.peer.is_none_or(|it| it == *node));
+        let sends = senders.flat_map(next).filter(
+            |statement| matches!(statement, Statement::Sends(it) if is_alike(it, Some(line.node))),
+        );
+        let receipts = next(line.node).filter(
+            |statement| matches!(statement, Statement::Receives(it) if is_alike(it, wanted.peer)),
+        );
         sends.count() >= receipts.count()
     }
 
@@ -126,13 +127,14 @@ impl Search<'_> {
         let recent = run.history(node).iter().rev().take(RECENT_ENTRIES);
         let mut taken =
             recent.filter(|entry| entry.line.is_none()).filter_map(|entry| entry.received());
-        if !run.inbox(node).fitting(wanted, |own| run.is_alive(own)).is_empty()
+        if !run.inbox(node).fitting(wanted, |envelope| run.is_alive(envelope)).is_empty()
             || !inputs(run.model, node, wanted).is_empty()
-            || !is_late && taken.any(|own| wanted.fits(&own.message, own.from))
+            || !is_late && taken.any(|envelope| wanted.fits(&envelope.message, envelope.from))
         {
             return true;
         }
-        let may_send = |own: &Loc| *own != node && wanted.peer.is_none_or(|peer| peer == *own);
+        let may_send =
+            |sender: &Loc| *sender != node && wanted.peer.is_none_or(|peer| peer == *sender);
         let senders: Vec<Loc> = run.model.nodes().filter(may_send).collect();
         let send = Described { peer: Some(node), ..wanted.clone() };
         let omits = &self.options.omits;

@@ -185,7 +185,7 @@ impl<'a, 'm> Repair<'a, 'm> {
     /// Whether the search has not been in this state with as many edits left.
     fn is_new(&mut self, place: Place, distance: u32) -> bool {
         self.run.count_step();
-        let owed: Vec<u64> = self.run.owed.iter().map(|own| own.id).collect();
+        let owed: Vec<u64> = self.run.owed.iter().map(|sent| sent.id).collect();
         let state =
             fingerprint(&(place, self.run.state(self.node), owed, self.received, self.has_sent()));
         let is_new = self.visited.get(&state).is_none_or(|known| *known < distance);
@@ -271,7 +271,7 @@ impl<'a, 'm> Repair<'a, 'm> {
         match trigger {
             Trigger::Receipt(old) => {
                 let wanted = Described::exactly(&old.message, old.from);
-                let allows = |own: &Envelope| self.run.is_alive(own) && self.is_causal(own);
+                let allows = |sent: &Envelope| self.run.is_alive(sent) && self.is_causal(sent);
                 self.run
                     .inbox(self.node)
                     .fitting(&wanted, allows)
@@ -294,15 +294,15 @@ impl<'a, 'm> Repair<'a, 'm> {
         let model = run.model;
         let mut seen = BTreeSet::new();
         let arrived = run.inbox(*node).all().rev();
-        let arrived = arrived.filter(|own| {
-            is_omitted(omits, &own.message) && run.is_alive(own) && self.is_causal(own)
+        let arrived = arrived.filter(|sent| {
+            is_omitted(omits, &sent.message) && run.is_alive(sent) && self.is_causal(sent)
         });
-        let arrived = arrived.filter(|own| seen.insert(&own.message)).take(effort.messages);
+        let arrived = arrived.filter(|sent| seen.insert(&sent.message)).take(effort.messages);
         let mut all: Vec<Trigger> = arrived.cloned().map(Trigger::Receipt).collect();
         all.reverse();
 
         let mut actions: Vec<Message> =
-            run.owed.iter().filter_map(|own| self.causes.get(&own.id)).cloned().collect();
+            run.owed.iter().filter_map(|sent| self.causes.get(&sent.id)).cloned().collect();
         let offers = self.offers();
         actions.retain(|action| offers.contains(action));
         if let Goal::Send(wanted) = self.goal {
@@ -326,7 +326,7 @@ impl<'a, 'm> Repair<'a, 'm> {
         let is_of_use = |sent: &Rc<Envelope>| {
             let fits = |wanted: &Described| wanted.fits(&sent.message, Some(sent.to));
             sent.is_local()
-                || self.run.owed.iter().any(|own| own.is_like(sent))
+                || self.run.owed.iter().any(|owed| owed.is_like(sent))
                 || matches!(self.goal, Goal::Send(wanted) if fits(wanted))
                 || segment
                     .line
@@ -358,7 +358,7 @@ impl<'a, 'm> Repair<'a, 'm> {
         self.run
             .owed
             .iter()
-            .all(|own| self.dependencies.ranks.get(&own.id).is_some_and(|own| *own > rank))
+            .all(|sent| self.dependencies.ranks.get(&sent.id).is_some_and(|other| *other > rank))
     }
 }
 
@@ -407,8 +407,9 @@ impl Dependencies {
                     continue;
                 }
                 let history = run.history(envelope.to);
-                let is_receipt =
-                    |entry: &Rc<Entry>| entry.received().is_some_and(|own| own.id == envelope.id);
+                let is_receipt = |entry: &Rc<Entry>| {
+                    entry.received().is_some_and(|received| received.id == envelope.id)
+                };
                 let all = history.iter().enumerate().rev().filter(|(_, entry)| is_receipt(entry));
                 // If a receipt is forgotten, all entries may depend on it.
                 let start = all.map(|(at, _)| at).nth(receipts - 1).unwrap_or(0);

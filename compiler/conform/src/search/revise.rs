@@ -42,7 +42,8 @@ impl Search<'_> {
             return false;
         }
         let past = self.past();
-        let guesses = past.iter().enumerate().rev().filter(|(_, own)| is_guessed_input(&own.entry));
+        let guesses =
+            past.iter().enumerate().rev().filter(|(_, event)| is_guessed_input(&event.entry));
         let guesses: Vec<_> = guesses.take(GUESSES_MAX).collect();
         // The earliest comes first, because its value has had the most time to spread.
         for (at, guess) in guesses.into_iter().rev() {
@@ -77,7 +78,8 @@ impl Search<'_> {
     /// Takes back an event and all that depend on it, and infers an input in its place.
     fn replace(&mut self, guess: &Past, input: Message) {
         let node = guess.node;
-        let position = self.run.history(node).iter().rposition(|own| Rc::ptr_eq(own, &guess.entry));
+        let position =
+            self.run.history(node).iter().rposition(|entry| Rc::ptr_eq(entry, &guess.entry));
         // The first entry stays: it holds the state before all entries that can be revised.
         let position = position.expect("the history has its events").max(1);
         for line in self.run.retract(node, position) {
@@ -126,7 +128,7 @@ fn repeat<'p>(
     let mut messages: BTreeMap<u64, Rc<Envelope>> = BTreeMap::new();
     for Past { node, before, entry } in events {
         let event = entry.event.as_ref().expect("the past consists of events");
-        let other = entry.received().and_then(|own| messages.get(&own.id)).cloned();
+        let other = entry.received().and_then(|received| messages.get(&received.id)).cloned();
         let other = input.take().or(other.map(Trigger::Receipt));
         if other.is_none() && !states.contains_key(node) {
             continue;

@@ -63,7 +63,10 @@ impl Supply {
                     it.to == to
                 });
             all.extend(
-                found.into_iter().rev().filter(|own| seen.insert(own.envelope.message.clone())),
+                found
+                    .into_iter()
+                    .rev()
+                    .filter(|supply| seen.insert(supply.envelope.message.clone())),
             );
         }
         all
@@ -113,7 +116,10 @@ impl Supply {
 }
 
 fn position(run: &Run<'_>, node: Loc, entry: &Rc<Entry>) -> usize {
-    run.history(node).iter().rposition(|own| Rc::ptr_eq(own, entry)).expect("its history has it")
+    run.history(node)
+        .iter()
+        .rposition(|other| Rc::ptr_eq(other, entry))
+        .expect("its history has it")
 }
 
 fn is_same(one: &NodeState, other: &NodeState) -> bool {

@@ -48,19 +48,21 @@ impl Withdrawn {
             parts.iter().zip(0..).filter_map(|(part, at)| part.as_ref().map(|_| at)).collect();
         let index = self.indices.entry((wanted.kind, selected.clone())).or_default();
         let new = self.all.iter().skip(index.count);
-        for envelope in new.filter(|own| Kind::of(&own.message) == Some(wanted.kind)) {
-            let own = components(&envelope.message.body);
-            let own: Vec<&Value> = selected.iter().filter_map(|at| own.get(*at)).collect();
+        for envelope in new.filter(|envelope| Kind::of(&envelope.message) == Some(wanted.kind)) {
+            let values = components(&envelope.message.body);
+            let key: Vec<&Value> = selected.iter().filter_map(|at| values.get(*at)).collect();
             index
                 .messages
-                .entry(fingerprint(&(envelope.to, own)))
+                .entry(fingerprint(&(envelope.to, key)))
                 .or_default()
                 .push(Rc::clone(envelope));
         }
         index.count = self.all.len();
         let given: Vec<&Value> = parts.iter().flatten().collect();
         let found = index.messages.get(&fingerprint(&(to, given))).into_iter().flatten();
-        found.filter(move |own| own.to == to && wanted.fits(&own.message, own.from))
+        found.filter(move |envelope| {
+            envelope.to == to && wanted.fits(&envelope.message, envelope.from)
+        })
     }
 }
 

@@ -21,7 +21,8 @@ impl Jobs<'_> {
     /// The lines of a shell script that runs the part whose number a variable has. A verdict is no
     /// failure of the job, so that the part is not run again.
     fn script(&self, variable: &str) -> String {
-        let arguments: Vec<String> = self.arguments.iter().map(|own| shell_word(own)).collect();
+        let arguments: Vec<String> =
+            self.arguments.iter().map(|argument| shell_word(argument)).collect();
         format!(
             "evc {} --part \"${variable}/{}\"\ncase $? in 0 | 1 | 3) ;; *) exit 1 ;; esac\n",
             arguments.join(" "),

@@ -298,9 +298,9 @@ impl Checker {
     fn not_configurable(&mut self, name: &str, place: Span, why: &str) {
         let message = format!("the parameter `{name}` cannot be given by a configuration");
         let found = Diagnostic::error(codes::NOT_CONFIGURABLE, place, message).here(why);
-        let own = self.hir().name.clone().unwrap_or_else(|| "…".into());
+        let included = self.hir().name.clone().unwrap_or_else(|| "…".into());
         self.found.push(found.help(format!(
-            "give it in a specification with `include {own} where {name} = …`, and run that one"
+            "give it in a specification with `include {included} where {name} = …`, and run that one"
         )));
     }
 

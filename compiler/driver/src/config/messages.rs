@@ -265,7 +265,7 @@ impl Checker {
     /// The message with the given header.
     fn declared(&self, tokens: &[String]) -> Option<MessageId> {
         let same = |message: &hir::Message| {
-            self.configuration.tokens_of(message).is_some_and(|own| own == tokens)
+            self.configuration.tokens_of(message).is_some_and(|header| header == tokens)
         };
         let at = self.hir().messages.iter().position(same)?;
         Some(MessageId(at as u32))
@@ -278,8 +278,8 @@ impl Checker {
         for body in hir.defs.iter().map(|def| &def.body).chain(&hir.main) {
             body.each(&mut |part| {
                 if let ExprKind::Component(id, Component::Base | Component::Verify) = part.kind {
-                    let own = self.configuration.tokens_of(&hir[id]);
-                    is_received |= own.is_none_or(|own| own == tokens);
+                    let header = self.configuration.tokens_of(&hir[id]);
+                    is_received |= header.is_none_or(|header| header == tokens);
                 }
             });
         }

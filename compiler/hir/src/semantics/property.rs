@@ -222,8 +222,8 @@ impl<'a> Writer<'a> {
     }
 
     fn variable(&self, id: LocalId) -> String {
-        let own = || self.hir[id].name.to_string();
-        self.named.get(&id).cloned().unwrap_or_else(own)
+        let declared = || self.hir[id].name.to_string();
+        self.named.get(&id).cloned().unwrap_or_else(declared)
     }
 
     /// A class or proposition named by an identifier, applied to variables.

@@ -17,7 +17,7 @@ pub struct Record<'t> {
 impl Record<'_> {
     /// The place of a field, from 0.
     pub fn position(self, field: &str) -> Option<usize> {
-        self.fields.iter().position(|own| own == field)
+        self.fields.iter().position(|name| name == field)
     }
 
     /// The type of a field.

@@ -80,7 +80,7 @@ impl Printer<'_> {
         if self.types.is_interface_at(ty, self.moment) {
             return "Interface".to_owned();
         }
-        let (text, own) = match self.types.view_at(ty, self.moment) {
+        let (text, precedence) = match self.types.view_at(ty, self.moment) {
             View::Var | View::Generic(_) => (self.variable(ty), Precedence::Atom),
             View::Con(Con::Arrow, [from, to]) => {
                 // `A + B -> C` would read `A + (B -> C)`.
@@ -129,7 +129,7 @@ impl Printer<'_> {
                 (text, Precedence::Atom)
             }
         };
-        if own < at { format!("({text})") } else { text }
+        if precedence < at { format!("({text})") } else { text }
     }
 
     /// The alias of a record type, or its fields.

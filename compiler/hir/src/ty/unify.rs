@@ -107,7 +107,7 @@ impl Types {
         }
         match self.node(ty) {
             Node::Var { level: old } if *old > level => self.try_set(ty, Node::Var { level }),
-            Node::Rigid { level: own, .. } if *own > level => {
+            Node::Rigid { level: old, .. } if *old > level => {
                 if !self.leave_to_outer(ty) {
                     return Err(Clash::Escape(ty));
                 }
@@ -146,7 +146,7 @@ impl Types {
     pub fn hold(&mut self, ty: TyId, level: u32) {
         let ty = self.shallow(ty);
         match self.node(ty) {
-            Node::Var { level: own } if *own > level => {
+            Node::Var { level: old } if *old > level => {
                 self.set(ty, Node::Var { level });
             }
             Node::Con(_, args) => {
@@ -168,12 +168,12 @@ impl Types {
     fn generalise_into(&mut self, ty: TyId, level: u32, found: &mut Found) {
         let ty = self.shallow(ty);
         match self.node(ty) {
-            Node::Var { level: own } if *own > level => {
+            Node::Var { level: old } if *old > level => {
                 let generic = self.new_generic();
                 self.set(ty, Node::Generic(generic));
                 found.add(generic);
             }
-            Node::Rigid { level: own, generic, .. } if *own > level => {
+            Node::Rigid { level: old, generic, .. } if *old > level => {
                 let generic = *generic;
                 self.set(ty, Node::Generic(generic));
                 found.add(generic);

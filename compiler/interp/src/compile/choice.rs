@@ -80,7 +80,7 @@ impl Compiler<'_> {
                     full(frame)
                 }
                 (Arms::Data(arms), Value::Data(name, part)) => {
-                    let arm = arms.iter().find(|(own, ..)| own == name.as_str());
+                    let arm = arms.iter().find(|(tag, ..)| tag == name.as_str());
                     let Some((_, pat, arm)) = arm else { return Err(ill_typed.clone()) };
                     frame.bind_owned(pat, Arc::unwrap_or_clone(part));
                     arm(frame)

@@ -113,7 +113,7 @@ impl Compiler<'_> {
                 self.reordered(*op, expr, list)
             }
             ExprKind::Fold(fold) => self.fold(expr, fold),
-            ExprKind::Primitive(own, args) => self.primitive(expr, *own, args),
+            ExprKind::Primitive(primitive, args) => self.primitive(expr, *primitive, args),
             ExprKind::Invoke(id, args) => self.invoke(expr, *id, args),
             ExprKind::Lambda(pat, body) => self.lambda(expr, pat, body),
             ExprKind::Call(function, argument) => self.call(expr, function, argument),
@@ -136,7 +136,7 @@ impl Compiler<'_> {
         let record = self.operand(record);
         Box::new(move |frame| {
             record.inspect(frame, |_, record| {
-                match record.components().and_then(|own| own.get(at)) {
+                match record.components().and_then(|fields| fields.get(at)) {
                     Some(field) => Ok(copy(field)),
                     None => Err(open::instead_of("a record", record)),
                 }
@@ -320,7 +320,9 @@ impl Compiler<'_> {
         }
         let element = self.operand(element);
         Box::new(move |frame| {
-            bag.inspect_with(&element, frame, |_, bag, own| has_element(bag, own, &ill_typed))
+            bag.inspect_with(&element, frame, |_, bag, element| {
+                has_element(bag, element, &ill_typed)
+            })
         })
     }
 }

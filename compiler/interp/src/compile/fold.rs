@@ -22,9 +22,9 @@ impl Compiler<'_> {
                 Box::new(move |frame| {
                     let mut result = start(frame)?;
                     let elements = elements(list(frame)?, &ill_typed)?;
-                    for own in elements.iter() {
+                    for value in elements.iter() {
                         frame.bind_owned(&state, result);
-                        frame.bind(&element, own);
+                        frame.bind(&element, value);
                         result = step(frame)?;
                     }
                     Ok(result)
@@ -36,9 +36,9 @@ impl Compiler<'_> {
                     let mut result = start(frame)?;
                     let mut written = Vec::new();
                     let elements = elements(list(frame)?, &ill_typed)?;
-                    for own in elements.iter() {
+                    for value in elements.iter() {
                         frame.bind_owned(&state, result);
-                        frame.bind(&element, own);
+                        frame.bind(&element, value);
                         let made = step(frame)?;
                         let parts = if let Value::Tuple(parts) = &made { &parts[..] } else { &[] };
                         let [next, Value::List(part)] = parts else {
@@ -56,11 +56,11 @@ impl Compiler<'_> {
                 Box::new(move |frame| {
                     let mut result = Ok(start(frame)?);
                     let elements = elements(list(frame)?, &ill_typed)?;
-                    for (index, own) in elements.iter().enumerate().rev() {
+                    for (index, value) in elements.iter().enumerate().rev() {
                         if let Pat::Local(id) = state {
                             frame.let_lazy(id, result);
                         }
-                        frame.bind(&element, own);
+                        frame.bind(&element, value);
                         if tail != Pat::Wild {
                             let behind = elements.get(index + 1..).unwrap_or_default();
                             frame.bind_owned(&tail, Value::List(behind.into()));
@@ -90,11 +90,11 @@ impl Compiler<'_> {
         Some(Box::new(move |frame| {
             let mut found = start(frame)?;
             let elements = elements(list(frame)?, &ill_typed)?;
-            for own in elements.iter() {
+            for value in elements.iter() {
                 if found {
                     break;
                 }
-                frame.bind(&element, own);
+                frame.bind(&element, value);
                 found = test(frame)?;
             }
             Ok(Value::Bool(found))

@@ -75,8 +75,8 @@ impl Compiler<'_> {
                     scratch.set_local(*id, value.clone());
                 }
                 let message = Message { index: None, body: Value::Unit, authentic };
-                let own = Event::new(&compiled, &message, first);
-                let event = Event { is_open, is_vague, ..own };
+                let plain = Event::new(&compiled, &message, first);
+                let event = Event { is_open, is_vague, ..plain };
                 let mut inner = Frame::closed(event, loc, &when, scratch, pool);
                 inner.bind_owned(&pat, argument);
                 let result = within_value(|| body(&mut inner));
@@ -100,7 +100,7 @@ impl Compiler<'_> {
         Box::new(move |frame| {
             let function = function(frame)?;
             let function = match &function {
-                Value::Function(own) if !(frame.event.is_open && wants(&function)) => own,
+                Value::Function(callee) if !(frame.event.is_open && wants(&function)) => callee,
                 _ => return Err(unusable(&function, &ill_typed)),
             };
             let result = function.call_at(argument(frame)?, ill_typed.site)?;

@@ -41,7 +41,12 @@ impl Compiler<'_> {
         Some(Lookup { key: self.operand(key), map: self.operand(map), ill_typed })
     }
 
-    pub(super) fn primitive(&self, expr: &Expr, own: Primitive, args: &[Expr]) -> Code<Value> {
+    pub(super) fn primitive(
+        &self,
+        expr: &Expr,
+        primitive: Primitive,
+        args: &[Expr],
+    ) -> Code<Value> {
         if let Some(find) = self.lookup(expr) {
             return Box::new(move |frame| find.inspect(frame, |value| found(value.cloned())));
         }
@@ -51,7 +56,7 @@ impl Compiler<'_> {
         let a = next();
         let b = next();
         let c = next();
-        match own {
+        match primitive {
             Primitive::Length | Primitive::MapSize => Box::new(move |frame| {
                 let count = match a(frame)? {
                     Value::List(elements) => elements.len(),
@@ -83,9 +88,9 @@ impl Compiler<'_> {
             | Primitive::MapFind
             | Primitive::MapPut
             | Primitive::MapRemove
-            | Primitive::MapEntries => of_maps(expr, own, [a, b, c], ill_typed),
+            | Primitive::MapEntries => of_maps(expr, primitive, [a, b, c], ill_typed),
             Primitive::Sign | Primitive::Signer | Primitive::Content | Primitive::Digest => {
-                of_signed(own, [a, b], ill_typed)
+                of_signed(primitive, [a, b], ill_typed)
             }
             Primitive::SameLists => {
                 Box::new(move |frame| match (a(frame)?, b(frame)?, c(frame)?) {
@@ -107,9 +112,14 @@ impl Compiler<'_> {
     }
 }
 
-fn of_maps(expr: &Expr, own: Primitive, args: [Code<Value>; 3], ill_typed: Fault) -> Code<Value> {
+fn of_maps(
+    expr: &Expr,
+    primitive: Primitive,
+    args: [Code<Value>; 3],
+    ill_typed: Fault,
+) -> Code<Value> {
     let [a, b, c] = args;
-    match own {
+    match primitive {
         Primitive::MapEmpty => {
             let empty = Value::Map(Map::EMPTY);
             Box::new(move |_| Ok(empty.clone()))
@@ -151,9 +161,9 @@ fn of_maps(expr: &Expr, own: Primitive, args: [Code<Value>; 3], ill_typed: Fault
     }
 }
 
-fn of_signed(own: Primitive, args: [Code<Value>; 2], ill_typed: Fault) -> Code<Value> {
+fn of_signed(primitive: Primitive, args: [Code<Value>; 2], ill_typed: Fault) -> Code<Value> {
     let [a, b] = args;
-    Box::new(move |frame| match (own, a(frame)?) {
+    Box::new(move |frame| match (primitive, a(frame)?) {
         (Primitive::Sign, Value::Loc(signer)) => Ok(Value::Signed(Signed::new(signer, b(frame)?))),
         (Primitive::Signer, Value::Signed(signed)) => Ok(Value::Loc(*signed.signer())),
         (Primitive::Content, Value::Signed(signed)) => Ok(signed.content().clone()),

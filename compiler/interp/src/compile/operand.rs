@@ -88,8 +88,8 @@ impl Operand {
                 second.inspect(frame, |frame, other| look(frame, place.read(frame), other))
             }
             Self::Computed(code) => {
-                let own = code(frame)?;
-                second.inspect(frame, |frame, other| look(frame, &own, other))
+                let value = code(frame)?;
+                second.inspect(frame, |frame, other| look(frame, &value, other))
             }
         }
     }

@@ -28,8 +28,8 @@ impl Compiler<'_> {
             let sliced = Some(self.sliced(action, &plan.layout, &mut count)?);
             match action.trigger {
                 Trigger::Receive(id) => {
-                    let own = plan.actions.get_mut(id.index());
-                    *own.expect("verified IR names messages of its own") = sliced;
+                    let slot = plan.actions.get_mut(id.index());
+                    *slot.expect("verified IR names messages of its own") = sliced;
                 }
                 Trigger::Other => plan.other = sliced,
                 Trigger::Offer => plan.offers = sliced,

@@ -79,8 +79,8 @@ pub(crate) struct Action {
 impl Kind {
     /// The action for a message, which may be undeclared.
     pub fn on(&self, message: &Message) -> Option<&Action> {
-        let own = message.index.and_then(|index| self.actions.get(index as usize)?.as_ref());
-        own.or(self.other.as_ref())
+        let action = message.index.and_then(|index| self.actions.get(index as usize)?.as_ref());
+        action.or(self.other.as_ref())
     }
 }
 

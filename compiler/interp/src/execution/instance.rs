@@ -38,16 +38,16 @@ impl Instance {
         event: Event<'_>,
         pool: &mut Pool,
     ) -> Result<Option<Self>, Fault> {
-        let own = event.compiled.kind(kind);
-        let scratch = pool.take(own.locals, 0);
+        let machine = event.compiled.kind(kind);
+        let scratch = pool.take(machine.locals, 0);
         let mut frame = Frame::closed(event, loc, &args, scratch, pool);
-        if !(own.placement)(&mut frame)? {
+        if !(machine.placement)(&mut frame)? {
             return Ok(None);
         }
         let mut scratch = frame.scratch;
         let mut vars = args;
-        vars.reserve_exact(own.vars.len().saturating_sub(vars.len()));
-        for (_, init) in &own.vars {
+        vars.reserve_exact(machine.vars.len().saturating_sub(vars.len()));
+        for (_, init) in &machine.vars {
             let Some(init) = init else { continue };
             let mut frame = Frame::closed(event, loc, &vars, scratch, pool);
             let value = init(&mut frame)?;
@@ -55,7 +55,7 @@ impl Instance {
             vars.push(value);
         }
         pool.give(scratch);
-        let groups = own.groups.iter().map(Group::new).collect();
+        let groups = machine.groups.iter().map(Group::new).collect();
         Ok(Some(Self { kind, loc, vars, groups, stopped: false, before: Vec::new() }))
     }
 

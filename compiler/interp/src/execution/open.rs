@@ -49,7 +49,7 @@ pub(crate) fn is_open(value: &Value) -> Option<usize> {
 }
 
 fn part(function: &Function<Value, Value>) -> Option<usize> {
-    OPEN.iter().position(|own| own == function)
+    OPEN.iter().position(|open| open == function)
 }
 
 /// Looks for an open part in a value, and for functions.

@@ -47,8 +47,8 @@ pub(super) fn after(before: &[u32], changes: &[u32], shared: &Shared) -> (Row, b
     for change in changes {
         known.with(*change, |change| {
             for (part, source) in &change.sets {
-                let own = parts.get_mut(*part).expect("a state has all its parts");
-                *own = source.of(before, contents);
+                let slot = parts.get_mut(*part).expect("a state has all its parts");
+                *slot = source.of(before, contents);
             }
             stops |= change.stops;
         });

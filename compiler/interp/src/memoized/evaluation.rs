@@ -94,16 +94,16 @@ impl Evaluation<'_> {
         let evaluation = [part.number << 1 | u32::from(self.is_first), self.number];
         let parts = part.reads.iter().map(|var| layout.parts(*var).start);
         let numbers = parts.map(|part| *self.parts.get(part).expect("a state has all its parts"));
-        row.iter_mut().zip(evaluation.into_iter().chain(numbers)).for_each(|(own, it)| *own = it);
+        row.iter_mut().zip(evaluation.into_iter().chain(numbers)).for_each(|(slot, it)| *slot = it);
         Some(row)
     }
 
     /// The next node of the decision tree after these places were read.
-    fn next(self, own: (&Sliced, &Part), seen: &Places) -> Next {
+    fn next(self, piece: (&Sliced, &Part), seen: &Places) -> Next {
         let Shared { decisions, contents, .. } = self.shared;
-        let usual = decisions.usual.get((own.1.number, self.number), |_| {
+        let usual = decisions.usual.get((piece.1.number, self.number), |_| {
             let mut seen = seen.clone();
-            while let Err(Needed(place)) = self.attempt(own, Seen::Only(&seen)) {
+            while let Err(Needed(place)) = self.attempt(piece, Seen::Only(&seen)) {
                 assert!(!seen.contains(&place), "what was seen is not open");
                 seen.push(place);
             }
@@ -121,7 +121,7 @@ impl Evaluation<'_> {
             (contents.is_large(number), *place)
         };
         let first = usual.iter().copied().filter(is_there).min_by_key(rank);
-        let attempt = || self.attempt(own, Seen::Only(seen));
+        let attempt = || self.attempt(piece, Seen::Only(seen));
         match first.map_or_else(attempt, |place| Err(Needed(place))) {
             Ok(result) => Next::Result(result),
             Err(Needed(place)) => decisions.look(place),
@@ -129,9 +129,9 @@ impl Evaluation<'_> {
     }
 
     /// The result of a part of an action, if it depends only on what was seen.
-    pub fn attempt(self, own: (&Sliced, &Part), seen: Seen<'_>) -> Result<u32, Needed> {
+    pub fn attempt(self, piece: (&Sliced, &Part), seen: Seen<'_>) -> Result<u32, Needed> {
         let Plan { layout, opens, .. } = self.shared.plan();
-        let (action, part) = own;
+        let (action, part) = piece;
         // A factor may be a tuple, which code would take apart without looking.
         let is_closed = |var: &&usize| !opens || layout.is_factor(**var);
         let mut closed = part.reads.iter().filter(is_closed).flat_map(|var| layout.parts(*var));

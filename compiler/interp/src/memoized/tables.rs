@@ -106,16 +106,16 @@ impl<K: Eq + Hash, V: Clone> Table<K, V> {
     pub fn get(&self, key: K, compute: impl FnOnce(&K) -> V) -> V {
         let hash = hash(&key);
         let (_, part) = part_of(&self.0, hash);
-        if let Some((_, result)) = read(part).find(hash, |(own, _)| *own == key) {
+        if let Some((_, result)) = read(part).find(hash, |(known, _)| *known == key) {
             return result.clone();
         }
         let result = compute(&key);
         let mut part = write(part);
         // Another thread may have computed it, too. The first result counts.
-        match part.find(hash, |(own, _)| *own == key) {
+        match part.find(hash, |(known, _)| *known == key) {
             Some((_, first)) => first.clone(),
             None => {
-                part.insert_unique(hash, (key, result.clone()), |(own, _)| self::hash(own));
+                part.insert_unique(hash, (key, result.clone()), |(known, _)| self::hash(known));
                 result
             }
         }

@@ -68,11 +68,11 @@ impl<'a> Residue<'a> {
             ExprKind::Fold(fold) if fold.kind == FoldKind::Forward => self.fold(expr, fold, env),
             ExprKind::Invoke(id, args) if !self.known.recurs(*id) => {
                 let function = &self.system[*id];
-                let mut own = Env::EMPTY;
+                let mut inner = Env::EMPTY;
                 for (place, arg) in args.iter().enumerate() {
-                    own.insert(LocalId(place as u32), self.eval(arg, env));
+                    inner.insert(LocalId(place as u32), self.eval(arg, env));
                 }
-                self.eval(&function.body, &mut own)
+                self.eval(&function.body, &mut inner)
             }
             ExprKind::Lambda(pat, body) => {
                 Part::Function(Rc::new(Closure { pat, body, env: env.clone() }))
@@ -81,7 +81,9 @@ impl<'a> Residue<'a> {
                 let function = self.eval(function, env);
                 let argument = self.eval(argument, env);
                 match function {
-                    Part::Function(own) => self.apply(own.pat, own.body, own.env.clone(), argument),
+                    Part::Function(closure) => {
+                        self.apply(closure.pat, closure.body, closure.env.clone(), argument)
+                    }
                     open => self.attempt(expr, &[open, argument]),
                 }
             }
@@ -99,18 +101,20 @@ impl<'a> Residue<'a> {
             ExprKind::Unary(Unary::IsLeft, operand) => match self.eval(operand, env) {
                 Part::Inl(_) | Part::Known(Value::Inl(_)) => Part::Known(Value::Bool(true)),
                 Part::Inr(_) | Part::Known(Value::Inr(_)) => Part::Known(Value::Bool(false)),
-                Part::Open(number) => self.once((Some(number), IS_LEFT), |own| {
-                    own.note(expr_at(expr, 0), &[Part::Open(number)])
+                Part::Open(number) => self.once((Some(number), IS_LEFT), |residue| {
+                    residue.note(expr_at(expr, 0), &[Part::Open(number)])
                 }),
                 other => self.note(expr_at(expr, 0), &[other]),
             },
             ExprKind::Unary(Unary::Field(at), record) => match self.eval(record, env) {
                 Part::Tuple(parts) => field(&parts, *at).clone(),
-                Part::Known(Value::Record(own)) => Part::Known(field(own.values(), *at).clone()),
+                Part::Known(Value::Record(record)) => {
+                    Part::Known(field(record.values(), *at).clone())
+                }
                 whole => self.component(&whole, *at as usize),
             },
             ExprKind::When(var) => {
-                self.once((None, var.index()), |own| own.note(expr_at(expr, 0), &[]))
+                self.once((None, var.index()), |residue| residue.note(expr_at(expr, 0), &[]))
             }
             ExprKind::Binary(operator @ (Binary::Equal | Binary::Unequal), a, b) => {
                 let a = self.eval(a, env);
@@ -132,8 +136,8 @@ impl<'a> Residue<'a> {
 
     /// An expression as one operation on the locals that it reads.
     fn whole(&mut self, expr: &'a Expr, env: &Env<'a>) -> Part<'a> {
-        let own = self.known.expression(expr);
-        let free = own.free.iter().map(|local| env.get(local).cloned());
+        let known = self.known.expression(expr);
+        let free = known.free.iter().map(|local| env.get(local).cloned());
         let free: Option<Vec<_>> = free.collect();
         self.attempt(expr, &free.expect("verified IR binds locals before it reads them"))
     }

@@ -62,9 +62,9 @@ impl<'s> Known<'s> {
         if let Some(known) = self.expressions.borrow().get(&place) {
             return Rc::clone(known);
         }
-        let own = Rc::new(self.look_at(expr));
-        self.expressions.borrow_mut().insert(place, Rc::clone(&own));
-        own
+        let expression = Rc::new(self.look_at(expr));
+        self.expressions.borrow_mut().insert(place, Rc::clone(&expression));
+        expression
     }
 
     fn look_at(&self, expr: &Expr) -> Expression {

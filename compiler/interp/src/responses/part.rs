@@ -63,7 +63,7 @@ pub(super) fn chosen<'a, T>(value: &Part<'a>, arms: &'a [(Shape, T)]) -> Option<
             let rest = Part::Known(Value::list(rest.iter().cloned()));
             Some(vec![(head, known(first)), (tail, rest)])
         }
-        (Part::Known(Value::Data(own, inner)), Shape::Data(name, pat)) if own.as_str() == name => {
+        (Part::Known(Value::Data(tag, inner)), Shape::Data(name, pat)) if tag.as_str() == name => {
             Some(vec![(pat, known(inner))])
         }
         _ => None,

@@ -52,9 +52,9 @@ impl<'a> Residue<'a> {
         let message = self.note(Place::Component(0), &[]);
         self.run(action, message);
         let mut depending = BTreeSet::from([0]);
-        for (number, own) in self.operations.iter().enumerate() {
-            if own.operands.iter().any(|operand| operand.contains(&depending)) {
-                if matches!(own.place, Place::Stmt(..)) || self.risky.contains(&number) {
+        for (number, operation) in self.operations.iter().enumerate() {
+            if operation.operands.iter().any(|operand| operand.contains(&depending)) {
+                if matches!(operation.place, Place::Stmt(..)) || self.risky.contains(&number) {
                     return true;
                 }
                 depending.insert(number);
@@ -168,7 +168,8 @@ impl<'a> Residue<'a> {
 
     /// A component of a tuple that the state determines.
     pub fn component(&mut self, whole: &Part<'a>, at: usize) -> Part<'a> {
-        let read = |own: &mut Self| own.note(Place::Component(at), std::slice::from_ref(whole));
+        let read =
+            |residue: &mut Self| residue.note(Place::Component(at), std::slice::from_ref(whole));
         match whole {
             Part::Open(number) => self.once((Some(*number), at), read),
             _ => read(self),

@@ -10,13 +10,13 @@ use crate::visit;
 /// bind the same locals, which is harmless only until one is moved into the block of another.
 pub fn separate(action: &mut Action) {
     let old = std::mem::take(&mut action.locals);
-    let mut own = Separate { old, new: Vec::new(), now: BTreeMap::new(), hidden: Vec::new() };
-    let bound = own.bind(&mut action.pattern);
-    own.see(bound);
+    let mut pass = Separate { old, new: Vec::new(), now: BTreeMap::new(), hidden: Vec::new() };
+    let bound = pass.bind(&mut action.pattern);
+    pass.see(bound);
     let keys = action.key.iter_mut().map(|(_, value)| value);
-    keys.chain(&mut action.guard).for_each(|expr| own.expr(expr));
-    own.block(&mut action.body);
-    action.locals = own.new;
+    keys.chain(&mut action.guard).for_each(|expr| pass.expr(expr));
+    pass.block(&mut action.body);
+    action.locals = pass.new;
 }
 
 /// The locals that a pattern binds, with their new numbers.
@@ -79,20 +79,20 @@ impl Separate {
         match &mut expr.kind {
             ExprKind::Let(_, first, body) | ExprKind::Each(_, first, body) => {
                 self.expr(first);
-                self.inside(bound.concat(), |own| own.expr(body));
+                self.inside(bound.concat(), |this| this.expr(body));
             }
-            ExprKind::Lambda(_, body) => self.inside(bound.concat(), |own| own.expr(body)),
+            ExprKind::Lambda(_, body) => self.inside(bound.concat(), |this| this.expr(body)),
             ExprKind::Fold(fold) => {
                 self.expr(&mut fold.list);
                 self.expr(&mut fold.start);
-                self.inside(bound.concat(), |own| own.expr(&mut fold.step));
+                self.inside(bound.concat(), |this| this.expr(&mut fold.step));
             }
             ExprKind::Case(value, arms) => {
                 self.expr(value);
                 let mut bound = bound.into_iter();
                 for (shape, arm) in arms {
-                    let own = bound.by_ref().take(shape.pats().len()).flatten().collect();
-                    self.inside(own, |own| own.expr(arm));
+                    let locals = bound.by_ref().take(shape.pats().len()).flatten().collect();
+                    self.inside(locals, |this| this.expr(arm));
                 }
             }
             _ => visit::parts_mut(expr).into_iter().for_each(|part| self.expr(part)),
@@ -100,7 +100,7 @@ impl Separate {
     }
 
     fn block(&mut self, block: &mut [Stmt]) {
-        self.inside(Vec::new(), |own| block.iter_mut().for_each(|stmt| own.stmt(stmt)));
+        self.inside(Vec::new(), |this| block.iter_mut().for_each(|stmt| this.stmt(stmt)));
     }
 
     fn stmt(&mut self, stmt: &mut Stmt) {
@@ -113,12 +113,12 @@ impl Separate {
                 let old = std::mem::replace(id, self.fresh(*id));
                 self.see(vec![(old, *id)]);
             }
-            StmtKind::For(_, _, block) => self.inside(bound.concat(), |own| own.block(block)),
+            StmtKind::For(_, _, block) => self.inside(bound.concat(), |this| this.block(block)),
             StmtKind::Case(_, arms) => {
                 let mut bound = bound.into_iter();
                 for (shape, block) in arms {
-                    let own = bound.by_ref().take(shape.pats().len()).flatten().collect();
-                    self.inside(own, |own| own.block(block));
+                    let locals = bound.by_ref().take(shape.pats().len()).flatten().collect();
+                    self.inside(locals, |this| this.block(block));
                 }
             }
             _ => visit::blocks_mut(stmt).into_iter().for_each(|inner| self.block(inner)),

@@ -113,12 +113,12 @@ impl Definitions {
         if pat == Pat::Wild || is_function || visit::any(&value, &changes) {
             return vec![(pat, value)];
         }
-        let Some((_, own)) = known.iter().find(|(other, _)| other.is_same(&value)) else {
+        let Some((_, earlier)) = known.iter().find(|(other, _)| other.is_same(&value)) else {
             let pat = self.completed(pat, &value.ty);
             known.push((value.clone(), pat.clone()));
             return vec![(pat, value)];
         };
-        match self.unified(&own.clone(), &pat, &value) {
+        match self.unified(&earlier.clone(), &pat, &value) {
             Some(rest) => {
                 rest.into_iter().flat_map(|(pat, value)| self.define(pat, value, known)).collect()
             }
@@ -145,11 +145,11 @@ impl Definitions {
         }
     }
 
-    /// Replaces the locals of `pat` by those of `own`, a pattern for the same value. Returns
-    /// definitions for what `pat` destructures further; `None` if it binds a value that `own`
+    /// Replaces the locals of `pat` by those of `earlier`, a pattern for the same value. Returns
+    /// definitions for what `pat` destructures further; `None` if it binds a value that `earlier`
     /// destructures.
-    fn unified(&mut self, own: &Pat, pat: &Pat, value: &Expr) -> Option<Vec<(Pat, Expr)>> {
-        match (own, pat) {
+    fn unified(&mut self, earlier: &Pat, pat: &Pat, value: &Expr) -> Option<Vec<(Pat, Expr)>> {
+        match (earlier, pat) {
             (_, Pat::Wild) => Some(Vec::new()),
             (Pat::Local(id), Pat::Local(other)) => {
                 self.rename(*id, *other);
@@ -159,19 +159,19 @@ impl Definitions {
                 let local = ExprKind::Local(*id);
                 Some(vec![(pat.clone(), Expr::new(local, value.ty.clone(), value.span))])
             }
-            (Pat::Tuple(owns), Pat::Tuple(pats)) => {
+            (Pat::Tuple(parts), Pat::Tuple(pats)) => {
                 let types = value.ty.components()?;
                 // Check everything first: nothing may be renamed if a part does not fit.
-                let fits = |(own, pat): (&Pat, &Pat)| {
-                    matches!((own, pat), (_, Pat::Wild) | (Pat::Local(_), _))
+                let fits = |(earlier, pat): (&Pat, &Pat)| {
+                    matches!((earlier, pat), (_, Pat::Wild) | (Pat::Local(_), _))
                 };
-                if owns.len() != pats.len() || !owns.iter().zip(pats).all(fits) {
+                if parts.len() != pats.len() || !parts.iter().zip(pats).all(fits) {
                     return None;
                 }
                 let mut rest = Vec::new();
-                for ((own, pat), ty) in owns.iter().zip(pats).zip(types.iter()) {
+                for ((earlier, pat), ty) in parts.iter().zip(pats).zip(types.iter()) {
                     let part = Expr::new(ExprKind::Unit, ty.clone(), value.span);
-                    rest.extend(self.unified(own, pat, &part)?);
+                    rest.extend(self.unified(earlier, pat, &part)?);
                 }
                 Some(rest)
             }

@@ -25,12 +25,12 @@ pub fn run(system: &mut System) {
             visit::each_stmt(&action.body, &mut |stmt| {
                 if let StmtKind::Spawn { machine: id, group, .. } = &stmt.kind {
                     // The machines of some groups receive a message other than the event's.
-                    let own = if readdressed.contains(group) {
+                    let messages = if readdressed.contains(group) {
                         all.clone()
                     } else {
                         at_trigger(machine, action.trigger, &all)
                     };
-                    spawned_at.entry(*id).or_default().extend(own);
+                    spawned_at.entry(*id).or_default().extend(messages);
                 }
             });
         }
@@ -77,12 +77,12 @@ fn at_trigger(machine: &Machine, trigger: Trigger, all: &Messages) -> Messages {
     match trigger {
         Trigger::Receive(id) => Messages::from([Some(id)]),
         Trigger::Other => {
-            let own = machine.actions.iter().filter_map(|action| match action.trigger {
+            let handled = machine.actions.iter().filter_map(|action| match action.trigger {
                 Trigger::Receive(id) => Some(Some(id)),
                 _ => None,
             });
-            let own: Messages = own.collect();
-            all.difference(&own).copied().collect()
+            let handled: Messages = handled.collect();
+            all.difference(&handled).copied().collect()
         }
         Trigger::Offer => Messages::new(),
     }

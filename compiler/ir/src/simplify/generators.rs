@@ -108,11 +108,11 @@ fn substituted(pat: &Pat, local: LocalId, by: &Pat) -> Option<Pat> {
         Pat::Local(_) | Pat::Wild => None,
         Pat::Tuple(parts) => parts.iter().enumerate().find_map(|(at, part)| {
             let part = substituted(part, local, by)?;
-            let own = |place| if place == at { part.clone() } else { Pat::Wild };
+            let part_at = |place| if place == at { part.clone() } else { Pat::Wild };
             Some(if part == Pat::Wild {
                 part
             } else {
-                Pat::Tuple((0..parts.len()).map(own).collect())
+                Pat::Tuple((0..parts.len()).map(part_at).collect())
             })
         }),
     }

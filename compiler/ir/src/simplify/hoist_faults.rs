@@ -140,8 +140,8 @@ impl Hoisting<'_> {
             return None;
         }
         let old = block.iter().find_map(|stmt| match &stmt.kind {
-            StmtKind::Let(Pat::Tuple(pats), Expr { kind: ExprKind::When(own), .. }) => {
-                (own == var).then_some(pats)
+            StmtKind::Let(Pat::Tuple(pats), Expr { kind: ExprKind::When(other), .. }) => {
+                (other == var).then_some(pats)
             }
             _ => None,
         })?;
@@ -204,7 +204,7 @@ fn update(machine: &Machine, stmt: &Stmt) -> Option<(VarId, Expr)> {
             let (var, yes) = inner(yes)?;
             let no = match no.is_empty() {
                 true => Expr::new(ExprKind::When(var), machine[var].ty.clone(), stmt.span),
-                false => inner(no).filter(|(own, _)| *own == var)?.1,
+                false => inner(no).filter(|(other, _)| *other == var)?.1,
             };
             let ty = yes.ty.clone();
             let condition = condition.clone().into();

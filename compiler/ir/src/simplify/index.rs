@@ -104,7 +104,7 @@ impl Scope<'_> {
     fn block(&mut self, block: &[Stmt]) -> Option<Vec<Key>> {
         let mut common: Option<Vec<Key>> = None;
         for stmt in block {
-            let own = match &stmt.kind {
+            let keys = match &stmt.kind {
                 StmtKind::Let(pat, value) if !value.may_fault() => {
                     self.define(pat, value);
                     continue;
@@ -114,27 +114,27 @@ impl Scope<'_> {
                 }
                 StmtKind::Step { group, message: None, into: None } => match self.group(*group)? {
                     None => continue,
-                    Some(own) => own,
+                    Some(keys) => keys,
                 },
                 StmtKind::If(condition, yes, no) if no.is_empty() => {
-                    let mut own = Vec::new();
-                    if !self.condition(condition, &mut own) {
+                    let mut keys = Vec::new();
+                    if !self.condition(condition, &mut keys) {
                         // An expression that may fault does so only if the equalities before it
                         // hold.
-                        if own.is_empty() {
+                        if keys.is_empty() {
                             return None;
                         }
-                        own
+                        keys
                     } else {
-                        own.extend(self.inner(yes, !own.is_empty())?);
-                        own
+                        keys.extend(self.inner(yes, !keys.is_empty())?);
+                        keys
                     }
                 }
                 _ => return None,
             };
             common = Some(match common {
-                None => own,
-                Some(known) => shared(known, &own),
+                None => keys,
+                Some(known) => shared(known, &keys),
             });
         }
         common.filter(|key| !key.is_empty())
@@ -157,11 +157,11 @@ impl Scope<'_> {
     fn group(&mut self, id: GroupId) -> Option<Option<Vec<Key>>> {
         let mut common: Option<Vec<Key>> = None;
         for kind in &self.machine[id].machines {
-            let own = match self.trigger {
+            let action = match self.trigger {
                 Trigger::Receive(message) => self.system[*kind].on(message),
                 trigger => self.system[*kind].action(trigger),
             };
-            let Some(action) = own.filter(|action| !action.only_begins()) else { continue };
+            let Some(action) = action.filter(|action| !action.only_begins()) else { continue };
             let keys = action.key.iter().filter_map(|(arg, value)| {
                 let given = self.given(id, *kind, *arg)?;
                 Some((given, self.translated(&action.pattern, &action.locals, value)?))
@@ -189,11 +189,11 @@ impl Scope<'_> {
                 if (*group, *machine) != (id, kind) {
                     return;
                 }
-                let own = args.get(arg.index()).and_then(|value| {
+                let passed = args.get(arg.index()).and_then(|value| {
                     self.argument(value).or_else(|| self.argument_equal_to(value, action, stmt))
                 });
-                same &= own.is_some() && (given.is_none() || given == own);
-                given = own;
+                same &= passed.is_some() && (given.is_none() || given == passed);
+                given = passed;
             });
         }
         given.filter(|_| same)
@@ -202,7 +202,7 @@ impl Scope<'_> {
     /// The argument of this machine that an expression names.
     fn argument(&self, expr: &Expr) -> Option<VarId> {
         match expr.kind {
-            ExprKind::When(own) if own.index() < self.args => Some(own),
+            ExprKind::When(var) if var.index() < self.args => Some(var),
             _ => None,
         }
     }
@@ -247,13 +247,13 @@ impl Scope<'_> {
         visit::each_mut(&mut value, &mut |part| {
             let ExprKind::Local(id) = part.kind else { return };
             let mut fresh = || {
-                let own = LocalId(locals.len() as u32);
+                let local = LocalId(locals.len() as u32);
                 locals.extend(named.get(id.index()).cloned());
-                known.push((own, None));
-                own
+                known.push((local, None));
+                local
             };
             match same_part(pattern, theirs, id, &mut fresh) {
-                Some(own) => part.kind = ExprKind::Local(own),
+                Some(local) => part.kind = ExprKind::Local(local),
                 None => complete = false,
             }
         });

@@ -151,5 +151,5 @@ fn reads_in_block(block: &[Stmt], id: LocalId) -> usize {
 }
 
 fn is(expr: &Expr, id: LocalId) -> bool {
-    matches!(expr.kind, ExprKind::Local(own) | ExprKind::Lazy(own) if own == id)
+    matches!(expr.kind, ExprKind::Local(local) | ExprKind::Lazy(local) if local == id)
 }

@@ -147,8 +147,8 @@ fn reads(block: &[Stmt], id: LocalId) -> Option<usize> {
 fn reads_in(expr: &Expr, id: LocalId) -> Option<usize> {
     let parts = || visit::parts(expr).into_iter().map(|part| reads_in(part, id));
     match &expr.kind {
-        ExprKind::Local(own) => Some(usize::from(*own == id)),
-        ExprKind::Lazy(own) if *own == id => None,
+        ExprKind::Local(local) => Some(usize::from(*local == id)),
+        ExprKind::Lazy(local) if *local == id => None,
         ExprKind::Each(..) | ExprKind::Fold(_) | ExprKind::Lambda(..) => {
             let none = parts().all(|count| count == Some(0));
             none.then_some(0)

@@ -81,7 +81,7 @@ fn block(stmts: &mut Vec<Stmt>, parts: &Parts) {
 /// Whether a value equals that of a variable before the event.
 fn is_old(id: VarId, value: &Expr, parts: &Parts) -> bool {
     match &value.kind {
-        ExprKind::When(own) => *own == id,
+        ExprKind::When(var) => *var == id,
         ExprKind::Tuple(values) => values.iter().enumerate().all(|(index, value)| {
             let local = match value.kind {
                 ExprKind::Local(local) => parts.get(&local),

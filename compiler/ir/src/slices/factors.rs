@@ -65,21 +65,21 @@ impl Factoring {
 
     /// Takes the factors out of a slice.
     fn block(&mut self, body: &mut [Stmt]) {
-        let mut own = Reads { all: reads(body).into_iter().collect(), direct: BTreeSet::new() };
+        let mut outer = Reads { all: reads(body).into_iter().collect(), direct: BTreeSet::new() };
         let mut direct = BTreeSet::new();
-        self.look_at_block(&own, body, true, &mut direct);
-        own.direct = direct;
-        self.take_from_block(&own, body, true);
+        self.look_at_block(&outer, body, true, &mut direct);
+        outer.direct = direct;
+        self.take_from_block(&outer, body, true);
     }
 
     /// Adds a factor, and returns the expression that reads it. The factor may have factors itself.
     fn take(&mut self, mut value: Expr) -> Expr {
         let all = reads_of(&value).into_iter().collect();
-        let mut own = Reads { all, direct: BTreeSet::new() };
+        let mut outer = Reads { all, direct: BTreeSet::new() };
         let mut direct = BTreeSet::new();
-        self.look_at(&own, &value, true, &mut direct);
-        own.direct = direct;
-        self.take_from(&own, &mut value, true);
+        self.look_at(&outer, &value, true, &mut direct);
+        outer.direct = direct;
+        self.take_from(&outer, &mut value, true);
 
         let ty = value.ty.clone();
         let span = value.span;
@@ -99,11 +99,11 @@ impl Factoring {
     }
 
     /// Whether an expression becomes a factor. If it is not certainly evaluated, it must not fault.
-    fn is_factor(&self, own: &Reads, expr: &Expr, is_certain: bool) -> bool {
+    fn is_factor(&self, outer: &Reads, expr: &Expr, is_certain: bool) -> bool {
         let reads: BTreeSet<VarId> = reads_of(expr).into_iter().collect();
         !keeps_all(expr)
-            && reads.len() < own.all.len()
-            && !reads.is_subset(&own.direct)
+            && reads.len() < outer.all.len()
+            && !reads.is_subset(&outer.direct)
             && expr.ty.is_data()
             && (is_certain || !expr.may_fault())
             && self.is_closed(expr)
@@ -123,55 +123,55 @@ impl Factoring {
     }
 
     /// Notes the variables that an expression reads outside possible factors.
-    fn look_at(&self, own: &Reads, expr: &Expr, is_certain: bool, direct: &mut BTreeSet<VarId>) {
+    fn look_at(&self, outer: &Reads, expr: &Expr, is_certain: bool, direct: &mut BTreeSet<VarId>) {
         if let ExprKind::When(var) | ExprKind::After(var) = expr.kind {
             direct.insert(var);
         }
-        if !self.is_factor(own, expr, is_certain) {
+        if !self.is_factor(outer, expr, is_certain) {
             let certain = if is_certain { visit::certain(expr).len() } else { 0 };
             for (place, part) in visit::parts(expr).into_iter().enumerate() {
-                self.look_at(own, part, place < certain, direct);
+                self.look_at(outer, part, place < certain, direct);
             }
         }
     }
 
     fn look_at_block(
         &self,
-        own: &Reads,
+        outer: &Reads,
         block: &[Stmt],
         is_certain: bool,
         direct: &mut BTreeSet<VarId>,
     ) {
         for stmt in block {
             for expr in visit::exprs(stmt) {
-                self.look_at(own, expr, is_certain, direct);
+                self.look_at(outer, expr, is_certain, direct);
             }
             for inner in visit::blocks(stmt) {
-                self.look_at_block(own, inner, false, direct);
+                self.look_at_block(outer, inner, false, direct);
             }
         }
     }
 
     /// Takes the factors out of an expression.
-    fn take_from(&mut self, own: &Reads, expr: &mut Expr, is_certain: bool) {
-        if self.is_factor(own, expr, is_certain) {
+    fn take_from(&mut self, outer: &Reads, expr: &mut Expr, is_certain: bool) {
+        if self.is_factor(outer, expr, is_certain) {
             *expr = self.take(expr.clone());
             return;
         }
         // The parts that are certainly evaluated come first.
         let certain = if is_certain { visit::certain(expr).len() } else { 0 };
         for (place, part) in visit::parts_mut(expr).into_iter().enumerate() {
-            self.take_from(own, part, place < certain);
+            self.take_from(outer, part, place < certain);
         }
     }
 
-    fn take_from_block(&mut self, own: &Reads, block: &mut [Stmt], is_certain: bool) {
+    fn take_from_block(&mut self, outer: &Reads, block: &mut [Stmt], is_certain: bool) {
         for stmt in block {
             for expr in visit::exprs_mut(stmt) {
-                self.take_from(own, expr, is_certain);
+                self.take_from(outer, expr, is_certain);
             }
             for inner in visit::blocks_mut(stmt) {
-                self.take_from_block(own, inner, false);
+                self.take_from_block(outer, inner, false);
             }
         }
     }

@@ -170,8 +170,8 @@ fn unread(functions: &[Function]) -> Unread {
     let mut unread: Unread = functions.iter().map(all).collect();
     loop {
         let before = unread.clone();
-        for (function, own) in functions.iter().zip(&mut unread) {
-            note_reads(&function.body, &before, own);
+        for (function, params) in functions.iter().zip(&mut unread) {
+            note_reads(&function.body, &before, params);
         }
         if unread == before {
             return unread;
@@ -184,14 +184,14 @@ fn unread(functions: &[Function]) -> Unread {
 fn note_reads(expr: &Expr, known: &Unread, params: &mut [BTreeSet<usize>]) {
     match &expr.kind {
         _ if let Some(whole) = param(expr, params) => whole.clear(),
-        ExprKind::Unary(Unary::Field(at), record) if let Some(own) = param(record, params) => {
-            own.remove(&(*at as usize));
+        ExprKind::Unary(Unary::Field(at), record) if let Some(fields) = param(record, params) => {
+            fields.remove(&(*at as usize));
         }
         ExprKind::Invoke(id, args) => {
             let given = known.get(id.index()).expect("verified IR applies functions of its own");
             for (arg, unread) in args.iter().zip(given) {
                 match param(arg, params) {
-                    Some(own) => own.retain(|at| unread.contains(at)),
+                    Some(fields) => fields.retain(|at| unread.contains(at)),
                     None => note_reads(arg, known, params),
                 }
             }

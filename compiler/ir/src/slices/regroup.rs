@@ -36,8 +36,8 @@ pub(super) fn collect_choices(action: &Action, stmt: &mut Stmt) {
         return;
     };
     let guarded = std::mem::take(guarded);
-    let own = reads(std::slice::from_ref(&loops));
-    if own.is_empty() || own == reads(std::slice::from_ref(stmt)) {
+    let vars = reads(std::slice::from_ref(&loops));
+    if vars.is_empty() || vars == reads(std::slice::from_ref(stmt)) {
         return;
     }
     let mut locals = Vec::new();
@@ -49,9 +49,9 @@ pub(super) fn collect_choices(action: &Action, stmt: &mut Stmt) {
     locals.retain(|local| visit::reads(&guarded, *local));
     let span = stmt.span;
     // The unit comes last, because a tuple would be joined with a tuple in that place.
-    let values = locals.iter().map(|own| {
-        let local = action.locals.get(own.index()).expect("an action declares its locals");
-        Expr::new(ExprKind::Local(*own), local.ty.clone(), span)
+    let values = locals.iter().map(|id| {
+        let local = action.locals.get(id.index()).expect("an action declares its locals");
+        Expr::new(ExprKind::Local(*id), local.ty.clone(), span)
     });
     let values: Vec<Expr> = values.chain([Expr::new(ExprKind::Unit, Ty::Unit, span)]).collect();
     if values.len() == 1 {
@@ -68,7 +68,8 @@ fn guarded(stmt: &mut Stmt) -> Option<&mut Vec<Stmt>> {
     match &mut stmt.kind {
         StmtKind::For(_, _, body) => {
             let (last, before) = body.split_last_mut()?;
-            let are_bindings = before.iter().all(|own| matches!(own.kind, StmtKind::Let(..)));
+            let are_bindings =
+                before.iter().all(|earlier| matches!(earlier.kind, StmtKind::Let(..)));
             are_bindings.then(|| guarded(last))?
         }
         StmtKind::If(_, yes, no) if no.is_empty() => Some(yes),

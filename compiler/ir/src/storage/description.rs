@@ -119,7 +119,8 @@ impl<'s> Description<'s> {
 
     /// Adds the `carry` of the part with these names, if it has one.
     fn carry(&mut self, names: &[PartName]) {
-        let Some(carry) = self.system.carries.iter().find(|own| names.contains(&own.part)) else {
+        let Some(carry) = self.system.carries.iter().find(|carry| names.contains(&carry.part))
+        else {
             return;
         };
         let mut line = format!("  from {}", carry.from);

@@ -105,7 +105,7 @@ impl Form {
             Self::And | Self::Or => (vec![Ty::Bool, Ty::Bool], Ty::Bool),
             Self::Unary(op) => unary(*op),
             Self::Binary(op) => binary(*op),
-            Self::Primitive(own) => primitive(*own),
+            Self::Primitive(op) => primitive(*op),
             Self::Call => (vec![Ty::Function(a().into(), b().into()), a()], b()),
             Self::Raised => (vec![Ty::Str], a()),
             Self::Fault(_) => (Vec::new(), a()),
@@ -144,14 +144,14 @@ fn binary(op: Binary) -> (Vec<Ty>, Ty) {
     }
 }
 
-fn primitive(own: Primitive) -> (Vec<Ty>, Ty) {
+fn primitive(op: Primitive) -> (Vec<Ty>, Ty) {
     let a = || var("'a");
     let k = || var("'k");
     let v = || var("'v");
     let map = || Ty::Map(k().into(), v().into());
     let decider = || Ty::functions([a(), a()], Ty::Bool);
     let signed = || Ty::Signed(a().into());
-    match own {
+    match op {
         Primitive::Length => (vec![list(a())], Ty::Int),
         Primitive::Nth => (vec![Ty::Int, list(a())], sum(a(), Ty::Unit)),
         Primitive::FromUpto => (vec![Ty::Int, Ty::Int], list(Ty::Int)),
@@ -218,10 +218,10 @@ impl Signature {
         }
         let mut found = BTreeSet::new();
         for (place, part) in self.parts.iter().enumerate() {
-            let mut own = BTreeSet::new();
-            vars(part, &mut own);
-            if !own.is_subset(&found) && says(place) {
-                found.extend(own);
+            let mut needed = BTreeSet::new();
+            vars(part, &mut needed);
+            if !needed.is_subset(&found) && says(place) {
+                found.extend(needed);
             }
         }
         wanted.is_subset(&found)
@@ -293,10 +293,12 @@ pub fn type_of_constructor<'a>(
     name: &str,
 ) -> Option<(&'a SmolStr, &'a Ty)> {
     let all = types.iter().flat_map(|def| match &def.kind {
-        crate::system::TypeKind::Data(all) => all.iter().map(|own| (&def.name, own)).collect(),
+        crate::system::TypeKind::Data(all) => {
+            all.iter().map(|variant| (&def.name, variant)).collect()
+        }
         _ => Vec::new(),
     });
-    let mut all = all.filter(|(_, (own, _))| own == name).map(|(ty, (_, arg))| (ty, arg));
+    let mut all = all.filter(|(_, (tag, _))| tag == name).map(|(ty, (_, arg))| (ty, arg));
     all.next().filter(|_| all.next().is_none())
 }
 
@@ -316,7 +318,7 @@ fn signature(system: &System, expr: &Expr) -> Option<Signature> {
         ExprKind::Or(..) => Form::Or,
         ExprKind::Unary(op, _) => Form::Unary(*op),
         ExprKind::Binary(op, ..) => Form::Binary(*op),
-        ExprKind::Primitive(own, _) => Form::Primitive(*own),
+        ExprKind::Primitive(op, _) => Form::Primitive(*op),
         ExprKind::Call(..) => Form::Call,
         ExprKind::Fault(Reason::Raised(_)) => Form::Raised,
         ExprKind::Fault(reason) => Form::Fault(reason.clone()),

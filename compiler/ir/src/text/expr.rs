@@ -36,11 +36,11 @@ impl Printer<'_> {
     }
 
     fn at(&self, expr: &Expr, level: Level) -> String {
-        let (text, own) = self.text(expr);
+        let (text, precedence) = self.text(expr);
         if self.typed.contains(&context::place(expr)) {
             return format!("({text} : {})", ty(&expr.ty));
         }
-        if own < level { format!("({text})") } else { text }
+        if precedence < level { format!("({text})") } else { text }
     }
 
     fn list(&self, parts: &[Expr], separator: &str) -> String {
@@ -54,9 +54,9 @@ impl Printer<'_> {
             |name: &str, part: &Expr| (format!("{name} {}", self.atom(part)), Level::Apply);
         match &expr.kind {
             ExprKind::Tuple(parts) if let Some(fields) = expr.ty.fields() => {
-                let field = |(own, part)| format!("{} := {}", name(own), self.expr(part));
+                let field = |(label, part)| format!("{} := {}", name(label), self.expr(part));
                 let fields: Vec<_> =
-                    fields.iter().map(|own| own.as_str()).zip(parts).map(field).collect();
+                    fields.iter().map(|label| label.as_str()).zip(parts).map(field).collect();
                 atom(format!("{{{}}}", fields.join("; ")))
             }
             ExprKind::Unary(Unary::Field(at), record) => {
@@ -76,11 +76,11 @@ impl Printer<'_> {
             )),
             ExprKind::Inl(a) => applied("inl", a),
             ExprKind::Inr(a) => applied("inr", a),
-            ExprKind::Data(own, a) => applied(&name(own), a),
+            ExprKind::Data(tag, a) => applied(&name(tag), a),
             ExprKind::Message(id, body, signed) => {
                 let word = if *signed { "signed" } else { "message" };
-                let own = name(&self.system[*id].name);
-                (format!("{word} {own} {}", self.atom(body)), Level::Apply)
+                let message = name(&self.system[*id].name);
+                (format!("{word} {message} {}", self.atom(body)), Level::Apply)
             }
             ExprKind::And(a, b) => {
                 let a = self.at(a, Level::Compare);
@@ -106,8 +106,12 @@ impl Printer<'_> {
             ExprKind::Fault(reason) => match reason {
                 Reason::Raised(text) => applied("fault", text),
                 Reason::Hole => atom("hole".to_owned()),
-                Reason::NoValue(own) => (format!("valueless {}", name(own)), Level::Apply),
-                Reason::WrongConstructor(own) => (format!("wrong {}", name(own)), Level::Apply),
+                Reason::NoValue(constant) => {
+                    (format!("valueless {}", name(constant)), Level::Apply)
+                }
+                Reason::WrongConstructor(getter) => {
+                    (format!("wrong {}", name(getter)), Level::Apply)
+                }
             },
             ExprKind::Let(..)
             | ExprKind::If(..)
@@ -122,7 +126,7 @@ impl Printer<'_> {
     /// An expression without parts.
     fn leaf(&self, expr: &Expr) -> (String, Level) {
         let atom = |text: String| (text, Level::Atom);
-        let var = |id: VarId| self.machine.map_or(String::new(), |own| name(&own[id].name));
+        let var = |id: VarId| self.machine.map_or(String::new(), |machine| name(&machine[id].name));
         match &expr.kind {
             ExprKind::Bool(value) => atom(value.to_string()),
             ExprKind::Int(value) if *value < 0 => atom(format!("~{}", value.unsigned_abs())),
@@ -134,7 +138,7 @@ impl Printer<'_> {
             ExprKind::First => atom("first".to_owned()),
             ExprKind::Authentic => atom("authentic".to_owned()),
             ExprKind::Childless(id) => {
-                let group = self.machine.map_or(String::new(), |own| name(&own[*id].name));
+                let group = self.machine.map_or(String::new(), |machine| name(&machine[*id].name));
                 (format!("childless {group}"), Level::Apply)
             }
             ExprKind::Local(id) => atom(self.local(id.index())),
@@ -148,12 +152,12 @@ impl Printer<'_> {
 
     /// A parameter. If a state variable has the same name, it is marked as a parameter.
     fn param(&self, id: ParamId) -> (String, Level) {
-        let own = &self.system[id].name;
-        let clashes = self.machine.is_some_and(|m| m.vars.iter().any(|var| var.name == *own));
+        let declared = &self.system[id].name;
+        let clashes = self.machine.is_some_and(|m| m.vars.iter().any(|var| var.name == *declared));
         if clashes {
-            return (format!("parameter {}", name(own)), Level::Apply);
+            return (format!("parameter {}", name(declared)), Level::Apply);
         }
-        (name(own), Level::Atom)
+        (name(declared), Level::Atom)
     }
 
     /// The function of an application. If it has the name of a constructor, it is put in
@@ -165,8 +169,8 @@ impl Printer<'_> {
             TypeKind::Data(all) => &all[..],
             TypeKind::Parameter | TypeKind::Abstract(_) => &[],
         });
-        let mut constructors = constructors.map(|(own, _)| name(own));
-        if is_name && constructors.any(|own| own == text) { format!("({text})") } else { text }
+        let mut constructors = constructors.map(|(tag, _)| name(tag));
+        if is_name && constructors.any(|tag| tag == text) { format!("({text})") } else { text }
     }
 
     /// An expression that extends as far as possible.
@@ -224,7 +228,7 @@ impl Printer<'_> {
     }
 
     fn binary(&self, op: Binary, a: &Expr, b: &Expr) -> (String, Level) {
-        let (own, left, right) = match op {
+        let (level, left, right) = match op {
             Binary::Multiply | Binary::Divide => (Level::Product, Level::Product, Level::Apply),
             Binary::Add | Binary::Subtract => (Level::Sum, Level::Sum, Level::Product),
             Binary::Cons | Binary::Append => (Level::Cons, Level::Sum, Level::Cons),
@@ -238,6 +242,6 @@ impl Printer<'_> {
         };
         let a = self.at(a, left);
         let b = self.at(b, right);
-        (format!("{a} {} {b}", op.symbol()), own)
+        (format!("{a} {} {b}", op.symbol()), level)
     }
 }

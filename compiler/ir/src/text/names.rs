@@ -84,27 +84,27 @@ pub fn name(name: &str) -> String {
 }
 
 /// A name in a position where `word` has another meaning.
-pub(super) fn unless(word: &str, own: &str) -> String {
-    if own == word { format!("'{own}'") } else { name(own) }
+pub(super) fn unless(word: &str, text: &str) -> String {
+    if text == word { format!("'{text}'") } else { name(text) }
 }
 
 /// The name of a function, which is also quoted if the library has a function of this name.
-pub(super) fn function(own: &str) -> String {
-    if Primitive::named(own).is_some() { format!("'{own}'") } else { name(own) }
+pub(super) fn function(text: &str) -> String {
+    if Primitive::named(text).is_some() { format!("'{text}'") } else { name(text) }
 }
 
 /// The name of a declared type, quoted if necessary.
-pub(super) fn type_name(own: &str) -> String {
-    let taken = matches!(own, "List" | "Bag" | "Map" | "Signed")
-        || TYPES.iter().any(|(name, _)| *name == own);
-    if taken { format!("'{own}'") } else { name(own) }
+pub(super) fn type_name(text: &str) -> String {
+    let taken = matches!(text, "List" | "Bag" | "Map" | "Signed")
+        || TYPES.iter().any(|(name, _)| *name == text);
+    if taken { format!("'{text}'") } else { name(text) }
 }
 
 /// A type, with names quoted if necessary.
-pub fn ty(own: &Ty) -> String {
-    let mut own = own.clone();
-    quote(&mut own);
-    own.to_string()
+pub fn ty(ty: &Ty) -> String {
+    let mut ty = ty.clone();
+    quote(&mut ty);
+    ty.to_string()
 }
 
 fn quote(ty: &mut Ty) {

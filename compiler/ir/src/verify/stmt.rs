@@ -87,7 +87,8 @@ impl<'a> Checker<'a> {
             StmtKind::Let(..) | StmtKind::If(..) | StmtKind::Case(..) | StmtKind::For(..) => true,
             StmtKind::Send { to, message, signed, .. } => {
                 let declared = self.system.messages.get(message.index());
-                let is_action = declared.is_none_or(|own| own.direction == Direction::Action);
+                let is_action =
+                    declared.is_none_or(|declared| declared.direction == Direction::Action);
                 is_action && to.kind == ExprKind::SelfLoc && !signed
             }
             _ => false,
@@ -153,8 +154,8 @@ impl<'a> Checker<'a> {
         into: Option<LocalId>,
         path: &mut Path,
     ) -> Result<(), String> {
-        let own = self.own()?;
-        let group = own.groups.get(group.index());
+        let machine = self.own()?;
+        let group = machine.groups.get(group.index());
         let group = group.ok_or_else(|| "a step of no group".to_owned())?;
         if let Some(message) = message {
             self.expr(message, &Ty::Msg, path)?;
@@ -166,9 +167,10 @@ impl<'a> Checker<'a> {
                 self.bind_local(local, &Ty::Bag(ty.clone().into()), path)
             }
             (Some(_), Some(None)) => Err("names what machines yield that send".to_owned()),
-            (None, Some(yields)) => {
-                require(*yields == own.yields, "machines yield something else than the one around")
-            }
+            (None, Some(yields)) => require(
+                *yields == machine.yields,
+                "machines yield something else than the one around",
+            ),
             // A group without machines yields an empty bag of any type.
             (Some(local), None) => {
                 let ty = self.locals.get(local.index()).map(|local| local.ty.clone());

@@ -34,7 +34,7 @@ impl Checker<'_> {
                 _ => Err("an injection of another type".to_owned()),
             },
             ExprKind::Data(name, part) => {
-                let found = self.constructors(ty)?.iter().find(|(own, _)| own == name);
+                let found = self.constructors(ty)?.iter().find(|(tag, _)| tag == name);
                 let (_, ty) = found.ok_or_else(|| format!("{name} is no constructor of {ty}"))?;
                 self.expr(part, ty, path)
             }
@@ -245,13 +245,13 @@ impl Checker<'_> {
         self.expr(b, &right, path)
     }
 
-    fn primitive(&self, own: Primitive, args: &[Expr], ty: &Ty, path: &mut Path) -> Checked {
+    fn primitive(&self, op: Primitive, args: &[Expr], ty: &Ty, path: &mut Path) -> Checked {
         let types: Vec<_> = args.iter().map(|arg| &arg.ty).collect();
         let found = |value: &Ty| Ty::Sum(value.clone().into(), Ty::Unit.into());
         let decides = |decider: &Ty, element: &Ty| {
             *decider == Ty::functions([element.clone(), element.clone()], Ty::Bool)
         };
-        let result = match (own, &types[..]) {
+        let result = match (op, &types[..]) {
             (Primitive::Length, [Ty::List(_)]) | (Primitive::MapSize, [Ty::Map(..)]) => {
                 Some(Ty::Int)
             }
@@ -259,15 +259,13 @@ impl Checker<'_> {
             (Primitive::FromUpto, [Ty::Int, Ty::Int]) => Some(Ty::List(Ty::Int.into())),
             (Primitive::Identical, [a, b]) if a == b => Some(Ty::Bool),
             (Primitive::MapEmpty, []) if matches!(ty, Ty::Map(..)) => Some(ty.clone()),
-            (Primitive::MapFind, [key, Ty::Map(own, value)]) if *key == &**own => {
-                Some(found(value))
-            }
+            (Primitive::MapFind, [key, Ty::Map(k, value)]) if *key == &**k => Some(found(value)),
             (Primitive::MapPut, [key, value, map @ Ty::Map(k, v)])
                 if *key == &**k && *value == &**v =>
             {
                 Some((*map).clone())
             }
-            (Primitive::MapRemove, [key, map @ Ty::Map(own, _)]) if *key == &**own => {
+            (Primitive::MapRemove, [key, map @ Ty::Map(k, _)]) if *key == &**k => {
                 Some((*map).clone())
             }
             (Primitive::MapEntries, [Ty::Map(key, value)]) => {
@@ -286,7 +284,7 @@ impl Checker<'_> {
             (Primitive::Digest, [of]) if of.is_data() => Some(Ty::Digest),
             _ => None,
         };
-        let result = result.ok_or_else(|| format!("{} of other types", own.name()))?;
+        let result = result.ok_or_else(|| format!("{} of other types", op.name()))?;
         is(ty, &result)?;
         args.iter().try_for_each(|arg| self.expr(arg, &arg.ty, path))
     }

@@ -73,8 +73,9 @@ impl Domain {
         for _ in 0..TRIES_MAX {
             let Some(sketch) = left.pop() else { break };
             let mut count = 0;
-            let reaction =
-                sketch.value(&mut count).map_or(Reaction::Perhaps, |own| listener.reaction_to(own));
+            let reaction = sketch
+                .value(&mut count)
+                .map_or(Reaction::Perhaps, |value| listener.reaction_to(value));
             let next = match reaction {
                 Reaction::Never => {
                     ignored = ignored.or_else(|| chooser.filled(sketch));
@@ -158,7 +159,7 @@ impl Domain {
         self.right.iter().for_each(|inner| add(Form::Inr, many(inner, 1)));
         self.data.iter().for_each(|(name, inner)| add(Form::Data(name.clone()), many(inner, 1)));
         let signed = self.signed.as_ref();
-        let signed = signed.and_then(|ty| common.signed.iter().find(|(own, ..)| own == ty));
+        let signed = signed.and_then(|ty| common.signed.iter().find(|(other, ..)| other == ty));
         if let Some((_, contents, honest)) = signed {
             common.liars.iter().for_each(|liar| add(Form::Signed(*liar), many(contents, 1)));
             choices.extend(honest.iter().cloned().map(Sketch::Whole));
@@ -215,8 +216,8 @@ impl<'d> Sketch<'d> {
             let count = part.count();
             if number < first + count {
                 let signer = part.signer();
-                let is_before = |own: &Option<Loc>| own.is_some() && *own != signer;
-                let left = earlier.iter().find(|(_, own)| !is_before(own));
+                let is_before = |other: &Option<Loc>| other.is_some() && *other != signer;
+                let left = earlier.iter().find(|(_, other)| !is_before(other));
                 let left = left.filter(|_| matches!(**form, Form::Set));
                 return left.map_or_else(|| part.due(number, first), |(first, _)| *first);
             }

@@ -156,9 +156,9 @@ impl<'a> Part<'a> {
         // An expression can contain definitions but no other statements, even if they have no
         // effect.
         first.retain(|stmt| {
-            let own = std::slice::from_ref(stmt);
+            let alone = std::slice::from_ref(stmt);
             let defines = matches!(stmt.kind, StmtKind::Let(..));
-            defines || ir::frames::has_effect(own) || ir::frames::may_fault(own)
+            defines || ir::frames::has_effect(alone) || ir::frames::may_fault(alone)
         });
         Self { first, bag: bag.into() }
     }
@@ -225,7 +225,7 @@ fn is_placed(pat: &Pat, value: &Expr, body: &mut Expr) -> bool {
 
 fn place(id: ir::LocalId, value: &Expr, body: &mut Expr) -> bool {
     match &mut body.kind {
-        ExprKind::Local(own) if *own == id => {
+        ExprKind::Local(local) if *local == id => {
             *body = value.clone();
             true
         }

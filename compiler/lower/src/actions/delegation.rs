@@ -24,8 +24,8 @@ impl<'a> Lowering<'a> {
         let spawner = |group, skips| Spawner { group, at: None, skips };
         let ty = self.scope().get(id).ty.clone();
         let yields = |this: &mut Self, group, ty: &Ty| {
-            let own = shared.plan.own.contains(&id);
-            this.scope().yielded.entry(group).or_insert_with(|| (!own).then(|| ty.clone()));
+            let is_own = shared.plan.own.contains(&id);
+            this.scope().yielded.entry(group).or_insert_with(|| (!is_own).then(|| ty.clone()));
         };
         match form {
             Form::Delegate(source, function, group) => {
@@ -121,14 +121,15 @@ impl<'a> Lowering<'a> {
         if body_ty != carried {
             return Ok(Bag::EMPTY);
         }
-        let own = self.header_expr(trigger)?;
-        let fits = match (&own.kind, &header.kind) {
+        let received = self.header_expr(trigger)?;
+        let fits = match (&received.kind, &header.kind) {
             (ExprKind::List(a), ExprKind::List(b)) => {
                 let same = a.len() == b.len() && a.iter().zip(b).all(|(a, b)| a.is_same(b));
                 truth(same, span)
             }
             _ => {
-                let kind = ExprKind::Binary(ir::Binary::Equal, own.into(), header.clone().into());
+                let kind =
+                    ExprKind::Binary(ir::Binary::Equal, received.into(), header.clone().into());
                 Expr::new(kind, Ty::Bool, span)
             }
         };

@@ -87,7 +87,7 @@ impl<'a> Lowering<'a> {
         let scope = self.scope();
         let before = scope.conditional;
         if let Some((known, needed)) = scope.known.get(&text)
-            && needed.iter().all(|needed| scope.given.iter().any(|own| own.is_same(needed)))
+            && needed.iter().all(|needed| scope.given.iter().any(|given| given.is_same(needed)))
         {
             return Ok(*known);
         }

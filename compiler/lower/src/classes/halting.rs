@@ -105,7 +105,7 @@ impl<'a> Lowering<'a> {
             Form::Until(inner, _, ended_flag) | Form::Once(inner, ended_flag) => {
                 either(flag(*ended_flag), self.halted_with(*inner, at, known))
             }
-            Form::Skip(own) | Form::Remembering(own, _) => self.halted_with(*own, at, known),
+            Form::Skip(inner) | Form::Remembering(inner, _) => self.halted_with(*inner, at, known),
             Form::Output(_) => match time {
                 Time::Start => truth(false, span),
                 Time::Before => later(),

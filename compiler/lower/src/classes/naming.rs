@@ -53,11 +53,11 @@ impl<'a> Lowering<'a> {
         };
         let scope = self.scope();
         if let Some(var) = var {
-            let own = if groups.is_empty() { name.clone() } else { second("opened") };
-            add(&mut scope.slot_mut(var).parts, own);
+            let label = if groups.is_empty() { name.clone() } else { second("opened") };
+            add(&mut scope.slot_mut(var).parts, label);
         }
-        for (group, own) in groups.iter().zip([name.clone(), second("starters")]) {
-            add(&mut scope.group_mut(*group).parts, own);
+        for (group, label) in groups.iter().zip([name.clone(), second("starters")]) {
+            add(&mut scope.group_mut(*group).parts, label);
         }
     }
 
@@ -65,7 +65,7 @@ impl<'a> Lowering<'a> {
     fn label_first(&mut self, class: &ClassValue<'a>) {
         let name = self.part_name(class).long;
         let span = class.place();
-        let namesakes = self.firsts.iter().filter(|(own, _)| own.starts_with(name.as_str()));
+        let namesakes = self.firsts.iter().filter(|(other, _)| other.starts_with(name.as_str()));
         if self.firsts.iter().all(|(_, place)| *place != span) {
             let name = match namesakes.count() {
                 0 => name,
@@ -192,8 +192,9 @@ impl<'a> Lowering<'a> {
             ExprKind::Int(number) => number.to_string(),
             ExprKind::Component(id, component) => {
                 let message = &self.hir[*id];
-                let own = message.include.map(|include| self.qualified(include, &message.name));
-                own.unwrap_or_else(|| message.name.to_string()) + component.suffix()
+                let qualified =
+                    message.include.map(|include| self.qualified(include, &message.name));
+                qualified.unwrap_or_else(|| message.name.to_string()) + component.suffix()
             }
             ExprKind::Apply(function, operand) => {
                 format!("{} {}", self.expr_name(function, env, depth), argument(name(operand)))

@@ -144,13 +144,13 @@ impl<'a> Lowering<'a> {
         }
         let mut asked = truth(false, self.main_span);
         for user in users {
-            let own = match plan.regions.contains(&user) && Some(user) != home {
+            let live = match plan.regions.contains(&user) && Some(user) != home {
                 true => self.live(user, plan),
                 false => truth(true, self.main_span),
             };
-            if !is(&own, false) {
+            if !is(&live, false) {
                 let around = self.asked_within(user, home, plan, known);
-                asked = either(asked, both(around, own));
+                asked = either(asked, both(around, live));
             }
             if is(&asked, true) {
                 break;

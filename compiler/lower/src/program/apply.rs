@@ -82,7 +82,7 @@ impl<'a> Lowering<'a> {
                 | Builtin::Location => 1,
                 _ => 2,
             },
-            OperatorKind::Library(own) => own.arity(),
+            OperatorKind::Library(function) => function.arity(),
             OperatorKind::Send(_, component) => match component {
                 Component::SendAfter | Component::BroadcastAfter => 3,
                 _ => 2,
@@ -101,7 +101,7 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Value<'a>> {
         match &operator.kind {
             OperatorKind::Builtin(builtin) => self.builtin(*builtin, operator, args, span, out),
-            OperatorKind::Library(own) => self.library(*own, operator, args, span, out),
+            OperatorKind::Library(function) => self.library(*function, operator, args, span, out),
             OperatorKind::Send(message, component) => {
                 self.sending(*message, *component, args, span, out)
             }
@@ -174,25 +174,25 @@ impl<'a> Lowering<'a> {
         let TypeDefKind::Data(constructors) = &hir[id].kind else {
             return Err(self.mistaken(span, "this constructor"));
         };
-        let Some(own) = constructors.get(index as usize) else {
+        let Some(variant) = constructors.get(index as usize) else {
             return Err(self.mistaken(span, "this constructor"));
         };
         let value = self.reify(whole(args), span)?;
         if function == DataFunction::Build {
-            let kind = ExprKind::Data(own.name.clone(), value.into());
+            let kind = ExprKind::Data(variant.name.clone(), value.into());
             return Ok(Value::Dynamic(Expr::new(kind, ty, span)));
         }
-        let part = self.ty(own.ty, &Default::default());
+        let part = self.ty(variant.ty, &Default::default());
         let mut arms = Vec::new();
         for other in constructors {
-            let is_own = other.name == own.name;
+            let is_own = other.name == variant.name;
             let (pat, kind, ty) = match (function, is_own) {
                 (DataFunction::Get, true) => {
                     let id = self.action.local(ANONYMOUS, part.clone());
                     (Pat::Local(id), ExprKind::Local(id), part.clone())
                 }
                 (DataFunction::Get, false) => {
-                    let name = smol_str::format_smolstr!("get_{}", own.name);
+                    let name = smol_str::format_smolstr!("get_{}", variant.name);
                     (Pat::Wild, ExprKind::Fault(Reason::WrongConstructor(name)), part.clone())
                 }
                 _ => (Pat::Wild, ExprKind::Bool(is_own), Ty::Bool),

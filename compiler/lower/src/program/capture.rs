@@ -322,8 +322,8 @@ pub(crate) fn expr_text(expr: &Expr, out: &mut String) {
                 ExprKind::Binary(op, ..) => {
                     let _ = write!(out, "{op:?}");
                 }
-                ExprKind::Primitive(own, _) => {
-                    let _ = write!(out, "{own:?}");
+                ExprKind::Primitive(primitive, _) => {
+                    let _ = write!(out, "{primitive:?}");
                 }
                 ExprKind::Invoke(id, _) => {
                     let _ = write!(out, "{id:?}");

@@ -115,7 +115,10 @@ impl<'a> Lowering<'a> {
                 ExprKind::Tuple(components) => components,
                 _ => self.fields_of_path(part).into_iter().map(dynamic).collect(),
             };
-            columns.iter_mut().zip(components).for_each(|(column, own)| column.push(own));
+            columns
+                .iter_mut()
+                .zip(components)
+                .for_each(|(column, component)| column.push(component));
         }
         let values = columns.into_iter().enumerate().map(|(at, column)| {
             let field = ty.fields().and_then(|fields| fields.get(at));

@@ -71,8 +71,8 @@ impl<'a> Lowering<'a> {
     fn same_signed(&mut self, content: &Ty, a: Expr, b: Expr, span: Span, out: &mut Block) -> Expr {
         let parts = [a, b].map(|signed| {
             let signed = self.bound(ANONYMOUS, signed, out);
-            let part = |own, ty| {
-                let kind = ExprKind::Primitive(own, vec![signed.clone()]);
+            let part = |primitive, ty| {
+                let kind = ExprKind::Primitive(primitive, vec![signed.clone()]);
                 Expr::new(kind, ty, span)
             };
             let signer = part(Primitive::Signer, Ty::Loc);

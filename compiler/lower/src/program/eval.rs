@@ -222,7 +222,7 @@ impl<'a> Lowering<'a> {
                     Some(Library::MapEmpty) => {
                         ExprKind::Primitive(ir::Primitive::MapEmpty, Vec::new())
                     }
-                    Some(own) => return operator(OperatorKind::Library(own)),
+                    Some(function) => return operator(OperatorKind::Library(function)),
                     None => ExprKind::Fault(Reason::NoValue(constant.name.clone())),
                 }
             }
@@ -581,9 +581,9 @@ impl<'a> Lowering<'a> {
             hir::PatKind::Record(fields) => {
                 let value = self.bind_once(ANONYMOUS, value, out);
                 let parts = self.fields_of(value, out);
-                for (field, own) in fields {
+                for (field, inner) in fields {
                     let part = self.hir.field(pat.ty, field, &parts).clone();
-                    self.bind(own, part, env, out)?;
+                    self.bind(inner, part, env, out)?;
                 }
             }
             _ => return Err(self.mistaken(pat.span, "this pattern")),

@@ -273,7 +273,7 @@ impl<'a> Lowering<'a> {
 
     /// Adds a finished function, with a number after its name if the name is taken.
     pub(crate) fn add_function(&mut self, function: ir::Function) -> FunctionId {
-        let params = function.locals.iter().take(function.params).map(|own| own.ty.clone());
+        let params = function.locals.iter().take(function.params).map(|local| local.ty.clone());
         let params = params.collect();
         let result = function.body.ty.clone();
         let span = function.span;
@@ -308,15 +308,15 @@ impl<'a> Lowering<'a> {
 
     /// A name that no function or primitive has yet. Functions and primitives are applied with the
     /// same syntax.
-    fn function_name(&mut self, own: SmolStr) -> SmolStr {
+    fn function_name(&mut self, stem: SmolStr) -> SmolStr {
         let taken = |name: &SmolStr| {
             let is_own = |known: &Known| known.function.as_ref().is_some_and(|f| f.name == *name);
             ir::Primitive::named(name).is_some()
                 || self.functions.all.iter().any(is_own)
                 || self.names.contains(name)
         };
-        let numbered = (2..).map(|n| format_smolstr!("{own}{n}"));
-        let name = std::iter::once(own.clone()).chain(numbered).find(|name| !taken(name));
+        let numbered = (2..).map(|n| format_smolstr!("{stem}{n}"));
+        let name = std::iter::once(stem.clone()).chain(numbered).find(|name| !taken(name));
         let name = name.unwrap_or_default();
         self.names.insert(name.clone());
         name

@@ -13,14 +13,14 @@ impl<'a> Lowering<'a> {
     /// A primitive applied to all its arguments.
     pub(crate) fn library(
         &mut self,
-        own: Library,
+        function: Library,
         operator: &Operator<'a>,
         args: Vec<Value<'a>>,
         span: Span,
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
         let mut args = args.into_iter();
-        match (own, args.next(), args.next(), args.next()) {
+        match (function, args.next(), args.next(), args.next()) {
             (Library::Given, Some(given), ..) => Ok(given),
             (Library::Fault, Some(text), ..) => {
                 let text = self.reify(text, span)?;

@@ -246,8 +246,8 @@ impl<'a> Lowering<'a> {
             self.bind_whole(&mut pat, &value, &mut row.env, first);
             let mut spread = vec![None; parts.len()];
             if let Some(hir::Pat { kind: PatKind::Record(fields), ty, .. }) = pat {
-                for (field, own) in fields {
-                    *self.hir.field_mut(*ty, field, &mut spread) = Some(own);
+                for (field, inner) in fields {
+                    *self.hir.field_mut(*ty, field, &mut spread) = Some(inner);
                 }
             }
             row.pats = replaced(&row.pats, column, spread);

@@ -77,7 +77,7 @@ impl<'a> Lowering<'a> {
 
     /// The source location of a function, if it is known to be in the library; otherwise `span`.
     pub(crate) fn written_at(&self, function: &Value<'a>, span: Span) -> Span {
-        let own = match function {
+        let written = match function {
             Value::Closure(closure) => closure.code.span,
             Value::Operator(operator, _) => match &operator.kind {
                 OperatorKind::Function(id, _) => self.functions.span(*id),
@@ -85,7 +85,7 @@ impl<'a> Lowering<'a> {
             },
             _ => span,
         };
-        if self.place.is_library(own) { own } else { span }
+        if self.place.is_library(written) { written } else { span }
     }
 
     /// The environment of a class, with the location where it is created.

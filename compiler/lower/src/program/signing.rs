@@ -133,7 +133,7 @@ impl<'a> Lowering<'a> {
             Value::Operator(operator, args) => {
                 let sign = Library::Primitive(Primitive::Sign);
                 // Functions of the system have captured the location.
-                matches!(operator.kind, OperatorKind::Library(own) if own == sign)
+                matches!(operator.kind, OperatorKind::Library(function) if function == sign)
                     || args.iter().any(|arg| self.value_signs(arg))
             }
             Value::Class(class) => self.class_signs(class),

@@ -27,10 +27,10 @@ pub(crate) struct Types {
 
 impl Types {
     /// A unique name for a declared type: its own, with a number if that is taken.
-    fn name(&mut self, id: TypeDefId, own: &SmolStr) -> SmolStr {
+    fn name(&mut self, id: TypeDefId, stem: &SmolStr) -> SmolStr {
         let taken = |name: &SmolStr| self.defs.iter().any(|def| def.name == *name);
-        let numbered = (2..).map(|n| format_smolstr!("{own}{n}"));
-        let name = std::iter::once(own.clone()).chain(numbered).find(|name| !taken(name));
+        let numbered = (2..).map(|n| format_smolstr!("{stem}{n}"));
+        let name = std::iter::once(stem.clone()).chain(numbered).find(|name| !taken(name));
         let name = name.unwrap_or_default();
         self.names.insert(id, name.clone());
         self.defs.push(TypeDef { name: name.clone(), kind: TypeKind::Parameter });
@@ -135,7 +135,7 @@ impl<'a> Lowering<'a> {
         self.declared(id, &hir[id].name, &[], &Env::default())
     }
 
-    fn declared(&mut self, id: TypeDefId, own: &SmolStr, args: &[TyId], env: &Env<'a>) -> Ty {
+    fn declared(&mut self, id: TypeDefId, stem: &SmolStr, args: &[TyId], env: &Env<'a>) -> Ty {
         let hir = self.hir;
         if let TypeDefKind::Constant { library: Some(library), .. } = hir[id].kind {
             let mut args = args.iter().map(|arg| Arc::new(self.ty(*arg, env)));
@@ -154,28 +154,29 @@ impl<'a> Lowering<'a> {
                 let is_map = matches!(hir[id].kind, TypeDefKind::Map { .. });
                 match implementation.kind {
                     ExprKind::Param(param) if self.implementation(param).is_none() => {
-                        self.types.name(id, own)
+                        self.types.name(id, stem)
                     }
                     _ => return self.representation(implementation, is_map),
                 }
             }
             TypeDefKind::Parameter { decider } => {
-                let name = self.types.name(id, own);
+                let name = self.types.name(id, stem);
                 let decider = decider.map(|decider| (name.clone(), decider));
                 self.types.deciders.extend(decider);
                 name
             }
-            TypeDefKind::Constant { .. } | TypeDefKind::Unread => self.types.name(id, own),
+            TypeDefKind::Constant { .. } | TypeDefKind::Unread => self.types.name(id, stem),
             TypeDefKind::Data(constructors) => {
-                let name = self.types.name(id, own);
+                let name = self.types.name(id, stem);
                 let all = constructors.iter();
-                let all = all.map(|own| (own.name.clone(), self.ty(own.ty, &Env::default())));
+                let all =
+                    all.map(|variant| (variant.name.clone(), self.ty(variant.ty, &Env::default())));
                 let all = all.collect();
                 self.types.define(&name, TypeKind::Data(all));
                 name
             }
             TypeDefKind::Abstract(ty) => {
-                let name = self.types.name(id, own);
+                let name = self.types.name(id, stem);
                 let ty = self.ty(*ty, &Env::default());
                 self.types.define(&name, TypeKind::Abstract(ty));
                 name
@@ -202,9 +203,9 @@ impl<'a> Lowering<'a> {
     /// maps.
     pub(crate) fn param_ty(&mut self, id: hir::ParamId) -> Ty {
         let hir = self.hir;
-        let own = &hir[id];
-        let View::Con(con @ (Con::SetSig | Con::MapSig), args) = hir.types.view(own.ty) else {
-            return self.ty(own.ty, &Env::default());
+        let param = &hir[id];
+        let View::Con(con @ (Con::SetSig | Con::MapSig), args) = hir.types.view(param.ty) else {
+            return self.ty(param.ty, &Env::default());
         };
         let is_own = |def: &hir::TypeDef| match &def.kind {
             TypeDefKind::Set { implementation } | TypeDefKind::Map { implementation } => {
@@ -215,13 +216,13 @@ impl<'a> Lowering<'a> {
         let def = hir.type_defs.iter().position(is_own).map(|place| TypeDefId(place as u32));
         let env = Env::default();
         let args: Vec<Ty> = args.iter().map(|arg| self.ty(*arg, &env)).collect();
-        let own = match def {
+        let ty = match def {
             Some(def) => self.declared(def, &hir[def].name, &[], &env),
-            None => self.types.opaque(&own.name),
+            None => self.types.opaque(&param.name),
         };
         match (con, &args[..]) {
-            (Con::MapSig, [key, value]) => map_operations(key, value, &own),
-            (_, [element, ..]) => set_operations(element, &own),
+            (Con::MapSig, [key, value]) => map_operations(key, value, &ty),
+            (_, [element, ..]) => set_operations(element, &ty),
             _ => Ty::Unit,
         }
     }

@@ -64,9 +64,9 @@ impl Curve {
     }
 
     /// The arrow from a box to itself, at some distance from its left edge.
-    pub fn turn(own: Spot, offset: i32) -> Self {
-        let x = own.x - own.half + offset;
-        let y = own.y - HALF;
+    pub fn turn(spot: Spot, offset: i32) -> Self {
+        let x = spot.x - spot.half + offset;
+        let y = spot.y - HALF;
         Self([(x - 5, y), (x - 9, y - 17), (x + 6, y - 17), (x + 6, y)])
     }
 

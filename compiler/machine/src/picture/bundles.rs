@@ -20,9 +20,9 @@ pub fn bundles(machine: &StateMachine, state: usize) -> Vec<Bundle<'_>> {
     let mut bundles: Vec<Bundle<'_>> = Vec::new();
     for transition in machine.transitions(state) {
         let mut sent: Vec<&str> = Vec::new();
-        for own in transition.sent {
-            if !sent.contains(&own.letter.name.as_str()) {
-                sent.push(&own.letter.name);
+        for send in transition.sent {
+            if !sent.contains(&send.letter.name.as_str()) {
+                sent.push(&send.letter.name);
             }
         }
         let effects = text::effects(&transition).join("; ");
@@ -30,8 +30,9 @@ pub fn bundles(machine: &StateMachine, state: usize) -> Vec<Bundle<'_>> {
         let text = format!("{}{colon}{effects}", transition.letter.label);
         let message = transition.letter.name.as_str();
         let next = transition.next;
-        let is_alike =
-            |own: &&mut Bundle<'_>| own.message == message && own.next == next && own.sent == sent;
+        let is_alike = |bundle: &&mut Bundle<'_>| {
+            bundle.message == message && bundle.next == next && bundle.sent == sent
+        };
         match bundles.iter_mut().find(is_alike) {
             Some(bundle) => bundle.texts.push(text),
             None => bundles.push(Bundle { message, sent, next, texts: vec![text] }),

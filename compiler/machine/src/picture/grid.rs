@@ -49,7 +49,7 @@ impl Grid {
             let others = state.iter().enumerate();
             let others = others.filter(|(at, _)| at != counter && Some(*at) != second);
             let band = second.and_then(|second| state.get(second));
-            (band.map(|own| own.value.clone()), others.map(|(_, own)| own.value.clone()).collect())
+            (band.map(|var| var.value.clone()), others.map(|(_, var)| var.value.clone()).collect())
         };
         let keys: Vec<_> = states.iter().map(key).collect();
         let sorted: BTreeSet<Key<'_>> =
@@ -71,7 +71,7 @@ impl Grid {
         if places.iter().collect::<BTreeSet<_>>().len() < places.len() {
             return None;
         }
-        let names: Vec<String> = states.first()?.iter().map(|own| words(&own.name)).collect();
+        let names: Vec<String> = states.first()?.iter().map(|var| words(&var.name)).collect();
         let own_names = names.iter().enumerate();
         let own_names = own_names.filter(|(at, _)| at != counter && Some(*at) != second);
         let own_names: Vec<&String> = own_names.map(|(_, name)| name).collect();

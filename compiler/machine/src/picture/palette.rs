@@ -20,7 +20,7 @@ pub fn kinds(machine: &StateMachine) -> Vec<&str> {
     let steps = machine.table.all_steps();
     let got = steps.iter().filter_map(|step| machine.letters.get(step.message as usize));
     let mut got: Vec<_> = got.collect();
-    got.sort_by_key(|letter| machine.letters.iter().position(|own| own == *letter));
+    got.sort_by_key(|letter| machine.letters.iter().position(|other| other == *letter));
     let sent = machine.sent.iter().flatten().map(|sent| &sent.letter);
     let mut kinds: Vec<&str> = Vec::new();
     for letter in got.into_iter().chain(sent) {
@@ -33,7 +33,7 @@ pub fn kinds(machine: &StateMachine) -> Vec<&str> {
 
 /// The class of the colour of a kind.
 pub fn class(kinds: &[&str], name: &str) -> usize {
-    kinds.iter().position(|own| *own == name).unwrap_or(0) % COLOURS.len()
+    kinds.iter().position(|kind| *kind == name).unwrap_or(0) % COLOURS.len()
 }
 
 /// The style sheets of all colours, for light and dark backgrounds.

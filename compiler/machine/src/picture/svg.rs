@@ -198,14 +198,15 @@ impl<'a> Drawing<'a> {
         });
         let slots = self.bundles.iter().enumerate().map(|(state, bundles)| {
             let sum = |is_counted: fn(Form<'_>) -> bool| -> i32 {
-                let own = bundles.iter().filter(|it| is_counted(Form::of(state, it, &self.signs)));
-                own.map(slot).sum()
+                let counted =
+                    bundles.iter().filter(|it| is_counted(Form::of(state, it, &self.signs)));
+                counted.map(slot).sum()
             };
             sum(|form| form == Form::Loop).max(sum(|form| matches!(form, Form::Stub(_))))
         });
         let headings = grid.columns.iter().map(|heading| width(heading) - CORRIDOR / 2);
-        let own = names.chain(slots).chain(headings).max().unwrap_or(0);
-        self.own = own + own % 2;
+        let widest = names.chain(slots).chain(headings).max().unwrap_or(0);
+        self.own = widest + widest % 2;
         let labels = grid.rows.iter().flat_map(|row| row.band.iter().chain([&row.label]));
         let labels = labels.chain([&grid.counter]).map(|label| width(label)).max().unwrap_or(0);
         self.left = MARGIN + labels + CORRIDOR - 8;

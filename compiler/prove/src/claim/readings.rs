@@ -137,7 +137,9 @@ fn of_instance(word: &str, name: &Expr) -> Built<Reading> {
         ("was-spawned", _) => (&**name, InstanceAspect::Spawned),
         ("was-spawned-twice", _) => (&**name, InstanceAspect::SpawnedTwice),
         ("has-halted", _) => (&**name, InstanceAspect::Halted),
-        ("variable-at", Some((machine, own))) => (machine, InstanceAspect::Variable(own.into())),
+        ("variable-at", Some((machine, variable))) => {
+            (machine, InstanceAspect::Variable(variable.into()))
+        }
         ("variable-at", None) => {
             return refuse(span, "`variable-at` needs a name such as \"Machine.variable\"");
         }

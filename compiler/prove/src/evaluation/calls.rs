@@ -33,7 +33,7 @@ impl<'a> Evaluation<'_, 'a> {
             return self.with((0..).map(LocalId).zip(args).collect(), body);
         }
         let args: Vec<Term> = args.iter().map(|arg| self.scope.term(arg)).collect();
-        let term = match self.equations.iter().find(|own| own.function == id) {
+        let term = match self.equations.iter().find(|equation| equation.function == id) {
             Some(Equation { params, symbols, .. }) => {
                 let [smaller, other] = symbols.each_ref().map(|symbol| Term::apply(symbol, &args));
                 descends(params, &args).choose(&smaller, &other)
@@ -57,7 +57,8 @@ impl<'a> Evaluation<'_, 'a> {
         let function = &script.system[id];
         let result = &function.body.ty;
         let locals = function.locals[..function.params].iter();
-        let params: Vec<Variable> = locals.map(|own| script.variable("param", &own.ty)).collect();
+        let params: Vec<Variable> =
+            locals.map(|local| script.variable("param", &local.ty)).collect();
         let symbols = [(); 2].map(|()| script.skolem(&function.name, &params, result));
         let [symbol, _] = symbols.clone();
         let changing_uses = script.changing_uses;
@@ -65,7 +66,7 @@ impl<'a> Evaluation<'_, 'a> {
         let mut inner = Evaluation::new(Scope { script, bound: params.clone() }, None);
         inner.equations.clone_from(&self.equations);
         inner.equations.push(Equation { function: id, params: params.clone(), symbols });
-        let args = params.iter().map(|own| Value::term(&own.ty, own.name.clone()));
+        let args = params.iter().map(|param| Value::term(&param.ty, param.name.clone()));
         inner.locals = (0..).map(LocalId).zip(args).collect();
         let body = inner.term(&function.body);
 

@@ -174,7 +174,7 @@ impl<'a> Evaluation<'_, 'a> {
         let list = self.expr(&fold.list);
         let mut state = self.expr(&fold.start);
         let generators = self.scope.generators(&list);
-        if generators.iter().all(|own| own.variables.is_empty()) {
+        if generators.iter().all(|generator| generator.variables.is_empty()) {
             for Generator { guard, element, .. } in generators {
                 self.bind(&fold.state, state.clone());
                 self.bind(&fold.element, element);
@@ -217,8 +217,9 @@ impl<'a> Evaluation<'_, 'a> {
             return None;
         }
         let parts = generators.iter().zip(&steps);
-        let parts =
-            parts.map(|(own, step)| self.quantified(is_all, own, &step[usize::from(is_all)]));
+        let parts = parts.map(|(generator, step)| {
+            self.quantified(is_all, generator, &step[usize::from(is_all)])
+        });
         let parts = [start.clone()].into_iter().chain(parts);
         Some(if is_all { Term::all(parts) } else { Term::any(parts) })
     }
@@ -228,7 +229,9 @@ impl<'a> Evaluation<'_, 'a> {
     fn quantified(&mut self, is_all: bool, generator: &Generator<'a>, condition: &Term) -> Term {
         let mut variables = generator.variables.clone();
         let mut condition = condition.clone();
-        let is_new = |own: &Variable| !variables.contains(own) && !self.scope.bound.contains(own);
+        let is_new = |variable: &Variable| {
+            !variables.contains(variable) && !self.scope.bound.contains(variable)
+        };
         if let Some(inner) = self.quantifiers.get(&condition)
             && inner.is_all == is_all
             && inner.variables.iter().all(is_new)
@@ -271,7 +274,8 @@ impl<'a> Evaluation<'_, 'a> {
         let variables = [&params[..], std::slice::from_ref(&key)].concat();
         let description = format!("collection {} {has}", binders(&variables));
         let symbol = script.symbols.share(&description, |symbols| {
-            let symbol = symbols.function("collection", params.iter().map(|own| &own.sort), &sort);
+            let symbol =
+                symbols.function("collection", params.iter().map(|param| &param.sort), &sort);
             let entry = entry(&Term::apply(&symbol, names(&params)));
             let fact = map.found.test(&entry).equals(&has);
             symbols.axiom(&symbol, Term::forall(&variables, &fact));

@@ -186,8 +186,8 @@ impl Abstraction {
             shown: BTreeMap::new(),
         };
         induction.extend(&(0..guesses.len()).collect(), false)?;
-        let known = induction.invariants.iter().map(|own| &guesses[*own]);
-        let known = known.map(|own| Term::forall(&own.variables, &own.before));
+        let known = induction.invariants.iter().map(|number| &guesses[*number]);
+        let known = known.map(|guess| Term::forall(&guess.variables, &guess.before));
         let known = Term::all(known.chain([assumptions.before.clone()]));
         let terms = this.terms();
         let commands =
@@ -209,7 +209,7 @@ impl Abstraction {
             before: define(&before),
             after: after.iter().map(define).collect(),
         };
-        if self.symbols.iter().all(|own| own.before != symbols.before) {
+        if self.symbols.iter().all(|known| known.before != symbols.before) {
             self.predicates.push(predicate.clone());
             self.params.push(variables);
             self.symbols.push(symbols);
@@ -218,7 +218,7 @@ impl Abstraction {
 
     /// The parts of a value that can be arguments of predicates.
     fn elements(&self, theory: &mut Theory<'_>, ty: &Ty, whole: &Term) -> Vec<Element> {
-        let types: BTreeSet<&Ty> = self.params.iter().flatten().map(|own| &own.ty).collect();
+        let types: BTreeSet<&Ty> = self.params.iter().flatten().map(|param| &param.ty).collect();
         let mut found = Vec::new();
         for wanted in types {
             let parts = parts(&mut theory.script, ty, whole, wanted).into_iter();
@@ -256,14 +256,15 @@ impl Abstraction {
         }
         for Transition { guard, event, elements, .. } in &self.transitions {
             terms.extend([guard.clone(), event.clone()]);
-            terms.extend(elements.iter().map(|own| own.term.clone()));
+            terms.extend(elements.iter().map(|element| element.term.clone()));
         }
-        for Target { constants, elements, formula, .. } in self.claims.iter().map(|own| &own.target)
+        for Target { constants, elements, formula, .. } in
+            self.claims.iter().map(|claim| &claim.target)
         {
             let Timed { start, before, after } = formula;
             terms.extend([start, before].into_iter().chain(after).cloned());
-            terms.extend(constants.iter().map(|own| own.sort.clone()));
-            terms.extend(elements.iter().map(|own| own.term.clone()));
+            terms.extend(constants.iter().map(|constant| constant.sort.clone()));
+            terms.extend(elements.iter().map(|element| element.term.clone()));
         }
         terms
     }
@@ -282,7 +283,7 @@ impl Abstraction {
 
     /// Whether a step may change some predicate.
     pub(super) fn changes_any(&self, step: usize) -> bool {
-        (0..self.predicates.len()).any(|own| self.changes(own, step))
+        (0..self.predicates.len()).any(|predicate| self.changes(predicate, step))
     }
 
     /// The atoms of a predicate whose arguments are among the elements in a range.
@@ -296,7 +297,7 @@ impl Abstraction {
         for param in &self.params[predicate] {
             let choices = range.clone().filter(|at| elements[*at].ty == param.ty);
             let longer =
-                choices.flat_map(|at| tuples.iter().map(move |own| [own, &[at][..]].concat()));
+                choices.flat_map(|at| tuples.iter().map(move |tuple| [tuple, &[at][..]].concat()));
             tuples = longer.collect();
         }
         tuples.into_iter().map(|args| Literal { predicate, args, is_positive: true }).collect()
@@ -314,9 +315,10 @@ impl Abstraction {
         }
         assert!(constants.keys().copied().eq(0..constants.len()), "the cube is normalised");
         let constants: Vec<Variable> = constants.into_values().collect();
-        let element = |own: &Variable| Element { ty: own.ty.clone(), term: own.name.clone() };
+        let element =
+            |constant: &Variable| Element { ty: constant.ty.clone(), term: constant.name.clone() };
         let elements: Vec<Element> = constants.iter().map(element).collect();
-        let at = |when| Term::all(cube.0.iter().map(|own| self.term(own, when, &elements)));
+        let at = |when| Term::all(cube.0.iter().map(|literal| self.term(literal, when, &elements)));
         let after = (0..self.transitions.len()).map(When::After).map(at).collect();
         let formula = Timed { start: at(When::Start), before: at(When::Before), after };
         Target { constants, elements, formula, cube: Some(cube.clone()) }

@@ -56,7 +56,8 @@ impl Consecution<'_> {
             return Ok(Outcome::Refuted(core));
         }
         let mut elements = target.elements.clone();
-        elements.extend(step.iter().flat_map(|own| abstraction.transitions[*own].elements.clone()));
+        elements
+            .extend(step.iter().flat_map(|step| abstraction.transitions[*step].elements.clone()));
         let atoms = self.atoms(&elements);
         if atoms.len() > ATOMS_MAX {
             return Ok(Outcome::Unknown);
@@ -77,8 +78,10 @@ impl Consecution<'_> {
         let mut next =
             |atom: &Literal| atom.with_truth(truths.next().expect("each term has a value"));
         let before: Vec<Literal> = atoms.iter().map(&mut next).collect();
-        let after =
-            before.iter().map(|own| if changes(&own) { next(own) } else { own.clone() }).collect();
+        let after = before
+            .iter()
+            .map(|literal| if changes(&literal) { next(literal) } else { literal.clone() })
+            .collect();
         Ok(Outcome::Reached {
             before: step.map(|_| self.diagram(before)),
             after: self.merged(after),
@@ -90,7 +93,7 @@ impl Consecution<'_> {
         let declare =
             |Variable { name, sort, .. }: &Variable| format!("(declare-const {name} {sort})\n");
         let mut facts = vec![formula.at(self.when()).clone()];
-        match self.step.map(|own| &self.abstraction.transitions[own]) {
+        match self.step.map(|step| &self.abstraction.transitions[step]) {
             Some(transition) => {
                 facts.extend([transition.guard.clone(), formula.before.not()]);
                 facts.extend(cube.is_none().then(|| transition.event.clone()));
@@ -106,14 +109,14 @@ impl Consecution<'_> {
         let Self { abstraction, target, step, .. } = *self;
         let kept = target.cube.iter().flat_map(|cube| &cube.0);
         let mut atoms: Vec<Literal> =
-            kept.filter(|own| self.kind(own).is_monotone()).cloned().collect();
-        let own = target.elements.len();
+            kept.filter(|literal| self.kind(literal).is_monotone()).cloned().collect();
+        let boundary = target.elements.len();
         for (index, predicate) in abstraction.predicates.iter().enumerate() {
             let range = match &predicate.kind {
                 kind if step.is_some_and(|step| abstraction.transitions[step].receives(kind)) => {
-                    own..elements.len()
+                    boundary..elements.len()
                 }
-                Kind::Observed if target.cube.is_none() => 0..own,
+                Kind::Observed if target.cube.is_none() => 0..boundary,
                 Kind::Sent(_) | Kind::Observed => continue,
                 _ => 0..elements.len(),
             };
@@ -124,10 +127,14 @@ impl Consecution<'_> {
 
     /// The cube of the literals of a state, in which equal elements are one variable.
     fn merged(&self, mut literals: Vec<Literal>) -> Cube {
-        let is_equation = |own: &&Literal| own.is_positive && *self.kind(own) == Kind::Equality;
+        let is_equation =
+            |literal: &&Literal| literal.is_positive && *self.kind(literal) == Kind::Equality;
         let equations: Vec<Literal> = literals.iter().filter(is_equation).cloned().collect();
-        for arg in literals.iter_mut().flat_map(|own| &mut own.args) {
-            let equals = equations.iter().filter(|own| own.args[0] == *arg).map(|own| own.args[1]);
+        for arg in literals.iter_mut().flat_map(|literal| &mut literal.args) {
+            let equals = equations
+                .iter()
+                .filter(|equation| equation.args[0] == *arg)
+                .map(|equation| equation.args[1]);
             *arg = equals.fold(*arg, usize::min);
         }
         literals.sort();
@@ -152,7 +159,7 @@ impl Consecution<'_> {
                 Kind::Successor => None,
             }
         };
-        literals.retain(|own| rank(own).is_some());
+        literals.retain(|literal| rank(literal).is_some());
         literals.sort_by_key(rank);
         Cube(literals)
     }

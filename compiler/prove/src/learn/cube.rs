@@ -23,7 +23,7 @@ pub(super) struct Cube(pub(super) Vec<Literal>);
 
 impl Cube {
     pub(super) fn variables(&self) -> BTreeSet<usize> {
-        self.0.iter().flat_map(|own| own.args.iter().copied()).collect()
+        self.0.iter().flat_map(|literal| literal.args.iter().copied()).collect()
     }
 
     /// The cube with its literals in order, and its variables numbered as they first occur.
@@ -38,11 +38,11 @@ impl Cube {
     fn renumbered(&self) -> Self {
         let mut cube = self.clone();
         let mut seen = Vec::new();
-        for arg in cube.0.iter_mut().flat_map(|own| &mut own.args) {
+        for arg in cube.0.iter_mut().flat_map(|literal| &mut literal.args) {
             if !seen.contains(arg) {
                 seen.push(*arg);
             }
-            *arg = seen.iter().position(|own| own == arg).expect("it has just been added");
+            *arg = seen.iter().position(|known| known == arg).expect("it has just been added");
         }
         cube
     }

@@ -24,13 +24,13 @@ pub(super) fn language(hir: &Hir, names: &Names, observed: &[Class]) -> Language
     let mut collector = Collector { hir, names, made: Vec::new(), helpers: Vec::new() };
     collector.messages();
     observed.iter().for_each(|class| collector.observations(&class.expr));
-    let running = hir.main.iter().chain(hir.enables.iter().map(|own| &own.class));
-    for id in hir.definitions_in(running.chain(observed.iter().map(|own| &own.expr))) {
+    let running = hir.main.iter().chain(hir.enables.iter().map(|enable| &enable.class));
+    for id in hir.definitions_in(running.chain(observed.iter().map(|class| &class.expr))) {
         collector.state(&hir[id]);
     }
     hir.params.iter().for_each(|param| collector.parameter(param));
     collector.comparisons();
-    collector.made.retain(|own| own.types.len() <= ARITY_MAX);
+    collector.made.retain(|predicate| predicate.types.len() <= ARITY_MAX);
     Language { predicates: collector.made, helpers: collector.helpers }
 }
 
@@ -82,7 +82,9 @@ impl<'c> Collector<'c> {
         match self.hir.types.view(ty) {
             View::Con(Con::Sum, [left, right]) => vec![("inl", *left), ("inr", *right)],
             View::Con(Con::Named(id, _), []) => match &self.hir.type_defs[id.0 as usize].kind {
-                TypeDefKind::Data(all) => all.iter().map(|own| (&*own.name, own.ty)).collect(),
+                TypeDefKind::Data(all) => {
+                    all.iter().map(|variant| (&*variant.name, variant.ty)).collect()
+                }
                 _ => Vec::new(),
             },
             _ => Vec::new(),
@@ -114,14 +116,17 @@ impl<'c> Collector<'c> {
                     };
                     found = found.iter().flat_map(longer).collect();
                 }
-                found.iter_mut().for_each(|own| own.text = format!("({})", &own.text[2..]));
+                found
+                    .iter_mut()
+                    .for_each(|template| template.text = format!("({})", &template.text[2..]));
             }
             _ => {
                 for (name, inner) in self.constructors(ty) {
                     let inner = self.values(inner, types, depth + 1).into_iter();
-                    found.extend(
-                        inner.map(|own| Template { text: format!("({name} {})", own.text), ..own }),
-                    );
+                    found.extend(inner.map(|template| Template {
+                        text: format!("({name} {})", template.text),
+                        ..template
+                    }));
                 }
             }
         }
@@ -206,7 +211,7 @@ impl<'c> Collector<'c> {
             _ => {
                 for (name, ty) in constructors {
                     let inner = self.patterns(ty, variable, depth + 1);
-                    if inner.iter().all(|own| own.variable.is_some()) {
+                    if inner.iter().all(|pattern| pattern.variable.is_some()) {
                         let is_unit = matches!(self.hir.types.view(ty), View::Con(Con::Unit, _));
                         found.push(closed(&format!("{name} {}", if is_unit { "()" } else { "_" })));
                     }
@@ -255,11 +260,9 @@ impl<'c> Collector<'c> {
                 Some(ty) if pattern == name => found.extend(self.contents(whole, ty, depth)),
                 Some(ty) => {
                     let part = Template { text: name.clone(), types: whole.types.clone() };
-                    found.extend(
-                        self.contents(&part, ty, depth)
-                            .into_iter()
-                            .map(|own| Predicate { template: matching(&own.template), ..own }),
-                    );
+                    found.extend(self.contents(&part, ty, depth).into_iter().map(|predicate| {
+                        Predicate { template: matching(&predicate.template), ..predicate }
+                    }));
                 }
             }
         }
@@ -361,7 +364,7 @@ impl<'c> Collector<'c> {
     fn order(&mut self, members: &str, next: &str) {
         let name = self.names.fresh("in_order_", self.helpers.len() + 1);
         let params = [1, 2, 3].map(|number| self.names.fresh("l", number));
-        let guards = params.each_ref().map(|own| self.membership(own, members)).join("\n  & ");
+        let guards = params.each_ref().map(|param| self.membership(param, members)).join("\n  & ");
         let params = params.join(" ");
         let declaration = format!(
             "let {name} {params} =\n  {guards}\n  & is-between {members} {next} {params} ;;"
@@ -391,7 +394,8 @@ impl<'c> Collector<'c> {
 
     /// Adds equality for the types of all parameters, and the order of integers.
     fn comparisons(&mut self) {
-        let mut types: Vec<String> = self.made.iter().flat_map(|own| own.types.clone()).collect();
+        let mut types: Vec<String> =
+            self.made.iter().flat_map(|predicate| predicate.types.clone()).collect();
         types.sort();
         types.dedup();
         for ty in &types {

@@ -9,7 +9,7 @@ pub(super) struct Names(BTreeSet<String>);
 
 impl Names {
     pub(super) fn of(sources: &SourceMap) -> Self {
-        let is_separator = |own: char| !own.is_alphanumeric() && own != '_';
+        let is_separator = |character: char| !character.is_alphanumeric() && character != '_';
         let words = sources.own_texts().flat_map(|text| text.split(is_separator));
         Self(words.map(str::to_owned).collect())
     }

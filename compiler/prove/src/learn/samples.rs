@@ -32,7 +32,7 @@ impl Block {
     fn satisfying(&self, literals: &[&Literal], assignment: &mut [usize], samples: Bits) -> Bits {
         let Some((first, rest)) = literals.split_first() else { return samples };
         let open: Vec<usize> =
-            first.args.iter().copied().filter(|own| assignment[*own] == OPEN).collect();
+            first.args.iter().copied().filter(|variable| assignment[*variable] == OPEN).collect();
         for entry in &self.entries[first.predicate][first.is_positive as usize] {
             if entry.samples & samples == 0 {
                 continue;
@@ -58,11 +58,11 @@ const OPEN: usize = usize::MAX;
 fn assign(variables: &[usize], values: &[usize], assignment: &mut [usize]) -> bool {
     let mut at = 0;
     while at < variables.len() {
-        let own = &mut assignment[variables[at]];
-        if *own != OPEN && *own != values[at] {
+        let slot = &mut assignment[variables[at]];
+        if *slot != OPEN && *slot != values[at] {
             return false;
         }
-        *own = values[at];
+        *slot = values[at];
         at += 1;
     }
     true
@@ -97,7 +97,7 @@ impl Samples {
         let block = self.blocks.last_mut().expect("it has just been added");
         for Literal { predicate, args, is_positive } in &state.0 {
             let entries = &mut block.entries[*predicate][usize::from(*is_positive)];
-            match entries.binary_search_by(|own| own.args.cmp(args)) {
+            match entries.binary_search_by(|entry| entry.args.cmp(args)) {
                 Ok(at) => entries[at].samples |= 1 << block.size,
                 Err(at) => {
                     entries.insert(at, Entry { args: args.clone(), samples: 1 << block.size })
@@ -117,9 +117,12 @@ impl Samples {
     pub(super) fn separating(&self, diagram: &Cube, work: &mut usize) -> Option<Cube> {
         let diagram = Cube(diagram.0.iter().take(Bits::BITS as usize).cloned().collect());
         let is_progress =
-            |own: &Literal| self.progress.contains(&Literal { args: Vec::new(), ..*own });
-        let progress =
-            diagram.0.iter().enumerate().map(|(at, own)| Bits::from(is_progress(own)) << at);
+            |literal: &Literal| self.progress.contains(&Literal { args: Vec::new(), ..*literal });
+        let progress = diagram
+            .0
+            .iter()
+            .enumerate()
+            .map(|(at, literal)| Bits::from(is_progress(literal)) << at);
         let differences = vec![progress.sum()];
         let mut search = HittingSet { samples: self, diagram: &diagram, differences, nodes: 0 };
         let found = (1..=LITERALS_MAX).find_map(|size| search.extend(0, 0, size));
@@ -152,7 +155,12 @@ impl Samples {
 
 /// The chosen literals of a cube.
 fn literals(cube: &Cube, chosen: Bits) -> Vec<&Literal> {
-    cube.0.iter().enumerate().filter(|(at, _)| chosen >> at & 1 == 1).map(|(_, own)| own).collect()
+    cube.0
+        .iter()
+        .enumerate()
+        .filter(|(at, _)| chosen >> at & 1 == 1)
+        .map(|(_, literal)| literal)
+        .collect()
 }
 
 /// A search for an implicit hitting set: a set of literals of a diagram that contains a literal
@@ -172,14 +180,15 @@ impl HittingSet<'_> {
         if self.nodes > NODES_MAX {
             return None;
         }
-        let mut choices = match self.differences.iter().find(|own| **own & chosen == 0) {
+        let mut choices = match self.differences.iter().find(|known| **known & chosen == 0) {
             Some(known) => *known,
             None => {
                 let Some(new) = self.samples.difference(self.diagram, chosen) else {
                     return Some(chosen);
                 };
-                let at =
-                    self.differences.partition_point(|own| own.count_ones() <= new.count_ones());
+                let at = self
+                    .differences
+                    .partition_point(|known| known.count_ones() <= new.count_ones());
                 self.differences.insert(at, new);
                 new
             }

@@ -96,7 +96,9 @@ impl<'s, 'z> Search<'s, 'z> {
             let guess = guess.map(Cube::normalised);
             match (guess, obligation.statement) {
                 // A model that violates a lemma would recur forever.
-                (Some(cube), _) if self.alive.iter().any(|own| self.lemmas[*own].cube == cube) => {
+                (Some(cube), _)
+                    if self.alive.iter().any(|lemma| self.lemmas[*lemma].cube == cube) =>
+                {
                     return Ok(false);
                 }
                 (Some(cube), _) => self.add(cube)?,
@@ -104,7 +106,7 @@ impl<'s, 'z> Search<'s, 'z> {
                 (None, Statement::Lemma(number)) => {
                     self.samples.add(&after);
                     self.alive.remove(&number);
-                    self.alive.retain(|own| !self.samples.has(&self.lemmas[*own].cube));
+                    self.alive.retain(|lemma| !self.samples.has(&self.lemmas[*lemma].cube));
                 }
             }
         }
@@ -127,8 +129,8 @@ impl<'s, 'z> Search<'s, 'z> {
         let all = self.alive.clone();
         let Some(mut kept) = self.sufficient(claims, &all)? else { return Ok(Vec::new()) };
         let mut order: Vec<usize> = kept.iter().copied().collect();
-        let size = |cube: &Cube| cube.0.iter().map(|own| 1 + own.args.len()).sum::<usize>();
-        order.sort_by_key(|own| std::cmp::Reverse(size(&self.lemmas[*own].cube)));
+        let size = |cube: &Cube| cube.0.iter().map(|literal| 1 + literal.args.len()).sum::<usize>();
+        order.sort_by_key(|lemma| std::cmp::Reverse(size(&self.lemmas[*lemma].cube)));
         for lemma in order {
             let mut others = kept.clone();
             if others.remove(&lemma)
@@ -137,7 +139,7 @@ impl<'s, 'z> Search<'s, 'z> {
                 kept = fewer;
             }
         }
-        Ok(kept.iter().map(|own| self.lemmas[*own].cube.clone()).collect())
+        Ok(kept.iter().map(|lemma| self.lemmas[*lemma].cube.clone()).collect())
     }
 
     /// A subset of `lemmas` that makes `claims` inductive, if the solver shows that.
@@ -175,7 +177,7 @@ impl<'s, 'z> Search<'s, 'z> {
             for step in [None].into_iter().chain(steps.map(Some)) {
                 let obligation = Obligation { statement, step };
                 let core = self.shown.get(&obligation).filter(|core| core.is_subset(lemmas));
-                let new = core.ok_or(obligation)?.iter().filter(|own| needed.insert(**own));
+                let new = core.ok_or(obligation)?.iter().filter(|lemma| needed.insert(**lemma));
                 left.extend(new.copied().map(Statement::Lemma));
             }
         }

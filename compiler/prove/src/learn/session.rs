@@ -85,7 +85,7 @@ impl<'s> Session<'s> {
             text += &format!("(declare-const shown{at} Bool)(assert (= shown{at} {term}))\n");
             names += &format!(" shown{at}");
         }
-        let switches: String = switches.iter().map(|own| format!(" switch{own}")).collect();
+        let switches: String = switches.iter().map(|number| format!(" switch{number}")).collect();
         text += &format!(
             "(set-option :rlimit {QUESTION_WORK_MAX})\n(check-sat-assuming ({switches}))\n\
              (set-option :rlimit 0)\n(get-info :rlimit)\n"
@@ -98,7 +98,7 @@ impl<'s> Session<'s> {
             Some("unsat") => {
                 let core = exchange(self.solver, "(get-unsat-core)\n(pop 1)\n")?.replace('\n', " ");
                 let numbers =
-                    words(&core).filter_map(|own| own.strip_prefix("switch")?.parse().ok());
+                    words(&core).filter_map(|word| word.strip_prefix("switch")?.parse().ok());
                 Ok(Answer::Refuted(numbers.collect()))
             }
             Some("sat" | "unknown") if shown.is_empty() => {
@@ -110,7 +110,8 @@ impl<'s> Session<'s> {
                     .solver
                     .exchange(&format!("(get-value ({names}))\n(pop 1)\n"))?
                     .replace('\n', " ");
-                let truths: Vec<bool> = words(&values).filter_map(|own| own.parse().ok()).collect();
+                let truths: Vec<bool> =
+                    words(&values).filter_map(|word| word.parse().ok()).collect();
                 Ok(if truths.len() == shown.len() {
                     Answer::Model(truths)
                 } else {

@@ -34,8 +34,9 @@ const WORK_MAX: u64 = 20_000_000;
 pub(super) fn simulate(abstraction: &Abstraction, solver: &mut Solver) -> io::Result<Samples> {
     let Instance { theory, elements } = Instance::of(abstraction);
     let predicates = 0..abstraction.predicates.len();
-    let atoms =
-        predicates.flat_map(|own| abstraction.atoms(own, &elements, 0..elements.len())).collect();
+    let atoms = predicates
+        .flat_map(|index| abstraction.atoms(index, &elements, 0..elements.len()))
+        .collect();
     let session = Session::open(solver, &theory, true)?;
     let samples = Samples::new(abstraction.predicates.len());
     let mut simulation = Simulation {
@@ -68,10 +69,10 @@ impl Instance {
         let Abstraction { background, predicates, params, assumed_at_start, .. } = abstraction;
         let mut theory = format!("{background}{}", assertion(assumed_at_start));
         let mut elements = Vec::new();
-        let has_ring = predicates.iter().any(|own| own.kind == Kind::Successor);
+        let has_ring = predicates.iter().any(|predicate| predicate.kind == Kind::Successor);
         let locations = LOCATIONS + usize::from(has_ring);
         let sorts: BTreeMap<&Ty, &Term> =
-            params.iter().flatten().map(|own| (&own.ty, &own.sort)).collect();
+            params.iter().flatten().map(|param| (&param.ty, &param.sort)).collect();
         for (ty, sort) in sorts {
             let is_identifier = predicates.iter().zip(params).any(|(predicate, params)| {
                 matches!(predicate.kind, Kind::Definition(_))
@@ -184,8 +185,8 @@ impl<'s> Simulation<'s> {
             if transition.is_spontaneous && self.abstraction.changes_any(step) {
                 others.push(Move { step, sent: None });
             }
-            for atom in
-                (0..state.len()).filter(|own| state[*own] && transition.receives(self.kind(*own)))
+            for atom in (0..state.len())
+                .filter(|atom| state[*atom] && transition.receives(self.kind(*atom)))
             {
                 let receipt = Move { step, sent: Some(atom) };
                 match received.contains(&atom) {
@@ -254,11 +255,11 @@ impl<'s> Simulation<'s> {
         let mut values = Vec::new();
         for Element { ty, term } in &transition.elements {
             let mut choices: Vec<usize> =
-                (0..self.elements.len()).filter(|own| self.elements[*own].ty == *ty).collect();
+                (0..self.elements.len()).filter(|at| self.elements[*at].ty == *ty).collect();
             if sent.is_none() {
                 choices = vec![choices[self.random.below(choices.len())]];
             }
-            facts.push(Term::any(choices.iter().map(|own| term.equals(&self.elements[*own].term))));
+            facts.push(Term::any(choices.iter().map(|at| term.equals(&self.elements[*at].term))));
             values.push(choices[0]);
         }
         let loc = sent.map_or(values[0], |atom| self.atoms[atom].args[0]);

@@ -51,9 +51,9 @@ impl Writer<'_> {
     /// The declarations that guarantee some propositions.
     fn guarantees(&self, propositions: &[String]) -> String {
         let mut text = String::new();
-        let is_used = |name: &str| propositions.iter().any(|own| own.contains(name));
-        let helpers = self.helpers.iter().filter(|own| is_used(&own.name));
-        let helpers: String = helpers.map(|own| format!("{}\n\n", own.declaration)).collect();
+        let is_used = |name: &str| propositions.iter().any(|formula| formula.contains(name));
+        let helpers = self.helpers.iter().filter(|helper| is_used(&helper.name));
+        let helpers: String = helpers.map(|helper| format!("{}\n\n", helper.declaration)).collect();
         let is_imported = |name: &&str| is_used(name) || helpers.contains(name);
         let imports: Vec<&str> = self.missing.iter().copied().filter(is_imported).collect();
         if !imports.is_empty() {
@@ -73,15 +73,15 @@ impl Writer<'_> {
         let mut literals: Vec<&Literal> = cube.0.iter().collect();
         // The one-point rule: a variable that is equal to an expression is replaced by it.
         let mut defined: Vec<&Literal> = Vec::new();
-        literals.retain(|own| {
+        literals.retain(|literal| {
             let is_taken = |other: &&Literal| {
-                other.args.contains(&own.args[0]) || own.args.contains(&other.args[0])
+                other.args.contains(&literal.args[0]) || literal.args.contains(&other.args[0])
             };
-            let defines = own.is_positive
-                && matches!(predicates[own.predicate].kind, Kind::Definition(_))
-                && !own.args[1..].contains(&own.args[0])
+            let defines = literal.is_positive
+                && matches!(predicates[literal.predicate].kind, Kind::Definition(_))
+                && !literal.args[1..].contains(&literal.args[0])
                 && !defined.iter().any(is_taken);
-            defined.extend(defines.then_some(*own));
+            defined.extend(defines.then_some(*literal));
             !defines
         });
 
@@ -89,7 +89,8 @@ impl Writer<'_> {
         let mut binders: BTreeMap<&str, Vec<String>> = BTreeMap::new();
         for literal in &cube.0 {
             for (variable, ty) in literal.args.iter().zip(&predicates[literal.predicate].types) {
-                if args.contains_key(variable) || defined.iter().any(|own| own.args[0] == *variable)
+                if args.contains_key(variable)
+                    || defined.iter().any(|other| other.args[0] == *variable)
                 {
                     continue;
                 }
@@ -107,7 +108,7 @@ impl Writer<'_> {
             let Kind::Definition(value) = &predicates[literal.predicate].kind else {
                 panic!("only definitions define");
             };
-            let others = literal.args[1..].iter().map(|own| args[own].clone());
+            let others = literal.args[1..].iter().map(|arg| args[arg].clone());
             let value =
                 filled(value, &[String::new()].into_iter().chain(others).collect::<Vec<_>>());
             args.insert(
@@ -117,13 +118,19 @@ impl Writer<'_> {
         }
 
         let atom = |literal: &Literal| {
-            let args: Vec<String> = literal.args.iter().map(|own| args[own].clone()).collect();
+            let args: Vec<String> = literal.args.iter().map(|arg| args[arg].clone()).collect();
             predicates[literal.predicate].applied(&args)
         };
-        let mut premises: Vec<String> =
-            literals.iter().filter(|own| own.is_positive).map(|own| atom(own)).collect();
-        let mut conclusions: Vec<String> =
-            literals.iter().filter(|own| !own.is_positive).map(|own| atom(own)).collect();
+        let mut premises: Vec<String> = literals
+            .iter()
+            .filter(|literal| literal.is_positive)
+            .map(|literal| atom(literal))
+            .collect();
+        let mut conclusions: Vec<String> = literals
+            .iter()
+            .filter(|literal| !literal.is_positive)
+            .map(|literal| atom(literal))
+            .collect();
         if conclusions.is_empty() && premises.len() > 1 {
             conclusions.extend(premises.pop().map(|last| negated(&last)));
         }
@@ -138,7 +145,7 @@ impl Writer<'_> {
 
 /// The propositions for some expressions with a connective between them, on one line if they fit.
 fn joined(operands: &[String], connective: &str, neutral: &str) -> String {
-    let operands: Vec<String> = operands.iter().map(|own| proposition(own)).collect();
+    let operands: Vec<String> = operands.iter().map(|operand| proposition(operand)).collect();
     let line = operands.join(&format!(" {connective} "));
     match operands[..] {
         [] => neutral.to_owned(),

@@ -48,7 +48,7 @@ impl<'a> Execution<'a> {
         condition: &Term,
         stmts: &'a [Stmt],
     ) -> Built<Value<'a>> {
-        encoder.branch(condition, |own| self.block(own, stmts), |_| Ok(Value::empty()))
+        encoder.branch(condition, |encoder| self.block(encoder, stmts), |_| Ok(Value::empty()))
     }
 
     fn block(&mut self, encoder: &mut Encoder<'a>, stmts: &'a [Stmt]) -> Built<Value<'a>> {
@@ -65,8 +65,8 @@ impl<'a> Execution<'a> {
             }
             StmtKind::If(condition, yes, no) => {
                 let condition = self.frame.term(encoder, condition)?;
-                let yes = encoder.under(&condition, |own| self.block(own, yes))?;
-                let no = encoder.under(&condition.not(), |own| self.block(own, no))?;
+                let yes = encoder.under(&condition, |encoder| self.block(encoder, yes))?;
+                let no = encoder.under(&condition.not(), |encoder| self.block(encoder, no))?;
                 encoder.choose(&condition, yes, no)
             }
             StmtKind::Case(value, arms) => {
@@ -125,8 +125,8 @@ impl<'a> Execution<'a> {
         if later.is_empty() {
             return self.block(encoder, body);
         }
-        let yes = encoder.under(&test, |own| self.block(own, body))?;
-        let no = encoder.under(&test.not(), |own| self.case(own, ty, whole, later))?;
+        let yes = encoder.under(&test, |encoder| self.block(encoder, body))?;
+        let no = encoder.under(&test.not(), |encoder| self.case(encoder, ty, whole, later))?;
         Ok(encoder.choose(&test, yes, no))
     }
 }

@@ -163,8 +163,9 @@ impl<'a> Encoding<'_, 'a> {
         defined: &Value<'a>,
         compiled: &Value<'a>,
     ) -> Built<()> {
-        let term =
-            |encoder: &mut Encoder<'a>, value| encoder.under(premise, |own| own.term(value, ty));
+        let term = |encoder: &mut Encoder<'a>, value| {
+            encoder.under(premise, |encoder| encoder.term(value, ty))
+        };
         let defined = self.defined(|_, encoder| term(encoder, defined))?;
         let compiled = self.compiled(|encoder| term(encoder, compiled))?;
         let formula = premise.implies(&defined.equals(&compiled));
@@ -258,7 +259,7 @@ impl<'a> Encoding<'_, 'a> {
         let aspect = Aspect::State(node.name.to_string());
         let ty = self.memory_ty(id);
         let term =
-            self.defined(|_, encoder| encoder.under(premise, |own| own.term(memory, &ty)))?;
+            self.defined(|_, encoder| encoder.under(premise, |encoder| encoder.term(memory, &ty)))?;
         if let Some(var) = self.sides.mapping[&id] {
             self.conditions.memories.entry(var).or_default().insert(term.clone());
         }

@@ -82,7 +82,7 @@ impl<'a> Classes<'a> {
         let mut halted: Vec<Term> = Vec::new();
         for (id, node) in self.graph.nodes.iter().enumerate() {
             let inputs: Vec<Term> = node.inputs.iter().map(|id| halted[*id].clone()).collect();
-            let own = match node.form {
+            let has_halted = match node.form {
                 Form::Null => Term::new(true),
                 Form::Base(_)
                 | Form::Verify(_)
@@ -105,7 +105,7 @@ impl<'a> Classes<'a> {
                 Form::Until | Form::Once => encoder.truth(&memories[&id])?.or(&inputs[0]),
                 Form::Output(_) => is_first.not(),
             };
-            halted.push(encoder.short(&Ty::Bool, own));
+            halted.push(encoder.short(&Ty::Bool, has_halted));
         }
         let mut live = vec![Term::new(false); halted.len()];
         live[self.graph.main] = Term::new(true);

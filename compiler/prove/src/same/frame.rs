@@ -74,8 +74,12 @@ impl<'a> Frame<'a> {
     }
 
     fn local(&self, id: LocalId) -> Value<'a> {
-        let mut all = std::iter::successors(self.locals.as_deref(), |own| own.outer.as_deref());
-        all.find(|own| own.id == id).expect("a local is bound before it is read").value.clone()
+        let mut all =
+            std::iter::successors(self.locals.as_deref(), |binding| binding.outer.as_deref());
+        all.find(|binding| binding.id == id)
+            .expect("a local is bound before it is read")
+            .value
+            .clone()
     }
 
     /// Binds the patterns of a shape, and returns whether a term of a type has that shape.
@@ -94,7 +98,7 @@ impl<'a> Frame<'a> {
             Shape::Data(label, _) => label,
         };
         let constructors = encoder.script.constructors(ty);
-        if let Some(constructor) = constructors.iter().find(|own| own.label == label) {
+        if let Some(constructor) = constructors.iter().find(|known| known.label == label) {
             for (at, (pat, ty)) in shape.pats().into_iter().zip(&constructor.fields).enumerate() {
                 let part = encoder.value(ty, constructor.field(at, whole));
                 self.bind(encoder, pat, part);
@@ -110,11 +114,11 @@ impl<'a> Frame<'a> {
     /// The type of the argument of a constructor of a data type.
     fn argument(&self, ty: &Ty, label: &str) -> &'a Ty {
         let mut types = self.code.system.types.iter();
-        let declared = types.find(|own| *ty == Ty::Named(own.name.clone()));
-        let Some(TypeKind::Data(constructors)) = declared.map(|own| &own.kind) else {
+        let declared = types.find(|declared| *ty == Ty::Named(declared.name.clone()));
+        let Some(TypeKind::Data(constructors)) = declared.map(|declared| &declared.kind) else {
             panic!("`{ty}` is no data type");
         };
-        let found = constructors.iter().find_map(|(own, ty)| (own == label).then_some(ty));
+        let found = constructors.iter().find_map(|(name, ty)| (name == label).then_some(ty));
         found.expect("a constructor is one of its type")
     }
 
@@ -167,7 +171,11 @@ impl<'a> Frame<'a> {
             }
             ExprKind::If(condition, yes, no) => {
                 let condition = self.term(encoder, condition)?;
-                encoder.branch(&condition, |own| self.expr(own, yes), |own| self.expr(own, no))?
+                encoder.branch(
+                    &condition,
+                    |encoder| self.expr(encoder, yes),
+                    |encoder| self.expr(encoder, no),
+                )?
             }
             ExprKind::Case(value, arms) => {
                 let whole = self.term(encoder, value)?;
@@ -175,12 +183,12 @@ impl<'a> Frame<'a> {
             }
             ExprKind::And(left, right) => {
                 let left = self.term(encoder, left)?;
-                let right = encoder.under(&left, |own| self.term(own, right))?;
+                let right = encoder.under(&left, |encoder| self.term(encoder, right))?;
                 encoder.value(ty, left.and(&right))
             }
             ExprKind::Or(left, right) => {
                 let left = self.term(encoder, left)?;
-                let right = encoder.under(&left.not(), |own| self.term(own, right))?;
+                let right = encoder.under(&left.not(), |encoder| self.term(encoder, right))?;
                 encoder.value(ty, left.or(&right))
             }
             ExprKind::Unary(operator, arg) => {
@@ -233,7 +241,7 @@ impl<'a> Frame<'a> {
         inner: &'a Expr,
     ) -> Built<Value<'a>> {
         let args = [self.operand(encoder, inner)?];
-        match encoder.script.constructors(ty).iter().find(|own| own.label == label) {
+        match encoder.script.constructors(ty).iter().find(|known| known.label == label) {
             Some(constructor) => {
                 let built = constructor.build(&encoder.terms(&args)?);
                 Ok(encoder.value(ty, built))
@@ -255,7 +263,11 @@ impl<'a> Frame<'a> {
         if later.is_empty() {
             return frame.expr(encoder, body);
         }
-        encoder.branch(&test, |own| frame.expr(own, body), |own| self.case(own, ty, whole, later))
+        encoder.branch(
+            &test,
+            |encoder| frame.expr(encoder, body),
+            |encoder| self.case(encoder, ty, whole, later),
+        )
     }
 
     /// A fold. The list that it writes, or the tail that it reads, is a second part of its state.

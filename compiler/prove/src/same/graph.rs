@@ -103,14 +103,14 @@ pub(super) struct Graph {
 impl Graph {
     /// The graph of a specification with this main class.
     pub(super) fn of(hir: &Hir, main: &Expr) -> Built<Self> {
-        let mut own = hir.clone();
-        own.main = Some(Expr { kind: ExprKind::Null, ty: main.ty, span: main.span });
-        own.enables.clear();
-        own.carries.clear();
-        let loc_ty = own.types.atom(Con::Loc);
+        let mut copy = hir.clone();
+        copy.main = Some(Expr { kind: ExprKind::Null, ty: main.ty, span: main.span });
+        copy.enables.clear();
+        copy.carries.clear();
+        let loc_ty = copy.types.atom(Con::Loc);
         let mut builder = Builder {
-            loc: variable(&mut own, loc_ty, main.span),
-            hir: own,
+            loc: variable(&mut copy, loc_ty, main.span),
+            hir: copy,
             nodes: Vec::new(),
             functions: Vec::new(),
             shared: BTreeMap::new(),

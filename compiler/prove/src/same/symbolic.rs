@@ -260,7 +260,7 @@ impl<'a> Encoder<'a> {
     /// The term of a value of a type.
     pub(super) fn term(&mut self, value: &Value<'a>, ty: &Ty) -> Built<Term> {
         let term = match value {
-            Value::Term(own, term) if own == ty => return Ok(term.clone()),
+            Value::Term(actual, term) if actual == ty => return Ok(term.clone()),
             Value::Function(_) => return refuse(self.span, "it uses a function as data"),
             Value::Tuple(parts) => {
                 let types = ty.components().expect("a tuple has the type of a tuple");

@@ -25,7 +25,8 @@ impl Judge<'_> {
         env: &Env,
         visit: impl FnOnce(&mut Self, Call<'_>) -> T + Send,
     ) -> Option<T> {
-        let is_known = |expr: &Expr| !expr.free_variables().iter().any(|own| unbound.contains(own));
+        let is_known =
+            |expr: &Expr| !expr.free_variables().iter().any(|local| unbound.contains(local));
         let (head, args) = expr.spine();
         if !is_known(head) {
             return None;

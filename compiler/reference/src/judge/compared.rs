@@ -103,8 +103,10 @@ impl Judge<'_> {
             }
             // The elements of a variable are added with its values.
             ExprKind::Member(_, list) => match &list.kind {
-                ExprKind::Elements(own) => matches!(own.kind, ExprKind::Local(..)).then_some(()),
-                own => matches!(own, ExprKind::Local(..)).then_some(()),
+                ExprKind::Elements(inner) => {
+                    matches!(inner.kind, ExprKind::Local(..)).then_some(())
+                }
+                kind => matches!(kind, ExprKind::Local(..)).then_some(()),
             },
             _ => match expr.spine() {
                 (Expr { kind: ExprKind::Builtin(Builtin::Negation | Builtin::Not), .. }, args) => {

@@ -144,7 +144,8 @@ impl Sides<'_> {
             }
             _ => matches!(types.view(a.ty), View::Con(Con::Int | Con::Nat, _)),
         };
-        let is_of = |expr: &Expr, env: &Env| locals(expr).iter().all(|own| env.get(*own).is_some());
+        let is_of =
+            |expr: &Expr, env: &Env| locals(expr).iter().all(|local| env.get(*local).is_some());
         let (first, comparison, second) = match (a, b) {
             (a, b) if is_of(a, self.first) && is_of(b, self.second) => (a, comparison, b),
             (a, b) if is_of(b, self.first) && is_of(a, self.second) => (b, comparison.turned(), a),

@@ -104,7 +104,7 @@ impl Comparison {
             Self::Greater => vec![above],
         };
         let found = ranges.into_iter().flat_map(|range| all.range::<Value, _>(range));
-        found.map(|(_, own)| own).collect()
+        found.map(|(_, entry)| entry).collect()
     }
 
     /// Whether some value from `least` to `greatest` may have this relation to `known`. The answer
@@ -207,29 +207,29 @@ impl Track {
     }
 
     /// Adds the events in `range` whose part may have the relation `comparison` to `known`. `node`
-    /// is the node of the tree with the bounds of the range `own`.
+    /// is the node of the tree with the bounds of the range `covered`.
     fn find(
         &self,
         node: usize,
-        own: Range<usize>,
+        covered: Range<usize>,
         range: &Range<usize>,
         comparison: Comparison,
         known: &Value,
         found: &mut BTreeSet<usize>,
     ) {
-        if own.end <= range.start || range.end <= own.start {
+        if covered.end <= range.start || range.end <= covered.start {
             return;
         }
         let (least, greatest) = self.bounds[node];
         if !comparison.is_among(&self.parts[least], &self.parts[greatest], known) {
             return;
         }
-        if own.len() == 1 {
-            found.insert(self.events[own.start]);
+        if covered.len() == 1 {
+            found.insert(self.events[covered.start]);
             return;
         }
-        let middle = own.start + own.len() / 2;
-        self.find(2 * node + 1, own.start..middle, range, comparison, known, found);
-        self.find(2 * node + 2, middle..own.end, range, comparison, known, found);
+        let middle = covered.start + covered.len() / 2;
+        self.find(2 * node + 1, covered.start..middle, range, comparison, known, found);
+        self.find(2 * node + 2, middle..covered.end, range, comparison, known, found);
     }
 }

@@ -40,7 +40,8 @@ impl Judge<'_> {
             }
         }
         let answers = entries.iter().filter(|entry| entry.is_answer);
-        let results: BTreeMap<_, _> = answers.rev().map(|own| (&own.call, &own.value)).collect();
+        let results: BTreeMap<_, _> =
+            answers.rev().map(|answer| (&answer.call, &answer.value)).collect();
         self.has_answers |= !results.is_empty();
         let first = Datum::new(first.clone()).ok_or(Trouble::Functions)?;
         let follow = |results: &BTreeMap<&Datum, &Datum>| -> Result<(), Failed> {
@@ -48,7 +49,7 @@ impl Judge<'_> {
             let mut object = |call: &Datum, operation: &Datum, state: &Datum| {
                 let effect = self.reference.effect(perform, operation, state, span)?;
                 let effect = effect.ok_or(Trouble::Functions)?;
-                let is_right = results.get(call).is_none_or(|own| **own == effect.result);
+                let is_right = results.get(call).is_none_or(|result| **result == effect.result);
                 Ok(is_right.then_some(effect))
             };
             entries.iter().enumerate().try_for_each(
@@ -83,20 +84,20 @@ impl Judge<'_> {
     fn explain(&mut self, entries: &[Entry], conflict: Conflict<Datum>) {
         let (last, earlier) = entries.split_last().expect("an entry has the conflict");
         let first = |is_answer: bool| {
-            earlier.iter().find(|own| own.call == last.call && own.is_answer == is_answer)
+            earlier.iter().find(|entry| entry.call == last.call && entry.is_answer == is_answer)
         };
         let shown = [first(false), first(true).filter(|_| last.is_answer), Some(last)];
         let sighting = |entry: &Entry| {
             let name = if entry.is_answer { "answer" } else { "request" };
             let value =
-                Value::tuple([&entry.call, &entry.value].map(|own| own.structure().clone()));
+                Value::tuple([&entry.call, &entry.value].map(|datum| datum.structure().clone()));
             Sighting { event: self.place(entry.at), name: name.into(), value: Shown::Value(value) }
         };
         self.conflict.sightings = shown.into_iter().flatten().map(sighting).collect();
         if let Conflict::Result(possible) = conflict
             && !possible.is_empty()
         {
-            let possible = possible.iter().map(|own| own.structure().clone()).collect();
+            let possible = possible.iter().map(|result| result.structure().clone()).collect();
             let possible = Shown::Value(Value::Bag(possible));
             self.conflict.variables = vec![("possible results".to_owned(), possible)];
         }

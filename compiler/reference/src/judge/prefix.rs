@@ -176,8 +176,8 @@ impl Judge<'_> {
             Meaning::Proposition(closure) | Meaning::Closure(closure) if !closure.recurs => {
                 return self.prospect(goal, &closure.code, &closure.env, args);
             }
-            Meaning::Operator(Operator::Builtin(builtin, _), own) => {
-                match (builtin, &[own, args].concat()[..]) {
+            Meaning::Operator(Operator::Builtin(builtin, _), given) => {
+                match (builtin, &[given, args].concat()[..]) {
                     (Builtin::Negation | Builtin::Not, [operand]) => {
                         return self.prospect_of_value(goal.not(), operand, &[], span);
                     }

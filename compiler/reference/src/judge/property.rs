@@ -238,18 +238,20 @@ impl Judge<'_> {
         };
         let Sights { all, conflicts, .. } = firsts;
         let is_worth = !self.is_excerpt && !self.tries_all;
-        let own = conflicts.get_or_insert_with(|| {
+        let conflicts = conflicts.get_or_insert_with(|| {
             let first = all.first().filter(|_| is_worth)?;
             Conflicts::of(self.reference, body, &first.env, second)
         });
-        let known = own.as_mut().map(|own| {
-            let mut others = all.iter().take(range.end).skip(own.len());
-            others.try_for_each(|first| own.add(self.reference, &first.env))
+        let known = conflicts.as_mut().map(|conflicts| {
+            let mut others = all.iter().take(range.end).skip(conflicts.len());
+            others.try_for_each(|first| conflicts.add(self.reference, &first.env))
         });
         if known == Some(None) {
-            *own = None;
+            *conflicts = None;
         }
-        let found = own.as_ref().and_then(|own| own.with(self.reference, second, range.clone()));
+        let found = conflicts
+            .as_ref()
+            .and_then(|conflicts| conflicts.with(self.reference, second, range.clone()));
         found.map_or_else(|| range.collect(), |found| found.into_iter().collect())
     }
 
@@ -383,10 +385,10 @@ impl Judge<'_> {
         if tally.violation.as_ref().is_some_and(|(known, _)| *known <= at) {
             return;
         }
-        let own = applied.property.variables.iter();
-        let own = own.filter_map(|id| Some(self.variable(*id, &applied.env.get(*id)?)));
+        let bound = applied.property.variables.iter();
+        let bound = bound.filter_map(|id| Some(self.variable(*id, &applied.env.get(*id)?)));
         let others = self.counterexample.iter().map(|(id, value)| self.variable(*id, value));
-        let variables = own.chain(others).collect();
+        let variables = bound.chain(others).collect();
         tally.violation = Some((at, Violation { sightings, variables, disabled: None }));
     }
 }

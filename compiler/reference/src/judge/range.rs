@@ -159,7 +159,7 @@ impl Judge<'_> {
         let mut steps = Vec::new();
         let (param, _) = call.open.iter().find(|(_, arg)| leads(arg, variable, &mut steps))?;
         let mut unbound = vec![*param];
-        unbound.extend(call.open.iter().map(|(own, _)| own));
+        unbound.extend(call.open.iter().map(|(local, _)| local));
         let values = self.candidates(call.body, &mut unbound, truth, &call.env)?;
         let ty = self.reference.program.hir[*param].scheme.ty;
         let values = values.values().filter(|value| self.reference.contains(ty, value));
@@ -392,9 +392,9 @@ impl Occurring {
             (Con::Msg, _, Meaning::Msg(msg)) => self.message(reference, &msg.content),
             (Con::Named(id, _), args, value) => match (&hir[*id].kind, args, value) {
                 (TypeDefKind::Data(constructors), _, Meaning::Data(name, part)) => {
-                    let own = constructors.iter().find(|own| own.name == name.as_str());
-                    if let Some(own) = own {
-                        self.add(reference, part, own.ty);
+                    let variant = constructors.iter().find(|variant| variant.name == name.as_str());
+                    if let Some(variant) = variant {
+                        self.add(reference, part, variant.ty);
                     }
                 }
                 (TypeDefKind::Abstract(ty), _, value) => {

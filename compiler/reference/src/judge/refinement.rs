@@ -111,9 +111,9 @@ impl Refined {
 
     /// A message that was sent to a location with that content.
     fn sent(&self, loc: Loc, msg: &Msg) -> Option<&Msg> {
-        let is_same = |own: &Msg| own.header == msg.header && own.body == msg.body;
+        let is_same = |other: &Msg| other.header == msg.header && other.body == msg.body;
         let mut sent = self.sent.iter().filter(|(to, _)| *to == loc);
-        sent.find(|(_, own)| is_same(own)).map(|(_, own)| own)
+        sent.find(|(_, other)| is_same(other)).map(|(_, other)| other)
     }
 
     fn message(&self, step: MessageId, value: &Meaning) -> Decided<Msg> {

@@ -111,7 +111,7 @@ struct Link<'a> {
 impl Observed {
     /// The steps to a variable.
     pub fn steps(&self, variable: LocalId) -> Option<&[Step]> {
-        let is_it = |leaf: &Leaf| matches!(leaf, Leaf::Variable(own) if *own == variable);
+        let is_it = |leaf: &Leaf| matches!(leaf, Leaf::Variable(local) if *local == variable);
         self.parts.iter().find(|(_, leaf)| is_it(leaf)).map(|(steps, _)| &steps[..])
     }
 
@@ -174,7 +174,7 @@ impl Judge<'_> {
         let mut premises = Premises { unbound: unbound.to_vec(), ..Premises::default() };
         self.premises(body, decisive, env, &mut premises);
         // Otherwise the result could depend on a sample.
-        if !premises.unbound.iter().all(|own| self.is_bounded(*own, &premises.observed)) {
+        if !premises.unbound.iter().all(|local| self.is_bounded(*local, &premises.observed)) {
             return None;
         }
         let Link { own, other, shared, compared } = premises.closest(variable)?;
@@ -219,7 +219,7 @@ impl Judge<'_> {
 
     /// Whether all relevant values of a variable are tried.
     pub(super) fn is_bounded(&self, variable: LocalId, observed: &[Observed]) -> bool {
-        self.is_event(variable) || observed.iter().any(|own| own.steps(variable).is_some())
+        self.is_event(variable) || observed.iter().any(|seen| seen.steps(variable).is_some())
     }
 
     /// Collects what an expression requires for that truth value; returns whether requirements of
@@ -335,11 +335,12 @@ impl Judge<'_> {
             ExprKind::Tuple(parts) => {
                 let last = parts.len() - 1;
                 let mut parts = parts.iter().enumerate();
-                return parts.try_for_each(|(at, own)| into(own, Step::Component(at, at == last)));
+                return parts
+                    .try_for_each(|(at, part)| into(part, Step::Component(at, at == last)));
             }
             ExprKind::Record(parts) => {
                 let mut parts = parts.iter().enumerate();
-                return parts.try_for_each(|(at, own)| into(own, Step::Field(at)));
+                return parts.try_for_each(|(at, field)| into(field, Step::Field(at)));
             }
             ExprKind::Apply(function, part) => match function.kind {
                 ExprKind::Builtin(Builtin::Inl) => return into(part, Step::Left),
@@ -407,14 +408,15 @@ impl Judge<'_> {
         unbound: &[LocalId],
         env: &Env,
     ) -> Option<Asked> {
-        let is_it = |expr: &Expr| matches!(expr.kind, ExprKind::Local(own, _) if own == variable);
+        let is_it =
+            |expr: &Expr| matches!(expr.kind, ExprKind::Local(local, _) if local == variable);
         let mut uses = 0;
         let mut known = 0;
         let mut location = false;
         let mut classes = BTreeSet::new();
         let mut trouble = false;
         body.each(&mut |part| match &part.kind {
-            ExprKind::Local(own, _) if *own == variable => uses += 1,
+            ExprKind::Local(local, _) if *local == variable => uses += 1,
             ExprKind::Observes(class, _, event) if is_it(event) => {
                 known += 1;
                 let is_known =
@@ -486,9 +488,9 @@ impl Judge<'_> {
                 // Values of another shape do not match.
                 let (Some(key), None | Some(Some(_))) = (key, &compared) else { continue };
                 let compared = compared.flatten();
-                let is_new = alike
-                    .as_ref()
-                    .is_none_or(|own| known.insert((key.clone(), compared.clone(), own.clone())));
+                let is_new = alike.as_ref().is_none_or(|alike| {
+                    known.insert((key.clone(), compared.clone(), alike.clone()))
+                });
                 if is_new {
                     index.add(key, self.run.event(at).loc, at, compared);
                 }
@@ -511,7 +513,7 @@ impl Judge<'_> {
 impl Premises {
     /// The observations at an event.
     pub fn at(&self, event: LocalId) -> impl Iterator<Item = &Observed> {
-        self.observed.iter().filter(move |own| own.event == event)
+        self.observed.iter().filter(move |seen| seen.event == event)
     }
 
     /// The observation at the sought event that has the most known parts. An observation at a known

@@ -60,11 +60,11 @@ const ALL: [(&str, Primitive, usize); 24] = [
 impl Primitive {
     /// The primitive of that name.
     pub fn named(name: &str) -> Option<Self> {
-        ALL.iter().find(|(own, ..)| *own == name).map(|(_, primitive, _)| *primitive)
+        ALL.iter().find(|(known, ..)| *known == name).map(|(_, primitive, _)| *primitive)
     }
 
     /// How many arguments it takes.
     pub fn arity(self) -> usize {
-        ALL.iter().find(|(_, own, _)| *own == self).map_or(0, |(.., arity)| *arity)
+        ALL.iter().find(|(_, primitive, _)| *primitive == self).map_or(0, |(.., arity)| *arity)
     }
 }

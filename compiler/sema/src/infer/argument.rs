@@ -196,7 +196,7 @@ impl Infer {
             {
                 return scheme.clone();
             }
-            if let Some((con, _)) = Con::named(&name.text).filter(|(_, own)| *own == arity) {
+            if let Some((con, _)) = Con::named(&name.text).filter(|(_, takes)| *takes == arity) {
                 let generics: Vec<_> = (0..arity).map(|_| self.hir.types.generic()).collect();
                 let args: Vec<_> = generics.iter().map(|(ty, _)| *ty).collect();
                 let ty = self.hir.types.con(con, args);

@@ -75,9 +75,9 @@ impl Infer {
         if operator == ClassOperator::Delegate {
             return self.delegate(span, left, right, class, reason);
         }
-        let own = Some((op.span, words(operator).into()));
+        let fallback = Some((op.span, words(operator).into()));
         let before = self.diagnostics.len();
-        let left = self.check(left, class, if reason.is_some() { reason } else { &own });
+        let left = self.check(left, class, if reason.is_some() { reason } else { &fallback });
         let kind: fn(Box<Expr>, Box<Expr>) -> ExprKind = match operator {
             ClassOperator::At => ExprKind::At,
             ClassOperator::Until => ExprKind::Until,
@@ -239,8 +239,8 @@ impl Infer {
                 let (left, element) =
                     self.any_class(left, (span, "`>>` takes the values of a class"));
                 let from = "`>>` takes the values of this class apart";
-                let own = Some((span, "`>>` starts a class for each value".into()));
-                let reason = if reason.is_some() { reason } else { &own };
+                let fallback = Some((span, "`>>` starts a class for each value".into()));
+                let reason = if reason.is_some() { reason } else { &fallback };
                 let place = pat.span.to(right.span);
                 let lambda =
                     self.lambda(place, pat, element, &Some((left.span, from.into())), |infer| {
@@ -264,8 +264,8 @@ impl Infer {
     ) -> Expr {
         let argument = match form {
             ClassForm::Prior | ClassForm::Once | ClassForm::Skip => {
-                let own = Some((span, "this form takes an event class".into()));
-                self.check(argument, class, if reason.is_some() { reason } else { &own })
+                let fallback = Some((span, "this form takes an event class".into()));
+                self.check(argument, class, if reason.is_some() { reason } else { &fallback })
             }
             ClassForm::Output => {
                 let element = self.element_of(class);
@@ -291,8 +291,8 @@ impl Infer {
         location: &ast::Expr,
         header: &ast::Expr,
     ) -> ExprKind {
-        let own = Some((span, "`Local` simulates an event class".into()));
-        let reason = if reason.is_some() { reason } else { &own };
+        let fallback = Some((span, "`Local` simulates an event class".into()));
+        let reason = if reason.is_some() { reason } else { &fallback };
         let simulated = self.check(simulated, class, reason);
         let loc = self.atom(Con::Loc);
         let why = Some((span, "`Local` simulates the class at a location".into()));

@@ -73,17 +73,17 @@ impl Infer {
         let mark = self.scope.mark();
         let clauses = self.clauses(clauses, matches!(collected, Collected::List(_)));
         let made = match collected {
-            Collected::List(own) | Collected::Bag(own) => {
-                let own = self.check(own, element, inside);
-                self.joined(clauses.into_iter(), own, empty)
+            Collected::List(member) | Collected::Bag(member) => {
+                let member = self.check(member, element, inside);
+                self.joined(clauses.into_iter(), member, empty)
             }
             Collected::Set(key) => {
                 let key = self.check(key, element, inside);
                 let unit = self.constant(key.span, ExprKind::Unit, Con::Unit);
                 self.inserted(clauses.into_iter(), [key, unit], empty)
             }
-            Collected::Map(key, own) => {
-                let entry = [self.check(key, element, inside), self.check(own, value, inside)];
+            Collected::Map(key, mapped) => {
+                let entry = [self.check(key, element, inside), self.check(mapped, value, inside)];
                 self.inserted(clauses.into_iter(), entry, empty)
             }
         };

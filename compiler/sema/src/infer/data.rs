@@ -153,10 +153,10 @@ impl Infer {
         let def = &self.hir[id];
         let TypeDefKind::Abstract(represented) = def.kind else { return self.error(span) };
         let name = def.name.clone();
-        let own = self.hir.types.atom(Con::Named(id, name));
+        let named = self.hir.types.atom(Con::Named(id, name));
         let ty = match function {
-            AbstractFunction::Abstract => self.hir.types.arrow(represented, own),
-            AbstractFunction::Represent => self.hir.types.arrow(own, represented),
+            AbstractFunction::Abstract => self.hir.types.arrow(represented, named),
+            AbstractFunction::Represent => self.hir.types.arrow(named, represented),
         };
         Expr { kind: ExprKind::Abstract(id, function), ty, span }
     }

@@ -92,11 +92,11 @@ impl Infer {
         for NotGround { span, open, first } in std::mem::take(&mut self.equality.reported) {
             let Some(used) = first.and_then(|ty| self.type_in_uses(span, ty)) else { continue };
             let mut found = self.diagnostics.iter_mut();
-            let own = found.find(|found| {
+            let diagnostic = found.find(|found| {
                 found.code == codes::EQUALITY_NOT_GROUND && found.primary.span == span
             });
-            if let Some(own) = own {
-                own.help = Some(problems::type_to_write(&open, Some(&used)));
+            if let Some(diagnostic) = diagnostic {
+                diagnostic.help = Some(problems::type_to_write(&open, Some(&used)));
             }
         }
     }

@@ -410,8 +410,9 @@ impl Infer {
                     let report = match self.hir.types.view(function.ty) {
                         View::Con(Con::Class, _) => problems::class_applied(place, &found, given),
                         View::Con(Con::Deq, _) => {
-                            let own = matches!(function.kind, ExprKind::Builtin(Builtin::Decider));
-                            problems::decider_applied(place, &found, given, own)
+                            let is_builtin =
+                                matches!(function.kind, ExprKind::Builtin(Builtin::Decider));
+                            problems::decider_applied(place, &found, given, is_builtin)
                         }
                         _ => problems::not_a_function(place, &found, given),
                     };

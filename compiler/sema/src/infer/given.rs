@@ -237,10 +237,10 @@ impl Infer {
         }
         let bound = role.args.len() - args.len();
         let arity = Arity { takes: bound + takes, given: role.args.len() };
-        let (wanted, own) = self.texts(wanted, found.ty);
+        let (wanted, actual) = self.texts(wanted, found.ty);
         let report = if arity.takes == 0 {
             problems::not_the_function_of_a_form(
-                span, &wanted, &own, role.form, role.gives, role.wrap,
+                span, &wanted, &actual, role.form, role.gives, role.wrap,
             )
         } else if role.unsound {
             return;

@@ -30,8 +30,8 @@ impl Infer {
         let spec = program.name.as_ref().unwrap_or(file).text.clone();
         let main = ast::Name { text: format_smolstr!("{spec}_main"), span: file.span };
         if let Some(first) = self.specifications.get(&spec).copied() {
-            let own = self.hir.includes.iter().all(|include| include.span != first);
-            self.report(problems::included_twice(file.span, &spec, first, own));
+            let is_own = self.hir.includes.iter().all(|include| include.span != first);
+            self.report(problems::included_twice(file.span, &spec, first, is_own));
             if self.scope.get(&main.text).is_none() {
                 self.scope.bind(main.text, Entry::Unread);
             }
@@ -114,11 +114,11 @@ impl Infer {
         if let Some(mut outer) = self.includers.pop() {
             self.exchange(&mut outer);
             self.label_findings(before, program, file.span);
-            let own = outer.definitions().filter(|(_, def)| {
+            let exported = outer.definitions().filter(|(_, def)| {
                 let def = &self.hir[*def];
                 def.include == Some(id) && !matches!(def.kind, DefKind::Argument | DefKind::Main)
             });
-            let definitions = own.map(|(name, def)| (name.clone(), def)).collect();
+            let definitions = exported.map(|(name, def)| (name.clone(), def)).collect();
             self.unit.records.extend_from_slice(outer.records());
             let prefix = format_smolstr!("{}_", self.hir[id].name);
             let file_name = file.text.clone();
@@ -131,9 +131,9 @@ impl Infer {
     /// A definition of an included text, by its name prefixed with the name of that specification.
     pub(super) fn included_value(&mut self, span: Span, name: &str) -> Option<Expr> {
         let mut all = self.unit.visible.iter();
-        let (included, id) = all.find_map(|own| {
-            let name = name.strip_prefix(&*own.prefix)?;
-            Some((own, *own.definitions.get(name)?))
+        let (included, id) = all.find_map(|visible| {
+            let name = name.strip_prefix(&*visible.prefix)?;
+            Some((visible, *visible.definitions.get(name)?))
         })?;
         let needed = self.needed(&included.given, [&self.hir[id].body].into_iter());
         let file = included.file.clone();
@@ -193,8 +193,8 @@ impl Infer {
         self.refuse_fixed(name);
         let def = self.add_definition(item, name, DefKind::Main);
         self.complete_definition(def, monomorphic(main.ty), main);
-        if let Some(own) = self.hir.defs.get_mut(def.0 as usize) {
-            own.include = Some(id);
+        if let Some(added) = self.hir.defs.get_mut(def.0 as usize) {
+            added.include = Some(id);
         }
         if let Some(include) = self.hir.includes.get_mut(id.0 as usize) {
             include.main = Some(def);

@@ -105,12 +105,12 @@ impl Infer {
         name: &ast::Name,
         ty: TyId,
     ) {
-        let own = self.hir[id].ty;
+        let declared = self.hir[id].ty;
         let first = self.hir[id].span;
-        if self.hir.types.unify(own, ty).is_err() {
+        if self.hir.types.unify(declared, ty).is_err() {
             let header = self.hir[id].header.literal().unwrap_or_default().join(" ");
             let found = self.hir.types.show(ty);
-            let expected = self.hir.types.show(own);
+            let expected = self.hir.types.show(declared);
             self.report(problems::header_of_another_type(
                 name.span,
                 &header,

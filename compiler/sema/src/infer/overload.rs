@@ -114,8 +114,8 @@ impl Infer {
         let all = self.hir.types.product(&parts);
         let generics = self.hir.types.generalise(all, self.level).generics;
         for var in &choices.vars {
-            let own = self.hir.types.view(*var);
-            if !self.hir.types.any(scheme.ty, &|view| view == own) {
+            let variable = self.hir.types.view(*var);
+            if !self.hir.types.any(scheme.ty, &|view| view == variable) {
                 let text = self.hir.types.show(*var);
                 self.report(problems::overloading_unused(name.span, &text));
             }

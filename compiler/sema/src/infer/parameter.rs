@@ -111,8 +111,8 @@ impl Infer {
 
     /// The type of the decider of `T` in `T, d : Type * T Deq`.
     pub(super) fn decider_type(&mut self, declared: Declared<'_>, scheme: &Scheme) -> TyId {
-        let (own, _) = self.hir.types.instantiate(scheme, self.level);
-        let wanted = self.hir.types.con(Con::Deq, [own]);
+        let (decided, _) = self.hir.types.instantiate(scheme, self.level);
+        let wanted = self.hir.types.con(Con::Deq, [decided]);
         match &declared.ty.kind {
             TypeKind::Product(parts) => match &parts[..] {
                 [first, second] if is_type(first) => {

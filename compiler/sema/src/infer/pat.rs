@@ -66,8 +66,8 @@ impl Infer {
             ast::PatternKind::Tuple(parts) => self.tuple_pat(pat, parts, ty, reason, place),
             ast::PatternKind::Record(fields) => {
                 let field = |field: &ast::Field<ast::Pattern>| {
-                    let own = self.field_of(ty, pat.span, &field.name, false);
-                    (field.name.text.clone(), self.pattern(&field.value, own, reason, place))
+                    let field_ty = self.field_of(ty, pat.span, &field.name, false);
+                    (field.name.text.clone(), self.pattern(&field.value, field_ty, reason, place))
                 };
                 PatKind::Record(fields.iter().map(field).collect())
             }
@@ -174,8 +174,8 @@ impl Infer {
         con: Con,
         kind: PatKind,
     ) -> PatKind {
-        let own = self.atom(con);
-        if self.unify_pat(pat, ty, own, reason, place) { kind } else { PatKind::Wild }
+        let literal_ty = self.atom(con);
+        if self.unify_pat(pat, ty, literal_ty, reason, place) { kind } else { PatKind::Wild }
     }
 
     fn literal_arm(
@@ -309,7 +309,7 @@ impl Infer {
                 }
             }
             Named::Data(id, index) => {
-                let own = self.atom(Con::Named(id, self.hir[id].name.clone()));
+                let data_ty = self.atom(Con::Named(id, self.hir[id].name.clone()));
                 let declared = match &self.hir[id].kind {
                     TypeDefKind::Data(constructors) => constructors.get(index as usize),
                     _ => None,
@@ -319,7 +319,7 @@ impl Infer {
                     None => (self.fresh(), name.span),
                 };
                 let before = self.diagnostics.len();
-                self.unify_pat(pat, ty, own, reason, place);
+                self.unify_pat(pat, ty, data_ty, reason, place);
                 if let Some(found) = self.diagnostics.get_mut(before) {
                     let words =
                         format!("`{}` is a constructor of `{}`", name.text, self.hir[id].name);
@@ -360,7 +360,7 @@ impl Infer {
         let built_in = ["inl", "inr"].map(smol_str::SmolStr::new_static);
         let function = ["is_", "get_"].iter().find_map(|prefix| name.text.strip_prefix(prefix));
         let of_function =
-            function.and_then(|function| names.clone().find(|own| *own == function).cloned());
+            function.and_then(|function| names.clone().find(|known| *known == function).cloned());
         let similar =
             of_function.or_else(|| self.spelling.similar(&name.text, names.chain(&built_in)));
         self.report(problems::unknown_constructor(name.span, &name.text, similar.as_deref()));

@@ -56,7 +56,8 @@ impl Infer {
         let state = self.fresh();
         let needs = "the initial state is a function of the location";
         let init = self.function_of_location(&process.init, name.span, state, needs, &None);
-        let handlers = process.handlers.iter().map(|own| self.handler(own, init.span, state));
+        let handlers =
+            process.handlers.iter().map(|handler| self.handler(handler, init.span, state));
         let handlers: Vec<Handler> = handlers.collect();
         self.scope.leave(mark);
         self.defining = None;
@@ -69,8 +70,8 @@ impl Infer {
             let kind = ExprKind::State(kind, init.clone().into(), parts.transitions.clone());
             Expr { kind, ty, span: item.span }
         });
-        let own = self.producing(item.span, parts.outputs, memory.clone(), produced);
-        let classes = [memory, after, own].map(|class| {
+        let outputs = self.producing(item.span, parts.outputs, memory.clone(), produced);
+        let classes = [memory, after, outputs].map(|class| {
             args.iter().rev().fold(class, |body, arg| self.wrap_lambda(arg.clone(), body))
         });
         self.define_process(item, name, classes);

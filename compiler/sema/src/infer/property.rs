@@ -130,9 +130,9 @@ impl Infer {
             }
             PatKind::Record(fields) if let Some(record) = self.hir.types.record(pat.ty) => {
                 let all = record.fields.iter().zip(record.types).map(|(field, ty)| {
-                    let own = fields.iter().find(|(name, _)| name == field);
+                    let written = fields.iter().find(|(name, _)| name == field);
                     let omitted = Pat { kind: PatKind::Wild, ty: *ty, span: pat.span };
-                    own.map_or(omitted, |(_, own)| own.clone())
+                    written.map_or(omitted, |(_, part)| part.clone())
                 });
                 let all: Vec<Pat> = all.collect();
                 ExprKind::Record(all.iter().map(|p| self.pattern_value(p, variables)).collect())

@@ -56,7 +56,7 @@ impl Infer {
         if let Some(first) = first.filter(|first| first.fields != fields).cloned() {
             self.report(problems::field_order(span, whole(&first.places), &first.fields));
             let mut typed: Vec<_> = fields.iter().zip(types).collect();
-            typed.sort_by_key(|(field, _)| first.fields.iter().position(|own| own == *field));
+            typed.sort_by_key(|(field, _)| first.fields.iter().position(|other| other == *field));
             let types: Vec<TyId> = typed.into_iter().map(|(_, ty)| ty).collect();
             return self.hir.types.con(Con::Record(first.fields), types);
         }
@@ -152,10 +152,10 @@ impl Infer {
         let fits = self.hir.types.unify(expected, ty).is_ok();
         let mut values = BTreeMap::new();
         for Field { name, value } in fields {
-            let own = self.hir.fields(ty).and_then(|record| record.ty(&name.text));
-            let own = own.expect("the type has exactly these fields");
-            self.note_field(name, ty, own);
-            let value = self.check(value, own, &self.field_reason(ty, name));
+            let field_ty = self.hir.fields(ty).and_then(|record| record.ty(&name.text));
+            let field_ty = field_ty.expect("the type has exactly these fields");
+            self.note_field(name, ty, field_ty);
+            let value = self.check(value, field_ty, &self.field_reason(ty, name));
             values.insert(self.hir.position(ty, &name.text), value);
         }
         let record = Expr { kind: ExprKind::Record(values.into_values().collect()), ty, span };
@@ -225,8 +225,8 @@ impl Infer {
         let fits = is_known && self.hir.types.unify(expected, ty).is_ok();
         let mut values = Vec::new();
         for Field { name, value } in fields {
-            let own = self.field(&record, name, false);
-            let value = self.check(value, own, &self.field_reason(ty, name));
+            let field_ty = self.field(&record, name, false);
+            let value = self.check(value, field_ty, &self.field_reason(ty, name));
             values.push((name.text.clone(), value));
         }
         let updated = Expr { kind: ExprKind::Update(record.into(), values), ty, span };

@@ -30,9 +30,9 @@ impl Infer {
 
     /// Generalises a recursive definition, after unifying its type with that of its uses inside.
     fn complete_recursion(&mut self, id: DefId, name: &ast::Name, body: Expr) {
-        let own = self.hir[id].scheme.ty;
+        let assumed = self.hir[id].scheme.ty;
         let why = "its definition uses it with this type".into();
-        self.unify(name.span, own, body.ty, &Some((name.span, why)));
+        self.unify(name.span, assumed, body.ty, &Some((name.span, why)));
         self.constrain(name, body.ty);
         self.settle_waiting();
         let ty = self.bounded(name.span, body.ty);
@@ -54,11 +54,11 @@ impl Infer {
     ) -> Expr {
         let mark = self.scope.mark();
         self.enter_binding(binding);
-        let own = self.fresh();
-        let pat = self.pat(&binding.target, own, &None);
+        let assumed = self.fresh();
+        let pat = self.pat(&binding.target, assumed, &None);
         let value = self.function(&binding.args, binding, LetKind::LetRec);
         let why = "its definition uses it with this type".into();
-        self.unify(pat.span, own, value.ty, &Some((pat.span, why)));
+        self.unify(pat.span, assumed, value.ty, &Some((pat.span, why)));
         let ty = self.bounded(pat.span, value.ty);
         self.leave();
         self.settle_overloads();
@@ -180,26 +180,27 @@ impl Infer {
         let by: BTreeMap<_, _> =
             scheme.generics.iter().copied().zip(args.iter().copied()).collect();
         let pat = self.only(pat, id, &by);
-        let own = self.hir.types.substitute(self.hir[id].scheme.ty, &by);
+        let local_ty = self.hir.types.substitute(self.hir[id].scheme.ty, &by);
         if let Some(local) = self.hir.locals.get_mut(id.0 as usize) {
-            local.scheme = prelude::monomorphic(own);
+            local.scheme = prelude::monomorphic(local_ty);
         }
         self.leave();
         self.settle_overloads();
         let span = pat.span;
         let value = Expr { kind: ExprKind::Global(whole, args), ty, span };
-        let variable = Expr { kind: ExprKind::Local(id, Vec::new()), ty: own, span: name.span };
+        let variable =
+            Expr { kind: ExprKind::Local(id, Vec::new()), ty: local_ty, span: name.span };
         let kind = ExprKind::Let(pat.into(), value.into(), variable.into());
-        let scheme = self.hir.types.generalise(own, self.level);
+        let scheme = self.hir.types.generalise(local_ty, self.level);
         let def = self.add_definition(item, &name, DefKind::Let);
-        self.complete_definition(def, scheme, Expr { kind, ty: own, span });
+        self.complete_definition(def, scheme, Expr { kind, ty: local_ty, span });
         self.scope.bind(name.text, Entry::Global(def));
     }
 
     /// A copy of a pattern that binds only the variable `id`, with some types replaced.
     fn only(&mut self, pat: &Pat, id: LocalId, by: &BTreeMap<GenericId, TyId>) -> Pat {
         let kind = match &pat.kind {
-            PatKind::Var(own) if *own == id => PatKind::Var(id),
+            PatKind::Var(bound) if *bound == id => PatKind::Var(id),
             PatKind::Tuple(parts) => {
                 PatKind::Tuple(parts.iter().map(|part| self.only(part, id, by)).collect())
             }
@@ -241,9 +242,9 @@ fn shape<'a>(
         return Err((body.span, NoParallel));
     }
     match &right.kind {
-        Infix(y, delegate, own) if delegate.text == ">>=" => match &own.kind {
-            Name(own) if own.text == name.text => Ok((&**x, &**y)),
-            _ => Err((own.span, OtherClass)),
+        Infix(y, delegate, target) if delegate.text == ">>=" => match &target.kind {
+            Name(called) if called.text == name.text => Ok((&**x, &**y)),
+            _ => Err((target.span, OtherClass)),
         },
         _ => Err((right.span, NoDelegation)),
     }

@@ -85,9 +85,9 @@ impl Infer {
         self.specifications = specifications;
         self.unsound.defs.retain(|def| (def.0 as usize) < before.defs);
         self.hir.uses.retain(|used| used.span.file == file.span.file);
-        let own = self.hir.defs.get(before.defs..).unwrap_or_default().iter();
-        let own = own.filter(|def| def.include == Some(id) && def.kind == DefKind::Argument);
-        let args = own.map(|def| def.body.clone()).collect();
+        let defs = self.hir.defs.get(before.defs..).unwrap_or_default().iter();
+        let defs = defs.filter(|def| def.include == Some(id) && def.kind == DefKind::Argument);
+        let args = defs.map(|def| def.body.clone()).collect();
         let (spec, uses_messages) = detach::detach(&mut self.hir, &before, spec, main);
         if uses_messages {
             self.report(problems::argument_with_messages(file.span, &file.text));

@@ -48,8 +48,8 @@ impl Infer {
             }
         });
         let in_named = |id: DefId, seen: &mut BTreeSet<DefId>| {
-            let own = id.0 as usize >= self.hir.library;
-            (own && seen.insert(id)).then(|| self.wrong_send(&self.hir[id].body, seen)).flatten()
+            let is_own = id.0 as usize >= self.hir.library;
+            (is_own && seen.insert(id)).then(|| self.wrong_send(&self.hir[id].body, seen)).flatten()
         };
         found.or_else(|| named.into_iter().find_map(|id| in_named(id, seen)))
     }

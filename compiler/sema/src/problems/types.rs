@@ -55,8 +55,8 @@ pub fn infinite_type(span: Span) -> Diagnostic {
 }
 
 /// A decider that is applied: `(op =)` itself, or another one.
-pub fn decider_applied(span: Span, found: &str, argument: Span, own: bool) -> Diagnostic {
-    let help = if own {
+pub fn decider_applied(span: Span, found: &str, argument: Span, is_builtin: bool) -> Diagnostic {
+    let help = if is_builtin {
         "write `=` between the two, as in `x = y`, or `eqof (op =) x y`"
     } else {
         "`eqof` gives the function of a decider, as in `eqof d x y`"

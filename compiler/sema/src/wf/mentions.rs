@@ -97,14 +97,14 @@ impl Mentions {
             .for_each(|part| self.expr(hir, part, None));
     }
 
-    fn expr(&mut self, hir: &Hir, root: &Expr, own: Option<DefId>) {
+    fn expr(&mut self, hir: &Hir, root: &Expr, enclosing: Option<DefId>) {
         root.each(&mut |expr| {
             self.ty(hir, expr.ty);
-            self.kind(hir, expr, own);
+            self.kind(hir, expr, enclosing);
         });
     }
 
-    fn kind(&mut self, hir: &Hir, expr: &Expr, own: Option<DefId>) {
+    fn kind(&mut self, hir: &Hir, expr: &Expr, enclosing: Option<DefId>) {
         match &expr.kind {
             ExprKind::Local(id, _) => {
                 self.locals.insert(*id);
@@ -112,7 +112,7 @@ impl Mentions {
             ExprKind::Global(id, _) if (id.0 as usize) < hir.library => {
                 self.library.insert(hir[*id].name.clone());
             }
-            ExprKind::Global(id, _) if own != Some(*id) => {
+            ExprKind::Global(id, _) if enclosing != Some(*id) => {
                 self.defs.insert(*id);
             }
             ExprKind::Constant(id, _) => {

@@ -70,18 +70,19 @@ fn params(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
 }
 
 fn type_params(program: &ast::Program, hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
-    let own = program.items.first().map(|item| item.span.file);
+    let file = program.items.first().map(|item| item.span.file);
     let defs = hir.type_defs.iter().enumerate();
     defs.filter(|(_, def)| matches!(def.kind, TypeDefKind::Parameter { .. }))
-        .filter(|(_, def)| Some(def.span.file) == own)
+        .filter(|(_, def)| Some(def.span.file) == file)
         .filter(|(at, _)| !used.types.contains(&TypeDefId(*at as u32)))
         .map(|(_, def)| removable("type parameter", &def.name, def.span, "remove it"))
         .collect()
 }
 
 fn messages(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
-    let own = hir.messages.iter().enumerate().filter(|(_, message)| message.include.is_none());
-    own.map(|(at, message)| (MessageId(at as u32), message))
+    let declared = hir.messages.iter().enumerate().filter(|(_, message)| message.include.is_none());
+    declared
+        .map(|(at, message)| (MessageId(at as u32), message))
         .filter(|(id, _)| !used.message(*id) && !hir.is_enabled(*id))
         .map(|(_, message)| {
             let name = &message.name;
@@ -102,8 +103,8 @@ fn messages(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
 fn definitions(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
     let mut later: BTreeMap<&str, Span> = BTreeMap::new();
     let mut found = Vec::new();
-    let own: Vec<_> = own_defs(hir).collect();
-    for (id, def) in own.into_iter().rev() {
+    let defs: Vec<_> = own_defs(hir).collect();
+    for (id, def) in defs.into_iter().rev() {
         let what = match def.kind {
             DefKind::Let | DefKind::LetRec => "definition",
             DefKind::Class | DefKind::Single | DefKind::ClassRec => "class",
@@ -137,12 +138,12 @@ fn constructors(program: &ast::Program, hir: &Hir, used: &Mentions) -> Vec<Diagn
     let inputs = hir.messages.iter().filter(|each| each.direction == Direction::Input);
     inputs.for_each(|message| named(hir, message.ty, &mut received));
     hir.params.iter().for_each(|param| named(hir, param.ty, &mut received));
-    let own = program.items.first().map(|item| item.span.file);
+    let file = program.items.first().map(|item| item.span.file);
     let mut found = Vec::new();
     for (at, def) in hir.type_defs.iter().enumerate() {
         let id = TypeDefId(at as u32);
         let TypeDefKind::Data(constructors) = &def.kind else { continue };
-        if own != Some(def.span.file) || received.contains(&id) {
+        if file != Some(def.span.file) || received.contains(&id) {
             continue;
         }
         for (index, constructor) in constructors.iter().enumerate() {

@@ -115,9 +115,9 @@ impl Builder {
         let mut bound: Vec<&Name> = Vec::new();
         for clause in clauses {
             let Clause::Generator(pattern, _) = clause else { continue };
-            let mut own = Vec::new();
-            variables(Part::Pattern(pattern), &mut own);
-            for name in &own {
+            let mut names = Vec::new();
+            variables(Part::Pattern(pattern), &mut names);
+            for name in &names {
                 let Some(first) = bound.iter().find(|first| first.text == name.text) else {
                     continue;
                 };
@@ -128,7 +128,7 @@ impl Builder {
                     .help(format!("to test for it, write `y in …, y = {}`", name.text));
                 self.diagnostics.push(error);
             }
-            bound.extend(own);
+            bound.extend(names);
         }
     }
 }

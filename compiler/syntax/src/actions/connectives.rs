@@ -7,13 +7,15 @@ pub(crate) fn connected(operands: Vec<(Expr, Connective)>, last: Box<Expr>) -> B
     // Left operands that wait for their right one. No connective binds tighter than the next.
     let mut waiting = Vec::new();
     for (mut operand, next) in operands {
-        let binds_tighter = |(_, own): &mut (Expr, Connective)| precedence(*own) > precedence(next);
+        let binds_tighter =
+            |(_, earlier): &mut (Expr, Connective)| precedence(*earlier) > precedence(next);
         while let Some((left, connective)) = waiting.pop_if(binds_tighter) {
             operand = node(left, connective, operand);
         }
         waiting.push((operand, next));
     }
-    let tree = waiting.into_iter().rfold(*last, |right, (left, own)| node(left, own, right));
+    let tree =
+        waiting.into_iter().rfold(*last, |right, (left, connective)| node(left, connective, right));
     Box::new(tree)
 }
 

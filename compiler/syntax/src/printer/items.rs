@@ -238,14 +238,14 @@ impl Printer {
         self.ascription(concat(docs), &arg.ty)
     }
 
-    fn choice(&mut self, own: &Option<Name>, types: &[Type]) -> Doc {
-        let own = own.iter().flat_map(|n| [name(n), Doc::Space, token(":"), Doc::Space]);
-        let own: Vec<_> = own.collect();
+    fn choice(&mut self, label: &Option<Name>, types: &[Type]) -> Doc {
+        let label = label.iter().flat_map(|n| [name(n), Doc::Space, token(":"), Doc::Space]);
+        let label: Vec<_> = label.collect();
         let types = match types {
             [ty] => self.ty(ty, Tightness::Applied),
             types => self.types(types),
         };
-        concat(own.into_iter().chain([types]))
+        concat(label.into_iter().chain([types]))
     }
 
     fn data(&mut self, n: &Name, constructors: &[(Name, Type)]) -> Doc {

@@ -130,7 +130,7 @@ impl Printer {
 
     /// A pattern.
     pub(super) fn pattern(&mut self, p: &Pattern, at: Tightness) -> Doc {
-        let (own, doc) = match &p.kind {
+        let (tightness, doc) = match &p.kind {
             PatternKind::Wild => (Tightness::Atom, token("_")),
             PatternKind::Var(n) => (Tightness::Atom, name(n)),
             PatternKind::Lit(l) => (Tightness::Atom, literal(l)),
@@ -153,7 +153,7 @@ impl Printer {
                 (Tightness::Whole, self.ascription(inner, ty))
             }
         };
-        parens(own < at, doc)
+        parens(tightness < at, doc)
     }
 
     fn patterns(&mut self, open: &str, parts: &[Pattern], separator: &str, close: &str) -> Doc {
@@ -164,7 +164,7 @@ impl Printer {
 
     /// A type.
     pub(super) fn ty(&mut self, t: &Type, at: Tightness) -> Doc {
-        let (own, doc) = match &t.kind {
+        let (tightness, doc) = match &t.kind {
             TypeKind::Var(n) => (Tightness::Atom, name(n)),
             TypeKind::Constructor(n, args) => match args.as_slice() {
                 [] => (Tightness::Atom, name(n)),
@@ -199,7 +199,7 @@ impl Printer {
                 (Tightness::Atom, group([token("{"), align([inside]), token("}")]))
             }
         };
-        parens(own < at, doc)
+        parens(tightness < at, doc)
     }
 
     /// A function type, with all its arguments and its result at the same indentation.

@@ -73,7 +73,7 @@ impl Views {
                     let header = task.reference.headers()[id.0 as usize].clone();
                     views.messages.insert(header, function);
                 }
-                Forgotten::Class(name) if variables.iter().any(|own| own == name) => {
+                Forgotten::Class(name) if variables.iter().any(|variable| variable == name) => {
                     views.variables.insert(name.to_string(), function);
                 }
                 Forgotten::Class(name) => {
@@ -97,8 +97,9 @@ impl Views {
         let mut latest = before.map_or(NO_ROUND, |before| before.latest);
         let variables = state.processes().flat_map(|(_, process)| process.state());
         let variables = variables.map(|(name, value)| (self.variables.get(&name), value));
-        let bodies =
-            state.in_flight().map(|(own, _)| (self.function(&own.msg), own.msg.body.clone()));
+        let bodies = state
+            .in_flight()
+            .map(|(flight, _)| (self.function(&flight.msg), flight.msg.body.clone()));
         for (function, value) in variables.chain(bodies) {
             latest = split(function, value)?.0.into_iter().fold(latest, i64::max);
         }
@@ -111,8 +112,8 @@ impl Views {
         let mut processes = Vec::new();
         for (node, process) in state.processes() {
             let variables = process.state().into_iter();
-            let viewed =
-                variables.map(|(name, own)| self.value(self.variables.get(&name), own, *latest));
+            let viewed = variables
+                .map(|(name, value)| self.value(self.variables.get(&name), value, *latest));
             processes
                 .push(([state.boots(node), process.is_idle()], viewed.collect::<Result<_, _>>()?));
         }
@@ -125,7 +126,7 @@ impl Views {
         }
         // The messages on ordered links come last, and keep their order.
         let unordered =
-            in_flight.partition_point(|own| !matches!(own.turn, DeliveryConstraint::Link(_)));
+            in_flight.partition_point(|flight| !matches!(flight.turn, DeliveryConstraint::Link(_)));
         in_flight[..unordered].sort_unstable();
         let spent = [state.lost(), state.duplicated(), state.crashed()];
         Ok(View { processes, in_flight, spent, epoch: *epoch })

@@ -59,7 +59,7 @@ impl MonitoredClaim {
         };
         Ok(automaton(Statement::Violation, &[]).and_then(|violation| {
             let application = automaton(Statement::Application, &violation.observed)?;
-            let mut own = Self {
+            let mut monitored = Self {
                 claim,
                 violation: Residuals::new(violation, goal, WORK_MAX),
                 observed: application.observed.to_vec(),
@@ -74,8 +74,8 @@ impl MonitoredClaim {
                 has_alarms: false,
                 obstacle: None,
             };
-            own.inspect(Ok(()));
-            Ok(own)
+            monitored.inspect(Ok(()));
+            Ok(monitored)
         }))
     }
 
@@ -99,7 +99,8 @@ impl MonitoredClaim {
     /// Its part of what all claims observe in a step.
     pub(crate) fn part_of(&self, seen: &Seen) -> Seen {
         let values = seen.values[self.first..][..self.observed.len()].to_vec();
-        let outputs = seen.outputs.iter().filter(|own| self.headers.contains(&own.msg.header));
+        let outputs =
+            seen.outputs.iter().filter(|output| self.headers.contains(&output.msg.header));
         Seen { loc: seen.loc, values, outputs: outputs.cloned().collect() }
     }
 
@@ -156,18 +157,20 @@ impl MonitoredClaim {
 
     /// Records that the claim is not vacuous if some sequence of the known steps shows it.
     fn check_application(&mut self) {
-        self.applies |= self.application.all.iter().any(|own| own.at_end != Truth::False);
+        self.applies |= self.application.all.iter().any(|residual| residual.at_end != Truth::False);
     }
 
     /// Gives the claim up if it has too many residuals, or one of them cannot be judged.
     fn inspect(&mut self, added: Result<(), Refused>) {
         let goal = self.violation.goal;
-        let unknown = self.violation.all.iter().find_map(|own| match (&own.now, &own.at_end) {
-            (Truth::Unknown(reason), _) => Some(reason.clone()),
-            (_, Truth::Unknown(reason)) if goal == Goal::Complete => Some(reason.clone()),
-            _ => None,
+        let unknown = self.violation.all.iter().find_map(|residual| {
+            match (&residual.now, &residual.at_end) {
+                (Truth::Unknown(reason), _) => Some(reason.clone()),
+                (_, Truth::Unknown(reason)) if goal == Goal::Complete => Some(reason.clone()),
+                _ => None,
+            }
         });
-        self.has_alarms = self.violation.all.iter().any(|own| own.now != Truth::False);
+        self.has_alarms = self.violation.all.iter().any(|residual| residual.now != Truth::False);
         self.obstacle = self.obstacle.take().or(added.err()).or(unknown);
         self.postpone(self.needs_complete_runs());
         self.check_application();
@@ -202,8 +205,8 @@ impl MonitoredClaim {
 
     /// Whether a complete run may violate the claim although none of its prefixes does.
     pub(crate) fn needs_complete_runs(&self) -> bool {
-        let mut open = self.violation.all.iter().filter(|own| own.now == Truth::False);
-        !self.is_proved && open.any(|own| own.at_end != Truth::False || own.recurs)
+        let mut open = self.violation.all.iter().filter(|residual| residual.now == Truth::False);
+        !self.is_proved && open.any(|residual| residual.at_end != Truth::False || residual.recurs)
     }
 
     /// Whether "earlier in the run" finds every violation in the finite runs on a network.
@@ -238,8 +241,8 @@ impl MonitoredClaim {
     pub(super) fn visibility(&self) -> Visibility {
         let Residuals { all, automaton, .. } = &self.violation;
         let mut numbered = all.iter().enumerate();
-        let is_ended = numbered.any(|(number, own)| {
-            own.after.values().any(|after| self.violation.ends(number, after))
+        let is_ended = numbered.any(|(number, residual)| {
+            residual.after.values().any(|after| self.violation.ends(number, after))
         });
         match automaton.form {
             _ if is_ended || self.obstacle.is_some() => Visibility::Global,

@@ -137,7 +137,12 @@ impl Residuals {
     /// Begins again if more values are known, among which a violation can choose. Then there is a
     /// residual for each value rather than for each set of values.
     pub(crate) fn refine(&mut self) -> Result<(), Refused> {
-        while !self.automaton.initial().iter().eq(self.first().iter().map(|own| &own.formula)) {
+        while !self
+            .automaton
+            .initial()
+            .iter()
+            .eq(self.first().iter().map(|residual| &residual.formula))
+        {
             self.begin();
             for (letter, sight) in std::mem::take(&mut self.letters) {
                 self.close(letter, sight)?;
@@ -161,7 +166,7 @@ impl Residuals {
         if after[..] == [formula] {
             return Ok(());
         }
-        let after: Vec<usize> = after.iter().map(|own| self.number(*own)).collect();
+        let after: Vec<usize> = after.iter().map(|next| self.number(*next)).collect();
         for next in &after {
             self.all[*next].before.insert(number);
             if self.all[*next].is_live {
@@ -194,15 +199,15 @@ impl Residuals {
 
     /// Determines whether a residual is a violation. Returns whether that has changed.
     fn judge(&mut self, number: usize) -> bool {
-        let own = &mut self.all[number];
+        let residual = &mut self.all[number];
         let mut samples = Samples::new();
-        let now = self.automaton.is_true_now(own.formula, &mut samples);
-        let at_end = self.automaton.is_true_at_end(own.formula, &mut samples);
-        let is_changed = now != own.now || at_end != own.at_end;
+        let now = self.automaton.is_true_now(residual.formula, &mut samples);
+        let at_end = self.automaton.is_true_at_end(residual.formula, &mut samples);
+        let is_changed = now != residual.now || at_end != residual.at_end;
         let is_goal = now != Truth::False || self.goal != Goal::Alarm && at_end != Truth::False;
-        own.is_sampled = !samples.is_empty() || matches!(at_end, Truth::Unknown(_));
-        own.now = now;
-        own.at_end = at_end;
+        residual.is_sampled = !samples.is_empty() || matches!(at_end, Truth::Unknown(_));
+        residual.now = now;
+        residual.at_end = at_end;
         self.samples.extend(samples);
         if is_goal {
             self.enliven(number);
@@ -212,7 +217,7 @@ impl Residuals {
 
     /// Whether some verdicts depend on which values occur.
     pub(crate) fn is_sampled(&self) -> bool {
-        self.all.iter().any(|own| own.is_sampled)
+        self.all.iter().any(|residual| residual.is_sampled)
     }
 
     /// Judges again each residual whose verdicts depend on which values occur. Returns whether a
@@ -229,16 +234,16 @@ impl Residuals {
     fn enliven(&mut self, number: usize) {
         let mut left = vec![number];
         while let Some(number) = left.pop() {
-            let own = &mut self.all[number];
-            if !std::mem::replace(&mut own.is_live, true) {
-                left.extend(&own.before);
+            let residual = &mut self.all[number];
+            if !std::mem::replace(&mut residual.is_live, true) {
+                left.extend(&residual.before);
             }
         }
     }
 
     /// Whether a search ends when it reaches a residual.
-    pub(crate) fn is_alarm(&self, own: &Residual) -> bool {
-        own.now != Truth::False || self.goal == Goal::Prefix && own.at_end != Truth::False
+    pub(crate) fn is_alarm(&self, residual: &Residual) -> bool {
+        residual.now != Truth::False || self.goal == Goal::Prefix && residual.at_end != Truth::False
     }
 
     /// Whether a sight ends a residual. That does not matter if the sight is an alarm.
@@ -251,20 +256,21 @@ impl Residuals {
     pub(crate) fn add_marks(&mut self, marks: &mut Vec<MonitorState>) -> Vec<usize> {
         let mut due = Vec::new();
         for number in 0..self.all.len() {
-            let own = &self.all[number];
+            let residual = &self.all[number];
             let is_first = number < self.first;
-            let stays = own.after.values().all(|after| !self.ends(number, after));
-            self.all[number].mark = if is_first && stays && self.automaton.is_lasting(own.formula) {
-                Mark::Always
-            } else if own.is_live && !self.is_alarm(own) {
-                if self.goal == Goal::Complete && own.at_end != Truth::False {
-                    due.push(marks.len());
-                }
-                marks.push(MonitorState { is_first, ..MonitorState::default() });
-                Mark::At(marks.len() - 1)
-            } else {
-                Mark::None
-            };
+            let stays = residual.after.values().all(|after| !self.ends(number, after));
+            self.all[number].mark =
+                if is_first && stays && self.automaton.is_lasting(residual.formula) {
+                    Mark::Always
+                } else if residual.is_live && !self.is_alarm(residual) {
+                    if self.goal == Goal::Complete && residual.at_end != Truth::False {
+                        due.push(marks.len());
+                    }
+                    marks.push(MonitorState { is_first, ..MonitorState::default() });
+                    Mark::At(marks.len() - 1)
+                } else {
+                    Mark::None
+                };
         }
         due
     }
@@ -273,9 +279,9 @@ impl Residuals {
     /// violation.
     pub(crate) fn add_rules(&self, sight: SightId, rules: &mut Monitor) -> bool {
         let mut suffice = true;
-        for (number, own) in self.all.iter().enumerate() {
-            let from = match own.mark {
-                _ if !own.is_live || self.is_alarm(own) => continue,
+        for (number, residual) in self.all.iter().enumerate() {
+            let from = match residual.mark {
+                _ if !residual.is_live || self.is_alarm(residual) => continue,
                 Mark::None => {
                     suffice = false;
                     continue;
@@ -283,7 +289,7 @@ impl Residuals {
                 Mark::Always => None,
                 Mark::At(mark) => Some(mark),
             };
-            let Some(after) = own.after.get(&sight) else { continue };
+            let Some(after) = residual.after.get(&sight) else { continue };
             match from {
                 _ if !self.ends(number, after) => {}
                 Some(mark) => rules.end(mark, sight),

@@ -61,7 +61,8 @@ impl Mixed {
         loc: Loc,
         shadow: Option<&Arc<Shadow>>,
     ) -> Result<Self, Fault> {
-        let is_first = upgrade.switch.as_ref().is_some_and(|own| own.nodes.first() == Some(&loc));
+        let is_first =
+            upgrade.switch.as_ref().is_some_and(|switch| switch.nodes.first() == Some(&loc));
         Ok(Self {
             stage: Stage::Unused,
             machine: upgrade.old.program.at(loc)?,
@@ -91,8 +92,8 @@ impl Mixed {
             self.token = self.token.max(Token::Here);
             is_for_process = false;
         }
-        if let Some(own) = self.received(&msg).filter(|_| is_for_process) {
-            self.event(own, msg, fx)?;
+        if let Some(received) = self.received(&msg).filter(|_| is_for_process) {
+            self.event(received, msg, fx)?;
             handled.is_event = true;
         }
         self.pass_token(fx);
@@ -113,9 +114,9 @@ impl Mixed {
     }
 
     /// Adds what the node's version sends or offers, with the numbers of the common table.
-    fn sent(&self, mut own: Effects<Message>, fx: &mut Effects<Message>) {
+    fn sent(&self, mut sent: Effects<Message>, fx: &mut Effects<Message>) {
         let numbers = &self.shared.upgrade.numbers;
-        for Send { delay_ms, to, mut msg } in own.drain() {
+        for Send { delay_ms, to, mut msg } in sent.drain() {
             if self.stage != Stage::New {
                 msg.index = msg.index.map(|index| numbers[index as usize]);
             }
@@ -126,14 +127,14 @@ impl Mixed {
     /// Lets the process handle its own form of a message, and the shadow the common one.
     fn event(
         &mut self,
-        own: Message,
+        received: Message,
         msg: Message,
         fx: &mut Effects<Message>,
     ) -> Result<(), Fault> {
         self.stage = self.stage.max(Stage::Old);
         if let Some(machine) = self.machine.as_mut().filter(|machine| !machine.halted()) {
             let mut sent = Effects::new();
-            machine.step(own, &mut sent)?;
+            machine.step(received, &mut sent)?;
             self.sent(sent, fx);
         }
         let (Some(machine), Some(shadow)) = (&mut self.shadow, &self.shared.shadow) else {
@@ -148,7 +149,7 @@ impl Mixed {
             }
             stepped => stepped?,
         }
-        let counted = observations.drain().filter(|own| is_new || shadow.holds_for_old(&own.msg));
+        let counted = observations.drain().filter(|send| is_new || shadow.holds_for_old(&send.msg));
         counted.for_each(|Send { delay_ms, to, msg }| fx.send_after(delay_ms, to, msg));
         Ok(())
     }
@@ -175,7 +176,7 @@ impl Mixed {
         let values = new.iter().zip(&installed).flat_map(|(new, installed)| {
             upgrade.variables.iter().filter_map(move |variable| {
                 let [value, initial] =
-                    [new, installed].map(|own| &own.variables()[variable.id.index()]);
+                    [new, installed].map(|machine| &machine.variables()[variable.id.index()]);
                 (!variable.is_unchanged || value != initial).then_some((variable, value))
             })
         });

@@ -43,18 +43,20 @@ impl Shadow {
         program: Program,
     ) -> Self {
         let hir = &analysis.hir;
-        let is_changed = observed.iter().map(|own| {
-            hir.definitions_in([&*own.class]).iter().any(|id| upgrade.novelties.contains_key(id))
+        let is_changed = observed.iter().map(|observed| {
+            hir.definitions_in([&*observed.class])
+                .iter()
+                .any(|id| upgrade.novelties.contains_key(id))
         });
         let vars = &system[system.root].vars;
         let shared = vars.iter().zip(0..).filter_map(|(var, id)| {
-            let is_it = |own: &&Variable| {
-                var.parts.iter().any(|name| own.names.contains(name))
-                    || own.span == var.span && own.is_placed
+            let is_it = |variable: &&Variable| {
+                var.parts.iter().any(|name| variable.names.contains(name))
+                    || variable.span == var.span && variable.is_placed
             };
-            let own = upgrade.variables.iter().find(is_it)?;
-            let is_same = var.parts == own.names && var.ty == own.ty;
-            Some((VarId(id), own.id, own.is_placed && is_same))
+            let variable = upgrade.variables.iter().find(is_it)?;
+            let is_same = var.parts == variable.names && var.ty == variable.ty;
+            Some((VarId(id), variable.id, variable.is_placed && is_same))
         });
         let first = hir.messages.len() as u32;
         let is_changed = is_changed.collect();
@@ -84,7 +86,9 @@ impl Shadow {
             );
         }
         for (id, theirs, is_placed) in &self.shared {
-            let Some((variable, value)) = values.iter().find(|(own, _)| own.id == *theirs) else {
+            let Some((variable, value)) =
+                values.iter().find(|(variable, _)| variable.id == *theirs)
+            else {
                 continue;
             };
             if *is_placed {

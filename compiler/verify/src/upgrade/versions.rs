@@ -86,10 +86,10 @@ impl Upgrade {
                 declare(hir, header, like);
                 headers.push(header.clone());
             }
-            headers.iter().position(|own| own == header).expect("it is declared") as u32
+            headers.iter().position(|known| known == header).expect("it is declared") as u32
         };
-        let own = old.headers().into_iter().zip(&old.analysis.hir.messages);
-        let numbers = own.map(|(header, message)| number(&header, Some(message))).collect();
+        let messages = old.headers().into_iter().zip(&old.analysis.hir.messages);
+        let numbers = messages.map(|(header, message)| number(&header, Some(message))).collect();
         let unit = |index| Message { index: Some(index), body: Value::Unit, authentic: false };
         let upgraded = unit(number(&Header::upgraded(), None));
         let token = held.map(|_| unit(number(&Header::new(["evc", "agreed"]), None)));
@@ -178,9 +178,9 @@ fn declare(hir: &mut Hir, header: &Header, like: Option<&hir::Message>) {
     let ty = hir.types.atom(if like.is_some() { Con::Named(id, "Old".into()) } else { Con::Unit });
     hir.messages.push(hir::Message {
         name: name.into(),
-        direction: like.map_or(Direction::Action, |own| own.direction),
+        direction: like.map_or(Direction::Action, |message| message.direction),
         header: hir::Header::Literal(header.tokens().iter().map(|it| it.as_str().into()).collect()),
-        fair: like.is_some_and(|own| own.fair),
+        fair: like.is_some_and(|message| message.fair),
         ty,
         include: None,
         doc: None,

@@ -45,13 +45,13 @@ impl Tables<'_> {
                 "crashes" => failures.crashes = self.selection(key, value),
                 "recovery" => {
                     let recovery = self.parsed::<Recoveries>(key, value, "\"kept\"");
-                    let nodes = recovery.iter().flat_map(|own| &own.nodes);
+                    let nodes = recovery.iter().flat_map(|recovery| &recovery.nodes);
                     self.mention(nodes.map(|(name, _)| name), value);
                     failures.recovery = recovery;
                 }
                 "cuts" => {
                     let cuts = self.parsed::<Cuts>(key, value, "[\"a:b\"]");
-                    self.mention(cuts.iter().flat_map(|own| own.0.iter().flatten()), value);
+                    self.mention(cuts.iter().flat_map(|cuts| cuts.0.iter().flatten()), value);
                     failures.cuts = cuts;
                 }
                 _ => {}
@@ -87,7 +87,7 @@ impl Tables<'_> {
             DeValue::Array(items) => items.iter().map(string).collect(),
             DeValue::Table(table) => {
                 let entries = entries(table).into_iter();
-                entries.map(|(key, _, own)| Some(format!("{key}={}", string(own)?))).collect()
+                entries.map(|(key, _, entry)| Some(format!("{key}={}", string(entry)?))).collect()
             }
             _ => string(value).map(|item| vec![item]),
         };
@@ -104,7 +104,7 @@ impl Tables<'_> {
     fn mention<'n>(&mut self, names: impl Iterator<Item = &'n String>, value: &Value<'_>) {
         let whole = value.span();
         let written = self.text.get(whole.clone()).unwrap_or("");
-        let is_letter = |own: char| own.is_alphanumeric() || "_-".contains(own);
+        let is_letter = |character: char| character.is_alphanumeric() || "_-".contains(character);
         for name in names {
             let mut starts = written.match_indices(name.as_str()).map(|(start, _)| start);
             let start = starts.find(|start| {
@@ -153,10 +153,13 @@ impl Tables<'_> {
                 "header" => client.header = self.header(value),
                 "values" => {
                     let values = self.several(key, value);
-                    client.values = values.iter().filter_map(|own| self.quoted(key, own)).collect();
+                    client.values =
+                        values.iter().filter_map(|element| self.quoted(key, element)).collect();
                 }
                 "times" if value.get_ref().as_str() == Some("any") => {}
-                "times" => client.times = self.number(key, value, TIMES_MAX).map(|own| own as u32),
+                "times" => {
+                    client.times = self.number(key, value, TIMES_MAX).map(|times| times as u32)
+                }
                 "at" => client.at = self.interval(key, value),
                 "signed" => client.signed = self.signed(key, span, value),
                 _ => {

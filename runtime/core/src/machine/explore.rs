@@ -187,8 +187,8 @@ impl<P: Process, W: Fn(&P) -> bool> Search<P, W> {
         let mut first = 0;
         for state in &self.states {
             let end = state.end as usize;
-            let own = self.steps.get_mut(first..end);
-            own.into_iter().for_each(|own| own.sort_unstable_by_key(|step| step.message));
+            let steps = self.steps.get_mut(first..end);
+            steps.into_iter().for_each(|steps| steps.sort_unstable_by_key(|step| step.message));
             first = end;
         }
         let mut effects: Vec<(Effect<P::Msg>, u32)> = self.effects.into_iter().collect();

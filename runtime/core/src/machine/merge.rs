@@ -140,19 +140,19 @@ impl Partition {
     /// Numbers with the same key are in one class.
     fn by<K: Ord>(count: usize, key: impl Fn(usize) -> K) -> Self {
         let mut order: Vec<u32> = (0..count as u32).collect();
-        order.sort_by_key(|own| key(*own as usize));
+        order.sort_by_key(|number| key(*number as usize));
         let mut place = vec![0; count];
         let mut class = vec![0; count];
         let mut ranges: Vec<(usize, usize)> = Vec::new();
-        for (at, own) in order.iter().enumerate() {
-            let is_new = at == 0 || key(order[at - 1] as usize) != key(*own as usize);
+        for (at, number) in order.iter().enumerate() {
+            let is_new = at == 0 || key(order[at - 1] as usize) != key(*number as usize);
             if is_new {
                 ranges.push((at, at));
             }
             let last = ranges.len() - 1;
             ranges[last].1 = at + 1;
-            place[*own as usize] = at;
-            class[*own as usize] = last as u32;
+            place[*number as usize] = at;
+            class[*number as usize] = last as u32;
         }
         let marked = vec![0; ranges.len()];
         Self { order, place, class, ranges, marked, touched: Vec::new() }

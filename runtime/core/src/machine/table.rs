@@ -139,7 +139,7 @@ impl<M: Ord> Table<M> {
         // A linear search is quicker than a binary search for the few messages that most processes
         // have.
         let place = match self.messages.len() {
-            0..=8 => self.messages.iter().position(|own| own == message),
+            0..=8 => self.messages.iter().position(|known| known == message),
             _ => self.messages.binary_search(message).ok(),
         };
         place.map(|place| place as u32)

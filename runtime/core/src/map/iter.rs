@@ -75,7 +75,7 @@ impl<'a, K, V> Iterator for Iter<'a, K, V> {
     fn next(&mut self) -> Option<Self::Item> {
         let (key, value) = match self.entries.next() {
             Some(entry) => entry,
-            None if self.path.is_empty() && self.slots.iter().all(|own| own.is_empty()) => {
+            None if self.path.is_empty() && self.slots.iter().all(|slot| slot.is_empty()) => {
                 return None;
             }
             None => self.behind_leaf()?,

@@ -66,7 +66,7 @@ fn search<K: Ord, V>(entries: &[(K, V)], key: &K) -> Result<usize, usize> {
     match last.cmp(key) {
         Ordering::Less => Err(entries.len()),
         Ordering::Equal => Ok(others.len()),
-        Ordering::Greater => others.binary_search_by(|(own, _)| own.cmp(key)),
+        Ordering::Greater => others.binary_search_by(|(other, _)| other.cmp(key)),
     }
 }
 
@@ -84,8 +84,8 @@ fn insert<K: Ord + Clone, V>(
 ) -> (Option<V>, Split<K, V>) {
     let place = match search(entries, &key) {
         Ok(place) => {
-            let own = entries.get_mut(place);
-            return (own.map(|(_, own)| std::mem::replace(own, value)), None);
+            let entry = entries.get_mut(place);
+            return (entry.map(|(_, old)| std::mem::replace(old, value)), None);
         }
         Err(place) => place,
     };

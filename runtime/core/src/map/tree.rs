@@ -43,7 +43,7 @@ impl<K: Ord, V> Tree<K, V> {
     pub fn get(&self, key: &K) -> Option<&V> {
         match self.0.as_deref()? {
             Node::Leaf(entries) if entries.len() <= node::SHORT => {
-                entries.iter().find(|(own, _)| own == key).map(|(_, value)| value)
+                entries.iter().find(|(other, _)| other == key).map(|(_, value)| value)
             }
             root => root.get(key),
         }

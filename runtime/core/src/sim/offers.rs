@@ -99,11 +99,11 @@ impl<M: Clone + Ord> Offers<M> {
         if self.nodes.len() <= node.index() {
             self.nodes.resize_with(node.index() + 1, Vec::new);
         }
-        let own = self.nodes.get_mut(node.index()).expect("there is a list for each node");
-        self.offering -= usize::from(!own.is_empty());
+        let offers = self.nodes.get_mut(node.index()).expect("there is a list for each node");
+        self.offering -= usize::from(!offers.is_empty());
         // Actions that the node has offered before keep their place in the schedule.
         let mut known: BTreeMap<M, (bool, Moment)> =
-            own.drain(..).map(|offer| (offer.msg, (false, offer.moment))).collect();
+            offers.drain(..).map(|offer| (offer.msg, (false, offer.moment))).collect();
         for Send { delay_ms, msg, .. } in sends {
             let (is_offered, moment) = known.entry(msg.clone()).or_insert_with(|| {
                 let due_ms = from.due_ms.saturating_add(delay_ms);
@@ -113,10 +113,10 @@ impl<M: Clone + Ord> Offers<M> {
             moment.due_ms = moment.due_ms.max(turn_ms);
             moment.messages = moment.messages.max(turn);
             if !std::mem::replace(is_offered, true) {
-                own.push(Offer { place: own.len(), moment: *moment, msg });
+                offers.push(Offer { place: offers.len(), moment: *moment, msg });
             }
         }
-        self.offering += usize::from(!own.is_empty());
+        self.offering += usize::from(!offers.is_empty());
     }
 
     /// Schedules all actions after the messages that have been put in flight so far, because the
@@ -128,14 +128,14 @@ impl<M: Clone + Ord> Offers<M> {
 
     /// The nodes that offer actions, each with its actions.
     fn of_nodes(&self) -> impl Iterator<Item = (NodeId, &[Offer<M>])> {
-        let all = self.nodes.iter().enumerate().filter(|(_, own)| !own.is_empty());
-        all.map(|(index, own)| (NodeId::new(index), &own[..]))
+        let all = self.nodes.iter().enumerate().filter(|(_, offers)| !offers.is_empty());
+        all.map(|(index, offers)| (NodeId::new(index), &offers[..]))
     }
 
     /// The first action in the order of `key`.
     fn first_by<K: Ord>(&self, key: impl Fn(&Moment) -> K) -> Option<(Next, Moment)> {
-        let all = self.of_nodes().flat_map(|(node, own)| {
-            own.iter().enumerate().map(move |(index, offer)| ((node, index), offer.moment))
+        let all = self.of_nodes().flat_map(|(node, offers)| {
+            offers.iter().enumerate().map(move |(index, offer)| ((node, index), offer.moment))
         });
         all.min_by_key(|(_, moment)| key(moment))
     }
@@ -147,8 +147,8 @@ impl<M: Clone + Ord> Offers<M> {
 
     /// One of the actions of a node that are due at a time.
     fn any_due(&self, node: NodeId, due_ms: u64, rng: &mut Rng) -> Next {
-        let own = self.nodes.get(node.index()).into_iter().flatten().enumerate();
-        let due: Vec<usize> = own
+        let offers = self.nodes.get(node.index()).into_iter().flatten().enumerate();
+        let due: Vec<usize> = offers
             .filter(|(_, offer)| offer.moment.due_ms == due_ms)
             .map(|(index, _)| index)
             .collect();
@@ -158,14 +158,14 @@ impl<M: Clone + Ord> Offers<M> {
 
     /// A random action of the node with index `node` among the nodes that offer actions.
     fn random(&self, node: usize, rng: &mut Rng) -> Option<Next> {
-        let (node, own) = self.of_nodes().nth(node)?;
-        Some((node, rng.below(own.len() as u64) as usize))
+        let (node, offers) = self.of_nodes().nth(node)?;
+        Some((node, rng.below(offers.len() as u64) as usize))
     }
 
     fn take(&mut self, (node, index): Next) -> Offer<M> {
-        let own = self.nodes.get_mut(node.index()).expect("a node that offers has a list");
-        let offer = own.remove(index);
-        self.offering -= usize::from(own.is_empty());
+        let offers = self.nodes.get_mut(node.index()).expect("a node that offers has a list");
+        let offer = offers.remove(index);
+        self.offering -= usize::from(offers.is_empty());
         offer
     }
 }
@@ -174,9 +174,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
     /// The actions that nodes offer, in the order of the nodes. Each is a possible
     /// [`Choice::Act`](crate::trace::Choice::Act).
     pub fn offered(&self) -> Vec<Offered> {
-        let all = self.offers.of_nodes().flat_map(|(node, own)| {
+        let all = self.offers.of_nodes().flat_map(|(node, offers)| {
             let at = self.node(node).loc;
-            own.iter().map(move |offer| Offered {
+            offers.iter().map(move |offer| Offered {
                 at,
                 place: offer.place,
                 due_ms: offer.moment.due_ms,
@@ -192,8 +192,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
     /// says whether the node has just taken an action.
     #[inline]
     pub(super) fn offer(&mut self, node: NodeId, acted: bool) -> Option<Fault> {
-        let own = self.nodes.get(node.index())?;
-        let process = own.process.as_ref().filter(|_| !own.crashed);
+        let state = self.nodes.get(node.index())?;
+        let process = state.process.as_ref().filter(|_| !state.crashed);
         let done = process.map_or(Ok(()), |process| process.offer(&mut self.fx));
         // Most processes never offer anything.
         if done.is_ok() && self.fx.sends().is_empty() && self.offers.is_empty() {
@@ -254,8 +254,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> World<P, S> {
     /// Lets a chosen action happen.
     pub(super) fn choose_action(&mut self, at: Loc, place: usize) -> Result<Step, Refusal> {
         let node = self.number(at).ok_or(Refusal::NoNode(at))?;
-        let own = self.offers.nodes.get(node.index());
-        let index = own.and_then(|own| own.iter().position(|offer| offer.place == place));
+        let offers = self.offers.nodes.get(node.index());
+        let index = offers.and_then(|offers| offers.iter().position(|offer| offer.place == place));
         let index = index.ok_or(Refusal::NotOffered(at, place))?;
         let mut record: Option<Box<Record>> = None;
         self.act((node, index), Some(&mut |made| record = Some(Box::new(made))));

@@ -39,9 +39,10 @@ pub struct Description {
 impl Description {
     /// The description of a program, with the types that it has for type parameters.
     pub fn new(lines: &[impl AsRef<str>], codecs: &[Codec]) -> Self {
-        let own = codecs.iter().filter(|codec| codec.rust != type_name::<Value>());
-        let codecs: Vec<Codec> = own.cloned().collect();
-        let typed = codecs.iter().map(|own| format!("parameter {} = {}", own.parameter, own.rust));
+        let native = codecs.iter().filter(|codec| codec.rust != type_name::<Value>());
+        let codecs: Vec<Codec> = native.cloned().collect();
+        let typed =
+            codecs.iter().map(|codec| format!("parameter {} = {}", codec.parameter, codec.rust));
         let lines = lines.iter().map(|line| line.as_ref().to_owned()).chain(typed).collect();
         Self { lines, codecs }
     }
@@ -81,7 +82,8 @@ impl Description {
             layout.types.codecs.insert(parameter.to_owned(), codec.clone());
         }
         let mut parts = layout.kinds.iter().flat_map(|kind| &kind.parts);
-        if let Some(part) = parts.find(|own| own.kinds().iter().any(|it| *it >= layout.kinds.len()))
+        if let Some(part) =
+            parts.find(|part| part.kinds().iter().any(|it| *it >= layout.kinds.len()))
         {
             return Err(Malformed::Line(part.name.clone()));
         }
@@ -225,7 +227,7 @@ impl Layout {
             "from" => {
                 let carries = self.kinds.iter().flat_map(|kind| &kind.parts);
                 let number =
-                    carries.filter_map(|own| own.carry.as_ref()?.function.as_ref()).count();
+                    carries.filter_map(|part| part.carry.as_ref()?.function.as_ref()).count();
                 let (from, function) = match rest.split_once(" : ") {
                     Some((from, ty)) => (from, Some((number, Typed::parse(ty)?))),
                     None => (rest, None),
@@ -264,7 +266,7 @@ impl Part {
 
     /// Whether a user who writes `name` means this part. Parentheses and layout do not count.
     pub fn is_called(&self, name: &str) -> bool {
-        self.role != Role::Constant && self.names().any(|own| is_same_name(own, name))
+        self.role != Role::Constant && self.names().any(|known| is_same_name(known, name))
     }
 
     /// All its names.

@@ -70,14 +70,19 @@ impl Table {
 
     /// For each message, its number in `other`, if `other` has the message with the same body.
     pub fn numbers_in(&self, other: &Self) -> Vec<Option<u32>> {
-        let number = |message| other.messages.iter().position(|own| own == message);
+        let number = |message| other.messages.iter().position(|known| known == message);
         self.messages.iter().map(|message| number(message).map(|number| number as u32)).collect()
     }
 
     /// Compares these messages with those of another version.
     pub fn compare(&self, other: &Self) -> Comparison {
         let only = |these: &Self, those: &Self| -> Vec<Declaration> {
-            these.messages.iter().filter(|own| those.find(&own.header).is_none()).cloned().collect()
+            these
+                .messages
+                .iter()
+                .filter(|message| those.find(&message.header).is_none())
+                .cloned()
+                .collect()
         };
         let only_here = only(self, other);
         let only_there = only(other, self);
@@ -105,8 +110,7 @@ impl Table {
     /// lacks.
     fn unknown_name<'h>(&self, header: &'h Header) -> Option<&'h [Tok]> {
         let (name, rest) = header.tokens().split_first().filter(|(_, rest)| !rest.is_empty())?;
-        let is_known =
-            |own: &Declaration| matches!(own.header.tokens(), [own, _, ..] if own == name);
+        let is_known = |message: &Declaration| matches!(message.header.tokens(), [first, _, ..] if first == name);
         (!self.messages.iter().any(is_known)).then_some(rest)
     }
 

@@ -58,7 +58,8 @@ impl<'l> Plan<'l> {
     /// machines. Parts of spawned machines that are simply kept are omitted.
     pub fn changes(&self) -> Vec<Change> {
         let spawned = self.pairings.values().skip(1).flat_map(|pairing| &pairing.changes);
-        let spawned: BTreeSet<_> = spawned.filter(|own| !matches!(own, Change::Kept(_))).collect();
+        let spawned: BTreeSet<_> =
+            spawned.filter(|change| !matches!(change, Change::Kept(_))).collect();
         self.root().changes.iter().chain(spawned).cloned().collect()
     }
 
@@ -84,7 +85,9 @@ impl<'l> Plan<'l> {
                 let refusals = group.kinds().iter().filter_map(|kind| {
                     self.successor(group, part, *kind).err().filter(|_| !self.drops(&group.name))
                 });
-                found.extend(refusals.filter(|own| !found.contains(own)).collect::<Vec<_>>());
+                found.extend(
+                    refusals.filter(|refusal| !found.contains(refusal)).collect::<Vec<_>>(),
+                );
             }
         }
         found
@@ -128,12 +131,17 @@ impl<'l> Plan<'l> {
     fn namesake(&self, old_group: &Part, new_group: &Part, kind: usize) -> Option<usize> {
         let name = &self.old.kind(kind).name;
         let namesakes = |layout: &Layout, group: &Part| -> Vec<usize> {
-            group.kinds().iter().copied().filter(|own| layout.kind(*own).name == *name).collect()
+            group
+                .kinds()
+                .iter()
+                .copied()
+                .filter(|other| layout.kind(*other).name == *name)
+                .collect()
         };
         let old = namesakes(self.old, old_group);
         let new = namesakes(self.new, new_group);
         let is_certain = old.len() == new.len() && (old.len() == 1 || self.is_one_version());
-        let place = old.iter().position(|own| *own == kind).filter(|_| is_certain)?;
+        let place = old.iter().position(|other| *other == kind).filter(|_| is_certain)?;
         new.get(place).copied()
     }
 
@@ -199,7 +207,7 @@ impl Matcher<'_> {
         let namesake = names.find_map(|name| {
             self.old.parts.iter().position(|old| {
                 let is_alike = (old.role == Role::Constant) == (part.role == Role::Constant);
-                is_alike && old.names().any(|own| own == name)
+                is_alike && old.names().any(|known| known == name)
             })
         });
         drop(names);
@@ -218,7 +226,7 @@ impl Matcher<'_> {
         }
         if let Some(number) = namesake.filter(|_| !self.plan.drops(&self.name(part))) {
             let text =
-                |part: &Part| part.typed.as_ref().map_or("Class", |own| &own.text).to_owned();
+                |part: &Part| part.typed.as_ref().map_or("Class", |typed| &typed.text).to_owned();
             let old = text(self.old.part(number));
             let new = text(part);
             self.accounted.insert(number);
@@ -288,7 +296,8 @@ impl Matcher<'_> {
     /// Whether a new part is refused because the old part with the same name has another type.
     fn is_retyped(&self, new: &Part) -> bool {
         let mut refusals = self.pairing.refusals.iter();
-        refusals.any(|own| matches!(own, Refusal::Type { part, .. } if *part == self.name(new)))
+        refusals
+            .any(|refusal| matches!(refusal, Refusal::Type { part, .. } if *part == self.name(new)))
     }
 
     /// Decides on the old parts that no new part takes. Arguments and constants record no events,

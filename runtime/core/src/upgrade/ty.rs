@@ -207,8 +207,8 @@ impl Types {
     pub fn encode(&self, value: &Value, ty: &Ty, out: &mut Vec<u8>) -> Option<()> {
         match (value, ty) {
             (_, Ty::Tuple(types) | Ty::Record(_, types)) => {
-                let components = value.components().filter(|own| own.len() == types.len())?;
-                components.iter().zip(types).try_for_each(|(own, ty)| self.encode(own, ty, out))
+                let components = value.components().filter(|parts| parts.len() == types.len())?;
+                components.iter().zip(types).try_for_each(|(part, ty)| self.encode(part, ty, out))
             }
             (Value::List(elements), Ty::List(ty)) | (Value::Bag(elements), Ty::Bag(ty)) => {
                 wire::put_len(elements.len(), out);

@@ -86,7 +86,7 @@ impl Record {
 
     /// The value of a field.
     pub fn get(&self, field: &str) -> Option<&Value> {
-        self.entries().find(|(own, _)| *own == field).map(|(_, value)| value)
+        self.entries().find(|(name, _)| *name == field).map(|(_, value)| value)
     }
 
     /// The values in the order of `fields`; `None` unless the record has exactly these fields, in

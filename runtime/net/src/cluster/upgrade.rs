@@ -31,7 +31,8 @@ impl Node<'_> {
         keys: &PublicKeys,
     ) -> Result<Versions, DataError> {
         let Self { at, config, table, predecessor } = self;
-        let version = start.process.as_ref().map_or(ANY, |own| lineage::version(&own.storage()));
+        let version =
+            start.process.as_ref().map_or(ANY, |process| lineage::version(&process.storage()));
         let (lineage, notes) = start.lineage.take().unzip();
         let Lineage { predecessor: remembered, agreement, signed_for, older_evc } =
             lineage.unwrap_or_default();

@@ -157,7 +157,7 @@ impl<S: Schema> Session<S> {
     /// session has to end, if there is one.
     fn take_news(&mut self) -> Option<&'static str> {
         let mut state = self.shared.lock();
-        if self.subscription.is_some_and(|own| own != state.subscriptions) {
+        if self.subscription.is_some_and(|number| number != state.subscriptions) {
             return Some("another connection has subscribed");
         }
         if self.subscription.is_some() && self.output.is_empty() {

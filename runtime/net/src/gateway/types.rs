@@ -58,8 +58,8 @@ fn data_type(declaration: &str) -> Option<(String, Vec<Constructor>)> {
     let (name, mut rest) = declaration.trim().split_once(" = ")?;
     let mut constructors = Vec::new();
     while let Some((before, argument)) = rest.rsplit_once(" of ") {
-        let (earlier, own) = before.rsplit_once(' ').unwrap_or(("", before));
-        constructors.push(Constructor { name: own.to_owned(), argument: parse(argument) });
+        let (earlier, word) = before.rsplit_once(' ').unwrap_or(("", before));
+        constructors.push(Constructor { name: word.to_owned(), argument: parse(argument) });
         rest = earlier;
     }
     constructors.reverse();

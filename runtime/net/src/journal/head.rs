@@ -71,7 +71,7 @@ impl Head {
             table: Table::of(schema),
             parameters: parameters.iter().map(|it| (it.name.clone(), it.text.clone())).collect(),
             signs,
-            description: storage.description.map(|own| own.lines).unwrap_or_default(),
+            description: storage.description.map(|described| described.lines).unwrap_or_default(),
             initial,
             predecessor: UNKNOWN,
             signed_for: Vec::new(),
@@ -149,9 +149,14 @@ impl Head {
             return self.parameters == other.parameters;
         };
         let text = these.parameter(name);
-        let named = these.parameters.iter().map(|(own, _)| own).take_while(|own| *own != name);
-        let mut named = named.filter(|own| text.is_some_and(|text| text.contains(own.as_str())));
-        text == those.parameter(name) && named.all(|own| self.agrees_on(other, own))
+        let named = these
+            .parameters
+            .iter()
+            .map(|(earlier, _)| earlier)
+            .take_while(|earlier| *earlier != name);
+        let mut named =
+            named.filter(|earlier| text.is_some_and(|text| text.contains(earlier.as_str())));
+        text == those.parameter(name) && named.all(|earlier| self.agrees_on(other, earlier))
     }
 
     /// Whether both have the same parameters and keys.
@@ -201,6 +206,6 @@ impl Details {
 
     /// The text of a parameter's value.
     fn parameter(&self, name: &str) -> Option<&str> {
-        self.parameters.iter().find(|(own, _)| own == name).map(|(_, text)| text.as_str())
+        self.parameters.iter().find(|(known, _)| known == name).map(|(_, text)| text.as_str())
     }
 }

@@ -84,8 +84,8 @@ pub fn replay<P: Process, S: Schema<Msg = P::Msg>>(
     see: &mut dyn FnMut(u64, Happened),
 ) -> Result<Option<Report>, DataError> {
     let Node { at, config, schema, process, predecessor } = node;
-    let own = folder.join(file_name(at));
-    let kept = read(&Disk::reader(&own))?;
+    let path = folder.join(file_name(at));
+    let kept = read(&Disk::reader(&path))?;
     let restorer = Restorer { at, config, schema, process, predecessor };
-    Ok(restorer.restore(&own.display().to_string(), &kept, Some(see))?.takeover)
+    Ok(restorer.restore(&path.display().to_string(), &kept, Some(see))?.takeover)
 }

@@ -259,17 +259,19 @@ impl Folder<'_> {
         let version = head.version();
         let details = self.heads.iter().filter_map(|head| head.details.as_ref());
         let older = self.heads.iter().filter(|head| head.details.is_none());
-        let mut signed_for: Vec<u128> = details.flat_map(|own| own.signed_for.clone()).collect();
+        let mut signed_for: Vec<u128> =
+            details.flat_map(|details| details.signed_for.clone()).collect();
         signed_for.extend(older.map(|head| head.messages));
         signed_for.sort_unstable();
         signed_for.dedup();
         let last = self.heads.last();
         let remembered = last.and_then(|last| match last.version() {
-            own if own == version => last.details.as_ref().map(|details| details.predecessor),
+            same if same == version => last.details.as_ref().map(|details| details.predecessor),
             other => Some(other),
         });
         let mut predecessors = named.into_iter().chain(remembered);
-        let predecessor = predecessors.find(|own| ![version, ANY].contains(own)).unwrap_or(UNKNOWN);
+        let predecessor =
+            predecessors.find(|candidate| ![version, ANY].contains(candidate)).unwrap_or(UNKNOWN);
         let agreement = self.kept.note.as_deref().map(Agreement::read).transpose();
         let agreement = agreement.map_err(|error| DataError::unreadable(self.name, error))?;
         let agreement = agreement.unwrap_or_default();
@@ -301,11 +303,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
         }
         let folder = Folder { name, kept, heads };
         let mut head = Head::of(at, &config.parameters, signs(config, at), schema, &process);
-        let other = folder.events().find(|(own, _)| own.difference(&head).is_some());
-        let written = other.map(|(own, _)| own).or(folder.heads.first());
+        let other = folder.events().find(|(stored, _)| stored.difference(&head).is_some());
+        let written = other.map(|(stored, _)| stored).or(folder.heads.first());
         let old = match predecessor.zip(written) {
-            Some((named, own)) if own.difference(&head).is_some() => {
-                Some(named.as_in(own, config, at))
+            Some((named, stored)) if stored.difference(&head).is_some() => {
+                Some(named.as_in(stored, config, at))
             }
             _ => None,
         };
@@ -325,21 +327,22 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
         };
 
         if let Some(old) = old.as_ref().filter(|_| other.is_some()) {
-            let (own, state, repeated) = old.repeat(name, kept, see)?;
-            let is_same_version = own.is_version_of(&head);
-            let author = Author { head: own, is_same_version, knows_parameters: true };
+            let (stored, state, repeated) = old.repeat(name, kept, see)?;
+            let is_same_version = stored.is_version_of(&head);
+            let author = Author { head: stored, is_same_version, knows_parameters: true };
             let (past, done) = heir.inherit(&author, &state, process)?;
             let takeover = Some(report(&author, repeated, done.unwrap_or_default()));
             return Ok(Restored { comprised: past.events, past, head, lineage, takeover });
         }
-        if let Some(what) = other.and_then(|(own, _)| own.difference(&head)) {
+        if let Some(what) = other.and_then(|(stored, _)| stored.difference(&head)) {
             return Err(DataError::Changed { folder: name.to_owned(), what });
         }
         let mut takeover = None;
         let past = match &kept.state {
             None => Past::none(process),
             Some(state) => {
-                let layout = process.storage().description.and_then(|own| own.layout().ok());
+                let layout =
+                    process.storage().description.and_then(|described| described.layout().ok());
                 let has_twins = layout.is_some_and(|layout| layout.has_twins());
                 let known = old.as_ref().and_then(|old| old.head());
                 let author = folder.author(&head, known.as_ref(), has_twins)?;
@@ -368,8 +371,8 @@ fn repeat<P: Process, S: Schema<Msg = P::Msg>>(
     }
     let table = Table::of(replay.schema);
     for (head, batches) in folder.events() {
-        let own = head.details.as_ref().map(|details| Arc::new(details.table.clone()));
-        let numbers = own.and_then(|own| Renumbering::between(&own, &table));
+        let stored = head.details.as_ref().map(|details| Arc::new(details.table.clone()));
+        let numbers = stored.and_then(|stored| Renumbering::between(&stored, &table));
         for batch in batches {
             let repeated = replay.batch(batch, numbers.as_ref());
             repeated.map_err(|problem| DataError::unreadable(folder.name, problem))?;

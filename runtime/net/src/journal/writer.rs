@@ -375,18 +375,18 @@ impl Writer {
         // If a thread cannot be started, dropping this writer ends the earlier threads.
         let writer = Self(Arc::clone(&shared));
         for _ in 0..WRITES_MAX {
-            let own = Arc::clone(&shared);
+            let worker = Arc::clone(&shared);
             let shared_log = Arc::clone(&shared_log);
             shared.lock().threads += 1;
             thread::Builder::new().name(format!("log of {at}")).spawn(move || {
                 let (head, log) = &*shared_log;
-                let written = catch_unwind(AssertUnwindSafe(|| own.write(head, log)));
+                let written = catch_unwind(AssertUnwindSafe(|| worker.write(head, log)));
                 if let Err(error) = written.unwrap_or_else(|_| Err(bug(at))) {
-                    own.fail(log, error);
+                    worker.fail(log, error);
                 }
                 // It keeps the folder locked.
                 drop(shared_log);
-                own.leave();
+                worker.leave();
             })?;
         }
         Ok(writer)

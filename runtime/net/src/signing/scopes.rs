@@ -60,7 +60,8 @@ impl Scopes {
     /// The accepted scopes, the current one first.
     pub fn accepted(&self) -> Vec<u128> {
         let current = self.current();
-        let others = self.known().accepted.iter().copied().filter(|own| *own != current).collect();
+        let others =
+            self.known().accepted.iter().copied().filter(|scope| *scope != current).collect();
         [vec![current], others].concat()
     }
 }

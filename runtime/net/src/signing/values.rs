@@ -205,17 +205,17 @@ impl Signers {
             if result.is_err() {
                 return;
             }
-            let own = *value.signer();
+            let author = *value.signer();
             let claim = Claim::of(value, content);
             if claim.as_ref().is_some_and(|claim| self.keys.values.is_valid(claim)) {
                 return;
             }
             let claim = match claim {
-                _ if own == self.at => {
+                _ if author == self.at => {
                     signer().map(|signer| signer.prove(self.keys.scopes.current(), value, content))
                 }
                 Some(claim) => self.check(&claim).map(|()| claim).map_err(E::from),
-                None => Err(SignatureError::Unproven(own).into()),
+                None => Err(SignatureError::Unproven(author).into()),
             };
             match claim {
                 Ok(claim) => self.keys.values.remember(claim),

@@ -36,7 +36,8 @@ pub(super) fn json(chart: &Chart) -> String {
     let end = |end: Option<usize>| end.map_or("null".to_owned(), |row| row.to_string());
     let downs = list(&chart.downs(), |(lane, start, up)| format!("[{lane},{start},{}]", end(*up)));
     let partitions = list(&chart.partitions(), |(start, heal)| format!("[{start},{}]", end(*heal)));
-    let violated = chart.violated.as_ref().map_or("null".to_owned(), |own| violated(chart, own));
+    let violated =
+        chart.violated.as_ref().map_or("null".to_owned(), |claim| violated(chart, claim));
     let spec = quoted(&chart.spec);
     let about = quoted(&chart.circumstances);
     let json = format!(
@@ -74,7 +75,7 @@ fn moment(event: &Event, texts: &mut Texts) -> String {
     let lane = event.lane;
     let moment = &event.moment;
     let time = moment.time_ms.map_or("null".to_owned(), |time| time.to_string());
-    let changes = moment.changes.iter().map(|own| (own.name.clone(), own.whole.clone()));
+    let changes = moment.changes.iter().map(|change| (change.name.clone(), change.whole.clone()));
     let changes = state(&changes.collect(), texts);
     match moment.resets.is_empty() {
         true => format!("[{lane},{time},{changes}]"),
@@ -83,11 +84,11 @@ fn moment(event: &Event, texts: &mut Texts) -> String {
 }
 
 /// The violated claim, with its names for events.
-fn violated(chart: &Chart, own: &Violated) -> String {
-    let events: BTreeSet<u64> = own.events.iter().map(|(event, _)| *event).collect();
+fn violated(chart: &Chart, claim: &Violated) -> String {
+    let events: BTreeSet<u64> = claim.events.iter().map(|(event, _)| *event).collect();
     let event = |event: &u64| Some(format!("\"{event}\":{}", quoted(&chart.mark(*event)?)));
     let events: Vec<String> = events.iter().filter_map(event).collect();
-    format!("{{\"title\":{},\"events\":{{{}}}}}", quoted(&own.title), events.join(","))
+    format!("{{\"title\":{},\"events\":{{{}}}}}", quoted(&claim.title), events.join(","))
 }
 
 fn message(arrow: &Arrow, texts: &mut Texts) -> String {

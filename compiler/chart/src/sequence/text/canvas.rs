@@ -30,9 +30,9 @@ impl Line {
 
     /// Writes a text at a column, in the given style.
     pub(super) fn paint(&mut self, x: usize, text: &str, pen: Style) {
-        let own = std::mem::replace(&mut self.pen, pen);
+        let previous = std::mem::replace(&mut self.pen, pen);
         self.put(x, text);
-        self.pen = own;
+        self.pen = previous;
     }
 
     /// Writes a character that is one column wide.

@@ -46,7 +46,7 @@ fn message(
     out: &mut String,
 ) {
     let number = match arrow.end {
-        End::Event { number: own, .. } => number(chart, own),
+        End::Event { number: event, .. } => number(chart, event),
         _ => String::new(),
     };
     let stroke = match arrow.end {

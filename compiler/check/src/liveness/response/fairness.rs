@@ -68,7 +68,7 @@ impl SccMap {
                             write(&mut low, *before, least);
                         }
                         if read(&low, state) == read(&order, state) {
-                            let first = waiting.iter().rposition(|own| *own == state);
+                            let first = waiting.iter().rposition(|other| *other == state);
                             let first = first.expect("a state waits until its group is complete");
                             groups.complete(open, &waiting[first..]);
                             waiting.truncate(first);

@@ -43,9 +43,9 @@ impl Automorphism {
     pub(crate) fn begin(&mut self, initial: &PackedState) {
         let process = |node: NodeId| initial.nodes[node].process();
         let processes = initial.nodes.ids().map(|node| {
-            let mut own = Pairing::new();
-            own.join(process(node), process(self.node(node)));
-            own
+            let mut pairing = Pairing::new();
+            pairing.join(process(node), process(self.node(node)));
+            pairing
         });
         self.processes = processes.collect();
         self.messages = Pairing::new();
@@ -88,10 +88,10 @@ impl Automorphism {
     pub(crate) fn offer<P: Process>(&mut self, cache: &mut TransitionCache<'_, P>) -> bool {
         self.processes.ids().all(|node| {
             let image = self.node(node);
-            let process = |node| cache.fresh(node).filter(|own| !own.boots());
+            let process = |node| cache.fresh(node).filter(|state| !state.boots());
             let both = process(node).zip(process(image));
-            both.is_none_or(|(own, other)| {
-                self.join_offers(node, own.process(), image, other.process(), cache)
+            both.is_none_or(|(one, other)| {
+                self.join_offers(node, one.process(), image, other.process(), cache)
             })
         })
     }
@@ -106,12 +106,12 @@ impl Automorphism {
         other: ProcessId,
         cache: &mut TransitionCache<'_, P>,
     ) -> bool {
-        let own = cache.offers(node, process);
+        let offers = cache.offers(node, process);
         let other = cache.offers(image, other);
-        let mut both = own.actions.iter().zip(&other.actions);
-        own.fault.is_some() == other.fault.is_some()
-            && own.actions.len() == other.actions.len()
-            && both.all(|(own, other)| self.messages.join(*own, *other))
+        let mut both = offers.actions.iter().zip(&other.actions);
+        offers.fault.is_some() == other.fault.is_some()
+            && offers.actions.len() == other.actions.len()
+            && both.all(|(action, other)| self.messages.join(*action, *other))
     }
 
     /// Computes the image of a step. Returns whether the results of the step and its image
@@ -127,9 +127,9 @@ impl Automorphism {
         let images = self.processes[node].get(process).zip(self.message(message));
         let image = images.and_then(|(process, message)| cache.alone(process, message, watcher));
         image.is_some_and(|image| {
-            let [own, other] = [number, image].map(|number| cache.outcome(number).process);
+            let [after, other] = [number, image].map(|number| cache.outcome(number).process);
             self.join(node, cache.outcome(number), cache.outcome(image), cache)
-                && self.join_offers(node, own, self.node(node), other, cache)
+                && self.join_offers(node, after, self.node(node), other, cache)
         })
     }
 
@@ -156,10 +156,11 @@ impl Automorphism {
             sent.filter(|flight| cache.destination(*flight) == to).collect()
         };
         let is_sent = self.processes.ids().all(|to| {
-            let own = sent(one, to);
+            let flights = sent(one, to);
             let image = sent(other, self.node(to));
-            let mut both = own.iter().zip(&image);
-            own.len() == image.len() && both.all(|(own, image)| self.messages.join(*own, *image))
+            let mut both = flights.iter().zip(&image);
+            flights.len() == image.len()
+                && both.all(|(flight, image)| self.messages.join(*flight, *image))
         });
         is_sent && self.processes[node].join(one.process, other.process)
     }
@@ -171,9 +172,9 @@ impl Automorphism {
         place: &[u32],
         cache: &TransitionCache<'_, P>,
     ) -> Option<Vec<u32>> {
-        let own = NodeState::of(place);
-        let image = self.processes[node].get(own.process())?;
-        let mut images = vec![NodeState::new(image, own.boots()).number()];
+        let state = NodeState::of(place);
+        let image = self.processes[node].get(state.process())?;
+        let mut images = vec![NodeState::new(image, state.boots()).number()];
         for flight in messages(place) {
             images = arrived(cache, images, self.message(flight)?);
         }

@@ -60,7 +60,8 @@ impl Images {
             let moves = |(at, automorphism): (u32, &Automorphism), node| {
                 if automorphism.node(node) == *to { 2 << at } else { 0 }
             };
-            let movers = |node| (0..).zip(automorphisms).map(|own| moves(own, node)).sum::<u128>();
+            let movers =
+                |node| (0..).zip(automorphisms).map(|entry| moves(entry, node)).sum::<u128>();
             nodes().map(|node| movers(node) | u128::from(node == *to)).collect()
         };
         Self {
@@ -144,8 +145,8 @@ impl Images {
             for (place, images) in places {
                 for to in order.iter() {
                     let mut makers: BTreeMap<ComponentId, u128> = BTreeMap::new();
-                    let own = ComponentId::new(place as u32);
-                    makers.extend((node == *to).then_some((own, 1)));
+                    let component = ComponentId::new(place as u32);
+                    makers.extend((node == *to).then_some((component, 1)));
                     for (at, (image, automorphism)) in images.iter().zip(automorphisms).enumerate()
                     {
                         if automorphism.node(node) == *to {
@@ -209,7 +210,7 @@ impl Images {
         let automorphism = (left.trailing_zeros() as usize).checked_sub(1)?;
         room.clear();
         room.extend(self.components.ids().map(|node| self.image(row, automorphism, node).number()));
-        row.iter_mut().zip(room).for_each(|(own, image)| *own = *image);
+        row.iter_mut().zip(room).for_each(|(cell, image)| *cell = *image);
         Some(automorphism)
     }
 

@@ -47,7 +47,7 @@ impl CollapsedStates {
     /// Returns the number of these components.
     pub(crate) fn facts_from(&self, first: usize, see: &mut dyn FnMut(Fact)) -> usize {
         let places = &self.columns[self.environment()];
-        for place in (first..places.len()).map(|own| ComponentId::new(own as u32)) {
+        for place in (first..places.len()).map(|at| ComponentId::new(at as u32)) {
             environment::facts(places.row(place)).for_each(&mut *see);
         }
         places.len() - first

@@ -30,10 +30,10 @@ impl CollapsedStates {
         watcher: &mut dyn Observer<P>,
     ) {
         let Missing { column, place, what } = missing;
-        let own = &self.columns[column];
-        let row = own.row(place).to_vec();
+        let table = &self.columns[column];
+        let row = table.row(place).to_vec();
         match what {
-            Lack::After(what) if own.added(place, what).is_none() => {
+            Lack::After(what) if table.added(place, what).is_none() => {
                 let after = match column == self.environment() {
                     true => environment::after(row, what),
                     false => without_idle(self.changed(&row, what, cache), cache, watcher),
@@ -41,7 +41,7 @@ impl CollapsedStates {
                 let after = self.number(cache, column, &after);
                 self.columns[column].add(place, what, after);
             }
-            Lack::Steps if own.local_transitions(place).is_none() => {
+            Lack::Steps if table.local_transitions(place).is_none() => {
                 self.look(NodeId::new(column.number()), place, None, cache, watcher);
             }
             Lack::Transactions | Lack::Stage(..) => panic!("this is not part of a component"),
@@ -111,7 +111,7 @@ impl CollapsedStates {
         cache: &mut TransitionCache<'_, P>,
         watcher: &mut dyn Observer<P>,
     ) -> Vec<LocalTransition> {
-        let own = NodeState::of(row);
+        let state = NodeState::of(row);
         let network = self.network;
         let mut found = Vec::new();
         let without = |at: usize| {
@@ -119,14 +119,14 @@ impl CollapsedStates {
             row.remove(at + 1);
             row
         };
-        if own.boots() {
+        if state.boots() {
             let mut booted = row.to_vec();
-            booted[0] = NodeState::new(own.process(), false).number();
+            booted[0] = NodeState::new(state.process(), false).number();
             let boot = MessageId::boot(node);
             found.push(self.step(node, Kind::Boot, booted, boot, cache, watcher));
         }
         let next = next(cache, row);
-        let is_ready = cache.is_ready(own);
+        let is_ready = cache.is_ready(state);
         for (at, flight) in next.iter().filter(|_| is_ready) {
             let left = match cache.delivered(*flight) {
                 Some(same) if same == *flight => row.to_vec(),
@@ -232,8 +232,8 @@ impl CollapsedStates {
             Ok(taken) => {
                 let (process, number) = cache.enter(pending, taken, watcher);
                 let effect = cache.done(number);
-                let own = (Kind::Act, pending, Cause::Action(number));
-                let (row, event) = self.follow(own, row.to_vec(), process, effect, cache);
+                let key = (Kind::Act, pending, Cause::Action(number));
+                let (row, event) = self.follow(key, row.to_vec(), process, effect, cache);
                 if !effect.flights.iter().any(|flight| cache.destination(*flight) == node) {
                     self.leaps.insert(number, event);
                 }
@@ -261,8 +261,8 @@ impl CollapsedStates {
         let number = cache.alone(process, pending, watcher);
         let number = number.expect("a message is only handled by who listens");
         let Outcome { process, effect } = cache.outcome(number);
-        let own = (kind, pending, Cause::Step(number));
-        let (row, event) = self.follow(own, row, *process, effect, cache);
+        let key = (kind, pending, Cause::Step(number));
+        let (row, event) = self.follow(key, row, *process, effect, cache);
         let row = without_idle(row, cache, watcher);
         LocalTransition { after: self.number(cache, node.column(), &row), event }
     }
@@ -270,15 +270,15 @@ impl CollapsedStates {
     /// The component after a process step, with its event.
     fn follow<P: Process>(
         &mut self,
-        own: (Kind, MessageId, Cause),
+        key: (Kind, MessageId, Cause),
         mut row: Vec<u32>,
         process: ProcessId,
         effect: &Effect,
         cache: &TransitionCache<'_, P>,
     ) -> (Vec<u32>, EventId) {
-        let node = cache.destination(own.1);
+        let node = cache.destination(key.1);
         let mut additions = Vec::new();
-        if let DeliveryConstraint::Request(Some(client)) = cache.turn(own.1) {
+        if let DeliveryConstraint::Request(Some(client)) = cache.turn(key.1) {
             let others = self.node_columns().map(|(other, _)| other).filter(|other| *other != node);
             additions.extend(others.map(|other| (other.column(), Addition::request(client))));
         }
@@ -300,13 +300,13 @@ impl CollapsedStates {
             let facts = effect.facts.iter().copied().map(Addition::fact);
             additions.extend(outputs.chain(facts).map(|learned| (environment, learned)));
         }
-        if let Some(event) = self.numbers.get(&own) {
+        if let Some(event) = self.numbers.get(&key) {
             return (row, *event);
         }
         let sights = self.sights.len() as u32;
         self.sights.extend_from_slice(&effect.sights);
         let sights = (sights, self.sights.len() as u32);
-        let event = self.new_event(own, effect.fault.clone(), sights, additions);
+        let event = self.new_event(key, effect.fault.clone(), sights, additions);
         (row, event)
     }
 
@@ -316,18 +316,19 @@ impl CollapsedStates {
             let event = self.event(*event);
             (event.kind, event.pending) == (kind, pending)
         };
-        let mut alike = self.faults.iter().filter(|(event, own)| **own == fault && is_it(event));
+        let mut alike =
+            self.faults.iter().filter(|(event, known)| **known == fault && is_it(event));
         if let Some((event, _)) = alike.next() {
             return *event;
         }
-        let own = (kind, pending, Cause::Nothing);
-        self.new_event(own, Some(fault), (0, 0), Vec::new())
+        let key = (kind, pending, Cause::Nothing);
+        self.new_event(key, Some(fault), (0, 0), Vec::new())
     }
 
     /// The event of a choice in which no process takes a step.
     fn happen(&mut self, kind: Kind, pending: MessageId) -> EventId {
-        let own = (kind, pending, Cause::Nothing);
-        if let Some(event) = self.numbers.get(&own) {
+        let key = (kind, pending, Cause::Nothing);
+        if let Some(event) = self.numbers.get(&key) {
             return *event;
         }
         let mut additions = Vec::new();
@@ -336,17 +337,17 @@ impl CollapsedStates {
             let others = self.node_columns().map(|(node, _)| node).filter(|node| *node != crashed);
             additions.extend(others.map(|node| (node.column(), Addition::crash(crashed))));
         }
-        self.new_event(own, None, (0, 0), additions)
+        self.new_event(key, None, (0, 0), additions)
     }
 
     fn new_event(
         &mut self,
-        own: (Kind, MessageId, Cause),
+        key: (Kind, MessageId, Cause),
         fault: Option<Fault>,
         sights: (u32, u32),
         mut additions: Vec<(ColumnId, Addition)>,
     ) -> EventId {
-        let (kind, pending, _) = own;
+        let (kind, pending, _) = key;
         // Lies are counted only if their number is limited.
         let is_counted = kind != Kind::Lie || self.network.lies != Network::ANY;
         let budget = kind.budget().filter(|_| is_counted);
@@ -359,7 +360,7 @@ impl CollapsedStates {
         let faults = fault.is_some();
         let event = Event { kind, pending, faults, needs, additions, sights, facts: (0, 0) };
         let number = self.events.push(event);
-        self.numbers.insert(own, number);
+        self.numbers.insert(key, number);
         self.faults.extend(fault.map(|fault| (number, fault)));
         number
     }

@@ -73,8 +73,8 @@ impl<P: Process> TransitionCache<'_, P> {
         let part = |first: usize| Part {
             process: process.clone(),
             messages: {
-                let own = new.iter().skip(first).step_by(threads);
-                own.map(|number| (*number, self.message(*number))).collect()
+                let share = new.iter().skip(first).step_by(threads);
+                share.map(|number| (*number, self.message(*number))).collect()
             },
             taken: Vec::new(),
         };

@@ -37,13 +37,13 @@ impl<'v> Version<'v> {
     /// The declaration of the message with a header.
     fn message(&self, header: &Header) -> Option<&evc_ir::Message> {
         let mut messages = self.table.messages.iter().zip(&self.system.messages);
-        messages.find(|(own, _)| own.header == *header).map(|(_, message)| message)
+        messages.find(|(entry, _)| entry.header == *header).map(|(_, message)| message)
     }
 
     /// The place of the variable with a name as a part.
     fn place(&self, part: &str) -> Option<Span> {
         let vars = self.system[self.system.root].vars.iter();
-        let mut named = vars.filter(|var| var.parts.iter().any(|own| own.short == part));
+        let mut named = vars.filter(|var| var.parts.iter().any(|known| known.short == part));
         named.next().map(|var| var.span)
     }
 }
@@ -163,14 +163,14 @@ impl Comparison {
         if !messages.conflicts.is_empty() {
             return;
         }
-        let added = messages.only_here.iter().filter(|own| own.header != Header::upgraded());
-        let added = added.map(|own| format!("; `{own}` is new: old nodes do not get it"));
-        let gone = messages.only_there.iter().filter(|own| own.header != Header::upgraded());
-        let gone = gone.map(|own| {
+        let added = messages.only_here.iter().filter(|entry| entry.header != Header::upgraded());
+        let added = added.map(|entry| format!("; `{entry}` is new: old nodes do not get it"));
+        let gone = messages.only_there.iter().filter(|entry| entry.header != Header::upgraded());
+        let gone = gone.map(|entry| {
             let may_wait =
-                old.message(&own.header).is_some_and(|it| it.direction == Direction::Internal);
+                old.message(&entry.header).is_some_and(|it| it.direction == Direction::Internal);
             let waits = if may_wait { ", and a node at which one waits is refused" } else { "" };
-            format!("; `{own}` is gone: new nodes do not get it{waits}")
+            format!("; `{entry}` is gone: new nodes do not get it{waits}")
         });
         let others: String = added.chain(gone).collect();
         self.line("messages", &format!("{} the same{others}", messages.same));

@@ -36,7 +36,8 @@ pub fn sameness(sameness: &Sameness, sources: &SourceMap) -> String {
 /// The verdicts, and the conditions under which they hold. `proof` is the file for invariants.
 pub fn verdicts(findings: &Findings, sources: &SourceMap, proof: &str) -> String {
     let Findings { judgements, assumed, impossible } = findings;
-    let mut text: String = judgements.iter().map(|own| verdict(own, sources, proof)).collect();
+    let mut text: String =
+        judgements.iter().map(|judgement| verdict(judgement, sources, proof)).collect();
     if !judgements.iter().any(is_proved) {
         return text;
     }
@@ -55,7 +56,7 @@ pub fn verdicts(findings: &Findings, sources: &SourceMap, proof: &str) -> String
 pub fn conclusion(findings: &Findings) -> Outcome {
     let palette = terminal::output_palette();
     let count = findings.judgements.len();
-    let open = findings.judgements.iter().filter(|own| !is_proved(own)).count();
+    let open = findings.judgements.iter().filter(|judgement| !is_proved(judgement)).count();
     let text = match (count, open) {
         (0, _) => "not proved: the specification claims nothing; add a `guarantee`\n".to_owned(),
         (_, 0) => {
@@ -79,7 +80,7 @@ fn verdict(judgement: &Judgement, sources: &SourceMap, proof: &str) -> String {
         Verdict::Proved => "proved".to_owned(),
         Verdict::Vacuous => "vacuous: the assumptions contradict each other".to_owned(),
         Verdict::Dependent(lemma) => format!("not proved: it may need `{lemma}`"),
-        Verdict::NotProved(own) => format!("not proved: {}", failure(own, sources, proof)),
+        Verdict::NotProved(reason) => format!("not proved: {}", failure(reason, sources, proof)),
         Verdict::NotEvaluated(refusal) => refused(refusal, sources),
     };
     let style = if is_proved(judgement) { palette.good } else { palette.unsure };

@@ -104,7 +104,7 @@ pub fn meant(text: &str) -> Option<&'static str> {
 
 /// The syntax of a command.
 pub fn usage(command: Command) -> String {
-    let found = COMMANDS.iter().find(|(own, ..)| *own == command);
+    let found = COMMANDS.iter().find(|(known, ..)| *known == command);
     let line = found.map(|(_, name, _, follows, _)| format!(":{name} {follows}"));
     format!("expected `{}`", line.unwrap_or_default().trim_end())
 }

@@ -101,7 +101,7 @@ impl<'s> Search<'s> {
             let text = evc_driver::loader::read(file).map_err(environment)?;
             texts.push(File { name: path.display().to_string(), text });
         }
-        if texts.iter().map(|own| own.text.len()).sum::<usize>() > TEXTS_MAX {
+        if texts.iter().map(|file| file.text.len()).sum::<usize>() > TEXTS_MAX {
             return Err(environment("the texts have more than the 1 MiB that a ConfigMap holds"));
         }
         let arguments = &self.arguments(&paths);
@@ -118,7 +118,8 @@ fn relative(files: &[PathBuf]) -> Outcome<Vec<PathBuf>> {
     let paths: Vec<PathBuf> = files.iter().map(whole).collect::<Outcome<_>>()?;
     let first = paths.first().expect("a search has a specification");
     let mut folders = first.ancestors().skip(1);
-    let Some(folder) = folders.find(|own| paths.iter().all(|path| path.starts_with(own))) else {
+    let Some(folder) = folders.find(|folder| paths.iter().all(|path| path.starts_with(folder)))
+    else {
         return Err(environment("the files of the search have no folder in common"));
     };
     let inside =

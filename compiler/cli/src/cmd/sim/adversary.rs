@@ -72,7 +72,7 @@ impl Scheme {
             authentic: schema.authentic(&msg),
         };
         let first = honest.inputs(&schema)?.into_iter();
-        let first = first.filter(|(to, _)| twins.contains(to)).map(|(to, own)| (to, msg(own)));
+        let first = first.filter(|(to, _)| twins.contains(to)).map(|(to, input)| (to, msg(input)));
         let first = first.collect();
         Ok(Some(Arc::new(Self {
             twins,
@@ -117,7 +117,7 @@ impl<P: Process> Adversary<P> {
             let twin = Twin { at, process, inbox: boot.clone() };
             [Twin { process: twin.process.clone(), inbox: twin.inbox.clone(), at }, twin]
         });
-        let mut own = Self {
+        let mut adversary = Self {
             scheme: Arc::clone(scheme),
             // Otherwise liars would draw the same numbers as the network.
             rng: Rng::new(!seed),
@@ -127,9 +127,9 @@ impl<P: Process> Adversary<P> {
             outbox: Vec::new(),
         };
         for (to, msg) in &scheme.first {
-            own.receive(*to, msg, schema);
+            adversary.receive(*to, msg, schema);
         }
-        own
+        adversary
     }
 
     /// The next step of the world, which may be a lie.
@@ -161,9 +161,9 @@ impl<P: Process> Adversary<P> {
         let share = self.rng.below(3);
         let copies = self.twins.iter_mut().filter(|twin| twin.at == to).enumerate();
         for (_, twin) in copies.filter(|(copy, _)| share != *copy as u64) {
-            let own = schema.message(&msg.header, &msg.body);
-            let own = own.expect("all nodes have the same messages");
-            twin.inbox.push(schema.mark(own, msg.authentic));
+            let message = schema.message(&msg.header, &msg.body);
+            let message = message.expect("all nodes have the same messages");
+            twin.inbox.push(schema.mark(message, msg.authentic));
         }
     }
 
@@ -224,10 +224,10 @@ fn first<'l, P: Process, S: Schema<Msg = P::Msg>>(
     is_wanted: impl Fn(Effect) -> bool,
 ) -> Option<(Loc, Loc, P::Msg)> {
     lies.find_map(|Lie { by, to, msg, .. }| {
-        let own = world.schema().message(&msg.header, &msg.body);
-        let own = own.expect("lies are messages of the specification");
-        let own = world.schema().mark(own, msg.authentic);
-        is_wanted(effect(world, *to, &own)).then_some((*by, *to, own))
+        let message = world.schema().message(&msg.header, &msg.body);
+        let message = message.expect("lies are messages of the specification");
+        let message = world.schema().mark(message, msg.authentic);
+        is_wanted(effect(world, *to, &message)).then_some((*by, *to, message))
     })
 }
 

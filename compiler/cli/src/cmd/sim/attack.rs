@@ -141,7 +141,8 @@ impl Attacked<'_> {
         for (_, report) in &reports {
             *counts.entry(Verdict::of(report)).or_default() += 1;
         }
-        let counted = counts.iter().rev().map(|(own, count)| format!("{} in {count}", own.word()));
+        let counted =
+            counts.iter().rev().map(|(verdict, count)| format!("{} in {count}", verdict.word()));
         let worst = reports.iter().max_by_key(|(seed, report)| {
             (Verdict::of(report), report.time_ms, report.steps, std::cmp::Reverse(*seed))
         });

@@ -36,10 +36,10 @@ pub fn read(
     let usual = arguments.network.is_none().then_some(DELAY);
     let delay = arguments.delay.or(usual).map(Effect::Delay);
     let others = [Effect::Loss(arguments.drop_rate), Effect::Duplication(arguments.dup_rate)];
-    let own = delay.into_iter().chain(others).fold(Network::PERFECT, Network::with);
+    let given = delay.into_iter().chain(others).fold(Network::PERFECT, Network::with);
     let mut crashes = said.crashes;
     for text in &arguments.crash_at {
         crashes.push(crash::parse(text, deployment)?.into());
     }
-    Ok(Environment { network: own.and(said.network), crashes })
+    Ok(Environment { network: given.and(said.network), crashes })
 }

@@ -104,22 +104,25 @@ impl Injector {
             return None;
         }
         let pending = world.pending();
-        if pending.iter().any(|own| own.header == Header::boot() && own.from.is_some()) {
+        if pending.iter().any(|pending| pending.header == Header::boot() && pending.from.is_some())
+        {
             return None;
         }
-        let passes =
-            |own: &&Pending| own.from != Some(own.to) && !self.requests.contains(&own.message);
+        let passes = |pending: &&Pending| {
+            pending.from != Some(pending.to) && !self.requests.contains(&pending.message)
+        };
         let passing = || pending.iter().filter(passes);
-        let free = passing().filter(|own| !(*is_ordered && own.linked));
+        let free = passing().filter(|pending| !(*is_ordered && pending.linked));
         let up = || world.nodes().into_iter().filter(|(_, is_down)| !is_down).map(|(node, _)| node);
         let kinds: [Vec<Failure>; 4] = [
-            passing().map(|own| Failure::Loss(own.message)).collect(),
-            free.map(|own| Failure::Duplication(own.message)).collect(),
+            passing().map(|pending| Failure::Loss(pending.message)).collect(),
+            free.map(|pending| Failure::Duplication(pending.message)).collect(),
             up().filter(|node| stops.includes(*node)).map(Failure::Stop).collect(),
             up().filter(|node| crashes.includes(*node)).map(Failure::Crash).collect(),
         ];
-        let possible = kinds.iter().zip(budgets).filter(|(own, left)| *left > 0 && !own.is_empty());
-        let kind = any(&possible.map(|(own, _)| own).collect::<Vec<_>>(), &mut self.rng)?;
+        let possible =
+            kinds.iter().zip(budgets).filter(|(kind, left)| *left > 0 && !kind.is_empty());
+        let kind = any(&possible.map(|(kind, _)| kind).collect::<Vec<_>>(), &mut self.rng)?;
         let (budget, choice) = match any(kind, &mut self.rng)? {
             Failure::Loss(message) => (&mut self.left.drop, Choice::Lose(message)),
             Failure::Duplication(message) => (&mut self.left.dup, Choice::Duplicate(message)),

@@ -56,7 +56,7 @@ impl Survey {
         }
         let events = summary.events;
         let is_shorter =
-            self.worst.as_ref().is_none_or(|own| (events, seed) < (own.events, own.seed));
+            self.worst.as_ref().is_none_or(|worst| (events, seed) < (worst.events, worst.seed));
         if is_shorter && verdicts.iter().any(|verdict| matches!(verdict, Verdict::Violated(_))) {
             self.worst = Some(Counterexample { events, seed, trace: run.trace.to_json_lines() });
         }
@@ -74,11 +74,11 @@ impl Survey {
             self.counts = vec![Count::default(); names.len()];
             self.names = names;
         }
-        for (own, other) in self.counts.iter_mut().zip(counts) {
-            own.held += other.held;
-            own.violated += other.violated;
-            own.vacuous += other.vacuous;
-            own.not_evaluated += other.not_evaluated;
+        for (count, other) in self.counts.iter_mut().zip(counts) {
+            count.held += other.held;
+            count.violated += other.violated;
+            count.vacuous += other.vacuous;
+            count.not_evaluated += other.not_evaluated;
         }
         self.worst = shorter(self.worst.take(), worst);
     }
@@ -129,9 +129,11 @@ impl Survey {
 /// is that of the arguments.
 pub fn survey(simulation: &Simulation<'_>, system: &System, runs: u64) -> Outcome<Survey> {
     let survey = Mutex::new(Survey::default());
-    let own = simulation.arguments.part.map_or(0..runs, |part| part.share(runs));
-    let first = simulation.seed.wrapping_add(own.start);
-    seeds::share(first, own.end - own.start, &|seeds| work(simulation, system, seeds, &survey))?;
+    let share = simulation.arguments.part.map_or(0..runs, |part| part.share(runs));
+    let first = simulation.seed.wrapping_add(share.start);
+    seeds::share(first, share.end - share.start, &|seeds| {
+        work(simulation, system, seeds, &survey)
+    })?;
     Ok(survey.into_inner().unwrap_or_else(std::sync::PoisonError::into_inner))
 }
 

@@ -126,9 +126,11 @@ impl Simulation<'_> {
                 let recorded = replay::posted(&script.posted, config, &schema)?;
                 recorded.into_iter().map(|request| (0, request)).collect()
             }
-            None => {
-                deployment.clients(&schema)?.iter().flat_map(|own| injector.requests(own)).collect()
-            }
+            None => deployment
+                .clients(&schema)?
+                .iter()
+                .flat_map(|client| injector.requests(client))
+                .collect(),
         };
         let posted = match script {
             Some(script) => script.posted.clone(),
@@ -275,13 +277,13 @@ impl Simulation<'_> {
     /// Whether a run is not complete: a message is in flight, or a fair action can happen.
     fn has_to_go_on<P: Process, S: Schema<Msg = P::Msg>>(&self, world: &World<P, S>) -> bool {
         let offered = world.offered();
-        let can_happen = |header: Header| offered.iter().any(|own| own.header == header);
+        let can_happen = |header: Header| offered.iter().any(|offer| offer.header == header);
         let declared = self.deployment.analysis.hir.messages.iter();
         world.summary().pending > 0
             || !offered.is_empty()
                 && declared
                     .zip(self.deployment.headers())
-                    .any(|(own, it)| own.fair && can_happen(it))
+                    .any(|(message, it)| message.fair && can_happen(it))
     }
 
     /// The journal of a recorded run, if states are to be recorded.

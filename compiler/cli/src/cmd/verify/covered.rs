@@ -100,15 +100,16 @@ pub fn failures(deployment: &Deployment, network: Network, is_any: bool) -> Stri
     let duplicated = up_to(duplicate, "duplicated");
     let failures = &deployment.environment;
     let crashing: Vec<Loc> =
-        all.iter().copied().filter(|own| failures.crashes.includes(*own)).collect();
-    let kept: Vec<Loc> = all.iter().copied().filter(|own| failures.kept.contains(own)).collect();
+        all.iter().copied().filter(|node| failures.crashes.includes(*node)).collect();
+    let kept: Vec<Loc> = all.iter().copied().filter(|node| failures.kept.contains(node)).collect();
     let nodes = match delays {
         Delays::Timed => "none stops or crashes".to_owned(),
         Delays::Any if links == Links::Unordered && kept.len() == all.len() => {
             format!("{nodes} stop, or restart with the state that it had, any number of times")
         }
         Delays::Any if links == Links::Unordered && !kept.is_empty() => {
-            let fresh: Vec<Loc> = crashing.into_iter().filter(|own| !kept.contains(own)).collect();
+            let fresh: Vec<Loc> =
+                crashing.into_iter().filter(|node| !kept.contains(node)).collect();
             let others = (crash > 0).then(|| format!("; {}", crashes(crash, &fresh, all.len())));
             format!(
                 "{nodes} stop; {} may restart with the state kept, any number of times{}",
@@ -158,7 +159,7 @@ pub fn clients(deployment: &Deployment) -> String {
         let mut nodes: Vec<String> = client
             .requests
             .iter()
-            .filter_map(|own| Some(format!("`{}`", own.to.as_ref()?)))
+            .filter_map(|request| Some(format!("`{}`", request.to.as_ref()?)))
             .collect();
         nodes.dedup();
         let values = match client.requests.len() / nodes.len() {

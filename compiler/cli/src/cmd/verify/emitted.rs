@@ -178,7 +178,7 @@ fn steps(found: &Found, deployment: &Deployment, schema: &Messages) -> Vec<Strin
     let seen: BTreeSet<u64> = sightings.map(|sighting| sighting.event.event).collect();
     let duplications = found.trace.incidents().iter();
     let duplications =
-        duplications.filter(|own| matches!(own.happening, Happening::Duplicated { .. }));
+        duplications.filter(|incident| matches!(incident.happening, Happening::Duplicated { .. }));
     // A message is duplicated just before it is received.
     let duplicated: BTreeSet<u64> = duplications.map(|incident| incident.step + 1).collect();
     let mut events = found.trace.records().iter();

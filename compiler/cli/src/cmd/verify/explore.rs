@@ -89,7 +89,8 @@ impl<'a> Explorer<'a> {
         };
         let (system, _) = setup.system(None)?;
         let claims = findings.claims.iter();
-        let claims = claims.map(|own| (own.claim, output::verdict_words(&own.status)));
+        let claims =
+            claims.map(|judgement| (judgement.claim, output::verdict_words(&judgement.status)));
         let mut explorer = Self {
             printer,
             setup,
@@ -119,7 +120,7 @@ impl<'a> Explorer<'a> {
         let mut state = self.system.initial().clone();
         let mut numbers = Vec::new();
         for choice in choices {
-            let number = self.system.choices(&state).iter().position(|own| own == choice);
+            let number = self.system.choices(&state).iter().position(|other| other == choice);
             let (Some(number), Some(taken)) = (number, self.system.take(&state, choice)) else {
                 break;
             };
@@ -315,7 +316,7 @@ impl<'a> Explorer<'a> {
         let variables = variables.iter().enumerate().map(|(place, variable)| {
             let (name, value) = variable;
             // A value that has only moved to another place is unchanged.
-            let same = |at: usize| before.get(at).filter(|(own, _)| own == name);
+            let same = |at: usize| before.get(at).filter(|(other, _)| other == name);
             let earlier = (!before.contains(variable)).then(|| same(place)).flatten();
             let is_changed = !before.contains(variable);
             json!({"name": name, "value": format!("{value:#}"), "changed": is_changed,
@@ -382,7 +383,7 @@ impl<'a> Explorer<'a> {
         let after = variables(&taken.state);
         let before = before.unwrap_or_default();
         let changed = after.unwrap_or_default().into_iter();
-        let changed = changed.filter(|own| !before.contains(own)).map(|(name, _)| name);
+        let changed = changed.filter(|variable| !before.contains(variable)).map(|(name, _)| name);
         let schema = self.setup.program.schema();
         let sends = taken.sends.iter().map(|send| {
             let header = schema.header(&send.msg).to_string();

@@ -127,7 +127,8 @@ impl Printer<'_> {
             is_for_any_network(findings),
         ));
         text.push_str(&clients(self.deployment));
-        let versions = |own| super::upgrade::words(self.arguments, own, self.reference, findings);
+        let versions =
+            |upgrade| super::upgrade::words(self.arguments, upgrade, self.reference, findings);
         text.extend(self.upgrade.map(versions));
         findings
             .lying
@@ -218,7 +219,7 @@ impl Printer<'_> {
     /// The property that a run leaves without a value, and why.
     fn without_value(&self, trace: &Trace, claims: &[Judgement]) -> String {
         let run = Run::of(trace).expect("evc has made the trace");
-        let claims: Vec<Claim> = claims.iter().map(|own| own.claim).collect();
+        let claims: Vec<Claim> = claims.iter().map(|judgement| judgement.claim).collect();
         let verdicts = self.reference.judge(&run, &claims);
         let found = claims.iter().zip(&verdicts).find_map(|(claim, verdict)| match verdict {
             Verdict::NotEvaluated(why) => Some((self.reference.name(*claim), why)),
@@ -235,7 +236,7 @@ impl Printer<'_> {
     fn reached(&self, goal: &str, findings: &Findings, mut text: String) -> Outcome {
         let palette = terminal::output_palette();
         let environment = environment(self.bounds.network);
-        let status = findings.claims.first().map(|own| &own.status);
+        let status = findings.claims.first().map(|judgement| &judgement.status);
         let (style, verdict, outcome) = match (findings.conclusion(), status) {
             (Conclusion::Violated, _) => (palette.good, "reached\n".to_owned(), Ok(())),
             (Conclusion::Undecided, Some(Status::NotEvaluated(reason))) => {
@@ -365,7 +366,9 @@ impl Printer<'_> {
             Conclusion::Undecided => {
                 return incomplete_because("some properties were not evaluated");
             }
-            Conclusion::MoreLies if findings.lying.as_ref().is_some_and(|own| own.is_closed) => {
+            Conclusion::MoreLies
+                if findings.lying.as_ref().is_some_and(|lying| lying.is_closed) =>
+            {
                 return incomplete_because(
                     "liars could send more messages than they have tried: `--bodies` lets them",
                 );
@@ -391,7 +394,7 @@ impl Printer<'_> {
             findings.lying.as_ref().map_or("", |_| ", and lies made of the values that occur");
         let upgrade =
             self.upgrade.map_or("", |_| ", while nodes turn from the old version to this one");
-        let is_sampled = findings.claims.iter().any(|own| own.status.is_sampled());
+        let is_sampled = findings.claims.iter().any(|judgement| judgement.status.is_sampled());
         let samples =
             if is_sampled { "; quantifiers range over the values that occur" } else { "" };
         format!("{verdict} {covered}{lies}{upgrade}{promises}{samples}\n")

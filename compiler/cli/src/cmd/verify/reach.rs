@@ -35,7 +35,7 @@ pub fn goal(hir: &mut Hir, name: Option<&str>) -> Outcome<Option<Claim>> {
 /// Refuses a goal that later events can undo: no run reaches it for good.
 pub fn check(reference: &Reference, goal: Claim, name: &str) -> Outcome {
     match reference.at_ease(|reference| {
-        Automaton::of_violation(reference, goal).map(|own| own.form.is_liveness)
+        Automaton::of_violation(reference, goal).map(|automaton| automaton.form.is_liveness)
     }) {
         Ok(true) => Err(input(format!(
             "cannot search for this: after `{name}` has become true, later events can make it false"

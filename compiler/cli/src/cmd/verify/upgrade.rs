@@ -56,7 +56,7 @@ pub fn words(
     if let Some(header) = &arguments.when_upgraded {
         text += &format!("; `{header}` is sent when all have");
     }
-    let claims: Vec<_> = findings.claims.iter().map(|own| own.claim).collect();
+    let claims: Vec<_> = findings.claims.iter().map(|judgement| judgement.claim).collect();
     let unobserved = upgrade.unobserved(reference, &claims);
     if !unobserved.is_empty() {
         let names: Vec<_> = unobserved.iter().map(|name| format!("`{name}`")).collect();

@@ -48,7 +48,8 @@ impl<'a> MachineContext<'a> {
             return vec![trigger];
         }
         let all = (0..self.context.system.messages.len() as u32).map(MessageId);
-        let others = all.map(Trigger::Receive).filter(|own| self.machine.action(*own).is_none());
+        let others =
+            all.map(Trigger::Receive).filter(|other| self.machine.action(*other).is_none());
         others.chain([trigger]).collect()
     }
 
@@ -85,8 +86,8 @@ impl<'a> MachineContext<'a> {
                 return false;
             }
             seen.push(kind);
-            let own = self.context.machine(kind);
-            own.answer(trigger).is_some_and(|action| own.action_faults(action, trigger, seen))
+            let child = self.context.machine(kind);
+            child.answer(trigger).is_some_and(|action| child.action_faults(action, trigger, seen))
         })
     }
 
@@ -147,12 +148,12 @@ impl<'a> MachineContext<'a> {
                 },
             };
             if let Some(group) = group.filter(|group| parent.kinds(*group).contains(&self.id)) {
-                let own = match (later, parent.group_faults(group, at.message, &mut Vec::new())) {
+                let added = match (later, parent.group_faults(group, at.message, &mut Vec::new())) {
                     (true, _) => Risk::Any,
                     (false, true) => Risk::Group,
                     (false, false) => Risk::None,
                 };
-                *risk = own.max(*risk);
+                *risk = added.max(*risk);
             }
             let Next::Do(stmt) = next else {
                 later = true;
@@ -175,12 +176,13 @@ impl<'a> MachineContext<'a> {
 }
 
 /// Whether anything in the nested blocks of a statement may fault.
-fn holds_fault(own: MachineContext<'_>, stmt: &Stmt, trigger: Trigger) -> bool {
+fn holds_fault(machine: MachineContext<'_>, stmt: &Stmt, trigger: Trigger) -> bool {
     let mut found = false;
     for block in visit::blocks(stmt) {
         visit::each_stmt(block, &mut |stmt| {
-            found |= visit::exprs(stmt).into_iter().any(|expr| own.context.facts.may_fault(expr))
-                || own.faults_by_itself(stmt, trigger);
+            found |=
+                visit::exprs(stmt).into_iter().any(|expr| machine.context.facts.may_fault(expr))
+                    || machine.faults_by_itself(stmt, trigger);
         });
     }
     found

@@ -120,11 +120,11 @@ impl Group {
         pool: &mut Pool,
     ) -> Result<Option<SmallVec<[usize; 2]>>, Fault> {
         let mut found = SmallVec::new();
-        for own in &kind.kinds {
-            let action = event.compiled.kind(*own).on(event.message);
+        for member in &kind.kinds {
+            let action = event.compiled.kind(*member).on(event.message);
             let Some(action) = action.filter(|action| !action.only_begins) else { continue };
             let Some((args, values)) = &action.key else { return Ok(None) };
-            let wanted = |keyed: &&Keyed| keyed.kind == *own && keyed.args.iter().eq(args);
+            let wanted = |keyed: &&Keyed| keyed.kind == *member && keyed.args.iter().eq(args);
             let Some(keyed) = self.keyed.iter().find(wanted) else { return Ok(None) };
             let key = self::values(action, values, loc, event, pool)?;
             let places = keyed.index.of(&key).iter();

@@ -121,9 +121,9 @@ impl Judge<'_> {
     /// location; if the location has no events, the value is the initial one.
     fn blame_states(&self, applied: &Applied, chosen: &[(Loc, Meaning)], tally: &mut Tally) {
         let Applied { property, env, .. } = applied;
-        let own = property.variables.iter();
-        let own = own.filter_map(|id| Some(self.variable(*id, &env.get(*id)?)));
-        let mut violation = Violation { variables: own.collect(), ..Violation::default() };
+        let bound = property.variables.iter();
+        let bound = bound.filter_map(|id| Some(self.variable(*id, &env.get(*id)?)));
+        let mut violation = Violation { variables: bound.collect(), ..Violation::default() };
         let texts = [&property.text.first, &property.text.second];
         for (text, (loc, value)) in texts.into_iter().zip(chosen) {
             match self.run.last_at(*loc) {

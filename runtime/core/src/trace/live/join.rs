@@ -210,7 +210,7 @@ impl File<'_> {
         let mut lines = numbered.filter(|(_, line)| !line.trim().is_empty()).peekable();
         // The current program: its run, its start time, and where its lives are.
         let mut program = None;
-        let mut own = BTreeMap::new();
+        let mut indices = BTreeMap::new();
         while let Some((number, text)) = lines.next() {
             let Ok(json) = Json::parse(text) else {
                 // A killed program may have left an incomplete line.
@@ -229,14 +229,14 @@ impl File<'_> {
                 }
                 program = member("run").zip(member("time"));
                 runs.extend(program.map(|(run, _)| run));
-                own.clear();
+                indices.clear();
                 continue;
             }
             let (run, begin_ms) = program.ok_or(JoinError::NotLive(self.name.to_owned()))?;
             let at = json.get("loc").and_then(Json::as_str).and_then(Loc::lookup);
             let at = at.filter(|at| self.deployment.nodes.contains(at));
             let at = at.ok_or(self.line(number, "the name of a node"))?;
-            let index = *own.entry(at).or_insert_with(|| {
+            let index = *indices.entry(at).or_insert_with(|| {
                 let events = Vec::new();
                 let links = BTreeMap::new();
                 let is_faulty = false;

@@ -169,10 +169,10 @@ fn read(head: &[u8], address: SocketAddr) -> Result<(String, String), Answer> {
     if !matches!(parsed.method, Some("GET" | "HEAD")) {
         return Err(Answer::refusal("405 Method Not Allowed", "there is nothing to be changed"));
     }
-    let mut hosts = parsed.headers.iter().filter(|own| own.name.eq_ignore_ascii_case("host"));
+    let mut hosts = parsed.headers.iter().filter(|header| header.name.eq_ignore_ascii_case("host"));
     let known = [address.to_string(), format!("localhost:{}", address.port())];
     let is_known =
-        |host: &httparse::Header<'_>| known.iter().any(|own| own.as_bytes() == host.value);
+        |host: &httparse::Header<'_>| known.iter().any(|name| name.as_bytes() == host.value);
     if !hosts.next().is_some_and(is_known) || hosts.next().is_some() {
         return Err(Answer::refusal("421 Misdirected Request", "this is another host"));
     }
