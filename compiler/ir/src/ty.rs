@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use smol_str::SmolStr;
 
-/// A type without variables. Products are flat: the last component of a tuple is never a tuple.
+/// A type without variables. Products are flat: until abstract types are revealed, the last
+/// component of a tuple is never a tuple.
 /// Every expression has a type, so copies of a type share their parts.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Ty {

@@ -225,7 +225,7 @@ impl<'a> Task<'a> {
         bounds.lies.is_some()
             && bounds.reductions.contains(&ReductionKind::Order)
             && bounds.options().allow_transactions(bounds.network)
-            // A request takes something from other nodes, and a cut link loses any message.
+            // Requests to all nodes share a client's budget, and a cut link loses any message.
             && deployment.configuration.clients.is_empty()
             && (deployment.environment.cuts.is_empty() || !bounds.network.waits())
     }

@@ -108,7 +108,7 @@ fn split_mix(counter: &mut u64) -> u64 {
     z ^ (z >> 31)
 }
 
-/// As many bits as a double has for a fraction, so that every probability is represented exactly.
+/// The bits of a probability: as many as a double has for its fraction.
 const SHARE_BITS: u32 = 53;
 
 /// A probability.

@@ -300,7 +300,7 @@ pub struct Summary {
     pub outputs: u64,
     /// How many messages were still in flight at the end.
     pub pending: u64,
-    /// How many events faulted.
+    /// The number of faults, in events and in the computation of offered actions.
     pub faults: u64,
     /// How many messages were lost.
     pub lost: u64,

@@ -108,7 +108,7 @@ impl AsyncWrite for Connection {
         Pin::new(&mut self.stream).poll_shutdown(context)
     }
 
-    /// TLS writes several buffers at once.
+    /// The TLS library passes several buffers at once. Only the first one is written then.
     fn poll_write_vectored(
         mut self: Pin<&mut Self>,
         context: &mut Context<'_>,

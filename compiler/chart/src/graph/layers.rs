@@ -1,8 +1,8 @@
 //! Assigns the boxes, arrows and labels of a graph to layers.
 //!
 //! Arrows point downwards, except those that close a cycle. An arrow has a spot of its own in each
-//! layer that it passes. Every second layer has no boxes: there, one spot of each arrow is wide
-//! enough for its label.
+//! layer that it passes. If arrows between boxes have labels, every second layer has no boxes:
+//! there, one spot of each arrow is wide enough for its label.
 
 use std::ops::{Index, IndexMut};
 

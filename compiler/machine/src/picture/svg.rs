@@ -34,7 +34,7 @@ const BAND: i32 = 30;
 const MARGIN: i32 = 18;
 /// The height of the legend and of the column headings.
 const HEAD: i32 = 92;
-/// If a state has more incoming arrows than this, they are drawn as stubs.
+/// If a state has more incoming arrows than this, they are drawn as stubs while signs remain.
 const ARROWS_MAX: usize = 10;
 
 /// The vertical offsets that separate the arrows of different messages.

@@ -114,8 +114,8 @@ pub enum Obstacle {
     Unknown,
     /// It depends on the order of two outputs, one of which has a delay.
     Delayed,
-    /// It says what holds from some time on, but the run has not ended; contains the number of
-    /// messages in flight. If it is 0, a fair action can happen.
+    /// Its truth depends on later events, and the run has not ended; contains the number of
+    /// messages in flight, as far as the trace knows them.
     Unfinished(u64),
     /// It depends on values that do not occur in the run; contains the types for which only
     /// occurring ones were tried.
@@ -232,7 +232,7 @@ impl fmt::Display for Obstacle {
             Self::Unfinished(pending) => {
                 f.write_str("it is about the end of a run, and this one has not ended: ")?;
                 match pending {
-                    0 => f.write_str("a fair action can happen"),
+                    0 => f.write_str("further events can happen"),
                     1 => f.write_str("1 message is in flight"),
                     _ => write!(f, "{pending} messages are in flight"),
                 }
