@@ -33,8 +33,8 @@ pub struct Configuration {
     /// The values of the type parameters, in the order of the file.
     pub types: Vec<(TypeDefId, TyId)>,
     /// The values of the parameters, in the order of the file; each value may use earlier
-    /// parameters. Then follow the defaults of what the file omits: deciders, and implementations
-    /// of sets and maps.
+    /// parameters. They are followed by defaults for what the file omits: deciders, and
+    /// implementations of sets and maps.
     pub parameters: Vec<(ParamId, Value)>,
     /// The initial messages, in the order of the file.
     pub messages: Vec<Initial>,
@@ -50,12 +50,12 @@ pub struct Configuration {
     pub verify: Verify,
     /// For each message that `evc verify` filters, the predicate that its body must satisfy.
     pub only: Vec<(MessageId, Value)>,
-    /// For each message and class of which `evc verify` forgets a part, the function from a value
-    /// to its rounds and to what else is kept of it.
+    /// For each message and class that `evc verify` partly forgets, the function that maps a value
+    /// to its rounds and to the other data that the search keeps.
     pub forget: Vec<(Forgotten, Value)>,
 }
 
-/// Something of which a search forgets a part.
+/// A message or class that a search partly forgets.
 #[derive(Clone, Debug)]
 pub enum Forgotten {
     /// The bodies of a message.
@@ -104,8 +104,8 @@ pub struct Client {
 }
 
 impl Configuration {
-    /// The header of a message, if the text determines it or parameters that are set to a token
-    /// list.
+    /// The header of a message, if it is determined by the text, or by parameters that are set to
+    /// token lists.
     pub fn tokens_of(&self, message: &Message) -> Option<Vec<SmolStr>> {
         match &message.header {
             Header::Literal(tokens) => Some(tokens.clone()),

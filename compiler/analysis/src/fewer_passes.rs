@@ -1,9 +1,9 @@
-//! A system without the optional passes, which stores the same states as the one with them.
+//! A system that is lowered without the optional passes, but stores the same states as with them.
 //!
 //! Some passes decide the parts of a state: which classes share a variable, whether it is a bag,
-//! and whether a halted machine stays. They always run. The others change only code in most
-//! specifications, but a read that one of them removes may be the last one of a variable. So each
-//! is left out in turn, and runs again if the [`Storage`] has changed.
+//! and whether a halted machine stays. They always run. In most specifications the other passes
+//! change only code, but such a pass may remove the last read of a variable. So each is left out in
+//! turn, and is restored if the [`Storage`] has changed.
 
 use evc_ir::System;
 use evc_ir::storage::Storage;
@@ -13,12 +13,12 @@ use crate::Analysis;
 
 /// An optional pass, or several with one switch.
 struct Switch {
-    /// The words by which users are told of it.
+    /// Its name in messages to users.
     name: &'static str,
     off: fn(&mut Passes),
 }
 
-/// The switches in the order in which they are tried: those for the most code first.
+/// The switches in the order in which they are tried: those that affect the most code come first.
 const SWITCHES: [Switch; 7] = [
     Switch { name: "simplifying statements", off: |passes| passes.simplify.tidy = false },
     Switch { name: "ordering updates", off: |passes| passes.simplify.order = false },

@@ -1,7 +1,7 @@
 //! An analysed specification and its configuration.
 //!
 //! `evc_driver` makes both from files. The crates that run, explore or draw them need only this
-//! one, and not the earlier phases.
+//! crate, and not the earlier phases.
 
 mod configuration;
 mod fewer_passes;

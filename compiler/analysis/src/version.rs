@@ -1,8 +1,8 @@
 //! The version of a specification: a digest of the words that determine what its processes do.
 //!
-//! It depends on the texts only, so that another evc, which may optimise more, computes the same.
-//! Comments, layout, claims, `carry` and unused definitions do not count, and neither does the
-//! order of declarations where it cannot change their meaning.
+//! It depends on the texts only, so that another evc, which may optimise more, computes the same
+//! version. Comments, layout, claims, `carry` and unused definitions do not count, and neither does
+//! the order of declarations where it cannot change their meaning.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,11 +36,11 @@ pub fn version(analysis: &Analysis) -> u128 {
 pub enum Novelty {
     /// The old processes have no class of its name.
     Added,
-    /// Its words, or those of something that it uses, are others.
+    /// Its words have changed, or those of something that it uses.
     Altered,
 }
 
-/// The classes of the processes of `new` that those of `old` do not have in the same form.
+/// The classes of the processes of `new` that are missing or different in `old`.
 pub fn novelties(old: &Analysis, new: &Analysis) -> BTreeMap<DefId, Novelty> {
     let name =
         |hir: &Hir, def: &Def| (def.include.map(|id| hir[id].name.clone()), def.name.clone());

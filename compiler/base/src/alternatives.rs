@@ -16,7 +16,7 @@ pub fn alternatives<S: AsRef<str>>(name: &str, one: &str, many: &str, known: &[S
     }
 }
 
-/// Names in backticks with commas between them; of many, the first and how many follow.
+/// Names in backticks, separated by commas. A long list ends with the number of omitted names.
 pub fn listed<S: AsRef<str>>(names: &[S]) -> String {
     let shown = if names.len() > LISTED_MAX { LISTED_MAX - 2 } else { names.len() };
     let quoted = names.iter().take(shown).map(|name| format!("`{}`", name.as_ref()));

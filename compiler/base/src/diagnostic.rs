@@ -38,11 +38,12 @@ pub struct Label {
 /// A change of the text that does what a hint says.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Edit {
-    /// Writes something in the place of what is there, which may be nothing.
+    /// Replaces the text of a span, which may be empty.
     Replace(Span, String),
     /// Adds a declaration, without its `;;`, above those that may use it.
     Declare(String),
-    /// Removes the declaration of the name at a place; of several names, that one.
+    /// Removes the declaration of the name at a place. If it declares several names, removes only
+    /// that name.
     Remove(Span),
 }
 
@@ -144,7 +145,7 @@ impl Diagnostic {
         self
     }
 
-    /// Says that the hint is done by writing a text at the primary place instead of what is there.
+    /// Adds the change that does what the hint says: `text` replaces the primary place.
     #[must_use]
     pub fn instead(self, text: impl Into<String>) -> Self {
         let place = self.primary.span;

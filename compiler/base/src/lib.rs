@@ -1,9 +1,9 @@
 //! Spans, source texts and diagnostics, which every phase of the compiler shares.
 //!
-//! Reading order: [`span`] and [`source`] say where something is, [`diagnostic`] says what is
-//! wrong there, [`codes`] lists every finding the compiler can report, [`similar()`] guesses what a
-//! misspelt name was meant to be, and [`alternatives()`] says it. [`stack`] is for phases that
-//! recur where a text nests. [`digest()`] tells versions of a text apart.
+//! Reading order: [`span`] and [`source`] say where something is, [`diagnostic`] says what is wrong
+//! there, [`codes`] lists every finding the compiler can report, [`similar()`] guesses what a
+//! misspelt name was meant to be, and [`alternatives()`] words the suggestion. [`stack`] is for
+//! phases that recurse over nested text. [`digest()`] tells versions of a text apart.
 
 mod alternatives;
 pub mod codes;

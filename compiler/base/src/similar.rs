@@ -1,8 +1,9 @@
 //! Finds the name closest to a misspelt one.
 
-/// The candidate closest to `name`, at most a third of its letters away; the first in order wins
-/// a tie. Exchanged neighbours are one difference, and so are capitals in any number. A single
-/// letter only resembles itself in the other case, and operators resemble nothing.
+/// The candidate closest to `name`, at most a third of its letters away; the first in order wins a
+/// tie. Swapping two adjacent letters counts as one difference, and so does changing the case of
+/// any number of letters. A single letter only resembles itself in the other case, and operators
+/// resemble nothing.
 pub fn similar<'a, S: AsRef<str> + ?Sized>(
     name: &str,
     candidates: impl Iterator<Item = &'a S>,
@@ -37,8 +38,8 @@ fn letter_set(name: &str) -> u64 {
     name.chars().fold(0, |set, letter| set | 1 << (u32::from(letter) % 64))
 }
 
-/// How many characters must be replaced, inserted, removed or exchanged with their neighbour to
-/// get from `a` to `b` (optimal string alignment); any number beyond `limit` may be wrong.
+/// How many characters must be replaced, inserted, removed or exchanged with their neighbour to get
+/// from `a` to `b` (optimal string alignment); a result above `limit` may be wrong.
 fn distance(a: &str, b: &str, limit: usize) -> usize {
     if a.chars().count().abs_diff(b.chars().count()) > limit {
         return limit + 1;

@@ -115,8 +115,8 @@ impl SourceMap {
     }
 
     /// How a fault cites a place: the name of its file without directories, and where the span
-    /// starts. A place in the library is not cited: who runs into a fault there does not have the
-    /// text, and wants to know from where in his own the library was entered.
+    /// starts. A place in the library is not cited: users do not have its text, and want to know
+    /// where their own text called the library.
     pub fn cited(&self, span: Span) -> Option<(&str, Position)> {
         let source = self.source(span.file);
         let name = source.name.rsplit(['/', '\\']).next().unwrap_or(&source.name);

@@ -1,4 +1,4 @@
-//! Stacks that hold whatever the compiler accepts, however deep that nests.
+//! Stacks that are large enough for any text that the compiler accepts, however deeply nested.
 
 use std::thread;
 
@@ -6,12 +6,12 @@ use std::thread;
 pub const NO_ROOM: &str =
     "not enough address space for another stack: allow more, as with `ulimit -v`";
 
-/// Does something on a stack of its own that has `most` bytes, or less if there is no room for
-/// that, but never less than `least`. It is told how many it has. The system provides only what is
-/// used of them.
+/// Calls `act` on a new stack of `most` bytes. If there is no room for that, the stack is smaller,
+/// but has at least `least` bytes. `act` receives the size. The system provides memory only for the
+/// part that is used.
 ///
 /// # Panics
-/// With [`NO_ROOM`] if there is none, or if what it does panics.
+/// With [`NO_ROOM`] if there is no room for `least` bytes. Also if `act` panics.
 pub fn within<T: Send>(most: usize, least: usize, act: impl FnOnce(usize) -> T + Send) -> T {
     let mut act = Some(act);
     let mut bytes = most;
@@ -29,7 +29,7 @@ pub fn within<T: Send>(most: usize, least: usize, act: impl FnOnce(usize) -> T +
     no_room()
 }
 
-/// Ends what needs more stack than there is room for.
+/// Ends a computation that needs more stack than there is room for.
 ///
 /// # Panics
 /// Always, with [`NO_ROOM`].

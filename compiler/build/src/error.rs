@@ -37,7 +37,7 @@ pub enum BuildError {
     /// The program is no build script.
     #[error("cargo sets no OUT_DIR: `evc_build::compile` is for build scripts")]
     NoOutDir,
-    /// Cargo does not listen.
+    /// The instructions for cargo cannot be written.
     #[error("cannot give orders to cargo: {0}")]
     Cargo(std::io::Error),
 }

@@ -44,8 +44,8 @@ pub fn generate(path: &Path, reads: &mut dyn FnMut(&str)) -> Result<Generated, B
     })
 }
 
-/// Turns the documentation at the head of a module, which an included text cannot have, into
-/// ordinary comments.
+/// Turns the documentation at the head of a module into ordinary comments, because an included text
+/// cannot have such documentation.
 fn includable(module: &str) -> String {
     let is_head = |line: &&str| line.starts_with("//!");
     let head_length: usize = module.split_inclusive('\n').take_while(is_head).map(str::len).sum();

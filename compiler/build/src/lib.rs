@@ -6,7 +6,7 @@
 //! evc_build::compile("leader-ring.evml");
 //! ```
 //!
-//! and the package includes what comes out, in a module whose name is free:
+//! and the package includes the result, in a module with any name:
 //!
 //! ```text
 //! mod spec {
@@ -15,10 +15,10 @@
 //! ```
 //!
 //! The text is made to be included: it opens with ordinary comments, because Rust takes no inner
-//! documentation from an included file. The package needs `evc-runtime` among its dependencies,
-//! and `evc-net` if it runs nodes. The lints that the package turns on apply to the module too;
-//! that it may offer more than one program uses is said where it is included, with
-//! `#[allow(dead_code, reason = "…")]` if need be.
+//! documentation from an included file. The package needs `evc-runtime` among its dependencies, and
+//! `evc-net` if it runs nodes. The lints that the package turns on apply to the module too. The
+//! module may define items that a program does not use: if need be, write
+//! `#[allow(dead_code, reason = "…")]` where it is included.
 
 mod error;
 mod generate;
@@ -46,7 +46,7 @@ use generate::Generated;
 pub fn compile(path: impl AsRef<Path>) {
     if let Err(error) = script(path.as_ref()) {
         let text = match &error {
-            // Its findings say themselves what they are.
+            // The rendered findings already state their severity.
             BuildError::Specification { rendered, .. } => rendered.trim_end().to_owned(),
             other => format!("error: {other}"),
         };

@@ -46,7 +46,8 @@ pub fn to_verify(path: &Path, named: Option<&Path>) -> Outcome<Vec<Pair>> {
     let file = specification(path)?;
     let (mut belonging, others): (Vec<_>, Vec<_>) =
         configurations.into_iter().partition(|config| may_belong(config, &file, &specifications));
-    // As for the whole folder, those without an owner belong to the specification with its name.
+    // As for the whole folder, configurations without an owner belong to the specification that is
+    // named after the folder.
     let main = named_like(folder(path), &specifications);
     let has_owner = |config: &PathBuf| owner(config, &specifications).is_some();
     if main.is_some_and(|main| main.file_name() != file.file_name())
@@ -62,8 +63,9 @@ pub fn to_verify(path: &Path, named: Option<&Path>) -> Outcome<Vec<Pair>> {
     Ok(used.into_iter().map(|config| Pair::new(&file, config)).collect())
 }
 
-/// A specification, or that of a folder, with the configuration that is named. Otherwise the
-/// configuration is that with the specification's own name, or the only one beside it.
+/// The specification at `path`, which may be its folder, with the configuration `named`. The
+/// default is the configuration with the specification's name, or else the only configuration
+/// beside the specification.
 pub fn usual(path: &Path, named: Option<&Path>) -> Outcome<Pair> {
     let file = specification(path)?;
     if let Some(named) = named {
@@ -92,7 +94,7 @@ pub fn usual(path: &Path, named: Option<&Path>) -> Outcome<Pair> {
     }
 }
 
-/// A folder itself, or that of a file.
+/// The path itself if it is a folder, otherwise the folder that contains the file.
 fn folder(path: &Path) -> &Path {
     let parent = path.parent().filter(|folder| !folder.as_os_str().is_empty());
     if path.is_dir() { path } else { parent.unwrap_or(Path::new(".")) }
@@ -138,8 +140,8 @@ fn may_belong(config: &Path, file: &Path, specifications: &[PathBuf]) -> bool {
     owner(config, specifications).is_none_or(|owner| owner.file_name() == file.file_name())
 }
 
-/// The specification to which a configuration belongs, if there are several: the one whose name
-/// begins that of the configuration, as `ring.evml` does for `ring-lossy.toml`.
+/// The specification to which a configuration belongs, if there are several: the one whose name is
+/// a prefix of the configuration's name, such as `ring.evml` for `ring-lossy.toml`.
 fn owner<'f>(config: &Path, specifications: &'f [PathBuf]) -> Option<&'f PathBuf> {
     let config = config.file_stem()?.to_string_lossy();
     let begins = |file: &&PathBuf| {
@@ -156,7 +158,8 @@ fn named_like<'f>(folder: &Path, specifications: &'f [PathBuf]) -> Option<&'f Pa
     specifications.iter().find(|file| file.file_stem() == folder.file_name())
 }
 
-/// A file itself, or the specification of a folder: its only one, or that with its name.
+/// The path itself if it is a file. For a folder, its only specification, or the one that is named
+/// after the folder.
 pub fn specification(path: &Path) -> Outcome<PathBuf> {
     if !path.is_dir() {
         return Ok(path.to_owned());

@@ -1,4 +1,4 @@
-//! The interpreted variant of a node program: a copy of evc that ends with a specification.
+//! The interpreted variant of a node program: a copy of evc with a specification appended.
 //!
 //! Such a copy is no longer the command. It has the `main` of generated programs, and so their
 //! options, messages and exit statuses.
@@ -26,7 +26,7 @@ struct Interpreted {
 }
 
 impl Interpreted {
-    /// Compiles texts, and gives them the name that `name` takes from their system.
+    /// Compiles texts, and gives them the name that `name` computes from the compiled system.
     fn of(texts: &Texts, name: fn(&System) -> &str) -> Result<Self, String> {
         let analysis = texts.analyse().map_err(|error| error.to_string())?;
         let system = evc_driver::lower(&analysis).map_err(|_| "its specification has errors")?;

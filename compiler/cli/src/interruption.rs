@@ -11,7 +11,7 @@ use signal_hook::flag;
 /// and one to its group.
 const ECHO: Duration = Duration::from_millis(500);
 
-/// The offset that shells add to the number of a signal that has ended a program.
+/// The offset that shells add to a signal's number to form the exit status of a killed program.
 const SIGNALLED: i32 = 128;
 
 /// The flags that the handlers of signals write and read.

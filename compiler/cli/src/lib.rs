@@ -1,5 +1,5 @@
-//! The `evc` command, as a library: cargo compiles it while it still compiles the crates that it
-//! uses, which it could not do with a program.
+//! The `evc` command, as a library: cargo can start to compile a library, but not a program, before
+//! its dependencies are finished.
 //!
 //! Each module of `cmd` is one command: its arguments, one call, and its output. Diagnostics
 //! about a specification are printed to standard error in the format of `--message-format`, with

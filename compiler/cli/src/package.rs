@@ -55,8 +55,9 @@ pub fn manifest(name: &str, features: &[&str]) -> String {
     )
 }
 
-/// The end of the manifest of a package that rustc does not optimise. Cargo reports the level
-/// of the profile; those of the packages hold even if the user's environment changes that.
+/// The end of the manifest of a package that rustc does not optimise. Cargo reports the
+/// optimisation level of the profile. The levels of the packages apply even if the user's
+/// environment overrides the profile.
 pub fn unoptimised(name: &str) -> String {
     format!(
         "\n[profile.release]\nopt-level = 0\n\n\

@@ -39,8 +39,8 @@ impl Old {
         &self.system.file
     }
 
-    /// Reads the parameters that it has in the configuration of the new version. Returns the errors
-    /// in them, too.
+    /// Reads the old version's parameters from the configuration of the new version. Also returns
+    /// the errors in these parameters.
     fn read(&self, path: &Path) -> Outcome<evc_deployment::Reading> {
         let name = path.to_string_lossy();
         let text = Disk.load(&name).map_err(environment)?;
@@ -58,7 +58,7 @@ impl Old {
         Ok(Deployment::prepare(self.analysis.clone(), configuration, sources, found))
     }
 
-    /// The old version with the parameters of a configuration, and prints what is wrong with them.
+    /// Deploys the old version with the parameters of a configuration, and prints their errors.
     pub fn deploy(&self, config: &Path, output: &Output) -> Outcome<Deployment> {
         let mut reading = self.read(config)?;
         for finding in &mut reading.findings {
@@ -68,8 +68,8 @@ impl Old {
         Ok(reading.deployment?)
     }
 
-    /// The old version for nodes with the configuration `now`. Their folders may have parameters
-    /// that it lacks.
+    /// The old version for nodes with the configuration `now`. Their data folders may have
+    /// parameters that `now` lacks.
     pub fn for_nodes(self, now: &Config) -> Outcome<Predecessor> {
         let mut config = now.clone();
         config.constructors = evc_driver::constructors(&self.analysis.hir);

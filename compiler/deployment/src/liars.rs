@@ -12,7 +12,7 @@ impl Deployment {
     /// The sets of liars that are to be tried.
     ///
     /// # Errors
-    /// If one is not a node, or there are fewer nodes than liars.
+    /// If a liar is not a node, or there are fewer nodes than liars.
     pub fn liars_of(&self, byzantine: &Byzantine) -> Result<Vec<Vec<Loc>>, DeploymentError> {
         let nodes: Vec<Loc> = self.config.internal().collect();
         match byzantine {

@@ -67,7 +67,7 @@ pub enum DeploymentError {
     },
 }
 
-/// A header with a function that says whether a message is sent, by its body.
+/// A header, with a predicate on the body that decides whether a message is sent.
 pub type Condition = (Header, Function<Value, Value>);
 
 /// The result of reading a configuration.

@@ -13,7 +13,7 @@ use crate::inline::Inline;
 use crate::input::Input;
 use crate::spelling;
 
-/// The name under which findings and faults speak of the text of a string with escapes.
+/// The file name that findings and faults use for a string with escapes.
 const HERE: &str = "event_class!";
 
 /// Where the macro is used.
@@ -77,8 +77,8 @@ fn module(input: Input, call: Call<'_>) -> syn::Result<TokenStream> {
     })
 }
 
-/// The text of a string with its name. If it stands in the Rust file as it is, without escapes, it
-/// is moved to the lines and columns that it has there, so that findings and faults name them.
+/// The text of a string with its name. If the string has no escapes, the text is shifted to its
+/// lines and columns in the Rust file, so that findings and faults cite those positions.
 fn placed<'c>(text: &LitStr, call: Call<'c>) -> (&'c str, String) {
     let value = text.value();
     let token = text.token().to_string();

@@ -33,8 +33,8 @@ impl Inline {
         }
     }
 
-    /// The first and the last token of a place in the text. If it is empty, something is missing
-    /// there, and that is seen at the token before it.
+    /// The first and the last token of a place in the text. An empty place means that something is
+    /// missing, which is reported at the preceding token.
     pub fn tokens(&self, place: evc_base::Span) -> (Span, Span) {
         let start = place.start as usize;
         let end = place.end as usize;
@@ -69,7 +69,7 @@ impl Writer {
         }
     }
 
-    /// Writes what stands at the beginning, and gives the rest.
+    /// Writes the first construct of `trees`, and returns the remaining tokens.
     fn next<'t>(&mut self, trees: &'t [TokenTree]) -> &'t [TokenTree] {
         if let Some((lines, rest)) = documentation(trees) {
             self.documentation(&lines);
@@ -188,7 +188,7 @@ impl Writer {
                                and `/// …` for documentation";
                 self.refuse(group.span(), message);
             }
-            // One token of evml, and not the list of a value of that name.
+            // `[set]` and `[map]` are single tokens of evml, not lists with one element.
             [TokenTree::Ident(word)] if open == "[" && (word == "set" || word == "map") => {
                 self.write(&format!("[{word}]"), group.span());
             }
@@ -218,7 +218,7 @@ impl Writer {
     fn documentation(&mut self, lines: &[DocLine]) {
         let last = lines.len().saturating_sub(1);
         for (at, (line, span)) in lines.iter().enumerate() {
-            // Comments nest in evml, and end at their own end only.
+            // Comments nest in evml, so the text must neither open nor close a comment.
             let line = line.replace("(*", "( *").replace("*)", "* )");
             let open = if at == 0 { "(**" } else { "" };
             self.write(&format!("{open}{line}{}", if at == last { " *)" } else { "" }), *span);
@@ -250,7 +250,7 @@ fn is_mark(tree: &TokenTree, mark: char) -> bool {
     matches!(tree, TokenTree::Punct(found) if found.as_char() == mark)
 }
 
-/// Whether a number of Rust is one of evml.
+/// Whether a number literal of Rust is also valid in evml.
 fn is_number(text: &str) -> bool {
     if let Some(digits) = text.strip_prefix("0x") {
         return digits.chars().all(|c| c.is_ascii_hexdigit());

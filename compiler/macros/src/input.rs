@@ -4,7 +4,7 @@ use proc_macro2::TokenStream;
 use syn::parse::{Parse, ParseStream};
 use syn::{Ident, Lit, LitStr, Token};
 
-/// Said where the arguments are none of the forms.
+/// The error message for arguments that have none of the forms.
 const FORMS: &str = "expected one of the three forms of `event_class!`:\n  \
                      `event_class!(file = \"spec.evml\")`, with a path relative to the package's \
                      folder\n  \

@@ -1,8 +1,8 @@
 //! event_class!: evml inside Rust.
 //!
-//! This file is the shell that a procedural macro has to be; `input` reads the arguments, `inline`
-//! turns tokens of Rust into evml, with `spelling` for its names, and `expand` makes the module's
-//! items or errors.
+//! This file is only the entry point that a procedural macro needs; `input` reads the arguments,
+//! `inline` turns tokens of Rust into evml, with `spelling` for its names, and `expand` makes the
+//! module's items or errors.
 
 mod expand;
 mod inline;
@@ -72,9 +72,10 @@ use expand::Call;
 /// # Errors
 ///
 /// All mistakes in a specification become errors at once; tokens that mean nothing in evml come
-/// first. Errors of the first form point at the tokens in the Rust file. Those of the others name
-/// line and column: in the file that is read, or for a string in the Rust file, unless the string
-/// has escapes. Warnings are not shown, because Rust lets no macro warn; `evc check` shows them.
+/// first. Errors of the first form point at the tokens in the Rust file. Errors of the other forms
+/// name line and column: in the file that is read, or for a string in the Rust file, unless the
+/// string has escapes. Warnings are not shown, because Rust lets no macro warn; `evc check` shows
+/// them.
 #[proc_macro]
 pub fn event_class(input: TokenStream) -> TokenStream {
     let root = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);

@@ -18,7 +18,7 @@ pub fn to_evml(name: &str) -> &str {
     HYPHENATED.get(name).copied().unwrap_or(name)
 }
 
-/// A finding's words with the code in them, which stands between backticks, as Rust has it.
+/// The text of a finding, with the code between backticks translated to Rust's spelling.
 pub fn to_rust(words: &str) -> String {
     let words = quoted(words, "`` `", "` ``", ["`tok!(\"", "\")`"]);
     let words = quoted(&words, ", ``", "``", [", evml!(\"``", "``\")"]);
@@ -27,7 +27,7 @@ pub fn to_rust(words: &str) -> String {
     parts.collect::<Vec<_>>().join("`")
 }
 
-/// The words with other signs around what stands between `open` and `close`.
+/// The words, with the first pair of the delimiters `open` and `close` replaced by `signs`.
 fn quoted(words: &str, open: &str, close: &str, signs: [&str; 2]) -> String {
     let found = words.split_once(open).and_then(|(before, rest)| {
         let (inside, behind) = rest.split_once(close)?;
@@ -68,7 +68,7 @@ fn hyphenless(word: &str) -> String {
     if known { word.replace('-', "_") } else { word.to_owned() }
 }
 
-/// Whether a backslash before it begins a function, and not the rest of `\/`.
+/// Whether a backslash before `text` begins a function, rather than the operator `\/`.
 fn is_pattern(text: &str) -> bool {
     text.starts_with(|c: char| c.is_ascii_alphabetic() || "_(".contains(c))
 }

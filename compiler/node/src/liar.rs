@@ -1,12 +1,12 @@
 //! A node that lies, on a cluster of test nodes.
 //!
 //! It runs its process twice. Mostly both copies get the same messages, so they say what the others
-//! expect; where they do not, they contradict each other. Of what they say, the liar withholds some
+//! expect; where they do not, they contradict each other. The liar withholds some of their
 //! messages, repeats some, and changes some for one receiver. Besides, it passes on what it has
 //! heard, and tells the lies of `evc sim`. It sends about as many messages as an honest node.
 //!
-//! So it never sends anything that it could not: a changed message consists of parts of messages
-//! that the liar has heard or said, and it signs itself what it has changed.
+//! So it never sends a message that it could not make: a changed message consists of parts of
+//! messages that the liar has heard or said, and the liar signs the changed parts with its own key.
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -102,8 +102,8 @@ impl Liar {
     fn answer(&mut self, msg: &Message, rng: &mut Rng) -> Vec<Send<Message>> {
         let is_own = self.take_own(msg);
         let is_action = self.setting.schema.is_action(msg);
-        // The copy that does not get it. Only one copy gets a message that a copy has sent to
-        // itself: otherwise timers would multiply.
+        // The copy that does not get the message. Only one copy gets a message that a copy has sent
+        // to itself: otherwise timers would multiply.
         let left_out = if is_own { rng.below(2) } else { rng.below(8) };
         let mut said: Vec<Send<Message>> = Vec::new();
         for (number, copy) in self.copies.iter_mut().enumerate() {
@@ -332,7 +332,7 @@ fn mixed(value: &Value, other: &Value, at: Loc, rng: &mut Rng) -> Value {
     }
 }
 
-/// Some elements, one of which is mixed with one of others.
+/// The elements of `all`, with a random one mixed with a random element of `others`.
 fn exchanged(all: &[Value], others: &[Value], at: Loc, rng: &mut Rng) -> Vec<Value> {
     let mut all = all.to_vec();
     let place = rng.below(all.len() as u64) as usize;

@@ -114,7 +114,7 @@ impl Knowledge {
         Some(self.lie(*next.expect("the number is less than their number")))
     }
 
-    /// All lies that can be told now, from any one on.
+    /// All lies that can be told now, starting at a random one.
     pub fn all(&self, rng: &mut Rng) -> impl Iterator<Item = &Lie> {
         let first = rng.below(self.open.len().max(1) as u64) as usize;
         let (before, after) = self.open.split_at(first);
@@ -126,7 +126,8 @@ impl Knowledge {
     }
 }
 
-/// Copies the signatures in a value from a real node to an equal one. Those in lies share them.
+/// Copies the signatures of `from`, a value that a real node has sent, to the equal value `to`. The
+/// signed values in lies share these signatures.
 fn copy_proofs(from: &Value, to: &Value) {
     let mut proofs = Vec::new();
     each_signed(from, &mut |signed, _| proofs.push(signed.proof()));

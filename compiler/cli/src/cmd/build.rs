@@ -114,7 +114,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     }
 }
 
-/// Refuses a variant with a product that would not show its difference.
+/// Refuses a variant if it would make no difference to the requested output.
 fn refuse_senseless(arguments: &Arguments) -> Outcome {
     let variant = arguments.variant;
     let why = match variant {

@@ -83,7 +83,7 @@ fn additions(config: &Config, signers: &[PublicKey], keys: &Path, file: &Path) -
     if config.keys != keys {
         let keys = std::path::absolute(keys).map_err(environment)?;
         let line = string(&keys.to_string_lossy());
-        // At the end of the file, it would belong to a table.
+        // At the end of the file, this line would belong to a table.
         text += &format!("\n# add at the top of `{}`:\n# keys = {line}\n", file.display());
     }
     if config.signers != signers {

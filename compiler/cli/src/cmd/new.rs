@@ -82,7 +82,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     print(&next(folder, &name))
 }
 
-/// Trouble with what was asked for.
+/// The failure for a request that is refused.
 fn refusal(message: String, help: &str) -> Failure {
     environment(message).help(help)
 }

@@ -97,7 +97,7 @@ fn start() -> Outcome<Solver> {
     Err(environment("no SMT solver is on the PATH: expected `z3` or `cvc5`").help(INSTALL))
 }
 
-/// Analyses a specification with the text of its proof, and prints the errors in that.
+/// Analyses a specification with the text of its proof, and prints the errors.
 fn with_proof(file: &str, path: &str, text: &str, output: &Output) -> Outcome<Analysis> {
     let analysis = evc_driver::analyse_with_proof(&Disk, file, path, text).map_err(environment)?;
     let errors = analysis.diagnostics.iter().filter(|diagnostic| diagnostic.is_error());

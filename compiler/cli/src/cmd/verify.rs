@@ -349,8 +349,8 @@ impl Rest {
 }
 
 impl Arguments {
-    /// Sets the failures of a deployment: options take precedence over `[verify]`, and that over
-    /// `[environment]`.
+    /// Sets the failures of a deployment: options take precedence over `[verify]`, and `[verify]`
+    /// over `[environment]`.
     fn allow_failures(&self, deployment: &mut Deployment) -> Outcome {
         let options = Failures { drop: self.drop, dup: self.dup, ..self.failures.failures() };
         Ok(deployment.allow(options.or(&deployment.configuration.verify.failures))?)
@@ -422,7 +422,8 @@ impl Arguments {
             deployment.config.internal().filter(|node| failures.crashes.includes(*node));
         let all_keep = crashing.all(|node| failures.kept.contains(&node));
         let recovery = if all_keep { Recovery::Kept } else { Recovery::Fresh };
-        // If neither their order nor their time matters, a node that keeps its state was only slow.
+        // If neither the order nor the timing of messages matters, a node that crashes and keeps
+        // its state is the same as a slow node.
         let is_slow = all_keep && (links, delays) == (Links::Unordered, Delays::Any);
         let lies = count(self.lies, said, "lies").unwrap_or(Network::ANY);
         let has_liars = !self.agree && (self.byzantine.is_some() || said.byzantine.is_some());
@@ -445,7 +446,8 @@ impl Arguments {
         }
     }
 
-    /// Checks that nothing else happens at times that timed delays do not cover.
+    /// Refuses timed delays together with anything that may happen at any time, because they do not
+    /// cover every time.
     fn check_delays(&self, deployment: &Deployment, network: Network, stops: u32) -> Outcome {
         let said = &deployment.configuration.verify;
         if network.delays == Delays::Timed && (network.crash > 0 || stops > 0) {

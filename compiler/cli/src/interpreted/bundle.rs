@@ -1,7 +1,7 @@
 //! The texts at the end of an interpreted node program.
 //!
-//! Systems ignore bytes after an executable. Here they are: the texts in the wire format, their
-//! digest in 16 bytes, their length in 8 bytes, and [`MARK`].
+//! Systems ignore bytes after an executable. The appended bytes are the texts in the wire format,
+//! their digest in 16 bytes, their length in 8 bytes, and [`MARK`].
 
 use std::fs::{self, File, OpenOptions};
 use std::io::{self, Read, Seek, SeekFrom, Write};
@@ -19,7 +19,7 @@ const MARK: &[u8; 16] = b"\0evc interpreted";
 /// The number of bytes after the texts.
 const TRAILER_BYTES: u64 = 16 + 8 + MARK.len() as u64;
 
-/// A specification and all that it includes: paths with their texts, its own first.
+/// A specification and all that it includes: paths with their texts, the specification first.
 pub struct Texts(Vec<(String, String)>);
 
 impl Texts {

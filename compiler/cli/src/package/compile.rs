@@ -81,9 +81,9 @@ fn setting(folder: &Path) -> Outcome<Option<PathBuf>> {
     Ok((!is_usual).then_some(place))
 }
 
-/// Waits until no other evc compiles in this target folder, and locks it while the result lives.
-/// Programs with the same name overwrite each other there, so each must be copied before the lock
-/// is released.
+/// Waits until no other evc compiles in this target folder, and locks the folder until the returned
+/// file is dropped. Programs with the same name overwrite each other there, so each must be copied
+/// before the lock is released.
 fn turn(place: &Path) -> std::io::Result<File> {
     let file = File::create(place.join("evc.lock"))?;
     match file.try_lock() {

@@ -18,8 +18,9 @@ pub struct Jobs<'a> {
 }
 
 impl Jobs<'_> {
-    /// The lines of a shell script that runs the part whose number a variable has. A verdict is no
-    /// failure of the job, so that the part is not run again.
+    /// The lines of a shell script that runs one part, whose number is in the shell variable
+    /// `variable`. A verdict does not count as a failure of the job, so that the part is not run
+    /// again.
     fn script(&self, variable: &str) -> String {
         let arguments: Vec<String> =
             self.arguments.iter().map(|argument| shell_word(argument)).collect();
@@ -110,7 +111,7 @@ spec:
     }
 }
 
-/// A text as a scalar of YAML, which reads the strings of JSON.
+/// A text as a YAML scalar. YAML accepts JSON strings.
 fn quoted(text: &str) -> String {
     serde_json::Value::from(text).to_string()
 }

@@ -17,7 +17,7 @@ const HIDDEN: [&str; 6] = ["/tmp", "/var/tmp", "/home", "/root", "/run/user", "/
 /// The folder that is empty at each start of the machine, and its old name.
 const RUNTIME: [&str; 2] = ["/run", "/var/run"];
 
-/// The units of the nodes, one for each. Each machine needs those of its nodes.
+/// The units of the nodes, one for each. Each machine needs the units of its own nodes.
 pub struct Units<'a> {
     /// The name of the units, of their folders, and of the user that runs them.
     pub name: &'a str,

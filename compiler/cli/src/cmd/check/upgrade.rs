@@ -40,7 +40,7 @@ impl<'v> Version<'v> {
         messages.find(|(entry, _)| entry.header == *header).map(|(_, message)| message)
     }
 
-    /// The place of the variable with a name as a part.
+    /// The place of the variable that has a part with this name.
     fn place(&self, part: &str) -> Option<Span> {
         let vars = self.system[self.system.root].vars.iter();
         let mut named = vars.filter(|var| var.parts.iter().any(|known| known.short == part));
@@ -176,7 +176,7 @@ impl Comparison {
         self.line("messages", &format!("{} the same{others}", messages.same));
     }
 
-    /// Says when the old version can take over again, by the plan for that.
+    /// Says when the old version can take over again, according to the plan of that downgrade.
     fn way_back(&mut self, plan: &Plan<'_>, old: &Version<'_>) {
         for refusal in plan.refusals() {
             self.line(

@@ -39,7 +39,7 @@ pub fn follow(
     interruption::listen();
     let files = log.paths.iter().map(|path| spawn(path)).collect::<Outcome<Vec<_>>>()?;
     let patience = Duration::from_millis(patience_ms);
-    // Moments at which nothing more could be read, with the numbers of lines up to them.
+    // Moments at which nothing more could be read, each with the number of lines read by then.
     let mut pauses: VecDeque<(Instant, u64)> = VecDeque::new();
     let mut due = 0;
     while !interruption::is_asked() {

@@ -39,7 +39,7 @@ impl Log<'_> {
     /// Gives a line of text to a search.
     ///
     /// # Errors
-    /// Why it has no meaning, after its place.
+    /// The place of the line, followed by the reason why the line has no meaning.
     pub fn add(
         &mut self,
         search: &mut Search<'_>,

@@ -28,7 +28,7 @@ impl Program {
         let output = child.stdout.take().expect("its output is a pipe");
         let (questions, asked) = channel::<String>();
         let (answered, answers) = sync_channel(1);
-        // A program that stops reading shows as one that does not answer.
+        // If the program stops reading, the caller sees only that it does not answer.
         std::thread::spawn(move || {
             asked.iter().try_for_each(|line| input.write_all(line.as_bytes()))
         });

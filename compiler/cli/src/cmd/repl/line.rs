@@ -93,7 +93,7 @@ pub fn command(text: &str) -> Result<Option<(Command, Range<usize>)>, String> {
     }
 }
 
-/// The command that a user meant who forgot the colon, if the word has no other meaning.
+/// The command that the user meant but typed without its colon, if the word has no other meaning.
 pub fn meant(text: &str) -> Option<&'static str> {
     match text.trim() {
         "help" | "?" => Some(":help"),

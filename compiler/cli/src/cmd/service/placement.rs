@@ -16,8 +16,9 @@ pub struct Placed {
     pub variant: Variant,
 }
 
-/// Gives each node a variant, such that at most `alike` of those in `among` have the same. These
-/// get the fewest and fastest variants that suffice, in turn; the others get the default.
+/// Gives each node a variant, such that at most `alike` nodes of `among` share a variant. The nodes
+/// of `among` get the fewest and fastest variants that suffice, round-robin; the other nodes get
+/// the default.
 pub fn place(nodes: &[Loc], among: &[Loc], alike: NonZeroUsize) -> Outcome<Vec<Placed>> {
     let all = Variant::value_variants();
     let count = nodes.iter().filter(|node| among.contains(node)).count();

@@ -27,8 +27,8 @@ pub struct Search<'s> {
     parts: NonZeroU32,
     /// The command and its options.
     words: &'s [String],
-    /// The files that it reads: the specification, the configuration, those that are included, and
-    /// that of the network.
+    /// The files that it reads: the specification, the configuration, the included files, and the
+    /// network file.
     files: Vec<PathBuf>,
     /// Whether it reads a network file.
     has_network: bool,
@@ -109,7 +109,7 @@ impl<'s> Search<'s> {
     }
 }
 
-/// The paths of some files from the innermost folder that has them all. So includes still work.
+/// The paths of some files, relative to their innermost common folder, so that includes still work.
 fn relative(files: &[PathBuf]) -> Outcome<Vec<PathBuf>> {
     let whole = |file: &PathBuf| {
         let failed = |error| environment(format!("cannot find `{}`: {error}", file.display()));

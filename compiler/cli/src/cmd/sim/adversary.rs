@@ -1,9 +1,9 @@
 //! Nodes that lie, in simulated runs.
 //!
-//! A *liar* sends messages that it can make, to nodes that they affect. A *twin* runs its process
-//! twice, with one name and one key. Each copy gets some of its messages, so both may contradict
-//! each other. The other nodes cannot distinguish twins from liars, and a trace does not either: it
-//! contains the messages that they sent.
+//! A *liar* sends any message that it can make, if the message affects the receiving node. A *twin*
+//! runs its process twice, with one name and one key. Each copy gets some of the node's messages,
+//! so the copies may contradict each other. The other nodes cannot distinguish twins from liars,
+//! and neither does a trace: it contains the messages that twins and liars sent.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -217,7 +217,8 @@ impl<P: Process> Adversary<P> {
     }
 }
 
-/// The first lie with such an effect on its receiver: who tells it, whom, and the message.
+/// The first lie whose effect on its receiver satisfies `is_wanted`: the liar, the receiver and the
+/// message.
 fn first<'l, P: Process, S: Schema<Msg = P::Msg>>(
     world: &World<P, S>,
     mut lies: impl Iterator<Item = &'l Lie>,
@@ -235,9 +236,9 @@ fn first<'l, P: Process, S: Schema<Msg = P::Msg>>(
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Effect {
     Nothing,
-    /// It only answers.
+    /// The receiver only answers.
     Answer,
-    /// It has another state then, or faults.
+    /// The receiver changes its state, or faults.
     Change,
 }
 

@@ -127,7 +127,7 @@ impl Attacked<'_> {
         let reports = Mutex::new(Vec::new());
         seeds::share(simulation.seed, runs, &|seeds: &Seeds| {
             while let Some(seed) = seeds.take() {
-                // The numbers of residuals depend on earlier runs, so each has its own target.
+                // The numbers of residuals depend on earlier runs, so each run has its own target.
                 let simulation = Simulation { seed, ..simulation.clone() };
                 let report = self.attack(&simulation, &mut self.target(&simulation)?, false)?;
                 let mut reports =

@@ -30,7 +30,8 @@ pub struct Injector {
     span_ms: u64,
     /// The mean number of steps between two failures in this run.
     gap: u64,
-    /// The numbers of the requests of clients. Their limit counts duplicates, so there are none.
+    /// The numbers of the requests of clients. A duplicate would count towards a client's limit, so
+    /// requests are not duplicated.
     pub requests: Range<u64>,
     /// The recovery that follows a crash.
     recovery: Option<Choice>,
@@ -80,12 +81,12 @@ impl Injector {
         network
     }
 
-    /// Whether a node has crashed whose recovery is the next step.
+    /// Whether the next step is the recovery of a crashed node.
     pub fn is_restarting(&self) -> bool {
         self.recovery.is_some()
     }
 
-    /// Lets a failure happen, if the seed has one now.
+    /// Lets a failure happen, if the seed chooses one at this step.
     pub fn step<P: Process, S: Schema<Msg = P::Msg>>(
         &mut self,
         world: &mut World<P, S>,

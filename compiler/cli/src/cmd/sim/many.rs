@@ -83,7 +83,7 @@ impl Survey {
         self.worst = shorter(self.worst.take(), worst);
     }
 
-    /// Notes on the claims of which no run has shown anything, one per line.
+    /// Notes on the claims that were vacuous in every run, one per line.
     pub fn notes(&self) -> String {
         let all = self.names.iter().zip(&self.counts);
         let note = |(name, _)| {
@@ -125,8 +125,8 @@ impl Survey {
     }
 }
 
-/// Simulates `runs` runs, or the requested part of them, on all processors. The first seed of all
-/// is that of the arguments.
+/// Simulates `runs` runs, or the requested part of them, on all processors. The seeds of the whole
+/// series start at the seed in the arguments.
 pub fn survey(simulation: &Simulation<'_>, system: &System, runs: u64) -> Outcome<Survey> {
     let survey = Mutex::new(Survey::default());
     let share = simulation.arguments.part.map_or(0..runs, |part| part.share(runs));

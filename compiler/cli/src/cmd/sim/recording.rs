@@ -18,7 +18,8 @@ use crate::failure::{Failure, Outcome, environment};
 /// The default limit for the events of a chart on a terminal.
 pub const PRINTED_EVENTS_MAX: u64 = 200;
 
-/// The least number of steps between two clearances. A shorter run needs no temporary file.
+/// The least number of steps between two clearances, at which steps may leave memory. A shorter run
+/// needs no temporary file.
 const CLEARED_STEPS: usize = 1 << 13;
 
 /// The number of bytes that are written together.

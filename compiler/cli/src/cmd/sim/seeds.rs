@@ -35,7 +35,8 @@ impl Seeds {
     }
 }
 
-/// Calls `work` on each processor. It takes seeds until none of `runs` consecutive ones is left.
+/// Calls `work` on each processor. Each call takes seeds until all `runs` consecutive seeds are
+/// taken.
 pub fn share(first: u64, runs: u64, work: &(dyn Fn(&Seeds) -> Outcome + Sync)) -> Outcome {
     let seeds = Seeds { first, runs, taken: AtomicU64::new(0) };
     let threads = std::thread::available_parallelism().map_or(1, usize::from);

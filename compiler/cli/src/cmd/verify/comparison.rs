@@ -1,7 +1,8 @@
-//! Random claims about random protocols. The verdict of `evc verify` must be that of the definition
-//! of the language on all runs, and must not depend on reductions or on other claims. A faster
-//! comparison checks only the translation of claims, on single runs. No run may violate a claim
-//! that `evc prove` proves. The definition itself is compared with formulas whose truth is known.
+//! Random claims about random protocols. The verdict of `evc verify` must equal the verdict that
+//! the definition of the language gives on all runs, and must not depend on reductions or on other
+//! claims. A faster comparison checks only the translation of claims, on single runs. No run may
+//! violate a claim that `evc prove` proves. The definition itself is compared with formulas whose
+//! truth is known.
 //!
 //! The ordinary tests check a few protocols. To check others for some time, starting with a given
 //! seed:

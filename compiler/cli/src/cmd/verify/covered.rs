@@ -130,7 +130,7 @@ pub fn failures(deployment: &Deployment, network: Network, is_any: bool) -> Stri
     format!("links: {order}{lost}{cuts}; {duplicated}\nnodes: {nodes}\n")
 }
 
-/// Describes the crashes of some among so many nodes.
+/// Describes the crashes of `nodes`. `all` is the total number of nodes.
 fn crashes(count: u32, nodes: &[Loc], all: usize) -> String {
     match (count, nodes) {
         (1, _) if nodes.len() == all => "one of them may crash and restart once".to_owned(),
@@ -191,9 +191,8 @@ fn up_to(count: u32, what: &str) -> String {
     }
 }
 
-/// The limits for failures under which liveness properties have to hold, as far as safety
-/// properties have to hold without them. If `is_any` holds, the verdict on safety does not depend
-/// on the number of failures.
+/// The limits on failures that apply to liveness properties but not to safety properties. If
+/// `is_any` holds, the verdict on safety does not depend on the number of failures.
 pub fn conditions(
     deployment: &Deployment,
     network: Network,

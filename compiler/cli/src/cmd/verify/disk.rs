@@ -18,7 +18,7 @@ impl Disk for Folder {
     }
 }
 
-/// The disk in a folder. It is tried now, not when memory ends after hours.
+/// The disk in a folder. The folder is tested now, rather than hours later when memory runs out.
 pub fn open(path: &Path) -> Outcome<Arc<dyn Disk>> {
     let folder = Folder(path.to_owned());
     match folder.create() {

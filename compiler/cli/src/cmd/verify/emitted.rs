@@ -192,7 +192,7 @@ fn steps(found: &Found, deployment: &Deployment, schema: &Messages) -> Vec<Strin
             _ => choice.loc().to_string(),
         });
         let function = match choice {
-            // Other messages wait for it.
+            // Other messages wait for the lost message.
             Choice::Lose(Flight { msg, .. }) if found.network.waits() => {
                 let message = literal(&format!("{} {}", schema.header(msg), schema.body(msg)));
                 steps.push(format!("lose(world, {way}, {message})?;"));

@@ -1,8 +1,8 @@
 //! `evc verify --explore`: serves a page for exploring the states by hand.
 //!
-//! A state is identified by the choices that lead to it: the index of each among all possible ones.
-//! So the server keeps no session, and a page can be reloaded, opened twice or shared by its
-//! address.
+//! A state is identified by the choices that lead to it: the index of each choice among those that
+//! were possible. So the server keeps no session, and a page can be reloaded, opened twice or
+//! shared by its address.
 
 use evc_chart::sequence;
 use evc_check::{Choice, DeliveryConstraint, Network, State, System, Taken};

@@ -27,10 +27,10 @@ use crate::terminal;
 /// The greatest number of events for which each step of a run is described.
 const STEPS_EVENTS_MAX: u64 = 100;
 
-/// The number of states from which on it is worth saying that a search uses no symmetry.
+/// The number of states above which it is worth saying that a search uses no symmetry.
 const SYMMETRY_STATES: u64 = 1_000;
 
-/// The number of states from which on they may be what fills the memory.
+/// The least number of states at which the stored states may be the cause of a full memory.
 const DISK_STATES: u64 = 1_000;
 
 const DISK_HINT: &str = "memory: with `--disk DIR`, a breadth-first search can go on\n";
@@ -232,7 +232,8 @@ impl Printer<'_> {
         }
     }
 
-    /// Prints whether a run reaches a goal: then the claim that none does is violated.
+    /// Prints whether a run reaches a goal. Such a run violates the claim that the goal is never
+    /// reached.
     fn reached(&self, goal: &str, findings: &Findings, mut text: String) -> Outcome {
         let palette = terminal::output_palette();
         let environment = environment(self.bounds.network);
@@ -411,8 +412,7 @@ impl Printer<'_> {
         text
     }
 
-    /// The limits for failures under which liveness properties have to hold, as far as safety
-    /// properties have to hold without them.
+    /// The limits on failures that apply to liveness properties but not to safety properties.
     fn conditions(&self, findings: &Findings) -> Vec<String> {
         conditions(
             self.deployment,

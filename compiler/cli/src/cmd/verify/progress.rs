@@ -18,7 +18,7 @@ const PERIOD: Duration = Duration::from_millis(200);
 /// The time after which a person who watches the progress wants to know whether something grows.
 const PATIENCE: Duration = Duration::from_secs(3);
 
-/// The time that finding out what grows may take after the end of the time or a signal.
+/// The time that evc may spend on finding out what grows, after the time limit or a signal.
 const LINGERING: Duration = Duration::from_secs(1);
 
 /// The bounds and limits of a search.
@@ -60,7 +60,8 @@ pub struct Meter {
     limits: Arc<Limits>,
     /// The limit that ended the search.
     ended: Option<Limit>,
-    /// Since when evc finds out what grows although the search has to end.
+    /// The start of the extra time in which evc finds out what grows, although the search has to
+    /// end.
     lingers: Option<Instant>,
 }
 

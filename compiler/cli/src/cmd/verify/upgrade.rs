@@ -43,7 +43,7 @@ pub fn prepare(
     Ok(Some(Upgrade::new(&before, deployment, held.as_ref())?))
 }
 
-/// The line that says how versions change, and what claims see of that.
+/// The line that says how versions change, and what claims observe of the change.
 pub fn words(
     arguments: &Arguments,
     upgrade: &Upgrade,

@@ -11,7 +11,7 @@ mod tests;
 pub enum Command {
     List,
     Deliver(u64),
-    /// The node takes the action at this place among those that it offers.
+    /// The node takes the action with this position in the list of actions that it offers.
     Act(String, usize),
     Drop(u64),
     Duplicate(u64),

@@ -97,7 +97,7 @@ impl Case {
         for (claim, (witness, harsh)) in claims.iter().zip(witnesses) {
             let findings = deployed.search(&[*claim], REDUCED)?;
             let mut compared = deployed.agrees(&findings, &witness, &harsh, own.is_whole);
-            // If the runs are not all, only another search can confirm a verdict.
+            // If these are not all possible runs, only another search can confirm a verdict.
             if !own.is_whole || words.len() % 4 == 0 {
                 let plain = deployed.search(&[*claim], &["--plain"])?;
                 compared = compared
@@ -160,7 +160,7 @@ impl Case {
         Ok(words)
     }
 
-    /// Compares what residuals and the definition say of single runs, and returns it.
+    /// Compares what residuals and the definition say of single runs, and returns the verdicts.
     pub fn compare_translations(&self) -> Compared<Vec<String>> {
         let Deployed { deployment, reference, output, .. } = self.deploy().map_err(told)?;
         // A later event can make an assumption false again, which a search does not wait for.
@@ -256,7 +256,8 @@ impl Deployed<'_> {
         }
     }
 
-    /// Compares a verdict with those on the runs of its environment, and of a harsh one.
+    /// Compares the verdict of a search with the verdicts on single runs, both in the search's
+    /// environment and in a harsh environment.
     fn agrees(
         &self,
         findings: &Findings,
@@ -303,8 +304,9 @@ fn word(status: &Status) -> &'static str {
     }
 }
 
-/// Whether two verdicts on a claim exclude each other. One that names the values for which it holds
-/// does not exclude a violation: a random run also tries the values that other claims observe.
+/// Whether two verdicts on a claim exclude each other. A verdict that names the values for which it
+/// holds does not exclude a violation: a random run also tries the values that other claims
+/// observe.
 fn contradict(one: &Status, other: &Status) -> bool {
     let words = [word(one), word(other)];
     let is_further_value = words.contains(&"violated") && (one.is_sampled() || other.is_sampled());
@@ -339,9 +341,9 @@ fn same_verdict(reduced: &Findings, plain: &Findings) -> Compared {
     }
 }
 
-/// Whether lies that the plain search does not try explain a verdict: they are in the
+/// Whether a verdict is due to lies that the plain search does not try: such lies are in the
 /// counterexample, or may make a claim apply. Reductions take values from the analysis of single
-/// processes, which knows more than those that occur.
+/// processes, which finds more values than occur in runs.
 fn follows_from_further_lies(reduced: &Findings, plain: &Findings) -> bool {
     let (Some(all), Some(tried)) = (&reduced.lies, &plain.lies) else { return false };
     let is_further = |told: &Lie<Message>| {

@@ -16,7 +16,7 @@ use evc_runtime::{Header, Loc, Record, Schema, Value};
 
 use crate::failure::{Outcome, input};
 
-/// The maximum number of runs, with their beginnings, if all are judged.
+/// The maximum number of runs, including their prefixes, if all are judged.
 const RUNS_MAX: usize = 500;
 
 /// The number of random runs otherwise.
@@ -28,7 +28,7 @@ const STEPS_MAX: usize = 24;
 /// How many messages are duplicated, and how many lies are told, if there may be any number.
 const REPETITIONS: u32 = 2;
 
-/// Runs of a protocol, with their beginnings.
+/// Runs of a protocol, including their prefixes.
 pub struct Runs<'a> {
     all: Vec<Player<'a>>,
     /// Whether there are no others.
@@ -49,7 +49,7 @@ pub struct Witness {
 }
 
 impl<'a> Runs<'a> {
-    /// All runs if there are few, otherwise random ones. These nodes may stop.
+    /// All runs if there are few, otherwise random ones. `stops` says which nodes may stop.
     pub fn new(
         deployment: &'a Deployment,
         program: &Program,
@@ -108,7 +108,7 @@ impl<'a> Runs<'a> {
                         witness.applies |= is_complete && is_certain && samples.is_empty();
                         witness.is_decided &= samples.is_empty();
                     }
-                    // With an assumption, a beginning of a run may be the only violation.
+                    // With an assumption, a prefix of a run may be the only violation.
                     Verdict::NotEvaluated(_) => {
                         witness.is_decided &= !is_complete && assumption.is_none();
                     }
@@ -208,7 +208,7 @@ impl<'a> Player<'a> {
         })
     }
 
-    /// The run after each of at most so many random steps.
+    /// Takes at most `steps_max` random steps, and returns the run after each step.
     fn random_run(&self, steps_max: usize, rng: &mut Rng) -> Outcome<Vec<Self>> {
         let mut runs: Vec<Self> = Vec::new();
         while runs.len() < steps_max {
@@ -274,8 +274,8 @@ impl<'a> Player<'a> {
         moves
     }
 
-    /// The run with another step; `None` if more equal messages are in flight then than the network
-    /// allows.
+    /// The run extended by one step; `None` if it would have more equal messages in flight than the
+    /// network allows.
     fn after(&self, own: Move) -> Outcome<Option<Self>> {
         let mut next = self.clone();
         let Self { network, clients, world, .. } = &mut next;

@@ -1,9 +1,9 @@
 //! The translation of claims, without any search: along single runs, residuals must decide a claim
 //! as the definition of the language does.
 //!
-//! A wrong residual changes a verdict only if it hides every violation of a protocol. Here one run
-//! shows it, and also a violation that is none. The same runs check the verdicts on cut runs: a
-//! claim that holds in the end is not violated for good on the way.
+//! A wrong residual changes a verdict only if it hides every violation of a protocol. Here a single
+//! run exposes a wrong residual, even one that reports a false violation. The same runs check the
+//! verdicts on cut runs: a claim that holds in the end is not violated for good on the way.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -39,8 +39,8 @@ enum Outcome {
     ViolatedForGood,
 }
 
-/// Compares both verdicts on runs without liars and restarts. Returns the verdict on each run of
-/// which both are known; or the run on which they differ.
+/// Compares both verdicts on runs without liars and restarts. Returns the verdict on each run that
+/// both methods decide, or else the run on which they differ.
 pub fn compare(
     deployment: &Deployment,
     reference: &Reference,
