@@ -146,7 +146,10 @@ impl Server<'_> {
         if let Message::Notification(notification) = &message
             && let Ok(News::Cancelled(id)) = convert::news(notification.clone())
         {
-            let is_it = |message: &Message| matches!(message, Message::Request(request) if request.id == id);
+            let is_it = |message: &Message| match message {
+                Message::Request(request) => request.id == id,
+                Message::Response(_) | Message::Notification(_) => false,
+            };
             if let Some(at) = self.waiting.iter().position(is_it) {
                 self.waiting.remove(at);
                 let why = "the editor cancelled the request".to_owned();

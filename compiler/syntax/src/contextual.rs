@@ -2,9 +2,9 @@
 //! `carry`, `convergence` and `process`; and `after`, `from` and `by` inside such a declaration.
 //! Everywhere else they are names, so a text that uses them as names keeps its meaning.
 //!
-//! A declaration without `;;` ends where the next one begins. In such a declaration names can
-//! follow a type, because types are applied to their arguments from the right, as in
-//! `input m : T Set`. There, a word is reserved only if the names could not belong to the type.
+//! A declaration without `;;` ends where the next one begins. In such a declaration a type can
+//! continue with more names, because type application is postfix, as in `input m : T Set`. There, a
+//! word is reserved only if it cannot be read as a part of the type.
 
 use crate::lexer::Spanned;
 use crate::nesting;
@@ -16,7 +16,7 @@ const CARRIED_TOKENS_MAX: usize = 32;
 /// The maximum number of tokens to search for the `=` after `process`.
 const HEAD_TOKENS_MAX: usize = 200;
 
-/// Replaces the names that are reserved words where they stand.
+/// Turns names into keywords where the context reserves them.
 pub(crate) fn reserve(text: &str, tokens: &mut [Spanned<'_>]) {
     let is_used =
         |token: &Spanned<'_>| matches!(token.1, Token::Ident(name) if word(name).is_some());
@@ -75,20 +75,20 @@ enum Place {
     Enable { count: usize, is_paced: bool },
     /// After `refines`.
     Refines { is_step: bool },
-    /// After `carry`, before its function: whether `from` has been passed, and whether an operand
+    /// Between `carry` and `by`: whether `from` has been seen, and whether an operand
     /// has followed the most recent `carry` or `from`.
     Carry { has_from: bool, has_operand: bool },
-    /// In a declaration that ends where the next one begins; its last token so far may end it if
-    /// `is_complete` holds.
+    /// In a declaration that ends where the next one begins; `is_complete` says whether it could
+    /// end here.
     Open { kind: OpenKind, is_complete: bool },
 }
 
 /// The kinds of declaration without `;;`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum OpenKind {
-    /// A declaration that ends in a type, before the sign that introduces the type.
+    /// A declaration that ends in a type, while its `:` or `=` is still to come.
     Untyped,
-    /// The same, after that sign.
+    /// The same, after its `:` or `=`.
     Typed,
     /// A `[map]`, before the colon.
     Map,
@@ -104,7 +104,7 @@ enum OpenKind {
 struct Scan<'s> {
     /// The result of [`never_names`].
     never_names: Vec<&'s str>,
-    /// The words `enable` and `carry`, each only if the text declares it as a type or value.
+    /// Whichever of `enable` and `carry` the text declares as a type or value.
     declared: Vec<&'static str>,
     place: Place,
     /// The number of open brackets.
@@ -125,7 +125,7 @@ impl<'s> Scan<'s> {
             Place::Enable { count: 1, .. } if name == "after" && self.depth == 0 => {
                 return Some(Token::After);
             }
-            // The pace is one operand, which may itself have this name.
+            // `after` takes one operand, which may be named `from`.
             Place::Enable { count, is_paced }
                 if name == "from" && self.depth == 0 && count > if is_paced { 2 } else { 0 } =>
             {
@@ -144,7 +144,7 @@ impl<'s> Scan<'s> {
             _ => {}
         }
         let word = word(name)?;
-        // Only the name of a property precedes `on`, so this can be nothing else.
+        // `convergence NAME on` can only begin a property.
         if word == Token::Convergence && declares(tokens, at) {
             return Some(word);
         }
@@ -179,8 +179,7 @@ impl<'s> Scan<'s> {
         }
     }
 
-    /// Whether a name after the last token is certainly an operand of an expression, not a variable
-    /// that is bound there.
+    /// Whether a name that comes next must be an operand of an expression, not a new binding.
     fn expects_operand(&self) -> bool {
         match self.decisive {
             // A property has patterns after these words, before its first `=`.
@@ -327,8 +326,8 @@ fn beginning(token: Token<'_>) -> Option<Place> {
     }
 }
 
-/// Whether the tokens from `at` on have the form of the beginning of a declaration. They can then
-/// be read as names only if the first token names a type or function.
+/// Whether the tokens from `at` on have the form of the beginning of a declaration. If so, they can
+/// be identifiers only if the first one names a type or function.
 fn declares(tokens: &[Spanned<'_>], at: usize) -> bool {
     let next = |count| following(tokens, at, count);
     let is_named = |count| next(count).is_some_and(|name| is_name(&name));
@@ -374,7 +373,7 @@ fn is_before_equal(tokens: &[Spanned<'_>], at: usize) -> bool {
     false
 }
 
-/// The words that a text never uses as names: each occurrence begins a line and is followed by the
+/// The words that `text` never uses as names: each occurrence begins a line and is followed by the
 /// rest of a declaration. Such a word after an expression shows that a `;;` is missing. Read as a
 /// name, the word would be undefined.
 fn never_names<'s>(text: &str, tokens: &[Spanned<'s>]) -> Vec<&'s str> {

@@ -19,7 +19,7 @@
 //! | `Map`, `Set` | how many entries there are, and the key and the value of each |
 //! | `A + B` | 0 and an `A`, or 1 and a `B` |
 //! | `data` | the number of the constructor, from 0, and its argument |
-//! | `A Signed` | the signer, the content, a byte for the kind of [proof](crate::signed), and the proof |
+//! | `A Signed` | the signer, the content, and a tag with the [proof](crate::signed), if any |
 //! | `Digest` | its 32 bytes |
 //!
 //! Messages inside other messages, and values whose type comes from the configuration, contain the

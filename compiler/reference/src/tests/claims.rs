@@ -328,7 +328,7 @@ fn arguments_of_classes_are_all_values_that_occur() {
     let agreeing = vec![vote("a", 1, true), vote("a", 2, false), vote("b", 1, false)];
     let against = [agreeing.clone(), vec![vote("a", 2, true)]].concat();
     expect![[r#"
-        consistency one_mind: vacuous: it applies to no event of this run
+        consistency one_mind: vacuous: it applies to no event, for the 2 values of type `Int` that occur in the run
         invariant own: held for the 2 values of type `Int` that occur in the run
     "#]]
     .assert_eq(&verdicts(&reference, &trace(agreeing), &[]));

@@ -110,8 +110,8 @@ impl Table {
     /// lacks.
     fn unknown_name<'h>(&self, header: &'h Header) -> Option<&'h [Tok]> {
         let (name, rest) = header.tokens().split_first().filter(|(_, rest)| !rest.is_empty())?;
-        let is_known = |message: &Declaration| matches!(message.header.tokens(), [first, _, ..] if first == name);
-        (!self.messages.iter().any(is_known)).then_some(rest)
+        let mut headers = self.messages.iter().map(|message| message.header.tokens());
+        (!headers.any(|tokens| matches!(tokens, [first, _, ..] if first == name))).then_some(rest)
     }
 
     /// Appends its bytes.
