@@ -121,6 +121,15 @@ fn a_claim_that_applies_to_no_value_that_occurs_says_so() {
     assert!(sketch.run("sim --json").out.contains(r#""tried":[{"type":"Int""#));
 }
 
+/// The instance for `true` holds for all numbers. The one for `false` is violated by 77.
+#[test]
+fn a_claim_is_restricted_like_each_of_its_instances() {
+    let claim = r"forall b : Bool. forall v : Int. forall e : Event.
+        ((\slf. \n. {b}) o Go) observes b @ e /\ (b \/ is_77 v) => b";
+    let line = lines(&sketch("domains-instances", claim).run("verify").out, "guarantee claim");
+    assert!(line.contains("held for the") && line.contains("of type `Int`"), "{line}");
+}
+
 /// Each claim depends on a number that occurs in no message.
 #[test]
 fn a_value_that_stands_for_all_others_is_only_compared() {

@@ -106,7 +106,12 @@ fn observe(
         .iter()
         .map(|own| Observation { class: &own.class, before: own.before, selection: &own.selection })
         .collect();
-    let system = evc_driver::lower_observed(&deployment.analysis, &observations).ok()?;
+    let system = match evc_driver::lower_observed(&deployment.analysis, &observations) {
+        Err(found) if found.iter().all(|error| error.code == evc_base::codes::NOT_YET) => {
+            return None;
+        }
+        system => system.expect("only what this version does not compile is refused"),
+    };
     let program = deployment.program(&system).expect("it fits");
     let schema = program.schema();
     let declared = deployment.analysis.hir.messages.len();
