@@ -189,6 +189,15 @@ fn wrong_commands_are_found() {
     }
 }
 
+/// With other options, cargo may compile other code than it does for a reader of the README.
+#[test]
+fn ci_runs_the_tests_as_the_readme_says() {
+    let readme = document("README.md");
+    let command = commands(&readme).into_iter().find(|line| line.starts_with("cargo test"));
+    let step = format!("step {} 2>&1 ", command.expect("the README says how to run the tests"));
+    assert!(document(".ci/run").lines().any(|line| line.starts_with(&step)), "no `{step}`");
+}
+
 /// The targets of the links of a document.
 fn links(text: &str) -> impl Iterator<Item = &str> {
     text.split("](").skip(1).filter_map(|rest| rest.split([')', ' ']).next())

@@ -10,10 +10,8 @@ mod attacks;
 mod automata;
 #[path = "kit/browser.rs"]
 mod browser;
-#[cfg(feature = "slow")]
 #[path = "cli/byzantine.rs"]
 mod byzantine;
-#[cfg(feature = "slow")]
 #[path = "cli/chain.rs"]
 mod chain;
 #[path = "cli/claims.rs"]
@@ -65,14 +63,12 @@ mod pages;
 #[cfg(unix)]
 #[path = "cli/parts.rs"]
 mod parts;
-#[cfg(feature = "slow")]
 #[path = "cli/pbft.rs"]
 mod pbft;
 #[path = "cli/pictures.rs"]
 mod pictures;
 #[path = "cli/projects.rs"]
 mod projects;
-#[cfg(feature = "slow")]
 #[path = "cli/proofs.rs"]
 mod proofs;
 #[path = "cli/raft.rs"]
@@ -107,7 +103,6 @@ mod soundness;
 mod states;
 #[path = "cli/statuses.rs"]
 mod statuses;
-#[cfg(feature = "slow")]
 #[path = "cli/systems.rs"]
 mod systems;
 #[path = "kit/terminal.rs"]

@@ -81,6 +81,7 @@ fn is_well_behaved(program: &Path) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn native_nodes_elect_among_themselves_and_with_interpreted_ones() {
     let program = built();
     let ring = Ring::new("native nodes in one process");
@@ -120,6 +121,7 @@ fn native_nodes_elect_among_themselves_and_with_interpreted_ones() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_gateway_of_a_native_node_gives_values_their_types() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -133,6 +135,7 @@ fn compiled(said: &str) -> Vec<&str> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_what_changed_is_compiled() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -178,6 +181,7 @@ fn released(version: &str, test: &str) -> PathBuf {
 }
 
 #[test]
+#[ignore = "slow"]
 fn projects_and_packages_of_released_versions_build() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -200,6 +204,7 @@ fn projects_and_packages_of_released_versions_build() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_oldest_runtime_takes_the_modules_of_today_or_they_are_not_written() {
     let project = released("c02b75f", "modules").join("project");
     let generate = |spec: &str| {
@@ -233,6 +238,7 @@ fn the_oldest_runtime_takes_the_modules_of_today_or_they_are_not_written() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_new_project_builds_and_follows_its_specification() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -293,6 +299,7 @@ fn simulate(config: &Path, options: &[&str]) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_simulated_world_runs_native_processes_as_interpreted_ones() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -347,6 +354,7 @@ fn make_keys(config: &Path, names: &[&str]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_what_the_monitor_has_signed_counts_for_both_kinds_of_nodes() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -460,6 +468,7 @@ fn verify(more: &[&str], cargo: Option<&Path>) -> command::Ended {
 }
 
 #[test]
+#[ignore = "slow"]
 fn generated_rust_is_verified_compared_and_tested() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
@@ -529,6 +538,7 @@ fn generated_rust_is_verified_compared_and_tested() {
 
 #[cfg(unix)]
 #[test]
+#[ignore = "slow"]
 fn generated_rust_that_does_otherwise_is_found() {
     use std::os::unix::fs::PermissionsExt;
 

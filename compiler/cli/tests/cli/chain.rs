@@ -34,6 +34,7 @@ fn verify(folder: &Path, name: &str) -> Ended {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_specification_refines_the_one_before() {
     for (name, verdict) in [
         ("voting", "refines consensus: held"),
@@ -47,6 +48,7 @@ fn each_specification_refines_the_one_before() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_mistake_is_a_step_that_the_refined_specification_does_not_allow() {
     let mistakes = [
         ("voting", "2 * bag-size some > bag-size acceptors", "2 * bag-size some >= 2"),
@@ -86,6 +88,7 @@ fn a_mistake_is_a_step_that_the_refined_specification_does_not_allow() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_run_is_compared_with_the_refined_specification() {
     let folder = folder("simulated-refinement");
     with(&folder, "voting", ("2 * bag-size some > bag-size acceptors", "2 * bag-size some >= 2"));
@@ -101,6 +104,7 @@ fn a_run_is_compared_with_the_refined_specification() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_configuration_belongs_to_the_specification_that_begins_its_name() {
     let folder = folder("several-specifications");
     let copy = |from: &str, to: &str| {

@@ -8,7 +8,6 @@ use expect_test::expect;
 use crate::command::{Ended, end_of, evc, folder, root};
 use crate::solver::has_solver;
 
-#[cfg(feature = "slow")]
 #[path = "proofs/mistakes.rs"]
 mod mistakes;
 
@@ -59,6 +58,7 @@ const RAFT: &str = "tests/specs/raft_election";
 const TOKEN_RING: &str = "tests/specs/token_ring";
 
 #[test]
+#[ignore = "slow"]
 fn a_proof_names_its_lemmas_and_assumptions() {
     if !has_solver() {
         return;
@@ -94,6 +94,7 @@ fn a_proof_names_its_lemmas_and_assumptions() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_missing_lemma_shows_the_step() {
     if !has_solver() {
         return;
@@ -109,6 +110,7 @@ fn a_missing_lemma_shows_the_step() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_violation_comes_with_its_run() {
     if !has_solver() {
         return;
@@ -122,6 +124,7 @@ fn a_violation_comes_with_its_run() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn mistakes_in_a_proof_have_their_places() {
     if !has_solver() {
         return;
@@ -181,6 +184,7 @@ fn mistakes_in_a_proof_have_their_places() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn wrong_mentions_of_spawned_machines_have_their_places() {
     if !has_solver() {
         return;
@@ -242,6 +246,7 @@ let d l : Int = variable-at "Success.Answered" l 1 ;;"#,
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_property_of_a_state_fails_at_the_step_that_changes_it() {
     if !has_solver() {
         return;
@@ -255,6 +260,7 @@ fn a_property_of_a_state_fails_at_the_step_that_changes_it() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn without_a_solver_it_says_what_to_install() {
     let files = Files::new("no solver", TOKEN_RING);
     let ended = end_of(evc(&["prove", "p.evml"]).current_dir(&files.folder).env("PATH", ""), b"");
@@ -267,6 +273,7 @@ fn without_a_solver_it_says_what_to_install() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn learned_lemmas_are_kept() {
     if !has_solver() {
         return;

@@ -53,6 +53,7 @@ fn examples() -> &'static Path {
 }
 
 #[test]
+#[ignore = "slow"]
 fn what_the_systems_promise_holds_in_storms() {
     let systems = [(RING, 100), (TWO_THIRDS, 30), (PAXOS, 10), (PAXOS_AWAY, 5), (ANERIS, 5)];
     for (system, runs) in systems {
@@ -93,6 +94,7 @@ fn verify(examples: &Path, name: &str, config: &str, options: &[&str]) -> Ended 
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_order_of_messages_keeps_what_the_systems_promise() {
     for name in ["leader-ring", "two-thirds", "paxos", "aneris"] {
         let folder = examples().join(name).display().to_string();
@@ -103,6 +105,7 @@ fn every_order_of_messages_keeps_what_the_systems_promise() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn mistakes_are_found_in_every_order_of_messages() {
     let mistakes = [
         ("leader-ring", "three", "vote = uid slf, !s.elected", "vote >= uid slf, !s.elected"),
@@ -119,7 +122,7 @@ fn mistakes_are_found_in_every_order_of_messages() {
 }
 
 #[test]
-#[cfg(feature = "slow")]
+#[ignore = "slow"]
 fn paxos_gets_what_the_voters_can_decide() {
     let verified = |examples: &Path| {
         run(&["verify", &examples.join("handover/one-slot.evml").display().to_string()])
@@ -146,42 +149,49 @@ fn broken(system: &System, right: &str, wrong: &str, runs: u32) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_leader_without_a_reason_is_found() {
     let found = broken(&RING, "vote = uid slf, !s.elected", "vote <= uid slf, !s.elected", 20);
     assert!(found.contains("guarantee declares_for_a_reason"), "{found}");
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_quorum_that_is_one_too_small_is_found() {
     let found = broken(&TWO_THIRDS, "quorum = 2 * faults + 1", "quorum = 2 * faults", 20);
     assert_eq!(found, "guarantee agreement");
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_vote_that_counts_twice_is_found() {
     let found = broken(&TWO_THIRDS, "map-values votes", "v.cmd . map-values votes", 20);
     assert_eq!(found, "guarantee agreement");
 }
 
 #[test]
+#[ignore = "slow"]
 fn an_acceptor_that_does_not_look_at_ballots_is_found() {
     let found = broken(&PAXOS, "if m.ballot below a.ballot_num then a", "if false then a", 20);
     assert!(found.contains("ordering ballots_grow"), "{found}");
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_majority_that_is_one_too_small_is_found() {
     let found = broken(&PAXOS, "2 * count > bag-size", "2 * (count + 1) > bag-size", 30);
     assert_eq!(found, "guarantee agreement");
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_leader_that_decides_again_what_acceptors_have_forgotten_is_found() {
     let found = broken(&PAXOS_AWAY, ", slot >= m.first}", "}", 5);
     assert_eq!(found, "guarantee agreement");
 }
 
 #[test]
+#[ignore = "slow"]
 fn decisions_that_are_applied_out_of_order_are_found() {
     let right = "map-put (protocol, slot) batch";
     let wrong = "map-put (turn_of order) batch";

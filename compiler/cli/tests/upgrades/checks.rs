@@ -24,6 +24,7 @@ fn check(name: &str, old: &str, new: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_rule_has_its_words() {
     let from_old = |version: Version| check(&format!("{version:?}"), &Old.text(), &version.text());
     let said = [Tidied, New, Retyped, Reduced, Bodies].map(from_old).concat();
@@ -55,6 +56,7 @@ fn each_rule_has_its_words() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn other_changes_are_refused_or_warned_of() {
     let old = Old.text();
     let changed = |name, edits: &[(&str, &str)]| check(name, &old, &edited(&old, edits));
@@ -95,6 +97,7 @@ fn other_changes_are_refused_or_warned_of() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_carry_has_to_fit_both_versions() {
     let old = Old.text();
     let changed = |name, edits: &[(&str, &str)]| check(name, &old, &edited(&old, edits));

@@ -16,6 +16,7 @@ fn noted(node: &Node, last: &str) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_message_that_the_other_side_lacks_is_counted_and_not_sent() {
     for (before, after) in ENGINES {
         let site = Site::new(&format!("mixed {before:?} {after:?}"));
@@ -44,6 +45,7 @@ fn a_message_that_the_other_side_lacks_is_counted_and_not_sent() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_order_of_declarations_does_not_matter() {
     for (before, after) in ENGINES {
         let site = Site::new(&format!("order {before:?} {after:?}"));
@@ -56,6 +58,7 @@ fn the_order_of_declarations_does_not_matter() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn both_sides_refuse_and_name_a_message_with_two_bodies() {
     for (before, after) in ENGINES {
         let site = Site::new(&format!("bodies {before:?} {after:?}"));
@@ -65,6 +68,7 @@ fn both_sides_refuse_and_name_a_message_with_two_bodies() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_third_version_is_refused() {
     let site = Site::new("third");
     let a = site.start("a", Engine::Interp, Old, None);
@@ -77,6 +81,7 @@ fn switch(site: &Site, timeout: &str) -> Ended {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_switch_reaches_all_nodes_or_none_and_closes_the_way_back() {
     for (before, after) in ENGINES {
         let site = Site::new(&format!("switch {before:?} {after:?}"));
@@ -107,6 +112,7 @@ fn a_switch_reaches_all_nodes_or_none_and_closes_the_way_back() {
 
 /// The old node has no folder that would keep it from starting.
 #[test]
+#[ignore = "slow"]
 fn an_old_node_that_starts_during_a_switch_never_meets_one_that_has_it() {
     for round in 0..6 {
         let site = Site::new(&format!("race {round}"));

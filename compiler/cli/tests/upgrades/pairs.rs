@@ -118,6 +118,7 @@ fn run(folder: &Path, arguments: &[&str]) -> Ended {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_check_the_start_and_a_model_agree() {
     let count = std::env::var("EVC_PAIRS").map_or(PAIRS, |text| text.parse().expect("a number"));
     let a = free_port();

@@ -50,6 +50,7 @@ fn adds(node: &Node, folder: &Path, total: i64) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_same_specification_goes_on() {
     for (data, sum) in FOLDERS {
         let folder = copy(data, "same");
@@ -59,6 +60,7 @@ fn the_same_specification_goes_on() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_new_version_takes_over_if_it_is_told_the_old_one() {
     for (data, sum) in FOLDERS {
         let folder = copy(data, "new");

@@ -23,6 +23,7 @@ main ((start o begin'base) || (tell o vow'base) || (hand o (pass'base, Vows))) @
 ";
 
 #[test]
+#[ignore = "slow"]
 fn a_signed_value_of_the_old_version_is_passed_on_by_the_new_one() {
     let folder = folder("upgrades/signed");
     let run = |arguments: &[&str]| {

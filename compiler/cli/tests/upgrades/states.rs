@@ -35,6 +35,7 @@ fn has_taken_over(site: &Site, node: &Node) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_stored_state_is_taken_over_by_the_names_of_its_parts() {
     for (before, after) in ENGINES {
         let (site, node) = used(&format!("stored {before:?} {after:?}"), before, &[]);
@@ -59,6 +60,7 @@ fn a_stored_state_is_taken_over_by_the_names_of_its_parts() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn only_the_old_version_repeats_its_events() {
     for (before, after) in ENGINES {
         let (site, mut node) = used(&format!("killed {before:?} {after:?}"), before, &[]);
@@ -86,6 +88,7 @@ fn only_the_old_version_repeats_its_events() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn comments_layout_order_and_claims_are_no_new_version() {
     for (before, after) in ENGINES {
         let (site, mut node) = used(&format!("tidied {before:?} {after:?}"), before, &[]);
@@ -97,6 +100,7 @@ fn comments_layout_order_and_claims_are_no_new_version() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_refusal_names_what_does_not_fit_and_the_old_version_goes_on() {
     let mut said = BTreeSet::new();
     for (before, after) in ENGINES {
@@ -128,6 +132,7 @@ fn a_refusal_names_what_does_not_fit_and_the_old_version_goes_on() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_log_says_beforehand_which_nodes_fit() {
     let (site, mut node) = used("log", Engine::Interp, &["freeze"]);
     node.kill();

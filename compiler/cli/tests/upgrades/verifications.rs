@@ -38,6 +38,7 @@ fn verify(name: &str, old: Option<&str>, new: &str, messages: &[&str], options: 
 const CANDIDATES: &[&str] = &["n1 stand", "n2 stand", "n3 stand"];
 
 #[test]
+#[ignore = "slow"]
 fn the_chair_changes_safely_only_in_two_steps() {
     let last = edited(CHAIR, &[("{first}", "{last}"), ("who = first", "who = last")]);
     let both = edited(CHAIR, &[("{first}", "{first; last}"), ("who = first", "heard = 2")]);
@@ -79,6 +80,7 @@ const COUNTER: &str = "specification counter\nparameter nodes : Loc Bag\nparamet
     main Answer @ nodes\n";
 
 #[test]
+#[ignore = "slow"]
 fn claims_observe_the_values_that_a_takeover_gives() {
     let writes = "class Writes = State (\\slf. 0, \\slf. \\(). \\n. n + 2, add'base) ;;\n\
         let twice : Prop = forall e : Event. forall s w : Int.\n\
@@ -127,6 +129,7 @@ fn claims_observe_the_values_that_a_takeover_gives() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_switch_is_sent_when_all_nodes_are_new() {
     let old = "specification ping\nparameter nodes : Loc Bag\nparameter user : Loc\n\
         internal ping : Unit\noutput surprised : Unit\n\
@@ -156,6 +159,7 @@ fn the_switch_is_sent_when_all_nodes_are_new() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn the_takeover_is_an_event_for_a_version_that_declares_it() {
     let new = edited(
         COUNTER,

@@ -40,6 +40,7 @@ fn plant(path: &str, config: &str, mistakes: &[(&str, &str, &str)]) {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_mistake_in_automaton_is_proved() {
     let mistakes = [
         ("one_leader", "e1 = location", "e1 <> location"),
@@ -53,6 +54,7 @@ fn no_mistake_in_automaton_is_proved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_mistake_in_bakery_is_proved() {
     let mistakes =
         [("visits_grow", "(visit + 1,", "(visit - 1,"), ("visits_rise", "(visit + 1,", "(visit,")];
@@ -60,6 +62,7 @@ fn no_mistake_in_bakery_is_proved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_mistake_in_commit_is_proved() {
     let mistakes = [
         (
@@ -79,6 +82,7 @@ fn no_mistake_in_commit_is_proved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_mistake_in_leader_ring_is_proved() {
     let mistakes = [
         ("leaders_vote", ":= false},", ":= true},"),
@@ -98,6 +102,7 @@ fn no_mistake_in_leader_ring_is_proved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_mistake_in_paxos_synod_is_proved() {
     let mistakes = [
         ("accepted_promised", "(if promised", "(if true or promised"),
@@ -107,6 +112,7 @@ fn no_mistake_in_paxos_synod_is_proved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_mistake_in_ping_pong_is_proved() {
     let mistakes = [
         ("full", " if set-size", " if true or set-size"),
@@ -119,6 +125,7 @@ fn no_mistake_in_ping_pong_is_proved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_mistake_in_raft_election_is_proved() {
     let mistakes = [
         ("terms_positive", "((term + 1,", "((term - 1,"),
@@ -132,6 +139,7 @@ fn no_mistake_in_raft_election_is_proved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_mistake_in_ricart_agrawala_is_proved() {
     let mistakes = [
         ("clock_ahead", "(clock + 1,", "(clock - 1,"),
@@ -145,6 +153,7 @@ fn no_mistake_in_ricart_agrawala_is_proved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_mistake_in_token_ring_is_proved() {
     let mistakes = [
         ("tickets_rise", "ticket > last", "ticket < last"),
@@ -158,6 +167,7 @@ fn no_mistake_in_token_ring_is_proved() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn no_mistake_in_two_phase_commit_is_proved() {
     let mistakes = [
         ("stable", "  if map-has txn log", "  if false & map-has txn log"),
