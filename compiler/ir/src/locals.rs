@@ -1,42 +1,18 @@
-//! The local variables of an action: which ones it binds, and how to renumber them.
+//! Local variables: which ones code binds, and how to copy and renumber them.
 
 use std::collections::BTreeMap;
 
-use crate::expr::{Expr, ExprKind, Pat};
-use crate::system::{Action, Local, LocalId, Stmt, StmtKind, System};
-use crate::visit;
+use crate::system::{Action, Local, LocalId, System};
 
+mod copy;
+mod rename;
 mod separate;
 
+pub use copy::{copy_block, copy_expr};
+pub use rename::{
+    bound_in_action, bound_in_block, bound_in_expr, rename_block, rename_expr, rename_pat,
+};
 pub use separate::separate;
-
-type Rename<'a> = &'a dyn Fn(LocalId) -> LocalId;
-
-/// Calls `f` on every local that an expression binds.
-pub fn bound_in_expr(expr: &Expr, f: &mut dyn FnMut(LocalId)) {
-    visit::each(expr, &mut |part| {
-        visit::patterns(part).into_iter().for_each(|pat| visit::bound(pat, f));
-    });
-}
-
-/// Calls `f` on every local that a block binds.
-pub fn bound_in_block(block: &[Stmt], f: &mut dyn FnMut(LocalId)) {
-    visit::each_stmt(block, &mut |stmt| {
-        visit::stmt_patterns(stmt).into_iter().for_each(|pat| visit::bound(pat, f));
-        if let StmtKind::Step { into: Some(id), .. } = stmt.kind {
-            f(id);
-        }
-        visit::exprs(stmt).into_iter().for_each(|expr| bound_in_expr(expr, f));
-    });
-}
-
-/// Calls `f` on every local that an action binds.
-pub fn bound_in_action(action: &Action, f: &mut dyn FnMut(LocalId)) {
-    visit::bound(&action.pattern, f);
-    let keys = action.key.iter().map(|(_, value)| value);
-    keys.chain(&action.guard).for_each(|expr| bound_in_expr(expr, f));
-    bound_in_block(&action.body, f);
-}
 
 /// Numbers all locals of a system in the order in which they are bound, and removes unbound ones.
 /// In an action, each binding then has a local of its own, so passes may move it anywhere. Systems
@@ -98,35 +74,4 @@ pub fn compact(action: &mut Action) {
     keys.chain(&mut action.guard).for_each(|expr| rename_expr(expr, &new_id));
     rename_block(&mut action.body, &new_id);
     action.locals = order.kept(&action.locals);
-}
-
-/// Renumbers the locals in a pattern.
-pub fn rename_pat(pat: &mut Pat, new_id: Rename<'_>) {
-    match pat {
-        Pat::Wild => {}
-        Pat::Local(id) => *id = new_id(*id),
-        Pat::Tuple(parts) => parts.iter_mut().for_each(|part| rename_pat(part, new_id)),
-    }
-}
-
-/// Renumbers the locals that an expression binds or reads.
-pub fn rename_expr(expr: &mut Expr, new_id: Rename<'_>) {
-    visit::each_mut(expr, &mut |part| {
-        if let ExprKind::Local(id) | ExprKind::Lazy(id) = &mut part.kind {
-            *id = new_id(*id);
-        }
-        visit::patterns_mut(part).into_iter().for_each(|pat| rename_pat(pat, new_id));
-    });
-}
-
-/// Renumbers the locals that a block binds or reads.
-pub fn rename_block(body: &mut [Stmt], new_id: Rename<'_>) {
-    for stmt in body {
-        visit::exprs_mut(stmt).into_iter().for_each(|expr| rename_expr(expr, new_id));
-        visit::stmt_patterns_mut(stmt).into_iter().for_each(|pat| rename_pat(pat, new_id));
-        if let StmtKind::Step { into: Some(id), .. } = &mut stmt.kind {
-            *id = new_id(*id);
-        }
-        visit::blocks_mut(stmt).into_iter().for_each(|block| rename_block(block, new_id));
-    }
 }

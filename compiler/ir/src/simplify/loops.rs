@@ -11,21 +11,27 @@
 use std::collections::BTreeMap;
 
 use crate::expr::{Binary, Expr, ExprKind, Pat, Shape, Unary};
-use crate::system::{Action, LocalId, Stmt, StmtKind};
+use crate::system::{Action, Local, LocalId, Stmt, StmtKind};
 use crate::ty::Ty;
-use crate::visit;
+use crate::{locals, visit};
 
 /// Removes the intermediate collections of an action.
 pub fn run(action: &mut Action) {
     let uses = uses(&action.body);
     let reads = reads(&action.body);
     let walks = walks(&action.body);
-    let mut known = Known { uses, reads, walks, values: BTreeMap::new() };
+    let mut known =
+        Known { locals: &mut action.locals, uses, reads, walks, values: BTreeMap::new() };
     known.block(&mut action.body);
 }
 
 /// Locals that can be replaced by their values.
-struct Known {
+///
+/// The counts are those before the pass. They decide only what is worth replacing, and a local of a
+/// copy has none.
+struct Known<'a> {
+    /// The table of the action's locals.
+    locals: &'a mut Vec<Local>,
     /// The number of times that each local is read; a loop counts as several.
     uses: BTreeMap<LocalId, usize>,
     /// The number of expressions that read each local.
@@ -35,7 +41,7 @@ struct Known {
     values: BTreeMap<LocalId, Expr>,
 }
 
-impl Known {
+impl Known<'_> {
     fn block(&mut self, block: &mut Vec<Stmt>) {
         let mut kept = Vec::with_capacity(block.len());
         let mut rest: Vec<Stmt> = block.drain(..).rev().collect();
@@ -50,7 +56,7 @@ impl Known {
                     self.values.insert(id, value);
                 }
                 StmtKind::For(pat, source, body) => {
-                    match over(pat, source, body, stmt.span) {
+                    match self.over(pat, source, body, stmt.span) {
                         // Process the result again, because it may contain definitions.
                         Ok(stmts) => rest.extend(stmts.into_iter().rev()),
                         Err(kind) => {
@@ -70,9 +76,53 @@ impl Known {
         *block = kept;
     }
 
+    /// Replaces a loop over a simple source by other statements. Returns the unchanged loop as an error
+    /// if that is impossible.
+    fn over(
+        &mut self,
+        pat: Pat,
+        source: Expr,
+        body: Vec<Stmt>,
+        span: evc_base::Span,
+    ) -> Result<Vec<Stmt>, Box<StmtKind>> {
+        let stmt = |kind| Stmt { kind, span };
+        let loops = |source: Expr| vec![stmt(StmtKind::For(pat.clone(), source, body.clone()))];
+        match source.kind {
+            ExprKind::Bag(mut parts) | ExprKind::List(mut parts) if parts.len() <= 1 => {
+                let Some(part) = parts.pop() else { return Ok(Vec::new()) };
+                let mut stmts = vec![stmt(StmtKind::Let(pat, part))];
+                stmts.extend(body);
+                Ok(stmts)
+            }
+            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => Ok(loops(*inner)),
+            ExprKind::Let(outer, value, inner) => {
+                let mut stmts = vec![stmt(StmtKind::Let(outer, *value))];
+                stmts.extend(loops(*inner));
+                Ok(stmts)
+            }
+            ExprKind::If(condition, yes, no) if is_nothing(&no) => {
+                Ok(vec![stmt(StmtKind::If(*condition, loops(*yes), Vec::new()))])
+            }
+            ExprKind::If(condition, yes, no) if is_nothing(&yes) => {
+                Ok(vec![stmt(StmtKind::If(*condition, Vec::new(), loops(*no)))])
+            }
+            ExprKind::Each(outer, first, inner) if !inner.may_fault() => {
+                Ok(vec![stmt(StmtKind::For(outer, *first, loops(*inner)))])
+            }
+            ExprKind::Binary(Binary::Append, first, rest)
+                if is_short(&body) && !rest.may_fault() =>
+            {
+                let mut stmts = loops(*first);
+                stmts.extend(loops(*rest));
+                Ok(stmts)
+            }
+            kind => Err(StmtKind::For(pat, Expr { kind, ..source }, body).into()),
+        }
+    }
+
     /// Whether a local can be replaced by its value everywhere.
     fn is_needless(&self, id: LocalId, value: &Expr) -> bool {
-        let once = self.uses.get(&id).is_none_or(|uses| *uses <= 1);
+        let once = self.uses.get(&id) == Some(&1);
         let stays = |kind: &ExprKind| matches!(kind, ExprKind::Childless(_) | ExprKind::Lazy(_));
         is_cheap(value)
             || is_concatenation(value) && self.walks.get(&id) == self.reads.get(&id)
@@ -102,9 +152,11 @@ impl Known {
 
     fn expr(&mut self, expr: &mut Expr) {
         if let ExprKind::Local(id) = expr.kind
-            && let Some(value) = self.values.get(&id)
+            && let Some(value) = self.values.get_mut(&id)
         {
-            *expr = value.clone();
+            // The first read gets the original, whose locals have counts.
+            let copy = locals::copy_expr(value, self.locals);
+            *expr = std::mem::replace(value, copy);
             return;
         }
         visit::parts_mut(expr).into_iter().for_each(|part| self.expr(part));
@@ -232,47 +284,6 @@ fn each(pat: Pat, source: Expr, body: Expr, ty: Ty, span: evc_base::Span) -> Exp
         kind => loops(Expr { kind, ..source }),
     };
     Expr::new(kind, ty, span)
-}
-
-/// Replaces a loop over a simple source by other statements. Returns the unchanged loop as an error
-/// if that is impossible.
-fn over(
-    pat: Pat,
-    source: Expr,
-    body: Vec<Stmt>,
-    span: evc_base::Span,
-) -> Result<Vec<Stmt>, Box<StmtKind>> {
-    let stmt = |kind| Stmt { kind, span };
-    let loops = |source: Expr| vec![stmt(StmtKind::For(pat.clone(), source, body.clone()))];
-    match source.kind {
-        ExprKind::Bag(mut parts) | ExprKind::List(mut parts) if parts.len() <= 1 => {
-            let Some(part) = parts.pop() else { return Ok(Vec::new()) };
-            let mut stmts = vec![stmt(StmtKind::Let(pat, part))];
-            stmts.extend(body);
-            Ok(stmts)
-        }
-        ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => Ok(loops(*inner)),
-        ExprKind::Let(outer, value, inner) => {
-            let mut stmts = vec![stmt(StmtKind::Let(outer, *value))];
-            stmts.extend(loops(*inner));
-            Ok(stmts)
-        }
-        ExprKind::If(condition, yes, no) if is_nothing(&no) => {
-            Ok(vec![stmt(StmtKind::If(*condition, loops(*yes), Vec::new()))])
-        }
-        ExprKind::If(condition, yes, no) if is_nothing(&yes) => {
-            Ok(vec![stmt(StmtKind::If(*condition, Vec::new(), loops(*no)))])
-        }
-        ExprKind::Each(outer, first, inner) if !inner.may_fault() => {
-            Ok(vec![stmt(StmtKind::For(outer, *first, loops(*inner)))])
-        }
-        ExprKind::Binary(Binary::Append, first, rest) if is_short(&body) && !rest.may_fault() => {
-            let mut stmts = loops(*first);
-            stmts.extend(loops(*rest));
-            Ok(stmts)
-        }
-        kind => Err(StmtKind::For(pat, Expr { kind, ..source }, body).into()),
-    }
 }
 
 /// Whether the body of a loop is short enough to be duplicated: it sends one message.
