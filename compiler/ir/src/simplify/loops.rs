@@ -113,7 +113,7 @@ impl Known<'_> {
                 if is_short(&body) && !rest.may_fault() =>
             {
                 let mut stmts = loops(*first);
-                stmts.extend(loops(*rest));
+                stmts.extend(locals::copy_block(&loops(*rest), self.locals));
                 Ok(stmts)
             }
             kind => Err(StmtKind::For(pat, Expr { kind, ..source }, body).into()),
