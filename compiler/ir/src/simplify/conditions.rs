@@ -104,14 +104,19 @@ fn write(expr: &mut Expr) {
 fn absorbed(a: &Expr, b: &Expr) -> Option<ExprKind> {
     let mut parts = Vec::new();
     disjuncts(a, &mut parts);
-    let adds = |part: &&Expr| part.may_fault() || !has_conjunct(part, b);
+    // A part protects those after it: they are not evaluated if it holds.
+    let protects = |part: &Expr| {
+        let from_part = parts.iter().skip_while(|other| !std::ptr::eq(**other, part));
+        from_part.copied().any(Expr::may_fault)
+    };
+    let adds = |part: &&Expr| protects(part) || !has_conjunct(part, b);
     if !b.may_fault() && parts.iter().any(|part| !adds(part)) {
         let or = |one: Expr, other: Expr| {
             let ty = one.ty.clone();
             let span = one.span;
             Expr::new(ExprKind::Or(one.into(), other.into()), ty, span)
         };
-        let left = parts.into_iter().filter(adds).cloned().reduce(or);
+        let left = parts.iter().copied().filter(adds).cloned().reduce(or);
         return Some(left.map_or_else(|| b.kind.clone(), |left| or(left, b.clone()).kind));
     }
     let holds_anyway = |part: &&Expr| !part.may_fault() && has_conjunct(b, part);
