@@ -1,11 +1,10 @@
 //! The language as a corpus: programs that are accepted, each with the types it has, and programs
 //! that are rejected or warned of, each with all that is said about it.
 //!
-//! A file of `language/accepted`, `language/rejected` or `language/faulting` holds the cases of a
-//! topic. A case is a line `==== NAME`, a program, further texts that it includes under lines
-//! `---- file NAME.evml`, and under a line `----` what the compiler makes of it; if it faults, what
-//! every engine does. `UPDATE_EXPECT=1 cargo test -p evc-tests
-//! --test language` writes the last part anew.
+//! A file in a folder of `language` holds the cases of a topic. A case is a line `==== NAME`, a
+//! program, further texts that it includes under lines `---- file NAME.evml`, and under a line
+//! `----` what the compiler makes of it; in `faulting` and `passes`, what every engine does.
+//! `UPDATE_EXPECT=1 cargo test -p evc-tests --test language` writes the last part anew.
 
 #[path = "language/cases.rs"]
 mod cases;
@@ -150,6 +149,12 @@ fn rejected_programs_are_answered_with_these_findings() {
 fn every_engine_gives_these_results_and_faults() {
     let count = check("faulting", |case| engines::outcomes(&analyse(case)));
     assert!(count >= 12, "the corpus has {count} programs that fault");
+}
+
+#[test]
+fn the_passes_keep_these_results_and_faults() {
+    let count = check("passes", |case| engines::outcomes(&analyse(case)));
+    assert!(count >= 9, "the corpus has {count} programs for the passes");
 }
 
 #[test]

@@ -110,7 +110,7 @@ fn written() -> Vec<Program> {
             programs.push(Program { key: name.to_owned(), texts });
         }
     }
-    for path in entries(Path::new("language/accepted")) {
+    for path in ["language/accepted", "language/passes"].map(Path::new).map(entries).concat() {
         let (_, cases) = cases::cases(&read(&path));
         let file = path.file_stem().and_then(|name| name.to_str()).expect("names are text");
         programs.extend(
