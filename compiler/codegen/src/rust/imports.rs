@@ -113,7 +113,7 @@ impl Found {
                         }
                         _ => false,
                     };
-                    let words = if is(before(1), '.') {
+                    let words = if is(before(1), '.') && !is(before(2), '.') {
                         &mut self.methods
                     } else if is(before(1), ':') && is(before(2), ':') {
                         continue;
