@@ -6,13 +6,14 @@ use crate::digest::Digest;
 use crate::function::Function;
 use crate::header::{Header, Tok};
 use crate::loc::Loc;
-use crate::map::Map;
 use crate::signed::Signed;
 
+pub mod map;
 pub(crate) mod record;
 #[cfg(test)]
 mod tests;
 
+use map::Map;
 use record::{Fields, Record};
 
 /// A value of any evml type.
