@@ -107,7 +107,7 @@ fn ordered_map() -> Value {
         })
     });
     Value::tuple([
-        binary(|a, b| Value::Bool(a == b)),
+        binary(|a, b| Value::Bool(a.equals(&b) == Some(true))),
         keyed(|key, map| map::find(key, &map).to_value()),
         keyed(|key, map| Value::Bool(map.get(key).is_some())),
         Value::Map(Map::EMPTY),

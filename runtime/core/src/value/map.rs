@@ -17,6 +17,7 @@ use std::sync::Arc;
 use crate::sum::Sum;
 
 mod iter;
+mod key;
 mod node;
 #[cfg(test)]
 mod tests;
@@ -33,7 +34,8 @@ use window::Window;
 const WINDOW_FROM: usize = 32;
 
 /// A finite map, ordered by key. Cloning takes constant time, and changing an entry at most
-/// logarithmic time.
+/// logarithmic time. Keys of type [`Value`](crate::Value) are equal if only the order of their bags
+/// differs.
 pub struct Map<K, V> {
     len: usize,
     root: Root<K, V>,
@@ -91,7 +93,7 @@ impl<K: Ord + 'static, V> Map<K, V> {
 }
 
 impl<K: Ord + Clone + 'static, V: Clone> Map<K, V> {
-    /// Sets the value of a key and returns the old one.
+    /// Sets the value of a key and returns the old value. The key replaces an equal one.
     #[inline(always)]
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
         let is_integer = window::is_integer::<K>();

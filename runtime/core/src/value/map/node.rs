@@ -3,6 +3,8 @@
 use std::cmp::Ordering;
 use std::sync::Arc;
 
+use super::key::order;
+
 /// How many entries a leaf has at most, and how many children a branch. A change of a shared map
 /// copies one node of each level, so larger nodes would cost more in copying than they save in
 /// levels.
@@ -61,23 +63,23 @@ pub fn unshared<T: Clone>(value: &mut Arc<T>) -> &mut T {
 
 /// The position of a key in a leaf, or where it would be inserted.
 #[inline]
-fn search<K: Ord, V>(entries: &[(K, V)], key: &K) -> Result<usize, usize> {
+fn search<K: Ord + 'static, V>(entries: &[(K, V)], key: &K) -> Result<usize, usize> {
     let Some(((last, _), others)) = entries.split_last() else { return Err(0) };
-    match last.cmp(key) {
+    match order(last, key) {
         Ordering::Less => Err(entries.len()),
         Ordering::Equal => Ok(others.len()),
-        Ordering::Greater => others.binary_search_by(|(other, _)| other.cmp(key)),
+        Ordering::Greater => others.binary_search_by(|(other, _)| order(other, key)),
     }
 }
 
 /// The value of a key in a leaf.
-fn value<'e, K: Ord, V>(entries: &'e [(K, V)], key: &K) -> Option<&'e V> {
+fn value<'e, K: Ord + 'static, V>(entries: &'e [(K, V)], key: &K) -> Option<&'e V> {
     let place = search(entries, key).ok()?;
     entries.get(place).map(|(_, value)| value)
 }
 
 /// Sets the value of a key in a leaf; returns the old value and the node that was split off.
-fn insert<K: Ord + Clone, V>(
+fn insert<K: Ord + Clone + 'static, V>(
     entries: &mut Vec<(K, V)>,
     key: K,
     value: V,
@@ -85,7 +87,7 @@ fn insert<K: Ord + Clone, V>(
     let place = match search(entries, &key) {
         Ok(place) => {
             let entry = entries.get_mut(place);
-            return (entry.map(|(_, old)| std::mem::replace(old, value)), None);
+            return (entry.map(|old| std::mem::replace(old, (key, value)).1), None);
         }
         Err(place) => place,
     };
@@ -94,7 +96,7 @@ fn insert<K: Ord + Clone, V>(
 }
 
 /// Removes a key of a leaf.
-fn remove<K: Ord, V>(entries: &mut Vec<(K, V)>, key: &K) -> Option<V> {
+fn remove<K: Ord + 'static, V>(entries: &mut Vec<(K, V)>, key: &K) -> Option<V> {
     let place = search(entries, key).ok()?;
     Some(entries.remove(place).1)
 }
@@ -148,16 +150,16 @@ impl<K, V> Node<K, V> {
 }
 
 /// The index of the only child of a branch that can contain `key`.
-fn child_of<K: Ord, T>(children: &[(K, T)], key: &K) -> usize {
+fn child_of<K: Ord + 'static, T>(children: &[(K, T)], key: &K) -> usize {
     match children {
         // Protocols work on their greatest keys.
-        [rest @ .., (last, _)] if rest.is_empty() || last <= key => rest.len(),
-        [_, middle @ .., _] => middle.partition_point(|(bound, _)| bound <= key),
+        [rest @ .., (last, _)] if rest.is_empty() || order(last, key).is_le() => rest.len(),
+        [_, middle @ .., _] => middle.partition_point(|(bound, _)| order(bound, key).is_le()),
         _ => unreachable!("a branch has children"),
     }
 }
 
-impl<K: Ord, V> Node<K, V> {
+impl<K: Ord + 'static, V> Node<K, V> {
     /// The value of a key.
     #[inline(never)]
     pub fn get(&self, key: &K) -> Option<&V> {
@@ -171,7 +173,7 @@ impl<K: Ord, V> Node<K, V> {
     }
 }
 
-impl<K: Ord + Clone, V: Clone> Node<K, V> {
+impl<K: Ord + Clone + 'static, V: Clone> Node<K, V> {
     /// Sets the value of a key; returns the old value and the node that was split off.
     pub fn insert(&mut self, key: K, value: V) -> (Option<V>, Split<K, V>) {
         let children = match self {

@@ -4,6 +4,7 @@
 
 use std::sync::Arc;
 
+use super::key::{is_same, order};
 use super::node::{self, FULL, Node, Split, unshared};
 
 /// The root of a tree, if it ever had entries. A leaf at the root may be empty.
@@ -37,20 +38,20 @@ impl<K, V> Tree<K, V> {
     }
 }
 
-impl<K: Ord, V> Tree<K, V> {
+impl<K: Ord + 'static, V> Tree<K, V> {
     /// The value of a key.
     #[inline]
     pub fn get(&self, key: &K) -> Option<&V> {
         match self.0.as_deref()? {
             Node::Leaf(entries) if entries.len() <= node::SHORT => {
-                entries.iter().find(|(other, _)| other == key).map(|(_, value)| value)
+                entries.iter().find(|(other, _)| is_same(other, key)).map(|(_, value)| value)
             }
             root => root.get(key),
         }
     }
 }
 
-impl<K: Ord + Clone, V: Clone> Tree<K, V> {
+impl<K: Ord + Clone + 'static, V: Clone> Tree<K, V> {
     /// Sets the value of a key and returns the old one.
     #[inline(never)]
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
@@ -63,7 +64,8 @@ impl<K: Ord + Clone, V: Clone> Tree<K, V> {
         match unshared(root) {
             // Most keys are inserted behind all others.
             Node::Leaf(entries)
-                if entries.len() < FULL && entries.last().is_none_or(|(last, _)| *last < key) =>
+                if entries.len() < FULL
+                    && entries.last().is_none_or(|(last, _)| order(last, &key).is_lt()) =>
             {
                 entries.push((key, value));
                 None
@@ -97,7 +99,7 @@ impl<K: Ord + Clone, V: Clone> Tree<K, V> {
 }
 
 #[inline(never)]
-fn insert_anywhere<K: Ord + Clone, V: Clone>(
+fn insert_anywhere<K: Ord + Clone + 'static, V: Clone>(
     root: &mut Arc<Node<K, V>>,
     key: K,
     value: V,
