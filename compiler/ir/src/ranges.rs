@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use smol_str::SmolStr;
 
-use crate::expr::{Binary, Expr, ExprKind, Fold, Pat, Primitive, Shape, Unary};
+use crate::expr::{Binary, Expr, ExprKind, Fold, FoldKind, Pat, Primitive, Shape, Unary};
 use crate::system::{FunctionId, LocalId, Stmt, StmtKind, System, TypeKind};
 use crate::ty::Ty;
 use crate::visit;
@@ -21,6 +21,9 @@ use crate::visit;
 /// A computer has less than 2^48 bytes of memory, and each element of a list takes at least one,
 /// unless its type has only one value.
 const ELEMENTS_MAX: u64 = 1 << 48;
+
+/// The maximum number of steps of a loop whose state is bounded.
+const TURNS_MAX: u64 = 2 * ELEMENTS_MAX;
 
 /// The maximum that a loop may add to its state for each element.
 const STEP_MAX: u64 = 1 << 10;
@@ -279,22 +282,47 @@ impl Ranges {
 
     /// The bound of a fold. If the state grows by little for each element, it stays small.
     fn fold(&mut self, fold: &Fold, locals: &mut Locals) -> Size {
-        self.size(&fold.list, locals);
+        let is_short = self.is_short(&fold.list, locals);
         let start = self.size(&fold.start, locals);
         self.loops += 1;
-        let state = match assumed(&start) {
-            Size::Any => Size::Any,
-            _ if self.loops > TRIALS_MAX || !has_size(&fold.list.ty, &self.large) => Size::Any,
-            assumed => {
-                let outer = std::mem::replace(&mut self.trial, true);
-                let made = self.step(fold, assumed.clone(), locals);
-                self.trial = outer;
-                confirmed(&assumed, &made)
-            }
-        };
+        // The step and the result of a writing fold are not its state.
+        let is_tried = is_short && self.loops <= TRIALS_MAX && fold.kind != FoldKind::Writing;
+        let state = if is_tried { self.invariant(fold, &start, locals) } else { Size::Any };
         self.step(fold, state.clone(), locals);
         self.loops -= 1;
         state
+    }
+
+    /// Whether a list has at most `TURNS_MAX` elements. Records which calculations in it fit.
+    fn is_short(&mut self, list: &Expr, locals: &mut Locals) -> bool {
+        match &list.kind {
+            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => self.is_short(inner, locals),
+            // A loop over consecutive integers needs no memory for them.
+            ExprKind::Primitive(Primitive::FromUpto, ends) => {
+                let ends = ends.iter().map(|end| self.size(end, locals).int().unwrap_or(u64::MAX));
+                ends.fold(0, u64::saturating_add) <= TURNS_MAX
+            }
+            _ => {
+                self.size(list, locals);
+                has_size(&list.ty, &self.large)
+            }
+        }
+    }
+
+    /// The bound of a loop's state at any time. The bound of one component may rest on that of
+    /// another, so the step is tried until it confirms all remaining assumptions.
+    fn invariant(&mut self, fold: &Fold, start: &Size, locals: &mut Locals) -> Size {
+        let outer = std::mem::replace(&mut self.trial, true);
+        let mut state = assumed(start);
+        while state != Size::Any {
+            let kept = confirmed(&state, &self.step(fold, state.clone(), locals));
+            if kept == state {
+                break;
+            }
+            state = kept;
+        }
+        self.trial = outer;
+        grown(&state)
     }
 
     fn step(&mut self, fold: &Fold, state: Size, locals: &mut Locals) -> Size {
@@ -362,14 +390,23 @@ fn assumed(start: &Size) -> Size {
     }
 }
 
-/// The bound of a loop's state at any time, if a step turns the assumed bound into `made`.
+/// The assumed bounds that remain, if a step turns them into `made`.
 fn confirmed(assumed: &Size, made: &Size) -> Size {
     match (assumed, made) {
-        (Size::Int(state), Size::Int(made)) if *made <= state + STEP_MAX => Size::Int(STATE_MAX),
+        (Size::Int(state), Size::Int(made)) if *made <= state + STEP_MAX => assumed.clone(),
         (Size::Tuple(parts), Size::Tuple(made)) if parts.len() == made.len() => {
             Size::Tuple(parts.iter().zip(made).map(|(part, made)| confirmed(part, made)).collect())
         }
         _ => Size::Any,
+    }
+}
+
+/// The bound of a loop's state after any number of steps, each of which confirms `assumed`.
+fn grown(assumed: &Size) -> Size {
+    match assumed {
+        Size::Any => Size::Any,
+        Size::Int(_) => Size::Int(STATE_MAX),
+        Size::Tuple(parts) => Size::Tuple(parts.iter().map(grown).collect()),
     }
 }
 
