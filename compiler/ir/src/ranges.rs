@@ -14,7 +14,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use smol_str::SmolStr;
 
 use crate::expr::{Binary, Expr, ExprKind, Fold, FoldKind, Pat, Primitive, Shape, Unary};
-use crate::system::{FunctionId, LocalId, Stmt, StmtKind, System, TypeKind};
+use crate::system::{FunctionId, Header, LocalId, Stmt, StmtKind, System, TypeKind};
 use crate::ty::Ty;
 use crate::visit;
 
@@ -124,6 +124,15 @@ impl Ranges {
     }
 
     fn system(&mut self, system: &System) {
+        // The engine applies these functions to the states of other versions.
+        for id in system.carries.iter().filter_map(|carry| carry.function) {
+            self.args.extend((0..system[id].params).map(|param| ((id, param), Size::Any)));
+        }
+        for message in &system.messages {
+            if let Header::Computed(header) = &message.header {
+                self.size(header, &mut Locals::new());
+            }
+        }
         for (index, function) in system.functions.iter().enumerate() {
             let id = FunctionId(index as u32);
             let args = (0..function.params).map(|param| {
@@ -159,7 +168,10 @@ impl Ranges {
                 kind => {
                     visit::exprs(stmt).into_iter().for_each(|expr| drop(self.size(expr, locals)));
                     match kind {
-                        StmtKind::For(pat, ..) => bind(pat, Size::Any, locals),
+                        StmtKind::For(..) | StmtKind::Case(..) => {
+                            let pats = visit::stmt_patterns(stmt).into_iter();
+                            pats.for_each(|pat| bind(pat, Size::Any, locals));
+                        }
                         StmtKind::Send { delay: Some(delay), .. } => self.delay(delay),
                         StmtKind::If(condition, yes, no) => {
                             let known = self.positive.len();
