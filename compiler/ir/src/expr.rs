@@ -106,7 +106,7 @@ pub enum Primitive {
     Nth,
     /// The list of the integers from the first argument, inclusive, to the second, exclusive.
     FromUpto,
-    /// Whether two values are identical: bags must also have the same order.
+    /// Whether two values have the same structure, whatever their type. Bags are multisets.
     Identical,
     /// The empty map.
     MapEmpty,

@@ -1,6 +1,6 @@
 //! Folds over lists.
 
-use evc_ir::{Expr, ExprKind, Fold, FoldKind, Pat};
+use evc_ir::{Expr, ExprKind, Fold, FoldKind, Pat, visit};
 use evc_runtime::{FaultKind, Value};
 
 use super::{Code, Compiler, elements};
@@ -79,7 +79,8 @@ impl Compiler<'_> {
         let (ExprKind::Or(found, test), Pat::Local(state)) = (&fold.step.kind, &fold.state) else {
             return None;
         };
-        if found.kind != ExprKind::Local(*state) {
+        let is_state = |kind: &ExprKind| *kind == ExprKind::Local(*state);
+        if !is_state(&found.kind) || visit::any(test, &is_state) {
             return None;
         }
         let list = self.expr(&fold.list);

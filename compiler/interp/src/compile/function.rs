@@ -59,6 +59,7 @@ impl Compiler<'_> {
         Box::new(move |frame| {
             let kept: Vec<(LocalId, Value)> =
                 free.iter().map(|id| (*id, frame.local(*id).clone())).collect();
+            let faulty = frame.scratch.faulty.clone();
             let when = if state { frame.when.to_vec() } else { Vec::new() };
             let after = if state { frame.scratch.after.clone() } else { Vec::new() };
             let compiled = frame.event.compiled.clone();
@@ -71,6 +72,9 @@ impl Compiler<'_> {
             let apply = move |argument: Value, pool: &mut Pool| -> Result<Value, Fault> {
                 let mut scratch = pool.take(locals, 0);
                 scratch.after.clone_from(&after);
+                if !faulty.is_empty() {
+                    scratch.faulty.clone_from(&faulty);
+                }
                 for (id, value) in &kept {
                     scratch.set_local(*id, value.clone());
                 }

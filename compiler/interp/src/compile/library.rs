@@ -82,7 +82,9 @@ impl Compiler<'_> {
                 let b = b(frame)?;
                 seen(frame, &a, &ill_typed)?;
                 seen(frame, &b, &ill_typed)?;
-                Ok(Value::Bool(a == b))
+                // Only a value with functions in it is not equal to itself.
+                let same = a.equals(&a).and(b.equals(&b)).and(a.equals(&b));
+                same.map(Value::Bool).ok_or_else(|| ill_typed.clone())
             }),
             Primitive::MapEmpty
             | Primitive::MapFind
