@@ -269,8 +269,10 @@ impl Checker<'_> {
                 Some((*map).clone())
             }
             (Primitive::MapEntries, [Ty::Map(key, value)]) => {
-                let entry = Ty::product(vec![(**key).clone(), (**value).clone()]);
-                Some(Ty::List(entry.into()))
+                let parts = vec![(**key).clone(), (**value).clone()];
+                // A value of an abstract type remains one component when the type is revealed.
+                let pairs = Ty::List(Ty::Tuple(parts.clone().into()).into());
+                Some(if *ty == pairs { pairs } else { Ty::List(Ty::product(parts).into()) })
             }
             (Primitive::SameLists, [decider, Ty::List(a), Ty::List(b)])
             | (Primitive::SameBags, [decider, Ty::Bag(a), Ty::Bag(b)])
