@@ -47,6 +47,7 @@ import type Map
 parameter Item, item_eq : Type * Item Deq
 parameter steps : (Int -> Int) List
 input add : Loc Bag * Item
+input all : (Msg, Int) Map
 input wide : (Int * Int * Int * Int * Int * Int * Int * Int * Int * Int * Int * Int * Int)
 output sum : Int
 class Seen = State (\\slf. map-empty, \\slf. \\(ls, x). \\seen. map-put ls 1 seen, add'base) ;;
@@ -61,8 +62,8 @@ main ((\\slf. \\x. \\seen. {sum'send slf 1}) o (add'base, Seen))
     });
     expect![[r#"
         5:11: EV0090: a parameter that holds functions in lists or the like is not generated as Rust by this version
-        7:7: EV0090: a tuple of more than 12 components is not generated as Rust by this version
-        9:14: EV0090: a map whose keys hold bags or messages is not generated as Rust by this version
+        7:7: EV0090: a map whose keys hold messages is not generated as Rust by this version
+        8:7: EV0090: a tuple of more than 12 components is not generated as Rust by this version
     "#]].assert_eq(&lines.collect::<String>());
     assert!(found.iter().all(|found| found.help.is_some()));
 }

@@ -60,6 +60,22 @@ impl Place {
 
 type Live = BTreeSet<Place>;
 
+/// The locals and fields that some expressions read.
+#[derive(Debug)]
+pub struct Reads(Live);
+
+impl Reads {
+    /// The reads of these expressions, without those of locals that they bind.
+    pub fn of<'e>(exprs: impl IntoIterator<Item = &'e Expr>) -> Self {
+        Self(exprs.into_iter().flat_map(places).collect())
+    }
+
+    /// Whether an expression is a local, or a field of one, that overlaps one of them.
+    pub fn overlaps(&self, expr: &Expr) -> bool {
+        Place::of(expr).is_some_and(|place| place.is_in(&self.0))
+    }
+}
+
 fn address(expr: &Expr) -> usize {
     std::ptr::from_ref(expr).addr()
 }

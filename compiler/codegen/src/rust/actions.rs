@@ -166,10 +166,13 @@ impl MachineContext<'_> {
         if !reads(action, &|kind| *kind == ExprKind::First) {
             scope.keys.clone_from(&action.key);
         }
-        let Changes { old, parts, .. } = Changes::of(self, action);
+        // The guard comes before the old values are saved.
+        let guard = self.guard(&scope, action);
+        let Changes { old, parts, copied, .. } = Changes::of(self, action);
         for (local, (var, index)) in parts {
             scope.is_part(local, var, index);
         }
+        copied.into_iter().for_each(|local| scope.note(local, true));
         let first: Vec<_> =
             old.into_iter().map(|var| self.kept(var, &mut scope, &mut taken)).collect();
         let known = Parts::new(action);
@@ -178,7 +181,6 @@ impl MachineContext<'_> {
             _ => (&action.body[..], None),
         };
         let body = self.block(&scope, &known, body);
-        let guard = self.guard(&scope, action);
         let args = message.map(|message| arguments(&scope, &action.pattern, message));
         let mut args: Vec<_> = args.into_iter().flatten().collect();
         let needs = Needs::of(self, action);
@@ -233,7 +235,7 @@ impl MachineContext<'_> {
     /// Returns early from a method if the action has no effect.
     fn guard(self, scope: &Scope<'_>, action: &Action) -> TokenStream {
         let guard = action.guard.as_ref().map(|guard| {
-            let negated = exprs::negated(&scope.value(guard), guard);
+            let negated = scope.negated(guard);
             quote!(if #negated { return Ok(()); })
         });
         let keys = action.key.iter().map(|(arg, value)| {
@@ -390,7 +392,7 @@ impl MachineContext<'_> {
         let other = self.block(scope, parts, no);
         // The code of the `else` branch need not begin with `if`: definitions may come first, or
         // the code may evaluate a condition only because the condition may fault.
-        let is_conditional = matches!(no, [Stmt { kind: StmtKind::If(..), .. }]);
+        let is_conditional = matches!(no, [Stmt { kind: StmtKind::If(next, ..), .. }] if scope.asked(next).is_some());
         let first = other.clone().into_iter().next();
         let chained = is_conditional && first.is_some_and(|word| word.to_string() == "if");
         match (yes.is_empty(), other.is_empty()) {

@@ -9,7 +9,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use proc_macro2::Ident;
 use quote::{ToTokens, format_ident};
 use syn::visit_mut::{self, VisitMut};
-use syn::{Expr, ExprMatch, ExprMethodCall, File, ImplItem, ImplItemFn, Item, ItemImpl, Pat};
+use syn::{
+    Expr, ExprField, ExprMatch, ExprMethodCall, File, ImplItem, ImplItemFn, Item, ItemImpl, Member,
+    Pat,
+};
 
 /// The maximum number of names that are joined for a merged method; if there are more, the method
 /// gets the first name.
@@ -103,6 +106,7 @@ impl VisitMut for Renamed {
         for arm in std::mem::take(&mut choice.arms) {
             let body = arm.body.to_token_stream().to_string();
             let calls = self.names.values().any(|name| body.contains(&format!("self . {name} (")));
+            let calls = calls && !reads_record(&arm.body);
             let same = arms
                 .iter_mut()
                 .find(|other| calls && other.body.to_token_stream().to_string() == body);
@@ -113,6 +117,24 @@ impl VisitMut for Renamed {
         }
         choice.arms = arms;
     }
+}
+
+/// Whether code reads a field of a message's body. The records of two messages may have different
+/// types, and an or-pattern could not bind both.
+fn reads_record(code: &Expr) -> bool {
+    struct Found(bool);
+
+    impl VisitMut for Found {
+        fn visit_expr_field_mut(&mut self, field: &mut ExprField) {
+            let is_local = matches!(&*field.base, Expr::Path(path) if !path.path.is_ident("self"));
+            self.0 |= is_local && matches!(field.member, Member::Named(_));
+            visit_mut::visit_expr_field_mut(self, field);
+        }
+    }
+
+    let mut found = Found(false);
+    found.visit_expr_mut(&mut code.clone());
+    found.0
 }
 
 /// An or-pattern of two patterns.

@@ -6,8 +6,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_ir::{Action, Binary, Expr, ExprKind, LocalId, Pat, Stmt, StmtKind, Trigger, VarId, visit};
+use evc_ir::{
+    Action, Binary, Expr, ExprKind, LocalId, Pat, Stmt, StmtKind, Trigger, Unary, VarId, visit,
+};
 
+use super::exprs::signed;
 use super::machine_context::MachineContext;
 use super::order::Next;
 use super::types;
@@ -22,6 +25,9 @@ pub struct Changes {
     pub old: BTreeSet<VarId>,
     /// The locals that hold a component of a variable and are generated as that component.
     pub parts: BTreeMap<LocalId, (VarId, usize)>,
+    /// The locals that a match on a variable binds, and that are read while or after the variable
+    /// changes. They cannot be references into it.
+    pub copied: BTreeSet<LocalId>,
     /// The variables that may have changed when a fault occurs.
     pub torn: BTreeSet<VarId>,
     /// Pairs of location groups: a change happens only at locations of the first group, and a later
@@ -33,11 +39,16 @@ pub struct Changes {
 impl Changes {
     /// Analyses an action of a machine.
     pub fn of(own: MachineContext<'_>, action: &Action) -> Self {
-        let late = BTreeSet::new();
-        let changes = Self::default();
-        let places = BTreeMap::new();
-        let trigger = action.trigger;
-        let mut walk = Walk { own, trigger, late, changes, place: None, places, together: false };
+        let mut walk = Walk {
+            own,
+            trigger: action.trigger,
+            late: BTreeSet::new(),
+            matched: BTreeMap::new(),
+            changes: Self::default(),
+            place: None,
+            places: BTreeMap::new(),
+            together: false,
+        };
         visit::each_stmt(&action.body, &mut |stmt| {
             if let StmtKind::Let(Pat::Tuple(pats), Expr { kind, ty, .. }) = &stmt.kind
                 && let ExprKind::When(id) | ExprKind::After(id) = kind
@@ -101,6 +112,8 @@ struct Walk<'a> {
     trigger: Trigger,
     /// The locals for components that are read after the components may have changed.
     late: BTreeSet<LocalId>,
+    /// The locals that matches on variables bind, with these variables.
+    matched: BTreeMap<LocalId, VarId>,
     changes: Changes,
     /// The condition on the location under which the current block runs.
     place: Option<Expr>,
@@ -133,8 +146,12 @@ impl Walk<'_> {
             if messages.any(|message| self.own.faults_by_itself(stmt, message)) {
                 self.tear(done);
             }
+            self.note_matched(stmt);
             match &stmt.kind {
-                StmtKind::Set(id, _) => self.change(*id, done),
+                StmtKind::Set(id, value) => {
+                    self.change(*id, done);
+                    self.note_copied(value, done);
+                }
                 StmtKind::Stop => self.change(HALTED, done),
                 StmtKind::If(condition, yes, no) if is_placement(condition) && no.is_empty() => {
                     let outer = self.place.replace(condition.clone());
@@ -151,6 +168,42 @@ impl Walk<'_> {
                 }
             }
         }
+    }
+
+    /// Records the locals that a statement binds, if it is a match on a variable or a part of one.
+    fn note_matched(&mut self, stmt: &Stmt) {
+        if let StmtKind::Case(value, _) = &stmt.kind
+            && let Some(var) = self.owner(value)
+        {
+            for pat in visit::stmt_patterns(stmt) {
+                visit::bound(pat, &mut |local| self.matched.extend([(local, var)]));
+            }
+        }
+    }
+
+    /// The variable that contains the value of an expression, if the value may be read in place.
+    fn owner(&self, value: &Expr) -> Option<VarId> {
+        match &value.kind {
+            ExprKind::When(id) => Some(*id),
+            ExprKind::Local(local) => {
+                let part = self.changes.parts.get(local).map(|(id, _)| id);
+                part.or_else(|| self.matched.get(local)).copied()
+            }
+            ExprKind::Unary(Unary::Field(_), record) => self.owner(record),
+            _ => self.owner(signed(value)?),
+        }
+    }
+
+    /// Records the locals of matches that an expression reads, if their variables have changed.
+    fn note_copied(&mut self, expr: &Expr, done: &BTreeSet<VarId>) {
+        visit::each(expr, &mut |part| {
+            if let ExprKind::Local(local) = part.kind
+                && !types::is_copy(&part.ty)
+                && self.matched.get(&local).is_some_and(|var| done.contains(var))
+            {
+                self.changes.copied.insert(local);
+            }
+        });
     }
 
     fn change(&mut self, id: VarId, done: &mut BTreeSet<VarId>) {
@@ -181,6 +234,7 @@ impl Walk<'_> {
         if self.own.context.facts.may_fault(expr) {
             self.tear(done);
         }
+        self.note_copied(expr, done);
         visit::each(expr, &mut |part| match part.kind {
             ExprKind::When(id) if done.contains(&id) => {
                 self.changes.old.insert(id);

@@ -161,7 +161,7 @@ impl Context<'_> {
                     }),
                 })
                 .collect();
-            let declaration = declaration(&def.name, name, &rows);
+            let declaration = declaration(&def.name, name, &rows, self.facts.is_key(&def.name));
             let given = self.facts.is_given(&def.name).then(|| {
                 quote! {
                     impl Parameter for #name {
@@ -211,9 +211,14 @@ struct Row<'a> {
     payload: Option<TokenStream>,
 }
 
-/// The enum of a data type, with its conversions.
-fn declaration(spec: &str, name: &Ident, rows: &[Row<'_>]) -> TokenStream {
-    let variants = rows.iter().map(|Row { constructor, variant, payload }| {
+/// The enum of a data type, with its conversions. Keys are ordered by the names of their
+/// constructors, so if `is_key`, the variants have that order.
+fn declaration(spec: &str, name: &Ident, rows: &[Row<'_>], is_key: bool) -> TokenStream {
+    let mut ordered: Vec<_> = rows.iter().collect();
+    if is_key {
+        ordered.sort_by_key(|row| row.constructor);
+    }
+    let variants = ordered.into_iter().map(|Row { constructor, variant, payload }| {
         let doc = docs([format!("`{constructor}`").as_str()]);
         let payload = payload.as_ref().map(|ty| quote!((#ty)));
         quote!(#doc #variant #payload)
@@ -287,7 +292,7 @@ impl Scope<'_> {
     pub fn construction(&self, ty: &Ty, constructor: &str, part: &Expr) -> TokenStream {
         let (variant, boxed) = self.context.variant(ty, constructor);
         match boxed {
-            None if self.context.facts.may_fault(part) => {
+            None if self.may_fault(part) => {
                 let part = self.value(part);
                 quote!({ #part; #variant })
             }
@@ -310,7 +315,7 @@ impl Scope<'_> {
         };
         let msg = match (types::components(&declared.ty), &body.kind) {
             ([], ExprKind::Unit) => quote!(Msg::#variant),
-            ([], _) if !context.facts.may_fault(body) => quote!(Msg::#variant),
+            ([], _) if !self.may_fault(body) => quote!(Msg::#variant),
             ([], _) => {
                 let body = self.value(body);
                 quote!({ #body; Msg::#variant })

@@ -24,18 +24,19 @@ pub enum Level {
     Postfix,
 }
 
-/// The negation of a condition.
-pub fn negated(tokens: &TokenStream, expr: &Expr) -> TokenStream {
-    match &expr.kind {
-        ExprKind::And(..) | ExprKind::Or(..) => quote!(!(#tokens)),
-        ExprKind::Binary(op, ..) if *op != Binary::Contains => quote!(!(#tokens)),
-        _ => quote!(!#tokens),
-    }
-}
-
 /// Code with the tightest precedence.
 pub fn tight(tokens: TokenStream) -> (TokenStream, Level) {
     (tokens, Level::Postfix)
+}
+
+/// A call, a path or a block, with its precedence.
+fn call_or_block(tokens: TokenStream) -> (TokenStream, Level) {
+    match tokens.clone().into_iter().next() {
+        Some(TokenTree::Group(first)) if first.delimiter() == Delimiter::Brace => {
+            (tokens, Level::Block)
+        }
+        _ => tight(tokens),
+    }
 }
 
 impl<'a> Scope<'a> {
@@ -47,18 +48,16 @@ impl<'a> Scope<'a> {
             return self.closure(*id, parameter, body, &value.ty);
         }
         if let (Pat::Local(id), ExprKind::Fold(fold)) = (pat, &value.kind)
-            && let (FoldKind::Forward, Pat::Local(state)) = (fold.kind, &fold.state)
+            && fold.kind == FoldKind::Forward
             && self.reads(*id)
             && self.keeps(fold).is_none()
         {
             let name = self.local(*id);
-            self.stand_for(*state, quote!(#name));
-            if let Some(changes) = self.changes(fold, &quote!(#name)) {
+            if let Some(changes) = self.changes_at(fold, &quote!(#name)) {
                 let ty = self.ty(&fold.start.ty);
                 let start = self.fitted(&fold.start);
                 return quote!(let mut #name: #ty = #start; #changes);
             }
-            self.stand_alone(*state);
         }
         if let (Pat::Tuple(parts), ExprKind::Fold(fold)) = (pat, &value.kind)
             && let Some(definition) = self.folding(parts, fold)
@@ -79,10 +78,22 @@ impl<'a> Scope<'a> {
 
     /// An owned value.
     pub fn value(&self, expr: &Expr) -> TokenStream {
-        let place = self.is_place(expr);
-        let tokens = self.place(expr);
-        let clones = place && !types::is_copy(&expr.ty) && !self.is_last(expr);
-        if clones { quote!(#tokens.clone()) } else { tokens }
+        self.owned(expr).0
+    }
+
+    /// An owned value with its precedence.
+    fn owned(&self, expr: &Expr) -> (TokenStream, Level) {
+        let (tokens, level) = self.tokens(expr);
+        let clones = self.is_place(expr) && !types::is_copy(&expr.ty) && !self.is_last(expr);
+        if clones { tight(quote!(#tokens.clone())) } else { (tokens, level) }
+    }
+
+    /// A condition as it is written, after a `!`.
+    pub fn negated(&self, condition: &Expr) -> TokenStream {
+        match self.tokens(condition) {
+            (tokens, Level::Block | Level::Unary | Level::Postfix) => quote!(!#tokens),
+            (tokens, _) => quote!(!(#tokens)),
+        }
     }
 
     /// An owned value as the last expression of a block, which may contain definitions.
@@ -112,8 +123,9 @@ impl<'a> Scope<'a> {
                 quote!(#definition #body)
             }
             _ => {
-                let value = self.value(expr);
-                match asked(expr).then(|| without_question(&value)).flatten() {
+                // After an operator, a final `?` belongs to the last operand.
+                let (value, level) = self.owned(expr);
+                match without_question(&value).filter(|_| level == Level::Postfix) {
                     Some(result) => result,
                     None => quote!(Ok(#value)),
                 }
@@ -216,7 +228,7 @@ impl<'a> Scope<'a> {
             | ExprKind::When(_)
             | ExprKind::After(_) => self.read(expr),
             ExprKind::Let(Pat::Local(id), value, body) if body.kind == ExprKind::Local(*id) => {
-                self.tokens(value)
+                self.owned(value)
             }
             ExprKind::Let(..) => {
                 let block = self.ending(expr);
@@ -243,12 +255,12 @@ impl<'a> Scope<'a> {
             }
             ExprKind::Unary(op, a) => self.unary(*op, a, expr),
             ExprKind::Binary(op, a, b) => self.binary(*op, a, b, expr),
-            ExprKind::Data(name, part) => tight(self.construction(&expr.ty, name, part)),
-            ExprKind::Message(id, body, signed) => tight(self.message(*id, body, *signed)),
+            ExprKind::Data(name, part) => call_or_block(self.construction(&expr.ty, name, part)),
+            ExprKind::Message(id, body, signed) => call_or_block(self.message(*id, body, *signed)),
             ExprKind::Primitive(primitive, args) => self.library(*primitive, args, expr),
             ExprKind::Each(pat, source, body) => self.each(pat, source, body, expr),
             ExprKind::Fold(fold) => self.fold(fold, expr),
-            ExprKind::Invoke(id, args) => tight(self.invocation(*id, args, expr.span)),
+            ExprKind::Invoke(id, args) => call_or_block(self.invocation(*id, args, expr.span)),
             ExprKind::Lambda(pat, body) => self.function(pat, body, &expr.ty),
             ExprKind::Call(function, argument) => tight(self.call(function, argument, expr.span)),
             ExprKind::Fault(reason) => tight(self.fault(reason, expr)),
@@ -316,6 +328,7 @@ impl<'a> Scope<'a> {
             Unary::IsLeft => {
                 if let ExprKind::Primitive(Primitive::MapFind, args) = &a.kind
                     && let [key, map] = &args[..]
+                    && !(self.may_fault(key) && self.may_fault(map))
                 {
                     let map = self.at(map, Level::Postfix);
                     let key = self.looked_at(key);
@@ -494,18 +507,12 @@ impl<'a> Scope<'a> {
         if equality && a.ty == Ty::Unit {
             return self.units(op, a, b);
         }
-        // An operand that never has a value gets no type from the other one.
-        let lacks = [a, b].map(literals::lacks_value);
-        if equality
-            && lacks == [false; 2]
-            && let Some(shown) = self.literal_comparison(op, a, b)
-        {
+        if equality && let Some(shown) = self.literal_comparison(op, a, b) {
             return shown;
         }
         // Both operands bind tighter than a comparison, because Rust does not chain comparisons.
-        let alone = lacks[0] || literals::is_open(b);
-        let a = self.typed(a, Level::Sum, alone);
-        let b = self.typed(b, Level::Sum, lacks[1]);
+        let a = self.typed(a, Level::Sum, literals::is_open(b));
+        let b = self.at(b, Level::Sum);
         let symbol = match op {
             Binary::Less => quote!(<),
             Binary::Greater => quote!(>),
@@ -520,7 +527,7 @@ impl<'a> Scope<'a> {
     /// A comparison of units, which are all equal. Only operands that may fault are evaluated.
     fn units(&self, op: Binary, a: &Expr, b: &Expr) -> (TokenStream, Level) {
         let result = op == Binary::Equal;
-        let operands = [a, b].into_iter().filter(|operand| self.context.facts.may_fault(operand));
+        let operands = [a, b].into_iter().filter(|operand| self.may_fault(operand));
         let operands: Vec<_> = operands.map(|operand| self.value(operand)).collect();
         match &operands[..] {
             [] => (quote!(#result), Level::Postfix),
@@ -535,11 +542,7 @@ impl<'a> Scope<'a> {
         };
         let (value, literal) = match (written(a), written(b)) {
             (false, true) => (a, b),
-            (true, false)
-                if !self.context.facts.may_fault(a) && !self.context.facts.may_fault(b) =>
-            {
-                (b, a)
-            }
+            (true, false) if !self.may_fault(a) && !self.may_fault(b) => (b, a),
             _ => return None,
         };
         let place = self.typed(value, Level::Unary, literals::is_open(literal));
@@ -616,26 +619,6 @@ pub fn has_loop(expr: &Expr) -> bool {
         ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => has_loop(inner),
         _ => false,
     }
-}
-
-/// Whether the `?` at the end of the code may belong to the expression itself, rather than to one
-/// of its parts.
-fn asked(expr: &Expr) -> bool {
-    !matches!(
-        expr.kind,
-        ExprKind::Unary(Unary::Not, _)
-            | ExprKind::And(..)
-            | ExprKind::Or(..)
-            | ExprKind::Binary(
-                Binary::Less
-                    | Binary::Greater
-                    | Binary::AtMost
-                    | Binary::AtLeast
-                    | Binary::Equal
-                    | Binary::Unequal,
-                ..
-            )
-    )
 }
 
 /// Whether code is exactly one conditional with both branches.

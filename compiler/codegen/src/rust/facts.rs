@@ -51,6 +51,8 @@ pub struct Facts {
     types: BTreeSet<SmolStr>,
     /// The declared types whose values a configuration sets.
     given: BTreeSet<SmolStr>,
+    /// The declared types that occur in the keys of maps.
+    keys: BTreeSet<SmolStr>,
     /// The record types that are needed, each with whether a configuration sets values of it.
     records: BTreeMap<Ty, bool>,
 }
@@ -68,6 +70,7 @@ impl Facts {
             params: BTreeSet::new(),
             types: BTreeSet::new(),
             given: BTreeSet::new(),
+            keys: BTreeSet::new(),
             records: BTreeMap::new(),
         };
         let recursion = Recursion::of(&system.functions);
@@ -136,6 +139,12 @@ impl Facts {
         };
         for ty in types.iter().collect::<BTreeSet<_>>() {
             named(ty, &mut self.types);
+            each_type(system, ty, &mut |part| {
+                if let Ty::Map(key, _) = part {
+                    named(key, &mut self.keys);
+                }
+                false
+            });
         }
         system.params.iter().for_each(|param| named(&param.ty, &mut self.given));
         let needed = types.iter().collect::<BTreeSet<_>>().into_iter().map(|ty| (ty, false));
@@ -161,6 +170,11 @@ impl Facts {
     /// Whether a configuration sets values of a declared type.
     pub fn is_given(&self, name: &str) -> bool {
         self.given.contains(name)
+    }
+
+    /// Whether a declared type occurs in the keys of a map.
+    pub fn is_key(&self, name: &str) -> bool {
+        self.keys.contains(name)
     }
 
     /// The record types that are needed.

@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::{Expr, ExprKind, Function, FunctionId, LocalId, Pat, Reason, Ty, visit};
 use proc_macro2::TokenStream;
-use quote::quote;
+use quote::{format_ident, quote};
 
-use super::exprs::Level;
+use super::exprs::{Level, signed};
 use super::scope::Scope;
 use super::{Context, documentation, shapes, types};
 
@@ -90,6 +90,16 @@ fn opened(function: &Function) -> (BTreeMap<LocalId, &Pat>, Option<&Expr>) {
     (patterns, Some(body))
 }
 
+/// Whether the body of a function does more with a parameter than pass it on to itself.
+fn is_needed(function: FunctionId, param: LocalId, expr: &Expr) -> bool {
+    let is_param = |expr: &Expr| expr.kind == ExprKind::Local(param);
+    let recurs = matches!(expr.kind, ExprKind::Invoke(id, _) if id == function);
+    let passes_on = |at: usize, part: &Expr| recurs && at == param.index() && is_param(part);
+    let mut parts = visit::parts(expr).into_iter().enumerate();
+    is_param(expr)
+        || parts.any(|(at, part)| !passes_on(at, part) && is_needed(function, param, part))
+}
+
 impl Scope<'_> {
     /// One iteration of a tail-recursive function that is generated as a loop: it returns a value,
     /// or assigns new values to its parameters, which are added to `changed`.
@@ -111,23 +121,8 @@ impl Scope<'_> {
                 self.block_choice(value, arms.collect())
             }
             ExprKind::Invoke(callee, args) if *callee == id => {
-                let new = args
-                    .iter()
-                    .enumerate()
-                    .filter(|(index, arg)| arg.kind != ExprKind::Local(LocalId(*index as u32)));
-                let (names, values): (Vec<_>, Vec<_>) = new
-                    .map(|(index, arg)| {
-                        changed.insert(index);
-                        let id = LocalId(index as u32);
-                        self.note(id, true);
-                        (self.local(id), self.value(arg))
-                    })
-                    .unzip();
+                let next = self.next_turn(id, args, changed);
                 let site = self.context.site(expr.span);
-                let next = match (&names[..], &values[..]) {
-                    ([name], [value]) => quote!(#name = #value;),
-                    _ => quote!((#(#names),*) = (#(#values),*);),
-                };
                 quote!(turns.next(#site)?; #next)
             }
             _ => {
@@ -137,30 +132,105 @@ impl Scope<'_> {
         }
     }
 
+    /// Assigns the arguments of a tail call to the parameters, which are added to `changed`.
+    fn next_turn(
+        &self,
+        id: FunctionId,
+        args: &[Expr],
+        changed: &mut BTreeSet<usize>,
+    ) -> TokenStream {
+        let args = args.iter().zip((0..).map(LocalId));
+        let (same, new): (Vec<_>, Vec<_>) =
+            args.partition(|(arg, param)| arg.kind == ExprKind::Local(*param));
+        // The next turn needs the parameters that keep their values.
+        let same: Vec<_> = same.into_iter().map(|(arg, _)| arg).collect();
+        let assigned = new.into_iter().map(|(arg, param)| {
+            if arg.ty != Ty::Unit && is_needed(id, param, &self.context.system[id].body) {
+                changed.insert(param.index());
+                self.note(param, true);
+                let name = self.local(param);
+                return (quote!(#name), self.before(&same, || self.value(arg)));
+            }
+            (quote!(_), self.before(&same, || self.told(arg)))
+        });
+        let (names, values): (Vec<_>, Vec<_>) = assigned.unzip();
+        match (&names[..], &values[..]) {
+            ([], []) => TokenStream::new(),
+            ([name], [value]) => quote!(#name = #value;),
+            _ => quote!((#(#names),*) = (#(#values),*);),
+        }
+    }
+
+    /// The arguments of an application. A borrowed argument lives until the application, so later
+    /// ones do not move it.
+    fn arguments(&self, id: FunctionId, args: &[Expr]) -> Vec<TokenStream> {
+        let borrowed = self.context.facts.borrowed(id);
+        let mut lent = Vec::new();
+        let args = args.iter().zip((0..).map(LocalId)).map(|(arg, param)| {
+            if !borrowed.contains(&param) {
+                return self.before(&lent, || self.value(arg));
+            }
+            let reference = self.before(&lent, || self.looked_at(arg));
+            lent.extend((self.is_place(arg) || signed(arg).is_some()).then_some(arg));
+            reference
+        });
+        args.collect()
+    }
+
     /// The application of a function of the system.
     pub fn invocation(&self, id: FunctionId, args: &[Expr], span: evc_base::Span) -> TokenStream {
         let known = self.context.facts.function(id);
         let name = self.context.names.functions.get(id.index());
         let params = known.reads_params.then(|| self.params_ref());
-        let borrowed = self.context.facts.borrowed(id);
-        let args =
-            args.iter().zip(0..).map(|(arg, index)| match borrowed.contains(&LocalId(index)) {
-                true => self.looked_at(arg),
-                false => self.value(arg),
-            });
-        let args = params.into_iter().chain(args);
-        let call = quote!(#name(#(#args),*));
+        let is_deeper = known.counts && !known.loops;
+        // The arguments are evaluated at the depth of the caller.
+        let (early, values) = match is_deeper && args.iter().any(|arg| self.may_recur(arg)) {
+            true => self.defined_arguments(id, args),
+            false => (TokenStream::new(), self.arguments(id, args)),
+        };
+        let values = params.into_iter().chain(values);
+        let call = quote!(#name(#(#values),*));
         let site = self.context.site(span);
         let placed = (known.is_placeless && !self.context.sources.is_library(span))
             .then(|| quote!(.map_err(|fault| fault.at(#site))));
-        match (known.counts && !known.loops, known.faults) {
+        match (is_deeper, known.faults) {
             (true, faults) => {
                 let call = if faults { call } else { quote!(Ok(#call)) };
-                quote!(depth::deeper(#site, || #call)#placed?)
+                let deeper = quote!(depth::deeper(#site, || #call)#placed?);
+                if early.is_empty() { deeper } else { quote!({ #early #deeper }) }
             }
             (false, true) => quote!(#call #placed?),
             (false, false) => call,
         }
+    }
+
+    /// Whether an expression may apply a recursive function.
+    fn may_recur(&self, expr: &Expr) -> bool {
+        visit::any(expr, &|kind| match kind {
+            ExprKind::Invoke(id, _) => {
+                let known = self.context.facts.function(*id);
+                known.counts || known.faults
+            }
+            ExprKind::Call(..) => true,
+            _ => false,
+        })
+    }
+
+    /// A definition of variables for the arguments of an application, and the arguments that read
+    /// these variables.
+    fn defined_arguments(&self, id: FunctionId, args: &[Expr]) -> (TokenStream, Vec<TokenStream>) {
+        let function = self.context.names.functions.get(id.index()).expect("it has a name");
+        let names: Vec<_> = (1..=args.len()).map(|n| format_ident!("{function}_{n}")).collect();
+        let values = args.iter().map(|arg| self.value(arg));
+        let definition = match &names[..] {
+            [only] => quote!(let #only = #(#values)*;),
+            names => quote!(let (#(#names),*) = (#(#values),*);),
+        };
+        let borrowed = self.context.facts.borrowed(id);
+        let read = names.iter().zip((0..).map(LocalId)).map(|(name, param)| {
+            if borrowed.contains(&param) { quote!(&#name) } else { quote!(#name) }
+        });
+        (definition, read.collect())
     }
 
     /// The definition of a function value that is only applied.
@@ -225,13 +295,10 @@ impl Scope<'_> {
         quote!(#function.call_at(#argument, #site)?)
     }
 
-    /// An expression without a value: a fault.
+    /// An expression without a value: a fault. It states its type, because few contexts do.
     pub fn fault(&self, reason: &Reason, expr: &Expr) -> TokenStream {
         let site = self.context.site(expr.span);
-        let ty = self.suffixed.get().then(|| {
-            let ty = self.ty(&expr.ty);
-            quote!(::<#ty>)
-        });
+        let ty = self.ty(&expr.ty);
         let kind = match reason {
             Reason::Raised(text) => {
                 let text = match &text.kind {
@@ -241,7 +308,7 @@ impl Scope<'_> {
                     }
                     _ => self.value(text),
                 };
-                return quote!(fault::raised #ty (#text, #site)?);
+                return quote!(fault::raised::<#ty>(#text, #site)?);
             }
             Reason::Hole => quote!(FaultKind::Hole),
             Reason::NoValue(name) => {
@@ -253,6 +320,6 @@ impl Scope<'_> {
                 quote!(FaultKind::WrongConstructor(#name.to_owned()))
             }
         };
-        quote!(fault::raise #ty (#kind, #site)?)
+        quote!(fault::raise::<#ty>(#kind, #site)?)
     }
 }

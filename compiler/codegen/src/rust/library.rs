@@ -2,7 +2,7 @@
 
 use evc_base::Span;
 use evc_ir::{Expr, ExprKind, Pat, Primitive, Ty, visit};
-use proc_macro2::TokenStream;
+use proc_macro2::{Ident, TokenStream};
 use quote::{format_ident, quote};
 
 use super::exprs::{Level, bare, tight};
@@ -54,7 +54,7 @@ impl Scope<'_> {
                 let map = self.value(map);
                 tight(quote!(map::remove(#key, #map)))
             }
-            (Primitive::MapEntries, [map]) => tight(self.entries(map)),
+            (Primitive::MapEntries, [map]) => tight(self.entries(map, &expr.ty)),
             (Primitive::SameLists | Primitive::SameBags, [decider, a, b]) => {
                 let decider = applied_parameter(decider, expr.span).unwrap_or(decider);
                 let decider = self.looked_at(decider);
@@ -111,7 +111,8 @@ impl Scope<'_> {
             || !self.is_place(source)
             || is(a) == is(b)
             || reads(other)
-            || self.context.facts.may_fault(other)
+            || self.may_fault(other)
+            || self.may_fault(yes)
             || a.ty != b.ty
         {
             return None;
@@ -126,42 +127,37 @@ impl Scope<'_> {
         Some(tight(quote!(list::count(&#source, |#name| #test)?)))
     }
 
-    /// Whether two values are identical; for bags, this includes the order.
+    /// Whether two values have the same structure.
     fn identical(&self, a: &Expr, b: &Expr) -> (TokenStream, Level) {
-        let mut has_bag = |ty: &Ty| matches!(ty, Ty::Bag(_));
-        if facts::each_type(self.context.system, &a.ty, &mut has_bag) {
+        // A type parameter may be `Value`, whose `==` depends on the order of bags.
+        let mut is_open =
+            |ty: &Ty| matches!(ty, Ty::Named(name) if self.context.data(name).is_none());
+        if facts::each_type(self.context.system, &a.ty, &mut is_open) {
             let a = self.typed(a, Level::Postfix, true);
             let b = self.typed(b, Level::Postfix, true);
-            return (quote!(#a.to_value() == #b.to_value()), Level::Compare);
+            return (quote!(#a.to_value().equals(&#b.to_value()) == Some(true)), Level::Compare);
         }
         let a = self.typed(a, Level::Unary, true);
         let b = self.at(b, Level::Unary);
         (quote!(#a == #b), Level::Compare)
     }
 
-    /// The entries of a map, as flat tuples.
-    fn entries(&self, map: &Expr) -> TokenStream {
-        let map_ty = &map.ty;
+    /// The entries of a map, as a list of type `ty`.
+    fn entries(&self, map: &Expr, ty: &Ty) -> TokenStream {
         let map = self.typed(map, Level::Postfix, true);
-        match map_ty {
-            Ty::Map(key, value) => match &**value {
-                Ty::Tuple(parts) => {
-                    let names: Vec<_> =
-                        (1..=parts.len()).map(|index| format_ident!("part{index}")).collect();
-                    let key = types::is_copy(key);
-                    let copy = |ty: &Ty| types::is_copy(ty);
-                    let key = if key { quote!(*key) } else { quote!(key.clone()) };
-                    let values = names.iter().zip(parts.iter()).map(|(name, ty)| match copy(ty) {
-                        true => quote!(*#name),
-                        false => quote!(#name.clone()),
-                    });
-                    let flat = quote!(|(key, (#(#names),*))| (#key, #(#values),*));
-                    quote!(#map.iter().map(#flat).collect::<Vec<_>>())
-                }
-                _ => quote!(map::entries(&#map)),
-            },
-            _ => quote!(map::entries(&#map)),
-        }
+        let flat = ty.element().filter(|entry| types::is_flat_entry(entry));
+        let Some([key, parts @ ..]) = flat.map(types::components) else {
+            return quote!(map::entries(&#map));
+        };
+        let copy = |name: &Ident, ty: &Ty| match types::is_copy(ty) {
+            true => quote!(*#name),
+            false => quote!(#name.clone()),
+        };
+        let names: Vec<_> = (1..=parts.len()).map(|index| format_ident!("part{index}")).collect();
+        let key = copy(&format_ident!("key"), key);
+        let values = names.iter().zip(parts).map(|(name, ty)| copy(name, ty));
+        let flat = quote!(|(key, (#(#names),*))| (#key, #(#values),*));
+        quote!(#map.iter().map(#flat).collect::<Vec<_>>())
     }
 }
 

@@ -11,6 +11,7 @@ use super::exprs::{Level, bare, tight};
 use super::imports::mentions;
 use super::scope::Scope;
 use super::types;
+use super::updates::Target;
 
 impl Scope<'_> {
     /// The source of a loop: the elements of a list or bag, by value.
@@ -62,6 +63,7 @@ impl Scope<'_> {
         let [map] = &args[..] else { return None };
         let Ty::Map(_, value) = &map.ty else { return None };
         let pat = match (pat, &**value) {
+            _ if !types::is_flat_entry(bare(list).ty.element()?) => self.pat(pat),
             (Pat::Tuple(pats), Ty::Tuple(_)) => {
                 let (key, value) = pats.split_first()?;
                 let key = self.pat(key);
@@ -95,7 +97,7 @@ impl Scope<'_> {
             ExprKind::List(parts) | ExprKind::Bag(parts) => <&[Expr; 1]>::try_from(&parts[..]).ok(),
             _ => None,
         };
-        if self.context.facts.may_fault(body) {
+        if self.may_fault(body) {
             return self.joined(expr);
         }
         let same = |expr: &Expr| match (pat, &expr.kind) {
@@ -211,9 +213,8 @@ impl Scope<'_> {
 
     /// A fold over a list.
     pub fn fold(&self, fold: &Fold, expr: &Expr) -> (TokenStream, Level) {
-        let facts = &self.context.facts;
-        let faults = facts.may_fault(&fold.step);
-        let plain = !facts.may_fault(expr);
+        let faults = self.may_fault(&fold.step);
+        let plain = !self.may_fault(expr);
         match fold.kind {
             FoldKind::Forward => {
                 if let Some(keeps) = self.keeps(fold) {
@@ -270,7 +271,7 @@ impl Scope<'_> {
             _ => return None,
         };
         if !map.is_same(&fold.start)
-            || self.context.facts.may_fault(condition)
+            || self.may_fault(condition)
             || visit::any(condition, &|kind| *kind == ExprKind::Local(*rest))
         {
             return None;
@@ -307,11 +308,25 @@ impl Scope<'_> {
         Some((quote!({ let mut #state: #ty = #start; #changes #state }), Level::Block))
     }
 
+    /// The loop of a fold that keeps its state in another place, and changes it there.
+    pub fn changes_at(&self, fold: &Fold, place: &TokenStream) -> Option<TokenStream> {
+        let Pat::Local(id) = fold.state else { return None };
+        // A function value captures a local by its name.
+        let captures = |kind: &ExprKind| match kind {
+            ExprKind::Lambda(_, body) => visit::any(body, &|kind| *kind == ExprKind::Local(id)),
+            _ => false,
+        };
+        if visit::any(&fold.step, &captures) {
+            return None;
+        }
+        self.standing_for(id, place.clone(), || self.changes(fold, place))
+    }
+
     /// The loop of a fold that changes its state in place, where the state is the given place.
-    pub fn changes(&self, fold: &Fold, place: &TokenStream) -> Option<TokenStream> {
+    fn changes(&self, fold: &Fold, place: &TokenStream) -> Option<TokenStream> {
         let Pat::Local(id) = fold.state else { return None };
         let is_state = |part: &Expr| part.kind == ExprKind::Local(id);
-        let step = self.changed(place, &is_state, &fold.step)?;
+        let step = self.changed(&Target::new(place, &is_state), &fold.step)?;
         let (element, source) = self.through(&fold.element, &fold.list);
         Some(quote!(for #element in #source { #step }))
     }

@@ -6,8 +6,8 @@
 
 use evc_ir::{Binary, Expr, ExprKind, Pat, Primitive, Ty, Unary};
 
-/// Whether an integer literal leaves the type of an expression's code open. Empty lists and bags
-/// state their types.
+/// Whether an integer literal leaves the type of an expression's code open. Faults, empty lists
+/// and empty bags state their types.
 pub fn is_open(expr: &Expr) -> bool {
     match &expr.kind {
         // The least integer is written as a constant, which has a type.
@@ -29,19 +29,6 @@ pub fn is_open(expr: &Expr) -> bool {
         ExprKind::Primitive(Primitive::Nth | Primitive::Sign | Primitive::Content, args) => {
             args.last().is_some_and(is_open)
         }
-        // Nothing determines the type of an expression without a value.
-        ExprKind::Fault(_) => true,
-        _ => false,
-    }
-}
-
-/// Whether an expression always faults.
-pub fn lacks_value(expr: &Expr) -> bool {
-    match &expr.kind {
-        ExprKind::Fault(_) => true,
-        ExprKind::Let(_, _, body) => lacks_value(body),
-        ExprKind::If(_, yes, no) => lacks_value(yes) && lacks_value(no),
-        ExprKind::Case(_, arms) => arms.iter().all(|(_, arm)| lacks_value(arm)),
         _ => false,
     }
 }

@@ -8,7 +8,7 @@ use quote::quote;
 
 use super::machine_context::MachineContext;
 use super::scope::Scope;
-use super::{docs, documentation, exprs, printable, shapes, types};
+use super::{docs, documentation, printable, shapes, types};
 
 impl MachineContext<'_> {
     /// The type of a variable: its own struct if its components have names.
@@ -127,15 +127,17 @@ impl MachineContext<'_> {
     fn made(self, ty: &TokenStream, none: &TokenStream) -> (TokenStream, TokenStream) {
         let scope = Scope::start(self);
         let placement = &self.machine.placement;
-        let present = scope.value(placement);
         let guard = match &placement.kind {
             ExprKind::Bool(true) => TokenStream::new(),
-            ExprKind::Let(..) => quote! {
-                let present = #present;
-                if !present { return #none; }
-            },
+            ExprKind::Let(..) => {
+                let present = scope.value(placement);
+                quote! {
+                    let present = #present;
+                    if !present { return #none; }
+                }
+            }
             _ => {
-                let negated = exprs::negated(&present, placement);
+                let negated = scope.negated(placement);
                 quote! { if #negated { return #none; } }
             }
         };
@@ -193,7 +195,7 @@ impl MachineContext<'_> {
                 Some(_) => "A fault in the placement, the initial state or the first offers.",
             },
         ]);
-        let shapes = shapes::in_start(self.machine);
+        let shapes = shapes::in_start(self.context, self.machine);
         let offer = offer.map(|_| quote!(node.offer(&mut Effects::new())?;));
         quote! {
             #doc
@@ -234,7 +236,7 @@ impl MachineContext<'_> {
             let reason = "one for each argument in the specification";
             quote!(#[allow(clippy::too_many_arguments, reason = #reason)])
         });
-        let shapes = shapes::in_start(self.machine);
+        let shapes = shapes::in_start(self.context, self.machine);
         let doc = optional.then_some("`None` where the specification puts nothing.");
         let doc = docs(doc);
         quote! {

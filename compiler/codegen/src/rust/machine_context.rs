@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use evc_ir::{
-    Action, Binary, ExprKind, GroupId, Machine, MachineId, ParamId, StateVar, Stmt, StmtKind,
+    Action, Binary, Expr, ExprKind, GroupId, Machine, MachineId, ParamId, StateVar, Stmt, StmtKind,
     Trigger, Ty, VarId, visit,
 };
 use proc_macro2::Ident;
@@ -134,7 +134,7 @@ impl<'a> MachineContext<'a> {
     pub fn constants(self) -> Vec<(ParamId, &'a Ident)> {
         let mut applied = BTreeSet::new();
         for action in self.machine.actions.iter().filter(|_| self.is_root()) {
-            visit::each_expr(&action.body, &mut |part| {
+            let mut see = |part: &Expr| {
                 if let ExprKind::Call(asked, argument)
                 | ExprKind::Binary(Binary::Contains, asked, argument) = &part.kind
                     && let ExprKind::Param(id) = asked.kind
@@ -142,7 +142,9 @@ impl<'a> MachineContext<'a> {
                 {
                     applied.insert(id);
                 }
-            });
+            };
+            action.guard.iter().for_each(|guard| visit::each(guard, &mut see));
+            visit::each_expr(&action.body, &mut see);
         }
         let names = &self.names.constants;
         applied.into_iter().filter_map(|id| Some((id, names.get(id.index())?))).collect()

@@ -2,51 +2,30 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_ir::{Machine, Param, StateVar, System, Ty, TypeKind};
+use evc_ir::{ExprKind, Machine, Param, StateVar, System, Ty, TypeKind, visit};
 use proc_macro2::{Ident, Span};
 use quote::format_ident;
 use syn::ext::IdentExt;
 
 use super::imports;
 
-/// Type names that modules or their imports use.
+/// Type names that modules use, besides [`imports::TYPES`].
 const TAKEN_TYPES: &[&str] = &[
-    "Bag",
-    "Map",
     "Box",
-    "Datum",
     "Default",
-    "Effects",
     "Err",
-    "Fault",
-    "FaultKind",
-    "Fixed",
-    "Function",
-    "Group",
-    "Header",
-    "Loc",
     "Messages",
     "Msg",
     "Node",
     "None",
     "Ok",
     "Option",
-    "Parameter",
     "Params",
-    "Process",
     "Reader",
-    "Real",
     "Result",
-    "Schema",
-    "SchemaError",
     "Self",
-    "Site",
     "Some",
-    "Spawned",
     "String",
-    "Sum",
-    "Tok",
-    "Value",
     "Vec",
     "WireError",
 ];
@@ -55,6 +34,7 @@ const TAKEN_TYPES: &[&str] = &[
 const TAKEN_MEMBERS: &[&str] = &[
     "begun",
     "boot",
+    "clone",
     "concerned",
     "end",
     "finish",
@@ -139,7 +119,7 @@ impl RecordNames {
         let name = if is_machine { format!("{name}_state") } else { name };
         let mut fields = Set::new(&[]);
         let fields = labels.iter().map(|field| fields.snake(field)).collect();
-        Self { ty: types.unimported(&name), fields }
+        Self { ty: types.camel(&name), fields }
     }
 }
 
@@ -168,7 +148,9 @@ impl Names {
         let mut variants = Set::new(&["Boot", "Foreign", "Self", "Signed"]);
         let mut members = Set::new(TAKEN_MEMBERS);
         let mut types = Set::new(TAKEN_TYPES);
+        types.take(imports::TYPES.iter().map(|name| (*name).to_owned()));
         let mut functions = Set::new(TAKEN_FUNCTIONS);
+        let functions: Vec<_> = system.functions.iter().map(|f| functions.snake(&f.name)).collect();
         let params = system.params.iter().map(|p| params.snake(&p.name)).collect();
         let messages = system.messages.iter();
         let variants = messages.map(|m| variants.variant(&m.name, &m.ty)).collect();
@@ -178,6 +160,7 @@ impl Names {
         let mut states = Vec::new();
         let mut named = |machine, ty, types: &mut Set| {
             let mut members = members.clone();
+            members.take(in_constructor(machine, &functions));
             let mut names = MachineNames::new(machine, ty, &mut members, types, &mut states);
             let constant = |param: &Param| {
                 let what = if matches!(param.ty, Ty::Function(..)) { "own" } else { "in" };
@@ -210,15 +193,7 @@ impl Names {
         let others = others.into_iter().map(|(machine, ty)| named(machine, ty, &mut types));
         let mut machines: Vec<_> = others.collect();
         machines.insert(root.min(machines.len()), node);
-        Self {
-            params,
-            variants,
-            methods,
-            data,
-            records,
-            functions: system.functions.iter().map(|f| functions.snake(&f.name)).collect(),
-            machines,
-        }
+        Self { params, variants, methods, data, records, functions, machines }
     }
 
     /// The names of a record type.
@@ -230,9 +205,25 @@ impl Names {
     pub fn locals(&self, taken: &[&str]) -> Set {
         let mut names = Set::new(TAKEN_LOCALS);
         names.take(taken.iter().map(|name| (*name).to_owned()));
-        names.take(self.functions.iter().map(ToString::to_string));
+        names.take(self.functions.iter().map(|name| name.unraw().to_string()));
         names
     }
+}
+
+/// The names that the constructor of a machine may use itself. There, its variables are locals and
+/// would hide them.
+fn in_constructor(machine: &Machine, functions: &[Ident]) -> Vec<String> {
+    let own = ["boxed", "folded", "joined", "made", "present", "site", "written"];
+    let mut names = Vec::from(own.map(str::to_owned));
+    for start in machine.vars.iter().filter_map(|var| var.init.as_ref()).chain([&machine.placement])
+    {
+        visit::each(start, &mut |part| {
+            if let ExprKind::Invoke(id, _) = part.kind {
+                names.extend(functions.get(id.index()).map(|name| name.unraw().to_string()));
+            }
+        });
+    }
+    names
 }
 
 impl MachineNames {
@@ -372,7 +363,9 @@ fn identifier(text: &str) -> Ident {
     if matches!(text, "self" | "Self" | "super" | "crate" | "_") {
         return format_ident!("{text}_");
     }
-    syn::parse_str(text).unwrap_or_else(|_| Ident::new_raw(text, Span::call_site()))
+    // The parser does not know the keyword of the edition 2024.
+    let plain = syn::parse_str(text).ok().filter(|_| text != "gen");
+    plain.unwrap_or_else(|| Ident::new_raw(text, Span::call_site()))
 }
 
 /// Splits a name into lower-case words: at `_`, `-`, `.` and where a capital follows a small

@@ -1,6 +1,6 @@
 //! Records: a struct for each type, and the expressions that make them and read their fields.
 
-use evc_ir::{Expr, ExprKind, Pat, Ty, Unary};
+use evc_ir::{Expr, ExprKind, LocalId, Pat, Ty, Unary, visit};
 use proc_macro2::{Ident, TokenStream};
 use quote::quote;
 use syn::visit_mut::{self, VisitMut};
@@ -96,9 +96,19 @@ impl Scope<'_> {
         let is_free = |value: &Expr| types::is_copy(&value.ty) || self.is_last(value);
         let is_base = shared.len() > 1
             && shared.iter().all(|(_, value)| is_free(value))
+            && !values.iter().any(|value| self.moves_whole(id, value))
             && !self.borrowed.contains(&id)
             && !self.is_lazy(id);
         is_base.then_some(base)
+    }
+
+    /// Whether an expression moves all of a local. Rust reads the base of a record after its other
+    /// fields.
+    fn moves_whole(&self, id: LocalId, expr: &Expr) -> bool {
+        match &expr.kind {
+            ExprKind::Local(read) => *read == id && !types::is_copy(&expr.ty) && self.is_last(expr),
+            _ => visit::parts(expr).into_iter().any(|part| self.moves_whole(id, part)),
+        }
     }
 
     /// The field of a record at a place.

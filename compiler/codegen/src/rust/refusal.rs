@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use evc_base::{Diagnostic, Span, codes};
-use evc_ir::{Binary, Expr, ExprKind, Stmt, System, Ty, TypeKind, visit};
+use evc_ir::{Binary, Expr, ExprKind, Primitive, Stmt, System, Ty, TypeKind, visit};
 
 use super::facts;
 
@@ -90,7 +90,7 @@ impl Found<'_> {
     fn ty(&mut self, ty: &Ty, span: Span) {
         let is_wide = |ty: &Ty| matches!(ty, Ty::Tuple(parts) if parts.len() > COMPONENTS_MAX);
         let has_odd_keys = |ty: &Ty| match ty {
-            Ty::Map(key, _) => self.has(key, &|part| matches!(part, Ty::Bag(_) | Ty::Msg)),
+            Ty::Map(key, _) => self.has(key, &|part| *part == Ty::Msg),
             _ => false,
         };
         let holds_functions = |ty: &Ty| match ty {
@@ -100,7 +100,7 @@ impl Found<'_> {
         let what = if self.has(ty, &is_wide) {
             "a tuple of more than 12 components"
         } else if self.has(ty, &has_odd_keys) {
-            "a map whose keys hold bags or messages"
+            "a map whose keys hold messages"
         } else if self.has(ty, &holds_functions) {
             "a data type that holds functions"
         } else {
@@ -128,6 +128,13 @@ impl Found<'_> {
                     if self.is_open(&a.ty) =>
                 {
                     self.add(part.span, "a comparison of values whose type a configuration gives");
+                }
+                ExprKind::Primitive(Primitive::Identical, args)
+                    if args
+                        .iter()
+                        .any(|arg| self.has(&arg.ty, &|ty| matches!(ty, Ty::Function(..)))) =>
+                {
+                    self.add(part.span, "a comparison of functions");
                 }
                 _ => {}
             }

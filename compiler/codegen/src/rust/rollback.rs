@@ -17,7 +17,7 @@ use super::actions::Parts;
 use super::changes::HALTED;
 use super::machine_context::MachineContext;
 use super::messages::letters;
-use super::types;
+use super::{facts, types};
 
 /// How an action changes a value.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -153,10 +153,17 @@ impl MachineContext<'_> {
         Some(Kept { place, before, restore })
     }
 
-    /// A reference to the part of a borrowed message that an action binds to a local.
+    /// A reference to the part of a borrowed message that an action binds to a local, if it can
+    /// restore the entry of a map.
     fn local_of_message(self, action: &Action, local: LocalId) -> Option<TokenStream> {
         let Pat::Tuple(pats) = &action.pattern else { return None };
         let part = pats.iter().position(|pat| *pat == Pat::Local(local))?;
+        // A unit has no name. An equal key with bags in another order would replace the old key.
+        let key = &action[local].ty;
+        let mut is_loose = |ty: &Ty| matches!(ty, Ty::Bag(_));
+        if *key == Ty::Unit || facts::each_type(self.context.system, key, &mut is_loose) {
+            return None;
+        }
         let Trigger::Receive(message) = action.trigger else { return None };
         Some(self.part_of_message(&self.context.system[message].ty, part))
     }

@@ -9,11 +9,12 @@ use evc_ir::{
 };
 use proc_macro2::{Ident, TokenStream};
 use quote::quote;
+use syn::ext::IdentExt;
 
 use super::machine_context::MachineContext;
 use super::names::Set;
 use super::{Context, types};
-use evc_ir::moves::Moves;
+use evc_ir::moves::{Moves, Reads};
 
 /// How code accesses location, parameters and state.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -41,6 +42,8 @@ pub struct Scope<'a> {
     lazy: RefCell<BTreeSet<LocalId>>,
     /// The last reads of locals.
     pub moves: Moves,
+    /// The reads that follow the current code in Rust, although they precede it in the IR.
+    later: RefCell<Vec<Reads>>,
     /// The locals that the code generated so far reads.
     read: RefCell<BTreeSet<LocalId>>,
     /// The locals that this code reads other than by destructuring a list. Only these need to own
@@ -64,7 +67,7 @@ pub struct Scope<'a> {
 impl<'a> Scope<'a> {
     /// The scope of a function or header: location and parameters are variables.
     pub fn outside(context: &'a Context<'a>, locals: &[Local], body: &Expr) -> Self {
-        let mut taken = context.names.locals(&["loc", "params"]);
+        let mut taken = context.names.locals(&["loc", "params", "turns"]);
         let mut scope = Self::new(context, None, locals, &mut taken, &[], &[body]);
         scope.moves = Moves::in_exprs(&[body]);
         scope
@@ -73,7 +76,7 @@ impl<'a> Scope<'a> {
     /// The scope in which a machine is constructed: its variables are still locals.
     pub fn start(context: MachineContext<'a>) -> Self {
         let mut taken = context.context.names.locals(&["loc", "params"]);
-        taken.take(context.names.vars.iter().map(ToString::to_string));
+        taken.take(context.names.vars.iter().map(|name| name.unraw().to_string()));
         let machine = context.machine;
         let starts = machine.vars.iter().filter_map(|var| var.init.as_ref());
         let exprs: Vec<_> = starts.chain([&machine.placement]).collect();
@@ -125,6 +128,7 @@ impl<'a> Scope<'a> {
             closures: closures(context, body, exprs),
             lazy: RefCell::default(),
             moves: Moves::default(),
+            later: RefCell::default(),
             read: RefCell::default(),
             taken: RefCell::default(),
             borrowed: BTreeSet::new(),
@@ -211,17 +215,30 @@ impl<'a> Scope<'a> {
         let machine = self.machine();
         let field = machine.fields(var).get(index);
         let var = machine.names.vars.get(var.index());
-        self.stand_for(id, quote!(self.#var.#field));
+        self.parts.borrow_mut().insert(id, quote!(self.#var.#field));
     }
 
-    /// Generates reads of a local as reads of a place.
-    pub fn stand_for(&self, id: LocalId, place: TokenStream) {
+    /// Generates code in which a local stands for a place.
+    pub fn standing_for<T>(&self, id: LocalId, place: TokenStream, write: impl FnOnce() -> T) -> T {
         self.parts.borrow_mut().insert(id, place);
+        let written = write();
+        self.parts.borrow_mut().remove(&id);
+        written
     }
 
-    /// Generates reads of a local as the local itself again.
-    pub fn stand_alone(&self, id: LocalId) {
-        self.parts.borrow_mut().remove(&id);
+    /// Generates code that moves nothing that the expressions `later` read. The last reads are
+    /// those of the IR, so code needs this if it changes the order of evaluation or borrows a value.
+    pub fn before<T>(&self, later: &[&Expr], write: impl FnOnce() -> T) -> T {
+        self.later.borrow_mut().push(Reads::of(later.iter().copied()));
+        let written = write();
+        self.later.borrow_mut().pop();
+        written
+    }
+
+    /// Whether an expression may fault, including by reading a local that holds a fault.
+    pub fn may_fault(&self, expr: &Expr) -> bool {
+        let is_lazy = |kind: &ExprKind| matches!(kind, ExprKind::Lazy(id) if self.is_lazy(*id));
+        self.context.facts.may_fault(expr) || visit::any(expr, &is_lazy)
     }
 
     /// Whether a pattern is a local that is generated as a place.
@@ -240,10 +257,12 @@ impl<'a> Scope<'a> {
     /// Whether an expression is the last read of a local or of a field, which can move its value.
     pub fn is_last(&self, expr: &Expr) -> bool {
         let owns = |id| !self.parts.borrow().contains_key(id) && !self.borrowed.contains(id);
+        let is_needed = || self.later.borrow().iter().any(|reads| reads.overlaps(expr));
+        let moves = |id| owns(id) && self.moves.is_last(expr) && !is_needed();
         match &expr.kind {
-            ExprKind::Local(id) => owns(id) && self.moves.is_last(expr),
+            ExprKind::Local(id) => moves(id),
             ExprKind::Unary(Unary::Field(_), record) => match &record.kind {
-                ExprKind::Local(id) => owns(id) && self.moves.is_last(expr),
+                ExprKind::Local(id) => moves(id),
                 _ => self.is_last(record),
             },
             _ => false,
@@ -434,21 +453,20 @@ fn closures(context: &Context<'_>, block: &[Stmt], exprs: &[&Expr]) -> BTreeSet<
     }
     let count = |ids: &[LocalId], id: LocalId| ids.iter().filter(|other| **other == id).count();
     defined.retain(|id| count(&read, *id) == count(&applied, *id) && !inside.contains(id));
-    block_changes(block, &mut defined);
+    block_changes(context, block, &mut defined);
     defined
 }
 
 /// Removes from `closures` each function that reads the machine, if a statement before its last
 /// application may change the machine: a closure would borrow the machine until that application.
-fn block_changes(block: &[Stmt], closures: &mut BTreeSet<LocalId>) {
-    let reads_machine = |kind: &ExprKind| {
-        matches!(
-            kind,
-            ExprKind::Param(_) | ExprKind::SelfLoc | ExprKind::When(_) | ExprKind::After(_)
-        )
+fn block_changes(context: &Context<'_>, block: &[Stmt], closures: &mut BTreeSet<LocalId>) {
+    let reads_machine = |kind: &ExprKind| match kind {
+        ExprKind::Param(_) | ExprKind::SelfLoc | ExprKind::When(_) | ExprKind::After(_) => true,
+        ExprKind::Invoke(id, _) => context.facts.function(*id).reads_params,
+        _ => false,
     };
     for (at, stmt) in block.iter().enumerate() {
-        visit::blocks(stmt).into_iter().for_each(|inner| block_changes(inner, closures));
+        visit::blocks(stmt).into_iter().for_each(|inner| block_changes(context, inner, closures));
         let StmtKind::Let(Pat::Local(id), value) = &stmt.kind else { continue };
         let rest = block.get(at + 1..).unwrap_or_default();
         let last = rest.iter().rposition(|later| visit::reads(std::slice::from_ref(later), *id));

@@ -40,7 +40,7 @@ pub fn in_expr(expr: &Expr) -> Option<TokenStream> {
 }
 
 /// The attribute for the placement and the initial values of a machine.
-pub fn in_start(machine: &Machine) -> Option<TokenStream> {
+pub fn in_start(context: &Context<'_>, machine: &Machine) -> Option<TokenStream> {
     let placement = &machine.placement;
     // The placement is negated, unless it always holds and is omitted.
     let odd_negated =
@@ -51,7 +51,12 @@ pub fn in_start(machine: &Machine) -> Option<TokenStream> {
         || machine.vars.iter().filter_map(|var| var.init.as_ref()).any(has_odd_part);
     let starts = machine.vars.iter().filter_map(|var| var.init.as_ref()).chain([placement]);
     let mut lints = BTreeSet::new();
-    starts.for_each(|start| visit::each(start, &mut |part| lints.extend(of_loop(part))));
+    let mut see = |part: &Expr| {
+        let is_complex = matches!(part.kind, ExprKind::Fault(_)) && context.is_complex(&part.ty);
+        lints.extend(of_loop(part));
+        lints.extend(is_complex.then_some("type_complexity"));
+    };
+    starts.for_each(|start| visit::each(start, &mut see));
     allowed(odd, &lints)
 }
 

@@ -8,11 +8,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::imports::is;
+use super::imports::{is, mentions};
 use proc_macro2::{Delimiter, Ident, TokenStream, TokenTree};
 use quote::{ToTokens, format_ident, quote};
 use syn::visit_mut::{self, VisitMut};
-use syn::{Block, Expr, ExprForLoop, File, FnArg, ImplItem, Item, ItemImpl, Pat, Stmt};
+use syn::{Block, Expr, File, FnArg, ImplItem, Item, ItemImpl, Pat, Stmt};
 
 use super::alike;
 
@@ -28,17 +28,23 @@ const ARGS: [&str; 3] = ["msg", "fx", "out"];
 /// Adds shared methods to the machines of a module.
 pub fn factor(file: &mut File) {
     alike::merge(file);
+    let functions = file.items.iter().filter_map(|item| match item {
+        Item::Fn(function) => Some(function.sig.ident.to_string()),
+        _ => None,
+    });
+    let functions = functions.chain(["site".to_owned()]).collect();
     for item in &mut file.items {
         if let Item::Impl(machine) = item
             && machine.trait_.is_none()
         {
-            share(machine);
+            share(machine, &functions);
         }
     }
 }
 
-fn share(machine: &mut ItemImpl) {
-    let mut found = Conditionals { counts: BTreeMap::new() };
+/// Adds shared methods to a machine. `functions` are those of the module.
+fn share(machine: &mut ItemImpl, functions: &BTreeSet<String>) {
+    let mut found = Conditionals { functions, counts: BTreeMap::new() };
     found.visit_item_impl_mut(machine);
     let shared: BTreeSet<String> = found
         .counts
@@ -53,33 +59,58 @@ fn share(machine: &mut ItemImpl) {
         ImplItem::Fn(method) => Some(method.sig.ident.to_string()),
         _ => None,
     });
-    let mut calls =
-        Calls { shared, taken: names.collect(), methods: BTreeMap::new(), args: BTreeMap::new() };
+    let mut calls = Calls {
+        functions,
+        shared,
+        taken: names.collect(),
+        methods: BTreeMap::new(),
+        args: BTreeMap::new(),
+    };
     calls.visit_item_impl_mut(machine);
     machine.items.extend(calls.methods.into_values().map(|(_, method)| method));
 }
 
 /// Counts the conditionals that could become methods.
-struct Conditionals {
+struct Conditionals<'f> {
+    functions: &'f BTreeSet<String>,
     counts: BTreeMap<String, usize>,
 }
 
-impl VisitMut for Conditionals {
+impl VisitMut for Conditionals<'_> {
     fn visit_stmt_mut(&mut self, stmt: &mut Stmt) {
-        if let Some(text) = candidate(stmt) {
+        if let Some(text) = candidate(stmt, self.functions) {
             *self.counts.entry(text).or_default() += 1;
         }
         visit_mut::visit_stmt_mut(self, stmt);
     }
 
-    /// A loop may borrow a part of the machine, and a method could not borrow the machine
-    /// meanwhile.
-    fn visit_expr_for_loop_mut(&mut self, _: &mut ExprForLoop) {}
+    fn visit_expr_mut(&mut self, expr: &mut Expr) {
+        if !may_borrow(expr) {
+            visit_mut::visit_expr_mut(self, expr);
+        }
+    }
+}
+
+/// Whether an expression is a loop or a match that may borrow a part of the machine. A method could
+/// not borrow the machine meanwhile.
+fn may_borrow(expr: &Expr) -> bool {
+    let matched = match expr {
+        Expr::ForLoop(_) => return true,
+        Expr::Match(choice) => &*choice.expr,
+        Expr::If(conditional) if let Expr::Let(binding) = &*conditional.cond => &*binding.expr,
+        _ => return false,
+    };
+    let place = match matched {
+        Expr::Reference(reference) => &reference.expr,
+        Expr::MethodCall(call) if call.method == "split_first" => &call.receiver,
+        _ => return false,
+    };
+    mentions(&place.to_token_stream(), "self")
 }
 
 /// The text of a conditional that depends only on the machine, the message and the output
 /// arguments.
-fn candidate(stmt: &Stmt) -> Option<String> {
+fn candidate(stmt: &Stmt, functions: &BTreeSet<String>) -> Option<String> {
     let Stmt::Expr(whole @ Expr::If(conditional), _) = stmt else { return None };
     if !is_statement(whole) {
         return None;
@@ -87,7 +118,9 @@ fn candidate(stmt: &Stmt) -> Option<String> {
     let tokens = conditional.to_token_stream();
     let mut words = Words::default();
     words.look(tokens.clone());
-    (words.closed && words.count >= TOKENS_MIN).then(|| tokens.to_string())
+    // Any other function is a closure of the method.
+    let is_closed = words.closed && words.called.is_subset(functions);
+    (is_closed && words.count >= TOKENS_MIN).then(|| tokens.to_string())
 }
 
 /// Whether an expression surely has no value but `()`.
@@ -118,11 +151,19 @@ struct Words {
     args: BTreeSet<String>,
     /// The variables of its loops.
     loops: BTreeSet<String>,
+    /// The functions that it calls by a plain name.
+    called: BTreeSet<String>,
 }
 
 impl Default for Words {
     fn default() -> Self {
-        Self { closed: true, count: 0, args: BTreeSet::new(), loops: BTreeSet::new() }
+        Self {
+            closed: true,
+            count: 0,
+            args: BTreeSet::new(),
+            loops: BTreeSet::new(),
+            called: BTreeSet::new(),
+        }
     }
 }
 
@@ -156,6 +197,9 @@ impl Words {
                     let is_known = known.contains(&&*word) || self.loops.contains(&word);
                     let free = word.starts_with(char::is_lowercase) && !is_known;
                     self.closed &= follows || called || path || !free;
+                    if called && free && !follows {
+                        self.called.insert(word);
+                    }
                 }
                 TokenTree::Punct(_) | TokenTree::Literal(_) => {}
             }
@@ -164,7 +208,8 @@ impl Words {
 }
 
 /// Replaces shared code by calls, outermost first.
-struct Calls {
+struct Calls<'f> {
+    functions: &'f BTreeSet<String>,
     shared: BTreeSet<String>,
     taken: BTreeSet<String>,
     /// For each text, its call and its method.
@@ -173,7 +218,7 @@ struct Calls {
     args: BTreeMap<String, TokenStream>,
 }
 
-impl VisitMut for Calls {
+impl VisitMut for Calls<'_> {
     fn visit_impl_item_fn_mut(&mut self, method: &mut syn::ImplItemFn) {
         let args = method.sig.inputs.iter().filter_map(|arg| match arg {
             FnArg::Typed(arg) => match &*arg.pat {
@@ -188,17 +233,23 @@ impl VisitMut for Calls {
 
     fn visit_block_mut(&mut self, block: &mut Block) {
         for stmt in &mut block.stmts {
-            if let Some(text) = candidate(stmt).filter(|text| self.shared.contains(text)) {
+            if let Some(text) =
+                candidate(stmt, self.functions).filter(|text| self.shared.contains(text))
+            {
                 *stmt = self.call(text, stmt);
             }
         }
         visit_mut::visit_block_mut(self, block);
     }
 
-    fn visit_expr_for_loop_mut(&mut self, _: &mut ExprForLoop) {}
+    fn visit_expr_mut(&mut self, expr: &mut Expr) {
+        if !may_borrow(expr) {
+            visit_mut::visit_expr_mut(self, expr);
+        }
+    }
 }
 
-impl Calls {
+impl Calls<'_> {
     /// The call that replaces a statement.
     fn call(&mut self, text: String, stmt: &Stmt) -> Stmt {
         if let Some((call, _)) = self.methods.get(&text) {

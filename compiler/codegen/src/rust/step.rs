@@ -123,7 +123,9 @@ impl MachineContext<'_> {
         match into.filter(|id| scope.reads(*id)) {
             Some(id) => {
                 let name = scope.local(id);
-                quote!(let #name = Bag::new();)
+                let action = self.machine.action(scope.trigger).expect("a step is in an action");
+                let ty = scope.ty(&action[id].ty);
+                quote!(let #name: #ty = Bag::new();)
             }
             None => TokenStream::new(),
         }

@@ -31,6 +31,12 @@ pub fn parts(ty: &Ty) -> &[Ty] {
     ty.components().unwrap_or_else(|| components(ty))
 }
 
+/// Whether the components of the value follow the key directly in a map entry of this type. They do
+/// not if the value is a tuple only because an abstract type has been revealed.
+pub fn is_flat_entry(entry: &Ty) -> bool {
+    components(entry).len() > 2
+}
+
 /// The number of types in a tuple or sum, including nested ones.
 pub fn leaves(ty: &Ty) -> usize {
     match ty {

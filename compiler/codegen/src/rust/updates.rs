@@ -4,17 +4,39 @@
 //! the difference: an assignment to a field, a change of a map entry, or an insertion at the front
 //! of a list.
 
-use evc_ir::{Binary, Expr, ExprKind, Fold, FoldKind, Pat, Primitive, VarId, visit};
+use evc_ir::{Binary, Expr, ExprKind, Fold, FoldKind, Primitive, VarId, visit};
 use proc_macro2::TokenStream;
 use quote::quote;
 
 use super::actions::Parts;
+use super::exprs::bare;
 use super::machine_context::MachineContext;
 use super::scope::Scope;
 use super::types;
 
-/// Whether an expression is the old value of the updated variable.
-type IsOld<'a> = &'a dyn Fn(&Expr) -> bool;
+/// A place that an update changes.
+pub struct Target<'a> {
+    place: &'a TokenStream,
+    /// Whether an expression is the old value of the place.
+    is_old: &'a dyn Fn(&Expr) -> bool,
+}
+
+impl<'a> Target<'a> {
+    /// A place that is not a part of another one.
+    pub fn new(place: &'a TokenStream, is_old: &'a dyn Fn(&Expr) -> bool) -> Self {
+        Self { place, is_old }
+    }
+
+    /// Whether the old value itself occurs in an expression.
+    fn is_named(&self, expr: &Expr) -> bool {
+        (self.is_old)(expr) || visit::parts(expr).into_iter().any(|part| self.is_named(part))
+    }
+
+    /// Whether an expression would see a change of the place.
+    fn is_read(&self, expr: &Expr) -> bool {
+        self.is_named(expr)
+    }
+}
 
 impl MachineContext<'_> {
     /// An update of the fields that change, or of the whole value.
@@ -25,7 +47,7 @@ impl MachineContext<'_> {
         let values = match &value.kind {
             _ if !self.has_struct(id) => {
                 let is_old = |expr: &Expr| expr.kind == ExprKind::When(id);
-                return scope.changed(&target, &is_old, value).unwrap_or_else(|| {
+                return scope.changed(&Target::new(&target, &is_old), value).unwrap_or_else(|| {
                     let value = scope.value(value);
                     quote!(#target = #value;)
                 });
@@ -62,7 +84,8 @@ impl MachineContext<'_> {
         let assigned = changed.iter().map(|(index, (field, value))| {
             let target = quote!(#target.#field);
             let is_old = |expr: &Expr| parts.is(id, *index, expr);
-            let in_place = if in_turn { scope.changed(&target, &is_old, value) } else { None };
+            let part = Target::new(&target, &is_old);
+            let in_place = if in_turn { scope.changed(&part, value) } else { None };
             (target, value, in_place)
         });
         let assigned: Vec<_> = assigned.collect();
@@ -89,68 +112,52 @@ impl MachineContext<'_> {
 impl Scope<'_> {
     /// Statements that turn the old value into the new one in place. `None` if it is simpler to
     /// construct the new value.
-    pub fn changed(
-        &self,
-        target: &TokenStream,
-        is_old: IsOld<'_>,
-        value: &Expr,
-    ) -> Option<TokenStream> {
-        let reads_old = |expr: &Expr| {
-            let mut found = false;
-            visit::each(expr, &mut |part| found |= is_old(part));
-            found
-        };
-        // The origin of the value: the old value, or the old value with earlier changes. A fault
-        // must not leave the value partly changed.
-        let inner = |this: &Self, from: &Expr, rest: &[&Expr]| {
-            if is_old(from) {
-                return rest.iter().all(|part| !reads_old(part)).then(TokenStream::new);
-            }
-            let settled = |part: &&Expr| !reads_old(part) && !this.context.facts.may_fault(part);
-            rest.iter().all(settled).then(|| this.changed(target, is_old, from)).flatten()
-        };
+    pub fn changed(&self, target: &Target<'_>, value: &Expr) -> Option<TokenStream> {
+        let Target { place, is_old, .. } = *target;
         let branch = |value: &Expr| match is_old(value) {
             true => Some(TokenStream::new()),
-            false => self.changed(target, is_old, value),
+            false => self.changed(target, value),
         };
         Some(match &value.kind {
             ExprKind::Primitive(Primitive::MapPut, args) => {
                 let [key, new, map] = &args[..] else { return None };
-                let first = inner(self, map, &[key, new])?;
+                let first = self.earlier(target, map, &[key, new])?;
                 let key = self.value(key);
                 let new = self.value(new);
-                quote!(#first #target.insert(#key, #new);)
+                quote!(#first #place.insert(#key, #new);)
             }
             ExprKind::Primitive(Primitive::MapRemove, args) => {
                 let [key, map] = &args[..] else { return None };
-                let first = inner(self, map, &[key])?;
+                let first = self.earlier(target, map, &[key])?;
                 let key = self.looked_at(key);
-                quote!(#first #target.remove(#key);)
+                quote!(#first #place.remove(#key);)
             }
             ExprKind::Binary(Binary::Cons, new, list) => {
-                let first = inner(self, list, &[new])?;
+                let first = self.earlier(target, list, &[new])?;
                 let new = self.value(new);
-                quote!(#first #target.insert(0, #new);)
+                quote!(#first #place.insert(0, #new);)
             }
-            ExprKind::Binary(Binary::Append, list, more) if is_old(list) && !reads_old(more) => {
+            ExprKind::Binary(Binary::Append, list, more)
+                if is_old(list) && !target.is_named(more) =>
+            {
                 if let ExprKind::List(parts) = &more.kind
                     && let [only] = &parts[..]
                 {
                     let only = self.value(only);
-                    return Some(quote!(#target.push(#only);));
+                    return Some(quote!(#place.push(#only);));
                 }
                 let more = self.source(more);
-                quote!(#target.extend(#more);)
+                quote!(#place.extend(#more);)
             }
-            ExprKind::Fold(fold) if is_old(&fold.start) && !reads_old(&fold.step) => {
+            ExprKind::Fold(fold) if is_old(&fold.start) && !target.is_read(&fold.step) => {
                 self.looped(target, fold, value)?
             }
-            ExprKind::Let(pat, part, body) if !reads_old(part) => {
+            ExprKind::Let(pat, part, body) if !target.is_named(part) => {
                 let body = branch(body)?;
                 let definition = self.definition(pat, part);
                 quote!(#definition #body)
             }
-            ExprKind::Case(of, arms) if !self.is_place(of) || !reads_old(of) => {
+            ExprKind::Case(of, arms) if !self.borrows(target, of) => {
                 let arms = arms.iter().map(|(shape, arm)| Some((shape, branch(arm)?)));
                 self.block_choice(of, arms.collect::<Option<_>>()?)
             }
@@ -161,22 +168,37 @@ impl Scope<'_> {
         })
     }
 
-    /// A loop that turns the old value into the new one in place. It must not fault, because that
-    /// would leave the state partly changed.
-    fn looped(&self, target: &TokenStream, fold: &Fold, value: &Expr) -> Option<TokenStream> {
-        if self.context.facts.may_fault(value) || fold.kind != FoldKind::Forward {
+    /// The changes before an operation on the value `from`. Its other operands are evaluated after
+    /// these changes, so they must neither read the old value nor fault.
+    fn earlier(&self, target: &Target<'_>, from: &Expr, operands: &[&Expr]) -> Option<TokenStream> {
+        if (target.is_old)(from) {
+            return operands.iter().all(|operand| !target.is_named(operand)).then(TokenStream::new);
+        }
+        if operands.iter().any(|operand| target.is_read(operand) || self.may_fault(operand)) {
             return None;
         }
-        if let Some(keeps) = self.keeps(fold) {
-            return Some(quote!(#target.retain(#keeps);));
+        self.before(operands, || self.changed(target, from))
+    }
+
+    /// Whether a match or a loop over a value would borrow the place that changes.
+    fn borrows(&self, target: &Target<'_>, value: &Expr) -> bool {
+        self.is_place(value) && target.is_named(value)
+    }
+
+    /// A loop that turns the old value into the new one in place. It must not fault, because that
+    /// would leave the state partly changed.
+    fn looped(&self, target: &Target<'_>, fold: &Fold, value: &Expr) -> Option<TokenStream> {
+        if self.may_fault(value)
+            || fold.kind != FoldKind::Forward
+            || self.borrows(target, bare(&fold.list))
+        {
+            return None;
         }
-        let Pat::Local(state) = fold.state else { return None };
-        self.stand_for(state, target.clone());
-        let changes = self.changes(fold, target);
-        if changes.is_none() {
-            self.stand_alone(state);
+        let place = target.place;
+        match self.keeps(fold) {
+            Some(keeps) => Some(quote!(#place.retain(#keeps);)),
+            None => self.changes_at(fold, place),
         }
-        changes
     }
 
     /// A conditional whose branches may both be empty.
