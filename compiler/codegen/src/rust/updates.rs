@@ -4,7 +4,7 @@
 //! the difference: an assignment to a field, a change of a map entry, or an insertion at the front
 //! of a list.
 
-use evc_ir::{Binary, Expr, ExprKind, Fold, FoldKind, Primitive, VarId, visit};
+use evc_ir::{Binary, Expr, ExprKind, Fold, FoldKind, Primitive, Unary, VarId, visit};
 use proc_macro2::TokenStream;
 use quote::quote;
 
@@ -19,12 +19,14 @@ pub struct Target<'a> {
     place: &'a TokenStream,
     /// Whether an expression is the old value of the place.
     is_old: &'a dyn Fn(&Expr) -> bool,
+    /// The variable that has the place as a field.
+    owner: Option<VarId>,
 }
 
 impl<'a> Target<'a> {
     /// A place that is not a part of another one.
     pub fn new(place: &'a TokenStream, is_old: &'a dyn Fn(&Expr) -> bool) -> Self {
-        Self { place, is_old }
+        Self { place, is_old, owner: None }
     }
 
     /// Whether the old value itself occurs in an expression.
@@ -34,7 +36,16 @@ impl<'a> Target<'a> {
 
     /// Whether an expression would see a change of the place.
     fn is_read(&self, expr: &Expr) -> bool {
-        self.is_named(expr)
+        self.is_named(expr) || self.owner.is_some_and(|var| reads_whole(var, expr))
+    }
+}
+
+/// Whether an expression reads all of a variable before the event, and not only some fields.
+fn reads_whole(var: VarId, expr: &Expr) -> bool {
+    match &expr.kind {
+        ExprKind::When(id) => *id == var,
+        ExprKind::Unary(Unary::Field(_), record) if record.kind == ExprKind::When(var) => false,
+        _ => visit::parts(expr).into_iter().any(|part| reads_whole(var, part)),
     }
 }
 
@@ -84,7 +95,7 @@ impl MachineContext<'_> {
         let assigned = changed.iter().map(|(index, (field, value))| {
             let target = quote!(#target.#field);
             let is_old = |expr: &Expr| parts.is(id, *index, expr);
-            let part = Target::new(&target, &is_old);
+            let part = Target { owner: Some(id), ..Target::new(&target, &is_old) };
             let in_place = if in_turn { scope.changed(&part, value) } else { None };
             (target, value, in_place)
         });
