@@ -1,7 +1,11 @@
 //! Compiles specifications to Rust, for the suites that compare engines on them.
 
+#[path = "language/cases.rs"]
+mod cases;
 #[path = "build/configured.rs"]
 mod configured;
+#[path = "build/corpus.rs"]
+mod corpus;
 #[path = "build/drawn.rs"]
 mod drawn;
 #[path = "build/module.rs"]
@@ -17,6 +21,7 @@ fn main() {
         std::fs::write(out.join(name), text).expect("output can be written");
     };
     write("configured.rs", configured::text(&out));
+    write("corpus.rs", corpus::text());
     write("drawn.rs", drawn::text());
     write("twins.rs", twins::text());
 }

@@ -6,6 +6,8 @@
 //! `----` what the compiler makes of it; in `faulting` and `passes`, what every engine does.
 //! `UPDATE_EXPECT=1 cargo test -p evc-tests --test language` writes the last part anew.
 
+#[path = "language/answers.rs"]
+mod answers;
 #[path = "language/cases.rs"]
 mod cases;
 #[path = "language/engines.rs"]

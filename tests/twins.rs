@@ -1,7 +1,9 @@
 //! The modules of the specifications in `codegen` compile without warnings, and behave like the
-//! interpreter.
+//! interpreter. Those of the programs of the corpus give the results that are written there.
 #![deny(warnings, missing_docs)]
 
+#[path = "language/answers.rs"]
+mod answers;
 #[path = "twins/compare.rs"]
 mod compare;
 #[path = "twins/source.rs"]
@@ -12,6 +14,42 @@ mod generated {
 }
 
 use evc_runtime::Fixed;
+
+/// What the module of a program of the corpus does, and what it should do.
+struct Outcome {
+    name: &'static str,
+    found: String,
+    expected: &'static str,
+}
+
+macro_rules! outcome {
+    ($module:ident, $name:literal, $expected:literal) => {{
+        let values = crate::answers::parameters(<$module::Params>::NAMES.len());
+        let params = <$module::Params>::from_values(&values).expect("they are locations");
+        let params = evc_runtime::Fixed::new(params);
+        let schema = <$module::Messages>::of(&params).expect("its headers are literal");
+        let here = evc_runtime::Loc::new(crate::answers::HERE);
+        let node = $module::at(&params, here).expect("it can be installed");
+        let found = crate::answers::answers(&schema, node);
+        crate::Outcome { name: $name, found, expected: $expected }
+    }};
+}
+
+mod corpus {
+    include!(concat!(env!("OUT_DIR"), "/corpus.rs"));
+}
+
+#[test]
+fn the_programs_of_the_corpus_give_their_results_as_rust() {
+    let outcomes = corpus::outcomes();
+    assert!(outcomes.len() >= 100, "the corpus has {} modules", outcomes.len());
+    let wrong = outcomes.iter().filter(|outcome| outcome.found != outcome.expected);
+    let wrong = wrong.map(|Outcome { name, found, expected }| {
+        format!("{name}\nexpected:\n{expected}\nfound:\n{found}\n\n")
+    });
+    let wrong: String = wrong.collect();
+    assert!(wrong.is_empty(), "\n{wrong}");
+}
 
 macro_rules! twins {
     ($($name:ident)*) => {$(
@@ -48,6 +86,6 @@ macro_rules! compared {
 }
 
 twins! {
-    absent boot carried choices conditions counter entered functions given idle keyed lints literals
-    loops machines named names offered quiet types undone updates values
+    absent boot carried choices conditions counter entered functions given guarded idle keyed lints
+    literals loops machines named names offered quiet quorums shortcuts types undone updates values
 }

@@ -9,11 +9,9 @@ use evc_base::{Diagnostic, codes};
 use evc_driver::{Analysis, FewerPasses, Memory};
 use evc_runtime::rng::Rng;
 
+use crate::cases;
 use crate::configured::entries;
 use crate::module::{self, Module};
-
-#[path = "../language/cases.rs"]
-mod cases;
 
 /// The random specifications of a test run. `tests/suite_random.rs` says how to ask for others.
 const SEEDS: Range<u64> = 0..40;
