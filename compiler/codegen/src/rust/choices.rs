@@ -34,11 +34,12 @@ impl Scope<'_> {
         if let Some(test) = self.test(value, arms) {
             return test;
         }
+        let all: Vec<_> = arms.iter().map(|(_, arm)| arm).collect();
         let arms: Vec<_> = arms
             .iter()
             .map(|(shape, arm)| Arm {
                 shape,
-                body: self.ending(arm),
+                body: self.branch(arm, &all),
                 only: match arm.kind {
                     ExprKind::Local(id) => Some(id),
                     _ => None,

@@ -111,6 +111,16 @@ impl<'a> Scope<'a> {
         }
     }
 
+    /// One of `all` branches of a conditional or match. A fault leaves out its type if another
+    /// branch determines it.
+    pub fn branch(&self, branch: &Expr, all: &[&Expr]) -> TokenStream {
+        let tells = |it: &&Expr| !matches!(it.kind, ExprKind::Fault(_)) && !literals::is_open(it);
+        match &branch.kind {
+            ExprKind::Fault(reason) if all.iter().any(tells) => self.fault(reason, branch, false),
+            _ => self.ending(branch),
+        }
+    }
+
     /// The last expression of a block whose value is a `Result`.
     pub fn ending_well(&self, expr: &Expr) -> TokenStream {
         match &expr.kind {
@@ -236,8 +246,8 @@ impl<'a> Scope<'a> {
             }
             ExprKind::If(condition, yes, no) => {
                 let condition = self.place(condition);
-                let yes = self.ending(yes);
-                let no = self.ending(no);
+                let all = [&**yes, &**no];
+                let [yes, no] = all.map(|branch| self.branch(branch, &all));
                 let no = if is_conditional(&no) { no } else { quote!({ #no }) };
                 (quote!(if #condition { #yes } else #no), Level::Block)
             }
@@ -263,7 +273,7 @@ impl<'a> Scope<'a> {
             ExprKind::Invoke(id, args) => call_or_block(self.invocation(*id, args, expr.span)),
             ExprKind::Lambda(pat, body) => self.function(pat, body, &expr.ty),
             ExprKind::Call(function, argument) => tight(self.call(function, argument, expr.span)),
-            ExprKind::Fault(reason) => tight(self.fault(reason, expr)),
+            ExprKind::Fault(reason) => tight(self.fault(reason, expr, true)),
         }
     }
 

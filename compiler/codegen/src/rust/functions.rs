@@ -295,10 +295,13 @@ impl Scope<'_> {
         quote!(#function.call_at(#argument, #site)?)
     }
 
-    /// An expression without a value: a fault. It states its type, because few contexts do.
-    pub fn fault(&self, reason: &Reason, expr: &Expr) -> TokenStream {
+    /// An expression without a value: a fault. If `is_typed`, it states its type.
+    pub fn fault(&self, reason: &Reason, expr: &Expr, is_typed: bool) -> TokenStream {
         let site = self.context.site(expr.span);
-        let ty = self.ty(&expr.ty);
+        let ty = is_typed.then(|| {
+            let ty = self.ty(&expr.ty);
+            quote!(::<#ty>)
+        });
         let kind = match reason {
             Reason::Raised(text) => {
                 let text = match &text.kind {
@@ -308,7 +311,7 @@ impl Scope<'_> {
                     }
                     _ => self.value(text),
                 };
-                return quote!(fault::raised::<#ty>(#text, #site)?);
+                return quote!(fault::raised #ty (#text, #site)?);
             }
             Reason::Hole => quote!(FaultKind::Hole),
             Reason::NoValue(name) => {
@@ -320,6 +323,6 @@ impl Scope<'_> {
                 quote!(FaultKind::WrongConstructor(#name.to_owned()))
             }
         };
-        quote!(fault::raise::<#ty>(#kind, #site)?)
+        quote!(fault::raise #ty (#kind, #site)?)
     }
 }
