@@ -392,7 +392,10 @@ impl MachineContext<'_> {
         let other = self.block(scope, parts, no);
         // The code of the `else` branch need not begin with `if`: definitions may come first, or
         // the code may evaluate a condition only because the condition may fault.
-        let is_conditional = matches!(no, [Stmt { kind: StmtKind::If(next, ..), .. }] if scope.asked(next).is_some());
+        let is_conditional = match no {
+            [Stmt { kind: StmtKind::If(next, ..), .. }] => scope.asked(next).is_some(),
+            _ => false,
+        };
         let first = other.clone().into_iter().next();
         let chained = is_conditional && first.is_some_and(|word| word.to_string() == "if");
         match (yes.is_empty(), other.is_empty()) {

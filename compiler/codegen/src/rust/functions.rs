@@ -224,7 +224,11 @@ impl Scope<'_> {
         let values = args.iter().map(|arg| self.value(arg));
         let definition = match &names[..] {
             [only] => quote!(let #only = #(#values)*;),
-            names => quote!(let (#(#names),*) = (#(#values),*);),
+            // All values come first, because one of these names may hide a local.
+            names => {
+                let values = quote!((#(#values),*));
+                quote!(let (#(#names),*) = #values;)
+            }
         };
         let borrowed = self.context.facts.borrowed(id);
         let read = names.iter().zip((0..).map(LocalId)).map(|(name, param)| {

@@ -227,7 +227,7 @@ impl<'a> Scope<'a> {
     }
 
     /// Generates code that moves nothing that the expressions `later` read. The last reads are
-    /// those of the IR, so code needs this if it changes the order of evaluation or borrows a value.
+    /// those of the IR, so code needs this if it reorders operands or borrows one.
     pub fn before<T>(&self, later: &[&Expr], write: impl FnOnce() -> T) -> T {
         self.later.borrow_mut().push(Reads::of(later.iter().copied()));
         let written = write();

@@ -28,3 +28,22 @@ fn lists_have_order_and_functions_no_equality() {
     assert_eq!(Value::list([identity.clone()]).equals(&Value::list([identity])), None);
     assert_eq!(Value::Int(1).equals(&Value::Bool(true)), Some(false));
 }
+
+/// Older versions could store two keys that differ only in the order of a bag.
+#[test]
+fn a_stored_map_with_equal_keys_keeps_the_later_entry() {
+    use crate::datum::{Bag, Datum};
+    use crate::wire::Reader;
+
+    let stored = [([0, 3], 7), ([1, 2], 8), ([2, 1], 9), ([3, 0], 10)];
+    let kept = [([3, 0], 10), ([2, 1], 9)];
+    let entry = |(key, value): ([i64; 2], i64)| (Value::bag(ints(&key)), Value::Int(value));
+    let mut typed = Vec::new();
+    Vec::from(stored.map(|(key, value)| (Bag::<i64>::from(key), value))).encode(&mut typed);
+    let mut untyped = Vec::new();
+    Vec::from(stored.map(entry)).encode(&mut untyped);
+    let typed = Map::<Bag<i64>, i64>::decode(&mut Reader::new(&typed)).expect("it is a map");
+    let untyped = Map::<Value, Value>::decode(&mut Reader::new(&untyped)).expect("it is a map");
+    assert_eq!(map::entries(&untyped), kept.map(entry));
+    assert_eq!(typed.to_value(), Value::Map(untyped));
+}

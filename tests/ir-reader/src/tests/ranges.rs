@@ -67,6 +67,8 @@ fn a_loop_may_add_a_little_for_each_element() {
         "_ = (fold n = 0 for x in [a; b] => if x > 1 then n + 1000 else n) + 1",
         "(n, _) = fold (n, m) = (0, 5) for x in [a; b] => (m + 1, n + 1) next _ = n + 1",
         "_ = (foldback n = 0 for x . _ in [a; b] => 7) + 1",
+        "_ = (fold n = 0 for x in from-upto(0, length([a])) => n + 1) + 1",
+        "(n, _) = fold (n, m) = (0, 1) for x in [a; b] => (n + 1, m + m) next _ = n + 1",
     ] {
         assert!(fits(text), "{text}");
     }
@@ -78,6 +80,10 @@ fn a_loop_may_add_a_little_for_each_element() {
         "_ = (fold n = 0 for x in [(); ()] => n + 1) + 1",
         "_ = (fold n = 0 for x in [a; b] => fold m = n for y in [a; b] => m + 1) + 1",
         "(n, _) = fold (n, m) = (1, 1) for x in [a; b] => (n + m, m) next _ = n + 1",
+        // A bound rests on one that has failed.
+        "(n, _) = fold (n, m) = (0, 1) for x in [a; b] => (m, n + m) next _ = n + 1",
+        "(n, _, _) = fold (n, m, k) = (0, 0, 0) for x in [a; b] => (m, k, x) next _ = n + 1",
+        "_ = (fold n = 0 for x in from-upto(0, a) => n + 1) + 1",
     ] {
         assert!(!fits(text), "{text}");
     }
@@ -167,4 +173,21 @@ machine small where true
         panic!("it is a conditional")
     };
     assert!(!ranges.fits(yes));
+}
+
+#[test]
+fn a_function_that_a_carry_reaches_may_get_any_argument() {
+    let mut system = machines(
+        "function next(n : Int) : Int = n + 1
+function carried(at : Loc, old : Int) : Int = next(old)
+
+machine small where true
+  on ask _
+    let _ = next(1)",
+    );
+    assert!(Ranges::of(&system).fits(&system.functions[0].body));
+    let part = evc_ir::system::PartName { short: "count".into(), long: "count".into() };
+    let function = Some(evc_ir::FunctionId(1));
+    system.carries.push(evc_ir::system::Carry { part, from: "count".into(), function });
+    assert!(!Ranges::of(&system).fits(&system.functions[0].body));
 }
