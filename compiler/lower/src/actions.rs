@@ -5,6 +5,7 @@
 //! the innermost block that contains them, and its bag is shared.
 
 pub(crate) mod bag;
+mod childless;
 mod delegation;
 mod emit;
 mod option;
@@ -101,6 +102,7 @@ impl<'a> Lowering<'a> {
         let bag = self.emit(root, &mut shared, &mut out)?;
         self.produce(bag, &mut out)?;
         self.observe(root, &mut shared, &mut out)?;
+        childless::test_before(&mut out, &mut self.action);
         self.halt(ending, &mut out);
         let draft = std::mem::take(&mut self.action);
         let mut body = self.prologue(&draft);
