@@ -366,6 +366,10 @@ impl<'a> Lowering<'a> {
                 let name = self.pat_name(pat);
                 self.lambda(Value::Closure(closure.clone()), &name, from, span)
             }
+            // The arguments so far are evaluated now, not at each application.
+            Value::Operator(..) if value.may_fault() => {
+                self.closed(span, |this, out| Ok(this.bind_if_faulting(value, out)))
+            }
             Value::Operator(operator, args) => {
                 let from = match &operator.kind {
                     OperatorKind::Function(id, around) => {

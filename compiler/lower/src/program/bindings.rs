@@ -8,7 +8,7 @@ use evc_hir as hir;
 use evc_ir::{Expr, ExprKind, Pat, Stmt, StmtKind, Ty};
 
 use crate::program::value::{Env, Value};
-use crate::{Block, Lowered, Lowering};
+use crate::{ANONYMOUS, Block, Lowered, Lowering};
 
 impl<'a> Lowering<'a> {
     /// Binds locals to the parts of a value that each use would compute again.
@@ -24,6 +24,12 @@ impl<'a> Lowering<'a> {
             Value::Operator(operator, args) => Value::Operator(operator, each(self, args, out)),
             value @ (Value::Closure(_) | Value::Class(_)) => value,
         }
+    }
+
+    /// Like [`Self::bind_once`], only if the value may fault. The result can be dropped, or put where
+    /// it is evaluated later or never.
+    pub(crate) fn bind_if_faulting(&mut self, value: Value<'a>, out: &mut Block) -> Value<'a> {
+        if value.may_fault() { self.bind_once(ANONYMOUS, value, out) } else { value }
     }
 
     /// Binds the fields of a record to locals that are named after the fields.
@@ -79,7 +85,7 @@ impl<'a> Lowering<'a> {
     }
 
     /// The expression of a value whose parts are all expressions.
-    fn tuple_of(&self, value: Value<'a>, span: evc_base::Span) -> Expr {
+    pub(crate) fn tuple_of(&self, value: Value<'a>, span: evc_base::Span) -> Expr {
         match value {
             Value::Dynamic(expr) => expr,
             Value::Tuple(parts) => {

@@ -27,10 +27,10 @@ impl<'a> Lowering<'a> {
                 Expr::new(ExprKind::Call(one.into(), b.into()), Ty::Bool, span)
             }
             Ty::Tuple(types) | Ty::Record(_, types) => {
-                let [a, b] = [a, b].map(|operand| self.split(operand, &[], out));
+                // All components are evaluated, although the first difference ends the comparison.
+                let [a, b] = [a, b].map(|operand| self.evaluated_parts(operand, out));
                 let mut all: Option<Expr> = None;
                 for ((ty, a), b) in types.iter().zip(a).zip(b).rev() {
-                    let (Value::Dynamic(a), Value::Dynamic(b)) = (a, b) else { continue };
                     let same = self.closed_equal(ty, a, b, span);
                     all = Some(match all {
                         Some(rest) => {
@@ -66,6 +66,16 @@ impl<'a> Lowering<'a> {
                 Expr::new(kind, Ty::Bool, span)
             }
         }
+    }
+
+    /// The components of a tuple or record, with locals for those that may fault.
+    fn evaluated_parts(&mut self, whole: Expr, out: &mut Block) -> Vec<Expr> {
+        let parts = self.split(whole, &[], out).into_iter();
+        let evaluated = |part| match self.tuple_of(part, self.main_span) {
+            part if part.may_fault() => self.bound(ANONYMOUS, part, out),
+            part => part,
+        };
+        parts.map(evaluated).collect()
     }
 
     fn same_signed(&mut self, content: &Ty, a: Expr, b: Expr, span: Span, out: &mut Block) -> Expr {

@@ -351,7 +351,8 @@ impl<'a> Lowering<'a> {
             (Operation::Add, true) | (Operation::Remove, false) => 6,
             (Operation::Remove, true) => 7,
         };
-        let parts = match self.eval(implementation, env, out)? {
+        let operations = self.eval(implementation, env, out)?;
+        let parts = match self.bind_if_faulting(operations, out) {
             Value::Tuple(parts) => parts,
             Value::Dynamic(expr) => self.split(expr, &[], out),
             _ => Vec::new(),

@@ -70,6 +70,7 @@ impl<'a> Lowering<'a> {
         span: Span,
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
+        let f = self.bind_if_faulting(f, out);
         if let (FoldKind::Forward, Value::List(elements)) = (kind, &list) {
             // A value without a run-time form is completely known, so the fold can be unrolled.
             return elements.clone().into_iter().try_fold(start, |state, element| {
@@ -127,6 +128,7 @@ impl<'a> Lowering<'a> {
         span: Span,
         out: &mut Block,
     ) -> Lowered<Value<'a>> {
+        let f = self.bind_if_faulting(f, out);
         if let Value::List(elements) = &list {
             let mut state = start;
             for (index, element) in elements.iter().enumerate().rev() {
