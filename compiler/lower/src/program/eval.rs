@@ -199,7 +199,7 @@ impl<'a> Lowering<'a> {
         let operator = |kind| {
             let ty = expr.ty;
             let env = env.without_locals();
-            Ok(Value::Operator(Operator { kind, ty, env }.into(), Vec::new()))
+            Ok(Value::Operator(Operator { kind, ty, env, definition: None }.into(), Vec::new()))
         };
         let kind = match &expr.kind {
             hir::ExprKind::Int(value) => ExprKind::Int(*value),
@@ -475,12 +475,12 @@ impl<'a> Lowering<'a> {
         }
         if self.is_computed(id, &inside)
             && let Value::Operator(constant, args) =
-                self.function(&def.body, &inside, named, def.span)?
+                self.function(&def.body, &inside, named, None, def.span)?
         {
             return self.operate(&constant, args, def.span, out);
         }
         match self.is_called(id, &inside) {
-            true => self.function(&def.body, &inside, named, def.span),
+            true => self.function(&def.body, &inside, named, Some(id), def.span),
             false => self.eval(&def.body, &inside, out),
         }
     }

@@ -198,15 +198,36 @@ impl<'a> Lowering<'a> {
             env.unfolds = true;
             return Ok(Value::Closure(Closure { code, env }.into()));
         }
-        self.function(code, &env, named, span)
+        self.function(code, &env, named, None, span)
     }
 
-    /// A function of the system for a lambda.
+    /// The same function, but inlined if it is a definition that [is called](Self::is_called).
+    pub(crate) fn inlined(
+        &mut self,
+        function: Value<'a>,
+        span: Span,
+        out: &mut Block,
+    ) -> Lowered<Value<'a>> {
+        let Value::Operator(operator, args) = &function else { return Ok(function) };
+        let Some(id) = operator.definition else { return Ok(function) };
+        // A definition captures only the location for which it signs, which may not be known here.
+        if let OperatorKind::Function(_, around) = &operator.kind
+            && !around.iter().all(|own| own.is_same(&self.own))
+        {
+            return Ok(function);
+        }
+        let closure = self.eval(&self.hir[id].body, &operator.env, out)?;
+        self.apply_all(closure, args.clone(), span, out)
+    }
+
+    /// A function of the system for a lambda, which is the body of `definition` if it could also be
+    /// inlined.
     pub(crate) fn function(
         &mut self,
         code: &'a hir::Expr,
         env: &Env<'a>,
         named: Named<'a>,
+        definition: Option<DefId>,
         span: Span,
     ) -> Lowered<Value<'a>> {
         let mut capture = Capture::new(Target::Function);
@@ -225,7 +246,7 @@ impl<'a> Lowering<'a> {
         };
         let kind = OperatorKind::Function(id, around);
         let env = env.without_locals();
-        Ok(Value::Operator(Operator { kind, ty: code.ty, env }.into(), Vec::new()))
+        Ok(Value::Operator(Operator { kind, ty: code.ty, env, definition }.into(), Vec::new()))
     }
 
     fn new_function(

@@ -154,6 +154,8 @@ impl<'a> Lowering<'a> {
         let args: Vec<_> = first.chain(tail.map(|tail| local(tail, list_ty))).collect();
         let lazy = Value::Dynamic(Expr::new(ExprKind::Lazy(state), ty.clone(), span));
         let step = self.closed(span, |this, out| {
+            // A call would evaluate the state even if the function does not use it.
+            let f = this.inlined(f, span, out)?;
             let function = this.apply_all(f, args, span, out)?;
             this.apply_lazily(function, lazy, span, out)
         })?;

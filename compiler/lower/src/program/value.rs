@@ -43,6 +43,8 @@ pub(crate) struct Operator<'a> {
     /// Its type, and the environment for the generic types in it.
     pub ty: TyId,
     pub env: Env<'a>,
+    /// For a function of the system, its definition, if that could also be inlined.
+    pub definition: Option<hir::DefId>,
 }
 
 /// The kind of such a function.
