@@ -232,7 +232,8 @@ impl<'a> Lowering<'a> {
     ) -> Lowered<Value<'a>> {
         let mut capture = Capture::new(Target::Function);
         let inside = self.capture(code, env, &mut capture);
-        let mut text = String::new();
+        // The text alone does not tell the type of a parameter that the function ignores.
+        let mut text = self.ty(code.ty, env).to_string();
         self.text(code, &inside, &mut text);
         let signs = self.signs(code, env);
         let own = self.captured_own(signs, &mut capture);
