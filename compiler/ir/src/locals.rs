@@ -10,7 +10,7 @@ mod separate;
 
 pub use copy::{copy_block, copy_expr};
 pub use rename::{
-    bound_in_action, bound_in_block, bound_in_expr, rename_block, rename_expr, rename_pat,
+    binds, bound_in_action, bound_in_block, bound_in_expr, rename_block, rename_expr, rename_pat,
 };
 pub use separate::separate;
 

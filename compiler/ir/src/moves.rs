@@ -81,7 +81,7 @@ fn address(expr: &Expr) -> usize {
 }
 
 /// The free locals of an expression.
-pub(crate) fn free(expr: &Expr) -> BTreeSet<LocalId> {
+pub fn free(expr: &Expr) -> BTreeSet<LocalId> {
     places(expr).into_iter().map(|place| place.local).collect()
 }
 

@@ -385,7 +385,17 @@ impl<'a> Lowering<'a> {
                 Ok(Expr::new(ExprKind::List(tokens.collect()), ty, span))
             }
             hir::Header::Computed(expr) => {
-                self.aside(|this| this.closed_expr(expr, &Default::default()))
+                let outer = std::mem::take(&mut self.action);
+                let body = self.closed_expr(expr, &Default::default());
+                let locals = std::mem::replace(&mut self.action, outer).locals;
+                let body = body?;
+                if !ir::locals::binds(&body) {
+                    return Ok(body);
+                }
+                // A header has no locals of its own.
+                let name = "header".into();
+                let function = ir::Function { name, params: 0, locals, body, doc: None, span };
+                Ok(Expr::new(ExprKind::Invoke(self.add_function(function), Vec::new()), ty, span))
             }
         }
     }

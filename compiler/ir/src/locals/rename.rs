@@ -13,6 +13,13 @@ pub fn bound_in_expr(expr: &Expr, f: &mut dyn FnMut(LocalId)) {
     });
 }
 
+/// Whether an expression binds any local.
+pub fn binds(expr: &Expr) -> bool {
+    let mut found = false;
+    bound_in_expr(expr, &mut |_| found = true);
+    found
+}
+
 /// Calls `f` on every local that a block binds.
 pub fn bound_in_block(block: &[Stmt], f: &mut dyn FnMut(LocalId)) {
     visit::each_stmt(block, &mut |stmt| {

@@ -3,20 +3,13 @@
 use evc_base::Span;
 use evc_hir::ty::{Con, View};
 use evc_hir::{self as hir, ClassForm, Component, SelfReference, StateKind};
-use evc_ir::{Binary, Expr, ExprKind, Ty, Unary, VarId};
+use evc_ir::{Binary, Expr, ExprKind, Ty, Unary, VarId, locals};
 
 use crate::classes::scope::Slot;
 use crate::classes::{Form, Node, NodeId};
 use crate::program::matching::Decision;
 use crate::program::value::{ClassValue, Closure, Deferred, Env, Value};
 use crate::{ANONYMOUS, Block, Lowered, Lowering};
-
-/// Whether an expression binds locals.
-fn defines(expr: &Expr) -> bool {
-    let mut found = false;
-    evc_ir::locals::bound_in_expr(expr, &mut |_| found = true);
-    found
-}
 
 /// The operands of a chain of `||`, in order.
 fn row(expr: &hir::Expr) -> Vec<&hir::Expr> {
@@ -329,7 +322,7 @@ impl<'a> Lowering<'a> {
     /// is created.
     fn constant(&mut self, expr: &'a hir::Expr, env: &Env<'a>) -> Lowered<Expr> {
         let value = self.closed_expr(expr, env)?;
-        let simple = !value.may_fault() && !defines(&value);
+        let simple = !value.may_fault() && !locals::binds(&value);
         Ok(if simple { value } else { self.bound(ANONYMOUS, value, &mut Block::new()) })
     }
 

@@ -27,7 +27,8 @@ impl<'a> Lowering<'a> {
         if let ExprKind::Tuple(parts) = expr.kind {
             return parts.into_iter().map(Value::Dynamic).collect();
         }
-        if self.constants {
+        // The locals of an enclosing `case` do not exist in the value of a constant.
+        if self.constants && ir::moves::free(&expr).is_empty() {
             return self.constant_parts(expr, &types, pats);
         }
         let at_event = self.action.at_event;
