@@ -5,6 +5,7 @@
 //! one that spawns machines has a group.
 
 mod build;
+pub(crate) mod constants;
 pub(crate) mod halting;
 mod naming;
 pub(crate) mod plan;

@@ -7,9 +7,10 @@ use evc_hir as hir;
 use evc_ir::{self as ir, Expr, ExprKind, GroupId, MachineId, Ty, VarId};
 use smol_str::SmolStr;
 
+use crate::classes::constants::computed;
 use crate::classes::halting::Time;
 use crate::classes::plan::Plan;
-use crate::classes::scope::{Scope, Slot, computed};
+use crate::classes::scope::{Scope, Slot};
 use crate::classes::{Form, Node, NodeId};
 use crate::conditions::{both, distinct, implies, is, not, truth};
 use crate::names::Names;
@@ -169,7 +170,10 @@ impl<'a> Lowering<'a> {
     /// constant values of classes and, for the root, the initial states of all classes that exist
     /// at the location (`guard` holds for all these classes).
     fn placement(&mut self, condition: Expr, guard: &Expr, plan: &Plan) -> Expr {
-        let mut first = std::mem::take(&mut self.scope().installation);
+        let installation = std::mem::take(&mut self.scope().installation).into_iter();
+        let first =
+            installation.map(|(expr, given)| computed(expr, given.into_iter().reduce(both)));
+        let mut first: Vec<_> = first.collect();
         let is_root = self.scopes.len() == 1;
         if !is(&condition, true) {
             let slots = self.scope().slots.iter().enumerate();
@@ -291,7 +295,13 @@ impl<'a> Lowering<'a> {
             Ty::List(_) => ExprKind::List(Vec::new()),
             Ty::Bag(_) => ExprKind::Bag(Vec::new()),
             Ty::Map(..) => ExprKind::Primitive(ir::Primitive::MapEmpty, Vec::new()),
-            Ty::Sum(left, _) => ExprKind::Inl(self.unused(left, span, within)?.into()),
+            Ty::Sum(left, right) => match self.unused(left, span, within) {
+                Some(left) => ExprKind::Inl(left.into()),
+                None => ExprKind::Inr(self.unused(right, span, within)?.into()),
+            },
+            Ty::Function(_, to) => {
+                ExprKind::Lambda(ir::Pat::Wild, self.unused(to, span, within)?.into())
+            }
             Ty::Signed(content) => {
                 let signer = Expr::new(ExprKind::SelfLoc, Ty::Loc, span);
                 ExprKind::Primitive(
@@ -305,7 +315,11 @@ impl<'a> Lowering<'a> {
             }
             Ty::Named(name) if !within.contains(name) => {
                 let def = self.types.defs.iter().find(|def| def.name == *name)?;
-                let ir::TypeKind::Data(constructors) = &def.kind else { return None };
+                let constructors = match &def.kind {
+                    ir::TypeKind::Data(constructors) => constructors,
+                    ir::TypeKind::Abstract(shown) => return self.unused(shown, span, within),
+                    ir::TypeKind::Parameter => return None,
+                };
                 within.push(name.clone());
                 let mut made = constructors.iter().filter_map(|(constructor, ty)| {
                     let argument = self.unused(ty, span, within)?;
@@ -315,7 +329,7 @@ impl<'a> Lowering<'a> {
                 within.pop();
                 made?
             }
-            Ty::Function(..) | Ty::Named(_) | Ty::Msg => return None,
+            Ty::Named(_) | Ty::Msg => return None,
         };
         Some(Expr::new(kind, ty.clone(), span))
     }

@@ -78,18 +78,14 @@ impl<'a> Lowering<'a> {
         make: impl FnOnce(&mut Self) -> Lowered<NodeId>,
     ) -> Lowered<NodeId> {
         let scope = self.scope();
-        let before = scope.conditional;
-        if let Some((known, needed)) = scope.known.get(&text)
-            && needed.iter().all(|needed| scope.given.iter().any(|given| given.is_same(needed)))
-        {
-            return Ok(*known);
+        if let Some(known) = scope.reuse(&text) {
+            return Ok(known);
         }
+        let conditional = scope.conditional;
+        let demanded = scope.demands.len();
         let id = make(self)?;
         if self.passes.share {
-            let scope = self.scope();
-            let is_conditional = scope.conditional > before;
-            let needed = if is_conditional { scope.given.clone() } else { Vec::new() };
-            scope.known.insert(text, (id, needed));
+            self.scope().share(text, id, conditional, demanded);
         }
         Ok(id)
     }

@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use evc_base::Span;
-use evc_ir::{self as ir, Expr, ExprKind, GroupId, PartName, Ty, VarId};
+use evc_ir::{self as ir, Expr, GroupId, PartName, Ty, VarId};
 use smol_str::SmolStr;
 
 use crate::classes::halting::Time;
 use crate::classes::{Node, NodeId};
-use crate::conditions::{both, is, truth};
+use crate::conditions::truth;
 use crate::names::Names;
 
 /// A variable of the machine.
@@ -62,16 +62,45 @@ impl Slot {
     }
 }
 
+/// A value that is computed when the machine is created.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Computed {
+    /// The value of a variable that never changes.
+    Constant(VarId),
+    /// The expression at an index of [`Scope::installation`].
+    ForFaults(usize),
+}
+
+/// A use of such a value.
+#[derive(Clone, Debug)]
+pub(crate) struct Demand {
+    pub value: Computed,
+    /// The conditions under which it is used.
+    pub given: Vec<Expr>,
+}
+
+/// A node that equivalent classes can share.
+#[derive(Debug)]
+pub(crate) struct Known {
+    pub node: NodeId,
+    /// The conditions under which it is valid.
+    pub needed: Vec<Expr>,
+    /// The values that it uses, with only the conditions inside its class.
+    pub demands: Vec<Demand>,
+}
+
 /// A machine under construction.
 #[derive(Debug, Default)]
 pub(crate) struct Scope<'a> {
     nodes: Vec<Rc<Node<'a>>>,
-    /// The nodes by the texts of their classes, each with the conditions under which it is valid.
-    pub known: BTreeMap<String, (NodeId, Vec<Expr>)>,
+    /// The nodes by the texts of their classes.
+    pub known: BTreeMap<String, Known>,
     /// The conditions under which the class under construction is selected.
     pub given: Vec<Expr>,
     /// The number of values that have been computed only under these conditions.
     pub conditional: usize,
+    /// The uses of values that are not computed everywhere, in order.
+    pub demands: Vec<Demand>,
     pub slots: Vec<Slot>,
     pub groups: Vec<ir::Group>,
     group_names: Names,
@@ -82,8 +111,8 @@ pub(crate) struct Scope<'a> {
     /// The type that each group yields.
     pub yielded: BTreeMap<GroupId, Option<Ty>>,
     /// Expressions that may fault and belong to no event. They are evaluated when the machine is
-    /// installed.
-    pub installation: Vec<Expr>,
+    /// installed, each under its conditions.
+    pub installation: Vec<(Expr, Vec<Expr>)>,
     /// The components of constant values that some pattern destructures.
     pub components: Vec<(Expr, Vec<Expr>)>,
     /// The variables for bags within an event, and how many of them the current action uses.
@@ -119,22 +148,6 @@ impl<'a> Scope<'a> {
         VarId(self.slots.len() as u32 - 1)
     }
 
-    /// Adds a variable that never changes. If its value may fault, it is computed only if the class
-    /// under construction is selected.
-    pub fn add_constant(&mut self, name: &str, value: Expr) -> VarId {
-        let given = if value.may_fault() { self.given.clone() } else { Vec::new() };
-        self.conditional += given.len();
-        self.add(Slot { given, ..Slot::constant(name, value) })
-    }
-
-    /// Makes the machine evaluate an expression for its faults at installation, provided that the
-    /// class under construction is selected.
-    pub fn compute_when_installed(&mut self, expr: Expr) {
-        self.conditional += 1;
-        let given = self.given.iter().cloned().reduce(both);
-        self.installation.push(computed(expr, given));
-    }
-
     pub fn slot(&self, id: VarId) -> &Slot {
         self.slots.get(id.index()).expect("a variable comes from its own machine")
     }
@@ -167,20 +180,5 @@ impl<'a> Scope<'a> {
         self.scratch.swap(self.scratch_used, place);
         self.scratch_used += 1;
         self.scratch.get(self.scratch_used - 1).copied().expect("the variable was put there")
-    }
-}
-
-/// Evaluates an expression only for its faults, under a condition.
-pub(crate) fn computed(expr: Expr, given: Option<Expr>) -> Expr {
-    let span = expr.span;
-    let unit = || Expr::new(ExprKind::Unit, Ty::Unit, span);
-    let kind = ExprKind::Let(ir::Pat::Wild, expr.into(), unit().into());
-    let computed = Expr::new(kind, Ty::Unit, span);
-    match given {
-        Some(given) if !is(&given, true) => {
-            let kind = ExprKind::If(given.into(), computed.into(), unit().into());
-            Expr::new(kind, Ty::Unit, span)
-        }
-        _ => computed,
     }
 }

@@ -3,6 +3,7 @@
 use evc_hir as hir;
 use evc_ir::{self as ir, Expr, ExprKind, Pat, Stmt, StmtKind, Ty};
 
+use crate::classes::scope::Computed;
 use crate::program::builder::{BODY, tuple};
 use crate::program::value::Value;
 use crate::{ANONYMOUS, Block, Lowering};
@@ -62,9 +63,14 @@ impl<'a> Lowering<'a> {
 
     /// The components of a constant tuple, as variables.
     fn constant_parts(&mut self, expr: Expr, types: &[Ty], pats: &[hir::Pat]) -> Vec<Value<'a>> {
-        let known = self.scope().components.iter().find(|(whole, _)| whole.is_same(&expr));
-        if let Some((_, parts)) = known {
-            return parts.iter().cloned().map(Value::Dynamic).collect();
+        let scope = self.scope();
+        let known = scope.components.iter().find(|(whole, _)| whole.is_same(&expr));
+        if let Some((_, parts)) = known.cloned() {
+            for part in &parts {
+                let ExprKind::When(var) = part.kind else { panic!("a constant is a variable") };
+                scope.demand(Computed::Constant(var), scope.given.clone());
+            }
+            return parts.into_iter().map(Value::Dynamic).collect();
         }
         let mut parts = Vec::new();
         for (index, ty) in types.iter().enumerate() {
