@@ -42,14 +42,15 @@ fn block(body: &mut Vec<Stmt>, locals: &mut Vec<Local>, names: Names<'_>) {
     }
 }
 
-/// The candidates in a statement and its blocks, in source order. An application to the value of a
-/// variable *after* the event is left out, because it may not move before an update.
+/// The candidates in a statement and its blocks, in source order. An application is left out
+/// if it reads a variable *after* the event or tests a group: it may not move before their changes.
 fn applications(stmt: &Stmt) -> Vec<Expr> {
+    let changes = |kind: &ExprKind| matches!(kind, ExprKind::After(_) | ExprKind::Childless(_));
     let mut found = Vec::new();
     each_part(std::slice::from_ref(stmt), &mut |part| {
         if let ExprKind::Call(_, argument) = &part.kind
             && argument.is_atomic()
-            && !matches!(argument.kind, ExprKind::After(_))
+            && !visit::any(part, &changes)
         {
             found.push(part.clone());
         }

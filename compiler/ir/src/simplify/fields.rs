@@ -77,9 +77,10 @@ fn note(pat: &Pat, value: &Expr, locals: &[Local], all: &mut Candidates) {
 fn agreed(candidates: &[BTreeSet<SmolStr>]) -> Vec<SmolStr> {
     let mut names: Vec<SmolStr> = Vec::new();
     for (index, candidates) in candidates.iter().enumerate() {
-        let one = candidates.first().filter(|_| candidates.len() == 1);
-        let one = one.filter(|name| !names.contains(name)).cloned();
-        names.push(one.unwrap_or_else(|| format_smolstr!("{ANONYMOUS}{}", index + 1)));
+        let one = candidates.first().filter(|_| candidates.len() == 1).cloned();
+        let numbered = (index + 1..).map(|number| format_smolstr!("{ANONYMOUS}{number}"));
+        let name = one.into_iter().chain(numbered).find(|name| !names.contains(name));
+        names.push(name.expect("there are more numbers than components"));
     }
     names
 }
