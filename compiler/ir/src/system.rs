@@ -221,6 +221,20 @@ impl Machine {
     pub fn on(&self, message: MessageId) -> Option<&Action> {
         self.action(Trigger::Receive(message)).or_else(|| self.action(Trigger::Other))
     }
+
+    /// The actions that it may run when `parent` steps it in the action at a trigger. At
+    /// [`Trigger::Other`], these include its actions for messages for which `parent` has none.
+    pub fn reactions(&self, parent: &Self, trigger: Trigger) -> Vec<&Action> {
+        let is_other = |action: &&Action| match action.trigger {
+            Trigger::Receive(_) => parent.action(action.trigger).is_none(),
+            own => own == Trigger::Other,
+        };
+        match trigger {
+            Trigger::Receive(message) => self.on(message).into_iter().collect(),
+            Trigger::Other => self.actions.iter().filter(is_other).collect(),
+            Trigger::Offer => Vec::new(),
+        }
+    }
 }
 
 /// A state variable.

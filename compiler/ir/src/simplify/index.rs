@@ -156,12 +156,15 @@ impl Scope<'_> {
     /// that they may have an effect for any message, the inner one that they have none.
     fn group(&mut self, id: GroupId) -> Option<Option<Vec<Key>>> {
         let mut common: Option<Vec<Key>> = None;
-        for kind in &self.machine[id].machines {
-            let action = match self.trigger {
-                Trigger::Receive(message) => self.system[*kind].on(message),
-                trigger => self.system[*kind].action(trigger),
-            };
-            let Some(action) = action.filter(|action| !action.only_begins()) else { continue };
+        let Self { system, machine, trigger, .. } = *self;
+        let reactions = machine[id].machines.iter().flat_map(|kind| {
+            system[*kind].reactions(machine, trigger).into_iter().map(move |action| (kind, action))
+        });
+        for (kind, action) in reactions.filter(|(_, action)| !action.only_begins()) {
+            if trigger == Trigger::Other && action.trigger != trigger {
+                // Its key is about a message that this action cannot read.
+                return None;
+            }
             let keys = action.key.iter().filter_map(|(arg, value)| {
                 let given = self.given(id, *kind, *arg)?;
                 Some((given, self.translated(&action.pattern, &action.locals, value)?))

@@ -33,42 +33,30 @@ pub fn run(system: &mut System) {
 
 /// Removes steps of groups at events at which none of their machines has an effect.
 fn steps(system: &mut System) {
-    loop {
-        let mut changed = false;
+    let mut changed = true;
+    while std::mem::take(&mut changed) {
         for index in 0..system.machines.len() {
             let id = MachineId(index as u32);
-            let mut actions = match system.machines.get_mut(index) {
-                Some(machine) => std::mem::take(&mut machine.actions),
-                None => continue,
-            };
-            for action in &mut actions {
-                let trigger = action.trigger;
-                let idle = |group: GroupId| {
-                    let kinds = system[id].groups.get(group.index()).map(|group| &group.machines);
-                    kinds.into_iter().flatten().all(|kind| {
-                        // The actions of the current machine have been taken out temporarily.
-                        *kind != id && !acts(&system[*kind], trigger)
-                    })
-                };
-                changed |= prune(&mut action.body, &action.locals, &idle);
+            let actions = system[id].actions.iter();
+            let idle: Vec<_> =
+                actions.map(|action| idle_groups(system, id, action.trigger)).collect();
+            let machine = system.machines.get_mut(index).expect("the index is in range");
+            for (action, idle) in machine.actions.iter_mut().zip(idle) {
+                changed |= prune(&mut action.body, &action.locals, &|group| idle.contains(&group));
             }
-            if let Some(machine) = system.machines.get_mut(index) {
-                machine.actions = actions;
-            }
-        }
-        if !changed {
-            return;
         }
     }
 }
 
-/// Whether a machine has an effect at an event.
-fn acts(machine: &Machine, trigger: Trigger) -> bool {
-    let action = match trigger {
-        Trigger::Receive(message) => machine.on(message),
-        other => machine.action(other),
+/// The groups of a machine in which no machine has an effect at a trigger. A machine that spawns its
+/// own kind is assumed to have one.
+fn idle_groups(system: &System, id: MachineId, trigger: Trigger) -> BTreeSet<GroupId> {
+    let parent = &system[id];
+    let rests = |kind: &MachineId| {
+        *kind != id && system[*kind].reactions(parent, trigger).into_iter().all(is_idle)
     };
-    action.is_some_and(|action| !action.body.is_empty())
+    let groups = (0..parent.groups.len() as u32).map(GroupId);
+    groups.filter(|group| parent[*group].machines.iter().all(rests)).collect()
 }
 
 /// Removes the steps of idle groups from a block. Returns whether there were any.
