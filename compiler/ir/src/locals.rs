@@ -15,9 +15,8 @@ pub use rename::{
 pub use separate::separate;
 
 /// Numbers all locals of a system in the order in which they are bound, and removes unbound ones.
-/// In an action, each binding then has a local of its own, so passes may move it anywhere. Systems
-/// that differ only in source locations and in the numbers of locals become equal except for the
-/// locations.
+/// Systems that differ only in source locations and in the numbers of locals become equal except for
+/// the locations. A local that is bound twice remains so, for the verifier to report.
 pub fn number(system: &mut System) {
     for function in &mut system.functions {
         let mut order = Order::default();
@@ -37,7 +36,7 @@ pub fn number(system: &mut System) {
             rename_expr(expr, &|id| order.new_id(id));
         }
         machine.locals = order.kept(&machine.locals);
-        machine.actions.iter_mut().for_each(separate);
+        machine.actions.iter_mut().for_each(compact);
     }
 }
 
@@ -46,7 +45,7 @@ pub fn number(system: &mut System) {
 struct Order(BTreeMap<LocalId, LocalId>);
 
 impl Order {
-    /// Numbers a bound local. It may have been bound before, on another path.
+    /// Numbers a bound local.
     fn see(&mut self, id: LocalId) {
         let next = LocalId(self.0.len() as u32);
         self.0.entry(id).or_insert(next);

@@ -1,62 +1,13 @@
-//! The passes that make a system smaller and faster, in the order in which they run. None changes
-//! the meaning of the system.
+//! The passes that make a system smaller and faster. None changes the meaning of the system.
 //!
-//! After [`constants`]: no machine has an argument that is always the same literal.
+//! [`Passes::sequence`] gives their order. Each constant below says what holds after its pass. A pass
+//! takes a system that [`verify`](crate::verify) accepts and returns one, and it keeps these rules:
 //!
-//! After [`first_event`]: no spawned machine tests for its first event where that cannot happen.
-//!
-//! After [`conditions`]: conditions have as few negations as possible.
-//!
-//! After [`loops`]: no loop goes over the result of another loop, or over a single element.
-//!
-//! After [`updates`]: no update sets a variable to its own old value.
-//!
-//! After [`single`]: no variable is a bag that always has one element.
-//!
-//! After [`fields`]: the components of variables have the names that patterns give them.
-//!
-//! After [`common_definitions`]: no statement computes a value that an earlier one defines.
-//!
-//! After [`generators`]: no loop needs a list that is built from the keys of a map or from an
-//! option.
-//!
-//! After [`handlers`]: no pair is built whose components are only stored and sent.
-//!
-//! After [`join`]: no two neighbouring conditionals have the same condition.
-//!
-//! After [`inline_conditions`]: no local holds a comparison that is read only once.
-//!
-//! After [`sink`]: a new list or map is constructed in the update that stores it.
-//!
-//! After [`early_updates`]: statements read a changed list or map from the new state.
-//!
-//! After [`late_definitions`]: a collection is built in the only branch that reads it.
-//!
-//! After [`common_subexpressions`]: no block repeats any of the following once it has certainly
-//! been evaluated: an application of a parameter's function to an atomic argument, a constant, or a
-//! lookup of a key in a map.
-//!
-//! After [`dead`]: every bound local is read, and every block has an effect, unless evaluating it
-//! may fault.
-//!
-//! After [`unused`]: every machine can be spawned and has an effect, every variable is read or set,
-//! and no action for a specific message equals the machine's action for any other message.
-//!
-//! After [`merge`]: no two machines differ only in their names.
-//!
-//! After [`order`]: updates of a variable come after all reads of its old value, unless something
-//! reads the new value first.
-//!
-//! After [`hoist_faults`]: expressions that may fault and are certainly evaluated come before the
-//! first state change.
-//!
-//! After [`index`]: if an action has an effect only when arguments of its machine equal parts of
-//! the message, these equalities are its key, and engines skip machines with other arguments.
-//!
-//! After [`open`]: no pattern binds a value that is only destructured afterwards.
-//!
-//! At the end, locals are numbered in the order in which they are bound, and unbound ones are
-//! removed.
+//! - It copies code only with [`locals::copy_expr`] or [`locals::copy_block`].
+//! - It neither drops an expression that may fault, nor moves it to where it was not evaluated.
+//! - It moves no read of a new state before the update, and no test of a group across a change of
+//!   the group.
+//! - It keeps the order of the elements of bags, which is the order of sends.
 
 pub mod common_definitions;
 pub mod common_subexpressions;
@@ -82,29 +33,166 @@ pub mod sink;
 pub mod unused;
 pub mod updates;
 
-use crate::expr::ExprKind;
 use crate::locals;
-use crate::system::System;
+use crate::system::{Action, System};
 
 /// The name of locals that the specification does not name.
 pub const ANONYMOUS: &str = "part";
 
-/// The passes to run.
+/// A transformation of systems.
+#[derive(Clone, Copy, Debug)]
+pub struct Pass {
+    /// Its name, for messages.
+    pub name: &'static str,
+    transform: Transform,
+}
+
+#[derive(Clone, Copy, Debug)]
+enum Transform {
+    System(fn(&mut System)),
+    EachAction(fn(&mut Action)),
+}
+
+impl Pass {
+    /// A pass that transforms a system as a whole.
+    pub const fn of_system(name: &'static str, run: fn(&mut System)) -> Self {
+        Self { name, transform: Transform::System(run) }
+    }
+
+    /// A pass that transforms each action by itself.
+    pub const fn of_actions(name: &'static str, run: fn(&mut Action)) -> Self {
+        Self { name, transform: Transform::EachAction(run) }
+    }
+
+    /// Transforms a system.
+    pub fn run(self, system: &mut System) {
+        match self.transform {
+            Transform::System(run) => run(system),
+            Transform::EachAction(run) => {
+                system.machines.iter_mut().flat_map(|machine| &mut machine.actions).for_each(run);
+            }
+        }
+    }
+}
+
+/// No machine has an argument that is always the same literal.
+pub const CONSTANTS: Pass = Pass::of_system("constants", constants::run);
+
+/// No spawned machine tests for its first event where that cannot happen.
+pub const FIRST_EVENT: Pass = Pass::of_system("first_event", first_event::run);
+
+/// The components of variables have the names that patterns give them.
+pub const FIELDS: Pass = Pass::of_system("fields", fields::run);
+
+/// No loop needs a list that is built from the keys of a map or from an option.
+pub const GENERATORS: Pass = Pass::of_system("generators", generators::run);
+
+/// Conditions have as few negations as possible.
+pub const CONDITIONS: Pass = Pass::of_system("conditions", conditions::run);
+
+/// No loop goes over the result of another loop, or over a single element.
+pub const LOOPS: Pass = Pass::of_actions("loops", loops::run);
+
+/// No update sets a variable to its own old value.
+pub const UPDATES: Pass = Pass::of_actions("updates", |action| updates::run(&mut action.body));
+
+/// Every bound local is read, and every block has an effect, unless evaluating it may fault.
+pub const DEAD: Pass = Pass::of_actions("dead", dead::run);
+
+/// No statement computes a value that an earlier one defines.
+pub const COMMON_DEFINITIONS: Pass =
+    Pass::of_actions("common_definitions", common_definitions::run);
+
+/// No pair is built whose components are only stored and sent.
+pub const HANDLERS: Pass = Pass::of_actions("handlers", handlers::run);
+
+/// No two neighbouring conditionals have the same condition.
+pub const JOIN: Pass = Pass::of_actions("join", |action| join::run(&mut action.body));
+
+/// No local holds a comparison that is read only once.
+pub const INLINE_CONDITIONS: Pass = Pass::of_actions("inline_conditions", inline_conditions::run);
+
+/// A new list or map is constructed in the update that stores it.
+pub const SINK: Pass = Pass::of_actions("sink", sink::run);
+
+/// Statements read a changed list or map from the new state.
+pub const EARLY_UPDATES: Pass =
+    Pass::of_actions("early_updates", |action| early_updates::run(&mut action.body));
+
+/// A collection is built in the only branch that reads it.
+pub const LATE_DEFINITIONS: Pass =
+    Pass::of_actions("late_definitions", |action| late_definitions::run(&mut action.body));
+
+/// No block repeats a call of a function value, a constant, or the test for a key of a map, once it
+/// has certainly been evaluated.
+pub const COMMON_SUBEXPRESSIONS: Pass =
+    Pass::of_system("common_subexpressions", common_subexpressions::run);
+
+/// No variable is a bag that always has one element.
+pub const SINGLE: Pass = Pass::of_system("single", single::run);
+
+/// Every machine can be spawned and has an effect, and every variable is read or set.
+pub const UNUSED: Pass = Pass::of_system("unused", unused::run);
+
+/// Every action has an effect, and differs from its machine's action for any other message.
+pub const UNUSED_ACTIONS: Pass = Pass::of_system("unused_actions", |system| {
+    system.machines.iter_mut().for_each(unused::actions)
+});
+
+/// No two machines differ only in their names.
+pub const MERGE: Pass = Pass::of_system("merge", merge::run);
+
+/// An update comes after all reads of the old value, unless something reads the new value first.
+pub const ORDER: Pass = Pass::of_actions("order", |action| order::run(&mut action.body));
+
+/// Expressions that may fault and are certainly evaluated come before the first state change.
+pub const HOIST_FAULTS: Pass = Pass::of_system("hoist_faults", hoist_faults::run);
+
+/// If an action has an effect only when arguments of its machine equal parts of the message, these
+/// equalities are its key, and engines skip machines with other arguments.
+pub const INDEX: Pass = Pass::of_system("index", index::run);
+
+/// No pattern binds a value that is only destructured afterwards.
+pub const OPEN: Pass = Pass::of_system("open", open::run);
+
+/// Locals are numbered in the order in which they are bound, and every local is bound.
+pub const NUMBER: Pass = Pass::of_system("number", locals::number);
+
+/// The passes that simplify statements and expressions. They run again after each pass that changes
+/// the variables of machines.
+const TIDY: &[Pass] = &[
+    GENERATORS,
+    CONDITIONS,
+    LOOPS,
+    UPDATES,
+    // Empty branches would separate conditionals that can be joined.
+    DEAD,
+    COMMON_DEFINITIONS,
+    HANDLERS,
+    JOIN,
+    INLINE_CONDITIONS,
+    SINK,
+    EARLY_UPDATES,
+    UPDATES,
+    LATE_DEFINITIONS,
+    COMMON_SUBEXPRESSIONS,
+    DEAD,
+];
+
+/// A selection of passes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Passes {
-    /// [`constants`], [`first_event`] and [`merge`].
+    /// [`CONSTANTS`], [`FIRST_EVENT`] and [`MERGE`].
     pub spawned: bool,
-    /// [`single`]
+    /// [`SINGLE`].
     pub single: bool,
-    /// [`conditions`], [`fields`], [`loops`], [`updates`], [`dead`], [`common_definitions`],
-    /// [`generators`], [`handlers`], [`join`], [`inline_conditions`], [`sink`],
-    /// [`early_updates`], [`late_definitions`], [`common_subexpressions`] and [`open`].
+    /// The passes that no other field selects.
     pub tidy: bool,
-    /// [`unused`]
+    /// [`UNUSED`] and [`UNUSED_ACTIONS`].
     pub unused: bool,
-    /// [`order`] and [`hoist_faults`]
+    /// [`ORDER`] and [`HOIST_FAULTS`].
     pub order: bool,
-    /// [`index`]
+    /// [`INDEX`].
     pub index: bool,
 }
 
@@ -112,7 +200,7 @@ impl Passes {
     /// All passes.
     pub const ALL: Self =
         Self { spawned: true, single: true, tidy: true, unused: true, order: true, index: true };
-    /// No passes.
+    /// No passes but [`NUMBER`].
     pub const NONE: Self = Self {
         spawned: false,
         single: false,
@@ -121,82 +209,33 @@ impl Passes {
         order: false,
         index: false,
     };
+
+    /// The selected passes in the order in which they run, some of them several times.
+    pub fn sequence(self) -> Vec<Pass> {
+        let Self { spawned, single, tidy, unused, order, index } = self;
+        let stages: &[(bool, &[Pass])] = &[
+            (spawned, &[CONSTANTS, FIRST_EVENT]),
+            (tidy, &[FIELDS]),
+            (tidy, TIDY),
+            (single, &[SINGLE]),
+            (single && tidy, TIDY),
+            (single && tidy, &[FIELDS]),
+            (unused, &[UNUSED]),
+            (unused && tidy, TIDY),
+            (unused && tidy, &[UNUSED_ACTIONS]),
+            (spawned, &[MERGE]),
+            (order, &[ORDER, HOIST_FAULTS]),
+            (index, &[INDEX]),
+            // A loop that selects entries of a map can be recognised only by its opened patterns.
+            (tidy, &[OPEN, GENERATORS]),
+            (true, &[NUMBER]),
+        ];
+        let selected = stages.iter().filter(|(is_selected, _)| *is_selected);
+        selected.flat_map(|(_, passes)| *passes).copied().collect()
+    }
 }
 
 /// Runs the selected passes.
 pub fn simplify(system: &mut System, passes: &Passes) {
-    // After this, passes may move the binding of a local.
-    locals::number(system);
-    if passes.spawned {
-        constants::run(system);
-        first_event::run(system);
-    }
-    if passes.tidy {
-        fields::run(system);
-        tidy(system);
-    }
-    if passes.single {
-        single::run(system);
-        if passes.tidy {
-            tidy(system);
-            fields::run(system);
-        }
-    }
-    if passes.unused {
-        unused::run(system);
-        if passes.tidy {
-            tidy(system);
-            system.machines.iter_mut().for_each(unused::actions);
-        }
-    }
-    if passes.spawned {
-        merge::run(system);
-    }
-    if passes.order {
-        let actions = system.machines.iter_mut().flat_map(|machine| &mut machine.actions);
-        actions.for_each(|action| order::run(&mut action.body));
-        hoist_faults::run(system);
-    }
-    if passes.index {
-        index::run(system);
-    }
-    if passes.tidy {
-        open::run(system);
-        // A loop that selects entries of a map can be recognised only by its patterns.
-        generators::run(system);
-    }
-    locals::number(system);
-}
-
-fn tidy(system: &mut System) {
-    generators::run(system);
-    conditions::run(system);
-    let params: Vec<_> = system.params.iter().map(|param| param.name.clone()).collect();
-    let functions: Vec<_> = system.functions.iter().map(|function| function.name.clone()).collect();
-    let names = |kind: &ExprKind| match kind {
-        ExprKind::Param(id) => params.get(id.index()).cloned(),
-        ExprKind::Invoke(id, _) => functions.get(id.index()).cloned(),
-        _ => None,
-    };
-    for action in system.machines.iter_mut().flat_map(|machine| &mut machine.actions) {
-        loops::run(action);
-        updates::run(&mut action.body);
-        // Remove empty branches first: they would separate conditionals that can be joined.
-        dead::run(action);
-        common_definitions::run(action);
-        if handlers::run(action) {
-            loops::run(action);
-            updates::run(&mut action.body);
-            dead::run(action);
-            common_definitions::run(action);
-        }
-        join::run(&mut action.body);
-        inline_conditions::run(action);
-        sink::run(action);
-        early_updates::run(&mut action.body);
-        updates::run(&mut action.body);
-        late_definitions::run(&mut action.body);
-        common_subexpressions::run(action, &names);
-        dead::run(action);
-    }
+    passes.sequence().into_iter().for_each(|pass| pass.run(system));
 }

@@ -5,8 +5,8 @@
 //! 1. Every id refers to an entry of its table, and names that the text form relies on are unique.
 //!    A machine has at most one action per trigger.
 //! 2. Every expression has the type that its form gives it, and every pattern matches its type.
-//! 3. On no path is a local bound twice, and each is bound before it is read, in a block that
-//!    encloses the reading.
+//! 3. A local has one binding in its action or function, or in the placement and initial values of
+//!    its machine. It is read only in the scope of this binding.
 //! 4. Placements and initial values read no state except arguments and the preceding variables.
 //!    Functions and headers read neither state nor location.
 //! 5. No path through an action sets a variable twice, or sets it after reading its value *after*
@@ -22,9 +22,11 @@
 //! 11. Only the installed machine offers actions. It sends them unsigned to itself, does nothing
 //!     else, and reads nothing of a message or of spawned machines.
 //!
-//! Lowering and every pass preserve the rules; tests and debug builds run [`verify`] after each.
+//! Lowering and every pass preserve the rules. Tests run [`verify`] after each, and every build of
+//! the compiler runs it on the final system.
 
 mod machine;
+mod path;
 mod stmt;
 mod types;
 
@@ -35,9 +37,10 @@ use smol_str::SmolStr;
 
 use crate::expr::{Expr, Pat, Shape};
 use crate::system::{
-    Function, Header, Local, LocalId, Machine, System, Trigger, TypeDef, TypeKind, VarId,
+    Function, Header, Local, LocalId, Machine, System, Trigger, TypeDef, TypeKind,
 };
 use crate::ty::Ty;
+use path::Path;
 
 /// A violated rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -109,7 +112,7 @@ fn unique<'n>(mut names: impl Iterator<Item = &'n SmolStr>) -> bool {
 fn function(system: &System, function: &Function) -> Result<(), String> {
     require(function.params <= function.locals.len(), "a function without all its parameters")?;
     let mut path = Path::default();
-    path.bound.extend((0..function.params as u32).map(LocalId));
+    (0..function.params as u32).try_for_each(|param| path.bind(LocalId(param)))?;
     let scope = Checker::new(system, None, &function.locals, Reads::Nothing);
     scope.expr(&function.body, &function.body.ty, &mut path)
 }
@@ -131,14 +134,6 @@ enum Reads {
     When,
     /// Everything.
     All,
-}
-
-/// The names that have been bound, set and read on the path to a statement or an expression.
-#[derive(Clone, Debug, Default)]
-struct Path {
-    bound: BTreeSet<LocalId>,
-    set: BTreeSet<VarId>,
-    read_after: BTreeSet<VarId>,
 }
 
 struct Checker<'a> {
@@ -233,7 +228,7 @@ impl<'a> Checker<'a> {
         if wanted != ty {
             return Err(format!("a pattern binds `{name}` of type {wanted} to a value of {ty}"));
         }
-        require(path.bound.insert(id), "a local is bound twice")
+        path.bind(id)
     }
 
     /// Checks an expression in the scope of additional bindings.
@@ -244,11 +239,10 @@ impl<'a> Checker<'a> {
         path: &mut Path,
         bind: impl FnOnce(&mut Path) -> Result<(), String>,
     ) -> Result<(), String> {
-        let mut inside = path.clone();
-        bind(&mut inside)?;
-        self.expr(expr, ty, &mut inside)?;
-        path.read_after = inside.read_after;
-        Ok(())
+        path.scoped(|path| {
+            bind(path)?;
+            self.expr(expr, ty, path)
+        })
     }
 }
 

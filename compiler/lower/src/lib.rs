@@ -19,7 +19,7 @@
 //!    arguments are the captured values (`program::capture`). *After this* machines do not depend
 //!    on each other's code, and one whose class has halted stops (`classes::halting`).
 //! 5. [`evc_ir::reveal`] and [`evc_ir::simplify`] remove what has no effect and order the rest;
-//!    [`evc_ir::verify`] holds.
+//!    [`evc_ir::verify`] holds, or lowering panics with an internal error.
 
 mod actions;
 mod budget;
@@ -71,6 +71,9 @@ pub struct Passes {
     pub death: bool,
     /// The passes of [`evc_ir::simplify`].
     pub simplify: ir::simplify::Passes,
+    /// The verifier also runs after each of those, not only at the end, to name the pass that breaks
+    /// a rule.
+    pub verify: bool,
 }
 
 impl Passes {
@@ -82,7 +85,11 @@ impl Passes {
         inline: true,
         death: true,
         simplify: ir::simplify::Passes::ALL,
+        verify: cfg!(debug_assertions),
     };
+
+    /// The passes for users: all, but with the verifier only at the end.
+    const USUAL: Self = Self { verify: false, ..Self::ALL };
 
     /// No passes.
     pub const NONE: Self = Self {
@@ -92,6 +99,7 @@ impl Passes {
         inline: false,
         death: false,
         simplify: ir::simplify::Passes::NONE,
+        verify: cfg!(debug_assertions),
     };
 }
 
@@ -106,7 +114,7 @@ const STACK: (usize, usize) = (1 << 30, 1 << 26);
 /// # Errors
 /// Diagnostics for valid constructs that this version cannot compile.
 pub fn lower(hir: &Hir, file: &str) -> Result<System, Vec<Diagnostic>> {
-    lower_with(hir, file, &Passes::ALL)
+    lower_with(hir, file, &Passes::USUAL)
 }
 
 /// Like [`lower`], with a selection of passes.
@@ -159,14 +167,22 @@ fn lower_here(
         Err(Abort) => return Err(lowering.diagnostics),
     };
     ir::reveal::reveal(&mut system);
-    debug_verify(&system);
+    ir::locals::separate(&mut system);
+    if cfg!(debug_assertions) {
+        assert_well_formed(&system, "lowering");
+    }
     let signatures = foreign::signatures(&system);
     if !signatures.is_empty() {
         return Err(signatures);
     }
-    ir::simplify::simplify(&mut system, &passes.simplify);
+    for pass in passes.simplify.sequence() {
+        pass.run(&mut system);
+        if passes.verify {
+            assert_well_formed(&system, &format!("the pass `{}`", pass.name));
+        }
+    }
     let refused = carries::check(hir, &mut system);
-    debug_verify(&system);
+    assert_well_formed(&system, "lowering and its passes");
     if refused.is_empty() { Ok((system, functions)) } else { Err(refused) }
 }
 
@@ -181,15 +197,16 @@ fn stem(file: &str) -> SmolStr {
     file.split_once('.').map_or(file, |(stem, _)| stem).into()
 }
 
-/// Panics if the result of lowering is not well formed, which would be an error in this crate.
-fn debug_verify(system: &System) {
-    if cfg!(debug_assertions)
-        && let Err(violations) = ir::verify::verify(system)
-    {
-        let text: Vec<_> = violations.iter().map(ToString::to_string).collect();
-        let system = ir::text::print(system);
-        panic!("lowering made a malformed system:\n{}\n\n{system}", text.join("\n"));
-    }
+/// Panics if a system is not well formed. That is an error of the compiler, in the step that `after`
+/// names, and no engine may run the result.
+fn assert_well_formed(system: &System, after: &str) {
+    let Err(violations) = ir::verify::verify(system) else { return };
+    let violations: String = violations.iter().map(|it| format!("  {it}\n")).collect();
+    panic!(
+        "internal error: evc has compiled {} wrongly. After {after}, the IR breaks these rules:\n\
+         {violations}This is a fault of evc, not of the specification. Please report it.",
+        system.file
+    );
 }
 
 /// An error has been reported, and this part of the program cannot be lowered.

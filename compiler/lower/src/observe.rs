@@ -73,7 +73,7 @@ pub fn lower_with_functions(
     observed: &[Observation<'_>],
     functions: &[Function],
 ) -> Result<(System, Vec<ir::FunctionId>), Vec<Diagnostic>> {
-    lower_all(hir, file, &Passes::ALL, observed, functions)
+    lower_all(hir, file, &Passes::USUAL, observed, functions)
 }
 
 impl<'a> Lowering<'a> {

@@ -3,38 +3,56 @@
 use std::collections::BTreeMap;
 
 use crate::expr::{Expr, ExprKind, Pat};
-use crate::system::{Action, Local, LocalId, Stmt, StmtKind};
+use crate::system::{Local, LocalId, Stmt, StmtKind, System};
 use crate::visit;
 
-/// Gives each binding of an action a local of its own, numbered in order. Copies of an expression
-/// bind the same locals, which is harmless only until one is moved into the block of another.
-pub fn separate(action: &mut Action) {
-    let old = std::mem::take(&mut action.locals);
-    let mut pass = Separate { old, new: Vec::new(), now: BTreeMap::new(), hidden: Vec::new() };
-    let bound = pass.bind(&mut action.pattern);
-    pass.see(bound);
-    let keys = action.key.iter_mut().map(|(_, value)| value);
-    keys.chain(&mut action.guard).for_each(|expr| pass.expr(expr));
-    pass.block(&mut action.body);
-    action.locals = pass.new;
+/// Gives each binding of a system a local of its own, numbered in order. Lowering builds expressions
+/// before it knows where they go, and may put one in several places, where it binds the same locals.
+pub fn separate(system: &mut System) {
+    for function in &mut system.functions {
+        let mut pass = Separate::new(&mut function.locals);
+        for param in (0..function.params as u32).map(LocalId) {
+            let bound = pass.bind(&mut Pat::Local(param));
+            pass.see(bound);
+        }
+        pass.expr(&mut function.body);
+    }
+    for machine in &mut system.machines {
+        let mut pass = Separate::new(&mut machine.locals);
+        pass.expr(&mut machine.placement);
+        machine.vars.iter_mut().flat_map(|var| &mut var.init).for_each(|init| pass.expr(init));
+        for action in &mut machine.actions {
+            let mut pass = Separate::new(&mut action.locals);
+            let bound = pass.bind(&mut action.pattern);
+            pass.see(bound);
+            let keys = action.key.iter_mut().map(|(_, value)| value);
+            keys.chain(&mut action.guard).for_each(|expr| pass.expr(expr));
+            pass.block(&mut action.body);
+        }
+    }
 }
 
 /// The locals that a pattern binds, with their new numbers.
 type Bound = Vec<(LocalId, LocalId)>;
 
-struct Separate {
+struct Separate<'a> {
     old: Vec<Local>,
-    new: Vec<Local>,
+    new: &'a mut Vec<Local>,
     /// The new number of each old local in the current scope.
     now: BTreeMap<LocalId, LocalId>,
     /// The previous entries of `now`, in the order in which they were replaced.
     hidden: Vec<(LocalId, Option<LocalId>)>,
 }
 
-impl Separate {
+impl<'a> Separate<'a> {
+    /// Begins to fill a table of locals anew.
+    fn new(locals: &'a mut Vec<Local>) -> Self {
+        Self { old: std::mem::take(locals), new: locals, now: BTreeMap::new(), hidden: Vec::new() }
+    }
+
     fn fresh(&mut self, id: LocalId) -> LocalId {
-        self.new.extend(self.old.get(id.index()).cloned());
-        LocalId((self.new.len() as u32).saturating_sub(1))
+        self.new.push(self.old.get(id.index()).expect("a local is in its table").clone());
+        LocalId(self.new.len() as u32 - 1)
     }
 
     fn bind(&mut self, pat: &mut Pat) -> Bound {
@@ -71,7 +89,8 @@ impl Separate {
 
     fn expr(&mut self, expr: &mut Expr) {
         if let ExprKind::Local(id) | ExprKind::Lazy(id) = &mut expr.kind {
-            *id = self.now.get(id).copied().unwrap_or(*id);
+            // A read outside any binding stays one, for the verifier to report.
+            *id = self.now.get(id).copied().unwrap_or_else(|| self.fresh(*id));
             return;
         }
         let bound: Vec<Bound> =

@@ -11,16 +11,23 @@
 use smol_str::{SmolStr, format_smolstr};
 
 use crate::expr::{Expr, ExprKind, Pat, Primitive, Unary};
-use crate::system::{Action, Local, LocalId, Stmt, StmtKind};
+use crate::system::{Local, LocalId, Stmt, StmtKind, System};
 use crate::visit;
 
 /// Returns the names of parameters and constants.
 type Names<'a> = &'a dyn Fn(&ExprKind) -> Option<SmolStr>;
 
-/// Binds locals to the repeated subexpressions of an action. `names` returns the names of
-/// parameters and constants.
-pub fn run(action: &mut Action, names: Names<'_>) {
-    block(&mut action.body, &mut action.locals, names);
+/// Binds locals to the repeated subexpressions of all actions.
+pub fn run(system: &mut System) {
+    let System { params, functions, machines, .. } = system;
+    let names = |kind: &ExprKind| match kind {
+        ExprKind::Param(id) => params.get(id.index()).map(|param| param.name.clone()),
+        ExprKind::Invoke(id, _) => functions.get(id.index()).map(|function| function.name.clone()),
+        _ => None,
+    };
+    for action in machines.iter_mut().flat_map(|machine| &mut machine.actions) {
+        block(&mut action.body, &mut action.locals, &names);
+    }
 }
 
 fn block(body: &mut Vec<Stmt>, locals: &mut Vec<Local>, names: Names<'_>) {

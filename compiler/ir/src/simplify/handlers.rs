@@ -8,39 +8,31 @@
 
 use crate::expr::{Binary, Expr, ExprKind, Pat, Unary};
 use crate::locals;
-use crate::system::{Action, LocalId, Stmt, StmtKind, VarId};
+use crate::system::{Action, Local, LocalId, Stmt, StmtKind, VarId};
 use crate::visit;
 
-/// Runs the pass on an action. Returns whether it has changed anything.
-pub fn run(action: &mut Action) -> bool {
-    let is_changed = block(&mut action.body);
-    if is_changed {
-        // Several branches may bind the same locals.
-        locals::separate(action);
-    }
-    is_changed
+/// Runs the pass on an action.
+pub fn run(action: &mut Action) {
+    block(&mut action.body, &mut action.locals);
 }
 
-fn block(block: &mut Vec<Stmt>) -> bool {
-    let mut is_changed = false;
+fn block(block: &mut Vec<Stmt>, locals: &mut Vec<Local>) {
     let mut at = 0;
     while at < block.len() {
         if let Some((uses, last)) = Uses::find(block, at) {
             let [definition, ..] = &uses.stmts;
             let StmtKind::Let(_, pair) = &definition.kind else { panic!("it is a definition") };
             let mut stmts = Vec::new();
-            uses.distribute(pair.clone(), &mut stmts);
+            uses.distribute(pair.clone(), locals, &mut stmts);
             block.splice(last..=last, stmts);
             block.drain(at..at + 2);
-            is_changed = true;
             continue;
         }
         for inner in block.get_mut(at).into_iter().flat_map(visit::blocks_mut) {
-            is_changed |= self::block(inner);
+            self::block(inner, locals);
         }
         at += 1;
     }
-    is_changed
 }
 
 /// The uses of the components of a pair in an action.
@@ -92,47 +84,53 @@ impl Uses {
     }
 
     /// Appends the statements that store and send the components of a pair.
-    fn distribute(&self, pair: Expr, out: &mut Vec<Stmt>) {
+    fn distribute(&self, pair: Expr, locals: &mut Vec<Local>, out: &mut Vec<Stmt>) {
         let span = pair.span;
         let [definition, update, sends] = &self.stmts;
-        match branches(pair, out, &|part, out| self.distribute(part, out)) {
+        match branches(pair, out, &mut |part, out| self.distribute(part, locals, out)) {
             None => {}
             Some(Expr { kind: ExprKind::Tuple(parts), .. }) => {
                 let [state, bag] = <[Expr; 2]>::try_from(parts).expect("a pair has two parts");
                 out.push(Stmt { kind: StmtKind::Set(self.var, state), span: update.span });
-                self.send(bag, out);
+                self.send(bag, locals, out);
             }
             Some(pair) => {
                 let StmtKind::Let(pat, _) = &definition.kind else { panic!("it is a definition") };
-                out.push(Stmt { kind: StmtKind::Let(pat.clone(), pair), span });
-                out.extend([update.clone(), sends.clone()]);
+                let definition = Stmt { kind: StmtKind::Let(pat.clone(), pair), span };
+                out.extend(locals::copy_block(
+                    &[definition, update.clone(), sends.clone()],
+                    locals,
+                ));
             }
         }
     }
 
     /// Appends the statements that send or yield the elements of a bag.
-    fn send(&self, bag: Expr, out: &mut Vec<Stmt>) {
-        let Some(bag) = branches(bag, out, &|part, out| self.send(part, out)) else { return };
+    fn send(&self, bag: Expr, locals: &mut Vec<Local>, out: &mut Vec<Stmt>) {
+        let Some(bag) = branches(bag, out, &mut |part, out| self.send(part, locals, out)) else {
+            return;
+        };
         let span = bag.span;
         match bag.kind {
             ExprKind::Bag(elements) | ExprKind::List(elements) => {
                 elements.into_iter().for_each(|element| (self.produce)(element, out));
             }
-            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => self.send(*inner, out),
+            ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => self.send(*inner, locals, out),
             ExprKind::Binary(Binary::Append, first, rest) => {
-                self.send(*first, out);
-                self.send(*rest, out);
+                self.send(*first, locals, out);
+                self.send(*rest, locals, out);
             }
             ExprKind::Each(pat, source, inner) => {
                 let mut body = Vec::new();
-                self.send(*inner, &mut body);
+                self.send(*inner, locals, &mut body);
                 out.push(Stmt { kind: StmtKind::For(pat, *source, body), span });
             }
             _ => {
                 let ty = bag.ty.element().expect("a loop goes over elements").clone();
                 let mut body = Vec::new();
                 (self.produce)(Expr::new(ExprKind::Local(self.element), ty, span), &mut body);
-                out.push(Stmt { kind: StmtKind::For(Pat::Local(self.element), bag, body), span });
+                let sends = Stmt { kind: StmtKind::For(Pat::Local(self.element), bag, body), span };
+                out.extend(locals::copy_block(&[sends], locals));
             }
         }
     }
@@ -150,9 +148,13 @@ fn has_pair(expr: &Expr) -> bool {
 
 /// Converts a definition, conditional or match to statements, with `each` for its results. Returns
 /// any other expression.
-fn branches(expr: Expr, out: &mut Vec<Stmt>, each: &dyn Fn(Expr, &mut Vec<Stmt>)) -> Option<Expr> {
+fn branches(
+    expr: Expr,
+    out: &mut Vec<Stmt>,
+    each: &mut dyn FnMut(Expr, &mut Vec<Stmt>),
+) -> Option<Expr> {
     let span = expr.span;
-    let block = |expr: Expr| {
+    let mut block = |expr: Expr| {
         let mut block = Vec::new();
         each(expr, &mut block);
         block
@@ -180,7 +182,7 @@ fn yield_value(value: Expr, out: &mut Vec<Stmt>) {
 
 /// Appends the statements that execute an instruction: they send its message.
 pub fn perform(instruction: Expr, out: &mut Vec<Stmt>) {
-    let Some(instruction) = branches(instruction, out, &perform) else { return };
+    let Some(instruction) = branches(instruction, out, &mut perform) else { return };
     let span = instruction.span;
     let kind = match &instruction.kind {
         ExprKind::Tuple(parts)

@@ -78,7 +78,7 @@ impl Hoisting<'_> {
             if let Some((var, components)) = self.conditional(block, stmt, &bound) {
                 let name = &self.machine[var].name;
                 let defined = components.into_iter().map(|(part, definition)| {
-                    self.define(name, &part, definition, std::slice::from_mut(made))
+                    self.define(name, &part, &definition, std::slice::from_mut(made))
                 });
                 under_conditions.extend(defined);
                 continue;
@@ -97,7 +97,7 @@ impl Hoisting<'_> {
         }
         for (name, value) in found {
             let behind = made.get_mut(first..).unwrap_or_default();
-            let definition = self.define(&name, &value, value.clone(), behind);
+            let definition = self.define(&name, &value, &value, behind);
             made.insert(first, definition);
         }
         made.splice(first..first, under_conditions);
@@ -105,7 +105,9 @@ impl Hoisting<'_> {
     }
 
     /// Binds an expression to a local, and replaces it by this local in some statements.
-    fn define(&mut self, name: &SmolStr, of: &Expr, value: Expr, stmts: &mut [Stmt]) -> Stmt {
+    fn define(&mut self, name: &SmolStr, of: &Expr, value: &Expr, stmts: &mut [Stmt]) -> Stmt {
+        // The original stays where an earlier definition has replaced a part of it.
+        let value = locals::copy_expr(value, &mut self.locals);
         let id = LocalId(self.locals.len() as u32);
         let span = of.span;
         self.locals.push(Local { name: name.clone(), ty: of.ty.clone() });

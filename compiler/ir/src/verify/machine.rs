@@ -17,15 +17,17 @@ pub(super) fn check(
     report: &mut dyn FnMut(String, Result<(), String>),
 ) {
     let args = machine.arguments();
+    // The placement and the initial values have one table of locals.
+    let mut path = Path::default();
     let placement = Checker::new(system, Some(machine), &machine.locals, Reads::Before(args));
     report(
         format!("{} placement", machine.name),
-        placement.expr(&machine.placement, &Ty::Bool, &mut Path::default()),
+        placement.expr(&machine.placement, &Ty::Bool, &mut path),
     );
     for (index, var) in machine.vars.iter().enumerate() {
         report(
             format!("{} variable {}", machine.name, var.name),
-            variable(system, machine, index, var),
+            variable(system, machine, index, var, &mut path),
         );
     }
     for group in &machine.groups {
@@ -66,6 +68,7 @@ fn variable(
     machine: &Machine,
     index: usize,
     var: &StateVar,
+    path: &mut Path,
 ) -> Result<(), String> {
     fields(&var.ty, &var.fields)?;
     let mut before = machine.vars.iter().take(index);
@@ -74,7 +77,7 @@ fn variable(
         return require(index < machine.arguments(), "an argument behind other variables");
     };
     let scope = Checker::new(system, Some(machine), &machine.locals, Reads::Before(index));
-    scope.expr(init, &var.ty, &mut Path::default())
+    scope.expr(init, &var.ty, path)
 }
 
 fn fields(ty: &Ty, fields: &[SmolStr]) -> Result<(), String> {

@@ -26,27 +26,15 @@ impl<'a> Checker<'a> {
             }
             StmtKind::If(condition, yes, no) => {
                 self.expr(condition, &Ty::Bool, path)?;
-                let mut then = path.clone();
-                let mut otherwise = path.clone();
-                self.block(yes, &mut then)?;
-                self.block(no, &mut otherwise)?;
-                // Bindings in a branch are not visible after it.
-                path.set.extend(then.set.union(&otherwise.set));
-                path.read_after.extend(then.read_after.union(&otherwise.read_after));
-                Ok(())
+                path.alternatives([yes, no], |block, path| self.block(block, path))
             }
             StmtKind::Case(value, arms) => {
                 self.expr(value, &value.ty, path)?;
                 self.shapes(&value.ty, arms.iter().map(|(shape, _)| shape))?;
-                let before = path.clone();
-                for (shape, block) in arms {
-                    let mut inside = before.clone();
-                    self.bind_shape(shape, &value.ty, &mut inside)?;
-                    self.block(block, &mut inside)?;
-                    path.set.extend(inside.set);
-                    path.read_after.extend(inside.read_after);
-                }
-                Ok(())
+                path.alternatives(arms, |(shape, block), path| {
+                    self.bind_shape(shape, &value.ty, path)?;
+                    self.block(block, path)
+                })
             }
             StmtKind::For(pat, bag, block) => self.each(pat, bag, block, path),
             StmtKind::Set(id, value) => self.set(*id, value, path),
@@ -107,11 +95,10 @@ impl<'a> Checker<'a> {
                 !matches!(stmt.kind, StmtKind::Set(..) | StmtKind::Step { .. } | StmtKind::Stop);
         });
         require(once, "a loop sets a variable, steps a group or halts the machine")?;
-        let mut inside = path.clone();
-        self.bind(pat, element, &mut inside)?;
-        self.block(block, &mut inside)?;
-        path.read_after = inside.read_after;
-        Ok(())
+        path.scoped(|path| {
+            self.bind(pat, element, path)?;
+            self.block(block, path)
+        })
     }
 
     fn set(&self, id: VarId, value: &Expr, path: &mut Path) -> Result<(), String> {
@@ -119,8 +106,8 @@ impl<'a> Checker<'a> {
         let var = var.ok_or_else(|| format!("{id:?} names no variable"))?;
         require(var.init.is_some(), "an argument is set")?;
         self.expr(value, &var.ty, path)?;
-        require(!path.read_after.contains(&id), "a variable is set after it is read after")?;
-        require(path.set.insert(id), "a variable is set twice")
+        require(!path.uses.read_after.contains(&id), "a variable is set after it is read after")?;
+        require(path.uses.set.insert(id), "a variable is set twice")
     }
 
     fn spawn(

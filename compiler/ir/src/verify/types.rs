@@ -51,8 +51,8 @@ impl Checker<'_> {
             }
             ExprKind::If(condition, yes, no) => {
                 self.expr(condition, &Ty::Bool, path)?;
-                self.expr(yes, ty, &mut path.clone())?;
-                self.expr(no, ty, &mut path.clone())
+                self.expr(yes, ty, path)?;
+                self.expr(no, ty, path)
             }
             ExprKind::Unary(op, a) => self.unary(*op, a, ty, path),
             ExprKind::Binary(op, a, b) => self.binary(*op, a, b, ty, path),
@@ -170,7 +170,7 @@ impl Checker<'_> {
             ExprKind::When(id) => self.var(*id)?,
             ExprKind::After(id) => {
                 require(self.reads == Reads::All, "the state after an event, before it")?;
-                path.read_after.insert(*id);
+                path.uses.read_after.insert(*id);
                 self.var(*id)?
             }
             _ => return Err("an expression that is no leaf".to_owned()),
@@ -187,7 +187,7 @@ impl Checker<'_> {
     fn local(&self, id: LocalId, path: &Path) -> Result<Ty, String> {
         let local = self.locals.get(id.index());
         let local = local.ok_or_else(|| format!("{id:?} names no local"))?;
-        let bound = path.bound.contains(&id);
+        let bound = path.is_in_scope(id);
         if bound { Ok(local.ty.clone()) } else { Err(format!("`{}` is not bound", local.name)) }
     }
 

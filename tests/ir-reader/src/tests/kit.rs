@@ -3,12 +3,7 @@
 use expect_test::Expect;
 
 use crate::{kept, parse};
-use evc_ir::expr::ExprKind;
-use evc_ir::simplify::{
-    common_definitions, common_subexpressions, conditions, constants, dead, early_updates, fields,
-    first_event, hoist_faults, index, inline_conditions, join, late_definitions, loops, merge,
-    open, order, single, sink, unused, updates,
-};
+pub use evc_ir::simplify::*;
 use evc_ir::system::System;
 use evc_ir::text::print;
 use evc_ir::verify::verify;
@@ -69,48 +64,10 @@ pub fn shown(system: &System) -> String {
     format!("{}\n", text.replace("\n\n\n", "\n\n").trim_end())
 }
 
-/// A pass over a whole system.
-pub type Pass = fn(&mut System);
-
-fn bodies(system: &mut System, run: impl Fn(&mut evc_ir::Action)) {
-    system.machines.iter_mut().flat_map(|machine| &mut machine.actions).for_each(run);
-}
-
-pub const INLINE_CONDITIONS: Pass = |system| bodies(system, inline_conditions::run);
-pub const DEAD: Pass = |system| bodies(system, dead::run);
-pub const JOIN: Pass = |system| bodies(system, |action| join::run(&mut action.body));
-pub const ORDER: Pass = |system| bodies(system, |action| order::run(&mut action.body));
-pub const HOIST_FAULTS: Pass = hoist_faults::run;
-pub const SINK: Pass = |system| bodies(system, sink::run);
-pub const EARLY_UPDATES: Pass =
-    |system| bodies(system, |action| early_updates::run(&mut action.body));
-pub const LATE_DEFINITIONS: Pass =
-    |system| bodies(system, |action| late_definitions::run(&mut action.body));
-pub const UNUSED: Pass = unused::run;
-pub const INDEX: Pass = index::run;
-pub const LOOPS: Pass = |system| bodies(system, loops::run);
-pub const COMMON_DEFINITIONS: Pass = |system| bodies(system, common_definitions::run);
-pub const UPDATES: Pass = |system| bodies(system, |action| updates::run(&mut action.body));
-pub const FIRST_EVENT: Pass = first_event::run;
-pub const CONDITIONS: Pass = conditions::run;
-pub const CONSTANTS: Pass = constants::run;
-pub const FIELDS: Pass = fields::run;
-pub const MERGE: Pass = merge::run;
-pub const OPEN: Pass = open::run;
-pub const SINGLE: Pass = single::run;
-pub const COMMON_SUBEXPRESSIONS: Pass = |system| {
-    let params: Vec<_> = system.params.iter().map(|param| param.name.clone()).collect();
-    let name = |kind: &ExprKind| match kind {
-        ExprKind::Param(id) => Some(params[id.index()].clone()),
-        _ => None,
-    };
-    bodies(system, |action| common_subexpressions::run(action, &name));
-};
-
 /// Compares the result of a pass. The system must be well formed before and after it.
 pub fn check_pass(pass: Pass, mut system: System, expected: &Expect) {
     assert_eq!(verify(&system), Ok(()), "{}", print(&system));
-    pass(&mut system);
+    pass.run(&mut system);
     let text = print(&system);
     assert_eq!(verify(&system), Ok(()), "{text}");
     expected.assert_eq(&shown(&system));

@@ -85,9 +85,11 @@ fn ids_name_entries() {
     assert_eq!(changed(step), "a step of no group");
 }
 
+type Change = fn(&mut System);
+
 #[test]
 fn names_are_unique() {
-    let cases: [(Pass, &str); 6] = [
+    let cases: [(Change, &str); 6] = [
         (|s| s.params[1].name = "limit".into(), "system: two parameters of one name"),
         (|s| s.messages[1].name = "ask".into(), "system: two messages of one name"),
         (|s| s.types.push(s.types[0].clone()), "system: two types of one name"),
@@ -207,6 +209,13 @@ fn locals_are_bound_once_before_they_are_read() {
         body(s).insert(1, first);
     };
     assert_eq!(changed(twice), "a local is bound twice");
+    let in_both_branches = |s: &mut System| {
+        let all = std::mem::take(body(s));
+        let span = s.params[0].span;
+        let condition = Expr::new(ExprKind::Bool(true), Ty::Bool, span);
+        body(s).push(Stmt { kind: StmtKind::If(condition, all.clone(), all), span });
+    };
+    assert_eq!(changed(in_both_branches), "a local is bound twice");
     let hidden = |s: &mut System| {
         let first = body(s).remove(0);
         let span = s.params[0].span;
@@ -237,6 +246,7 @@ fn variables_are_set_once_and_not_after_they_are_read_after() {
     assert_eq!(of_body("if true\nelse\n  count := 0\ncount := 1"), twice);
     let late = "a variable is set after it is read after";
     assert_eq!(of_body("send out (after count) to self\ncount := 1"), late);
+    assert_eq!(of_body("let c = (if a > 0 then after count else 0)\ncount := c"), late);
     let arms = "case (inl a : Int + Bool)\nof inl _\n  send out (after count) to self\nof inr _\n";
     assert_eq!(of_body(&format!("{arms}count := 1")), late);
     let fine = "on ask _\n  if true\n    count := 0\n  else\n    count := 1";

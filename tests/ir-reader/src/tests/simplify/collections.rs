@@ -61,7 +61,7 @@ fn an_update_stays_that_may_fault_or_needs_a_later_value() {
     ));
     let before = shown(&system);
     let mut after = system;
-    EARLY_UPDATES(&mut after);
+    EARLY_UPDATES.run(&mut after);
     assert_eq!(shown(&after), before);
 }
 
@@ -121,19 +121,19 @@ fn a_concatenation_is_not_built_to_be_tested_and_sent() {
         LOOPS,
         system,
         &expect![[r#"
-        machine small where true
-          variable count : Int = 0
-          variable ring : (epoch : Int, voted : Bool) = (1, false)
+            machine small where true
+              variable count : Int = 0
+              variable ring : (epoch : Int, voted : Bool) = (1, false)
 
-          on ask (a, b)
-            let some = [a; b]
-            let others = [b; a]
-            if !(null some & null others)
-              count := length(some) + length(others)
-            for n in some
-              send out n to self
-            for n in others
-              send out n to self
-    "#]],
+              on ask (a, b)
+                let some = [a; b]
+                let others = [b; a]
+                if !(null some & null others)
+                  count := length(some) + length(others)
+                for n in some
+                  send out n to self
+                for n.2 in others
+                  send out n.2 to self
+        "#]],
     );
 }

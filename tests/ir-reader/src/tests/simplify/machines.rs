@@ -327,7 +327,7 @@ fn index_no_key_where_something_happens_anyway_or_may_fault() {
     ];
     for body in bodies {
         let mut system = child(&format!("  on ask (a, b)\n{body}"));
-        INDEX(&mut system);
+        INDEX.run(&mut system);
         let action = &system.machines[1].actions[0];
         assert_eq!(action.key, [], "{body}");
     }
@@ -411,7 +411,7 @@ fn index_no_key_through_machines_that_have_none_or_differ_in_it() {
         ),
     ] {
         let mut system = nested(child, grandchild);
-        INDEX(&mut system);
+        INDEX.run(&mut system);
         let on_ask = &system.machines[1].actions[1];
         assert_eq!(on_ask.key, [], "{child}\n{grandchild}");
     }
