@@ -156,7 +156,7 @@ fn every_engine_gives_these_results_and_faults() {
 #[test]
 fn the_passes_keep_these_results_and_faults() {
     let count = check("passes", |case| engines::outcomes(&analyse(case)));
-    assert!(count >= 9, "the corpus has {count} programs for the passes");
+    assert!(count >= 30, "the corpus has {count} programs for the passes");
 }
 
 #[test]

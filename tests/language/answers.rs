@@ -25,7 +25,7 @@ pub fn answers<S: Schema, P: Process<Msg = S::Msg>>(schema: &S, process: Option<
             lines.push(format!("{event}: {fault}"));
             continue;
         }
-        let is_back = |send: &Send<S::Msg>| *schema.header(&send.msg) == Header::new(["back"]);
+        let is_back = |send: &Send<S::Msg>| schema.header(&send.msg).to_string().ends_with(" back");
         let (back, sent): (Vec<_>, Vec<_>) = fx.drain().partition(is_back);
         back.into_iter().rev().for_each(|send| inbox.push_front(send.msg));
         let sent: Vec<_> = sent.iter().map(|send| shown(schema, send)).collect();
