@@ -7,6 +7,7 @@ use super::kit::*;
 use evc_ir::simplify::{Passes, simplify};
 
 mod collections;
+mod formulas;
 mod machines;
 mod places;
 mod values;
