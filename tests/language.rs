@@ -3,7 +3,7 @@
 //!
 //! A file in a folder of `language` holds the cases of a topic. A case is a line `==== NAME`, a
 //! program, further texts that it includes under lines `---- file NAME.evml`, and under a line
-//! `----` what the compiler makes of it; in `faulting` and `passes`, what every engine does.
+//! `----` what the compiler makes of it; for programs that run, what every engine does.
 //! `UPDATE_EXPECT=1 cargo test -p evc-tests --test language` writes the last part anew.
 
 #[path = "language/answers.rs"]
@@ -156,7 +156,13 @@ fn every_engine_gives_these_results_and_faults() {
 #[test]
 fn the_passes_keep_these_results_and_faults() {
     let count = check("passes", |case| engines::outcomes(&analyse(case)));
-    assert!(count >= 30, "the corpus has {count} programs for the passes");
+    assert!(count >= 25, "the corpus has {count} programs for the passes");
+}
+
+#[test]
+fn programs_that_only_the_interpreter_runs_have_these_results() {
+    let count = check("interpreted", |case| engines::outcomes(&analyse(case)));
+    assert!(count >= 2, "the corpus has {count} programs for the interpreter");
 }
 
 #[test]

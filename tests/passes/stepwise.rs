@@ -137,7 +137,7 @@ fn each_pass_keeps_the_meaning_of_the_examples() {
 #[test]
 fn each_pass_keeps_the_meaning_of_the_specifications_of_tests() {
     let files = ["tests/specs", "tests/codegen", "tests/bench/specs"].map(Subject::files);
-    let cases = ["accepted", "passes"].map(Subject::cases);
+    let cases = ["accepted", "passes", "interpreted"].map(Subject::cases);
     let tally = check_all(files.into_iter().flatten().chain(cases.into_iter().flatten()));
     assert!(tally.specifications > 60 && tally.sends > 2000 && tally.faults > 50, "{tally:?}");
 }
