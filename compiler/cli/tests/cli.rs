@@ -81,6 +81,8 @@ mod reasons;
 mod recoveries;
 #[path = "cli/refinements.rs"]
 mod refinements;
+#[path = "cli/repairs.rs"]
+mod repairs;
 #[path = "cli/repl.rs"]
 mod repl;
 #[path = "cli/results.rs"]

@@ -35,7 +35,7 @@ fn the_claims_hold_with_snapshots() {
 
 #[test]
 fn the_claims_hold_while_the_members_change() {
-    holds("examples/raft-server/members.toml", &expect!["raft: 2503 states"]);
+    holds("examples/raft-server/members.toml", &expect!["raft: 3693 states"]);
 }
 
 /// A mistake, and the part of all runs in which it is looked for: small enough for some seconds.

@@ -48,7 +48,8 @@ impl System {
     }
 }
 
-fn examples() -> &'static Path {
+/// The folder of the examples.
+pub fn examples() -> &'static Path {
     Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../examples"))
 }
 
@@ -67,10 +68,17 @@ fn what_the_systems_promise_holds_in_storms() {
 /// A copy of the examples in which one of them contains a mistake.
 fn mistaken(name: &str, right: &str, wrong: &str) -> PathBuf {
     let copies = folder(&format!("{name} with {wrong}").replace(['/', '<'], " "));
-    for name in ["aneris", "handover", "leader-ring", "paxos", "two-thirds"] {
-        let copy = copies.join(name);
+    mistaken_in(&copies, name, right, wrong);
+    copies
+}
+
+/// Copies the specifications and configurations of the examples to a folder, with a mistake in one.
+pub fn mistaken_in(copies: &Path, name: &str, right: &str, wrong: &str) {
+    for example in fs::read_dir(examples()).expect("the examples are there") {
+        let example = example.expect("it can be read");
+        let copy = copies.join(example.file_name());
         fs::create_dir_all(&copy).expect("the folder can be written");
-        for file in fs::read_dir(examples().join(name)).expect("the example is there") {
+        for file in fs::read_dir(example.path()).expect("an example is a folder") {
             let path = file.expect("it can be read").path();
             if path.extension().is_some_and(|ending| ending == "evml" || ending == "toml") {
                 let to = copy.join(path.file_name().expect("a file has a name"));
@@ -82,7 +90,6 @@ fn mistaken(name: &str, right: &str, wrong: &str) -> PathBuf {
     let text = fs::read_to_string(&spec).expect("it was copied");
     assert!(text.contains(right), "{name}: `{right}` is not there");
     fs::write(&spec, text.replace(right, wrong)).expect("the copy can be written");
-    copies
 }
 
 /// Verifies an example in a copy of the examples, with a configuration and options.
