@@ -1,12 +1,13 @@
-//! Servers with TLS and data folders are upgraded under load, one after the other: from a released
-//! version to one with other parts and messages, back, and forward again. Each is killed between
-//! two versions.
+//! Servers open the data folders of earlier versions, and are upgraded under load, one after the
+//! other.
 //!
-//! The test builds three programs, one of them from the history of the repository:
+//! The tests under load build programs from the history of the repository:
 //!
 //! ```text
 //! cargo test -p kv --test upgrade -- --ignored --nocapture
 //! ```
+//!
+//! `KV_OLD` names the program that has written the stored clusters, if it is built already.
 
 #![allow(
     clippy::indexing_slicing,
@@ -21,8 +22,10 @@ mod cluster;
 mod programs;
 #[path = "faults/store.rs"]
 mod store;
+#[path = "upgrade/stored.rs"]
+mod stored;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 use std::thread::{sleep, spawn};
@@ -32,10 +35,12 @@ use evc_cluster::{Figures, History};
 use evc_net::config::dns_name;
 use evc_runtime::Loc;
 use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
+use redis::cmd;
 
 use cluster::{Cluster, KEYS, Work};
-use programs::Programs;
+use programs::{Programs, program_of};
 use store::{Reader, Worker, judge};
+use stored::{ANERIS, PBFT, Stored, WRITER};
 
 /// The number of clients. So many calls can be under way when a server is killed.
 const CLIENTS: usize = 3;
@@ -102,6 +107,8 @@ fn replace_all(cluster: &mut Cluster, program: &Path, round: u64, expected: &str
     println!("round {round}: {}", Figures::of(history.entries()));
 }
 
+/// Servers with TLS go from a released version to one with other parts and messages, back, and
+/// forward again. Each is killed between two versions.
 #[test]
 #[ignore = "builds three programs, and needs the history of the repository"]
 fn servers_are_upgraded_and_rolled_back_under_load() {
@@ -111,4 +118,58 @@ fn servers_are_upgraded_and_rolled_back_under_load() {
     cluster.prepend("drop = [\"Beats\"]");
     replace_all(&mut cluster, &back, 1, "`Beats` is dropped");
     replace_all(&mut cluster, &forward, 2, "`Proposals` is carried from `Proposals`");
+}
+
+const PROGRAM: &str = env!("CARGO_BIN_EXE_kv");
+
+/// Checks that each server has the stored data, and that it writes.
+fn has_the_stored_data(cluster: &Stored) {
+    for (port, count) in cluster.ports.iter().zip(21..) {
+        let client = redis::Client::open(format!("redis://127.0.0.1:{port}")).unwrap();
+        let mut connection = client.get_connection().unwrap();
+        // Only a broken program takes so long.
+        connection.set_read_timeout(Some(Duration::from_secs(120))).unwrap();
+        let greeting: String = cmd("GET").arg("greeting").query(&mut connection).unwrap();
+        assert_eq!(greeting, "hello");
+        assert_eq!(cmd("INCR").arg("count").query::<i64>(&mut connection).unwrap(), count);
+    }
+}
+
+#[test]
+fn servers_go_on_with_the_data_of_an_earlier_version() {
+    for layout in [ANERIS, PBFT] {
+        let cluster = Stored::start("stored", layout, Path::new(PROGRAM));
+        has_the_stored_data(&cluster);
+        assert!(cluster.log(0).contains("takes over from another version"), "{}", cluster.log(0));
+    }
+}
+
+#[test]
+#[ignore = "builds a program, and needs the history of the repository"]
+fn stored_clusters_are_upgraded_under_load() {
+    let old = std::env::var_os("KV_OLD").map_or_else(|| program_of(WRITER), PathBuf::from);
+    for layout in [ANERIS, PBFT] {
+        let mut cluster = Stored::start("mixed", layout, &old);
+        let work = Arc::new(Work::new(cluster.ports.clone(), 0));
+        let workers: Vec<_> = (0..CLIENTS).map(|number| Worker::new(number, &work)).collect();
+        let clients = spawn(move || {
+            let mut history = History::begin();
+            history.run(workers);
+            history
+        });
+        work_goes_on(&work);
+        for number in 0..cluster.ports.len() {
+            cluster.replace(number, Path::new(PROGRAM));
+            work_goes_on(&work);
+            History::begin().run([Reader::new(cluster.ports[number], 0, KEYS)]);
+            let log = cluster.log(number);
+            assert!(log.contains("takes over from another version"), "{log}");
+        }
+        work.ended.store(true, Ordering::Relaxed);
+        let mut history = clients.join().unwrap();
+        history.run(cluster.ports.iter().map(|port| Reader::new(*port, 0, KEYS)));
+        judge(history.entries());
+        println!("{}", Figures::of(history.entries()));
+        has_the_stored_data(&cluster);
+    }
 }

@@ -6,7 +6,7 @@ mod tests;
 use std::fs::File;
 use std::io;
 use std::path::{Path, PathBuf};
-use std::process::{Child, Command, Stdio};
+use std::process::{Child, Command, ExitStatus, Stdio};
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
@@ -66,6 +66,15 @@ impl Server {
     pub fn kill(&mut self) -> io::Result<()> {
         self.child.kill()?;
         self.child.wait().map(drop)
+    }
+
+    /// Asks it to end (SIGTERM), and waits for its exit status.
+    ///
+    /// # Errors
+    /// If it has ended.
+    pub fn stop(&mut self) -> io::Result<ExitStatus> {
+        self.signal(Signal::SIGTERM)?;
+        self.child.wait()
     }
 
     /// Has it do nothing until it is [continued](Server::resume) (SIGSTOP).

@@ -44,16 +44,34 @@ fn run(command: &mut Command) {
     assert!(command.status().unwrap().success(), "{command:?}");
 }
 
+fn root() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
+}
+
+/// Writes the sources of a commit to a folder.
+fn check_out(commit: &str, sources: &Path) {
+    fs::create_dir_all(sources).unwrap();
+    let archive = sources.with_extension("tar");
+    run(Command::new("git").args(["archive", commit, "-o"]).arg(&archive).current_dir(root()));
+    run(Command::new("tar").arg("-xf").arg(&archive).current_dir(sources));
+}
+
+/// Builds the program of a commit.
+pub fn program_of(commit: &str) -> PathBuf {
+    let sources = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("kv {commit}"));
+    check_out(commit, &sources);
+    let mut cargo = Command::new(env!("CARGO"));
+    run(cargo.args(["build", "-p", "kv", "--target-dir", "target"]).current_dir(&sources));
+    sources.join("target/debug/kv")
+}
+
 impl Programs {
     /// Builds them, with TLS.
     pub fn build() -> Self {
-        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
+        let root = root();
         let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("kv upgrade");
         let sources = folder.join("released");
-        fs::create_dir_all(&sources).unwrap();
-        let archive = folder.join("released.tar");
-        run(Command::new("git").args(["archive", RELEASED, "-o"]).arg(&archive).current_dir(&root));
-        run(Command::new("tar").arg("-xf").arg(&archive).current_dir(&sources));
+        check_out(RELEASED, &sources);
 
         let old = sources.join("examples/aneris/aneris.evml");
         let version = |name: &str, edits: &[(&str, &str)]| {

@@ -1,0 +1,107 @@
+//! Clusters that an earlier version has run, with their configurations, keys and data folders.
+//!
+//! In each, `count` is 20 and `greeting` is `hello`. The first server was replaced as the leader,
+//! and a command was under way when the servers stopped.
+
+use std::fs;
+use std::net::TcpStream;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::thread::sleep;
+use std::time::Duration;
+
+use evc_cluster::{Addresses, Server};
+
+/// The commit of the version that has written the data folders.
+pub const WRITER: &str = "0fb90244";
+
+/// A protocol, with the nodes of each server.
+pub struct Layout {
+    protocol: &'static str,
+    nodes: &'static [&'static [&'static str]],
+}
+
+pub const ANERIS: Layout = Layout { protocol: "aneris", nodes: &[&["s1", "s4"], &["s2"], &["s3"]] };
+
+pub const PBFT: Layout = Layout {
+    protocol: "pbft",
+    nodes: &[&["r1", "p1"], &["r2", "p2"], &["r3", "p3"], &["r4", "p4"]],
+};
+
+/// The servers of a stored cluster, on a copy of its files.
+pub struct Stored {
+    layout: Layout,
+    folder: PathBuf,
+    servers: Vec<Server>,
+    /// Where the servers answer clients.
+    pub ports: Vec<u16>,
+}
+
+impl Stored {
+    /// Starts all servers with a program, and waits until they listen.
+    pub fn start(name: &str, layout: Layout, program: &Path) -> Self {
+        let folder =
+            Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("kv {name} {}", layout.protocol));
+        // An earlier run may have left it.
+        drop(fs::remove_dir_all(&folder));
+        fs::create_dir_all(&folder).unwrap();
+        let archive =
+            format!("{}/tests/upgrade/clusters-{WRITER}.tar.gz", env!("CARGO_MANIFEST_DIR"));
+        let mut tar = Command::new("tar");
+        tar.args(["-xzf", &archive, "--strip-components=1", layout.protocol]);
+        assert!(tar.current_dir(&folder).status().unwrap().success());
+
+        // The addresses for clients are given with the others, so that all are different.
+        let numbers = 0..layout.nodes.len();
+        let listen = numbers.clone().map(|number| format!("# x{number} = \"127.0.0.1:1\"\n"));
+        let config = folder.join("cluster.toml");
+        let text = fs::read_to_string(&config).unwrap() + &listen.collect::<String>();
+        let all = Addresses::fresh(&text).unwrap();
+        fs::write(&config, all.text()).unwrap();
+        let address = |number| all.of(&format!("# x{number}")).unwrap();
+        let port = |number| address(number).rsplit_once(':').unwrap().1.parse().unwrap();
+        let ports = numbers.clone().map(port).collect();
+
+        let mut stored = Self { layout, folder, servers: Vec::new(), ports };
+        stored.servers = numbers.map(|number| stored.server(number, program)).collect();
+        stored
+    }
+
+    /// Stops a server, and starts another program in its place.
+    pub fn replace(&mut self, number: usize, program: &Path) {
+        assert!(self.servers[number].stop().unwrap().success());
+        self.servers[number] = self.server(number, program);
+    }
+
+    /// What a server has logged since its start.
+    pub fn log(&self, number: usize) -> String {
+        self.servers[number].log().unwrap()
+    }
+
+    fn server(&self, number: usize, program: &Path) -> Server {
+        let port = self.ports[number];
+        let mut command = Command::new(program);
+        command.current_dir(&self.folder).args(["--protocol", self.layout.protocol]);
+        command.args(["--config", "cluster.toml", "--data", "data"]);
+        command.args(["--listen", &format!("127.0.0.1:{port}")]);
+        command.args(self.layout.nodes[number].iter().flat_map(|node| ["--node", node]));
+        let mut server = Server::start(&number.to_string(), &command, &self.folder).unwrap();
+        while TcpStream::connect(("127.0.0.1", port)).is_err() {
+            assert!(server.is_running().unwrap(), "{}", server.log().unwrap());
+            sleep(Duration::from_millis(5));
+        }
+        server
+    }
+}
+
+impl Drop for Stored {
+    fn drop(&mut self) {
+        if std::thread::panicking() {
+            for server in &self.servers {
+                println!("---- {}\n{}", server.name(), server.log().unwrap_or_default());
+            }
+        }
+        self.servers.clear();
+        drop(fs::remove_dir_all(&self.folder));
+    }
+}
