@@ -72,7 +72,7 @@ macro_rules! compared {
             let values = compare::params(&$system, seed);
             let params = <Params>::from_values(&values).expect("they are of their types");
             let params = Fixed::new(params);
-            let schema = match Messages::of(&params) {
+            let schema = match <Messages>::of(&params) {
                 Ok(schema) => schema,
                 Err(why) => {
                     compare::refused(&$system, &$sources, values, &why);
@@ -86,6 +86,7 @@ macro_rules! compared {
 }
 
 twins! {
-    absent boot carried choices conditions counter entered functions given guarded idle keyed lints
-    literals loops machines named names offered quiet quorums shortcuts types undone updates values
+    absent boot carried choices conditions counter entered functions generic given guarded idle
+    keyed lints literals loops machines named names offered opaque quiet quorums shortcuts types
+    undone updates values
 }

@@ -3,8 +3,8 @@
 //! A place expression is matched without moving it, and each arm copies only the parts that it
 //! reads. A computed value is matched by value.
 
-use evc_ir::{Expr, ExprKind, LocalId, Pat, Shape, Ty};
-use proc_macro2::TokenStream;
+use evc_ir::{Expr, ExprKind, LocalId, Pat, Shape, Ty, visit};
+use proc_macro2::{Delimiter, TokenStream, TokenTree};
 use quote::quote;
 
 use super::exprs::{Level, tight};
@@ -26,6 +26,17 @@ enum Binding {
     Owned,
     /// By reference.
     Borrowed,
+}
+
+/// Whether code has no blocks, no records and nothing in angle brackets.
+fn is_plain(code: &TokenStream) -> bool {
+    code.clone().into_iter().all(|token| match token {
+        TokenTree::Group(group) => {
+            group.delimiter() != Delimiter::Brace && is_plain(&group.stream())
+        }
+        TokenTree::Punct(sign) => sign.as_char() != '<',
+        TokenTree::Ident(_) | TokenTree::Literal(_) => true,
+    })
 }
 
 impl Scope<'_> {
@@ -72,9 +83,25 @@ impl Scope<'_> {
                 _ => (quote!(!#list.is_empty()), Level::Unary),
             });
         }
-        let value_tokens = self.typed(value, Level::Or, true);
         let shapes = shapes.into_iter().map(|shape| self.side(shape, &value.ty));
-        Some(tight(quote!(matches!(#value_tokens, #(#shapes)|*))))
+        Some(self.matches(value, &quote!(#(#shapes)|*)))
+    }
+
+    /// Whether a value matches a pattern without variables.
+    pub fn matches(&self, value: &Expr, pattern: &TokenStream) -> (TokenStream, Level) {
+        let tokens = self.typed(value, Level::Block, true);
+        if self.fits_macro(value, &tokens) {
+            return tight(quote!(matches!(#tokens, #pattern)));
+        }
+        let clone = self.is_place(value).then(|| quote!(.clone()));
+        (quote!({ let matched = #tokens #clone; matches!(matched, #pattern) }), Level::Block)
+    }
+
+    /// Whether the code of a value can be the argument of a macro. The sections that finish and
+    /// format a module do not look into macros.
+    fn fits_macro(&self, value: &Expr, code: &TokenStream) -> bool {
+        let invokes = visit::any(value, &|kind| matches!(kind, ExprKind::Invoke(..)));
+        is_plain(code) && !(invokes && self.context.type_params().next().is_some())
     }
 
     /// A match whose arms are blocks that have been generated.
@@ -109,7 +136,7 @@ impl Scope<'_> {
     fn one_side(&self, value: &Expr, arm: &Arm<'_>) -> TokenStream {
         let (scrutinee, binding) = self.scrutinee(value, std::slice::from_ref(arm));
         let pattern = self.side(arm.shape, &value.ty);
-        if !self.reads_shape(arm.shape) {
+        if !self.reads_shape(arm.shape) && self.fits_macro(value, &scrutinee) {
             let body = &arm.body;
             return quote!(if matches!(#scrutinee, #pattern) { #body });
         }

@@ -291,6 +291,7 @@ impl Scope<'_> {
     /// A constructor applied to its argument.
     pub fn construction(&self, ty: &Ty, constructor: &str, part: &Expr) -> TokenStream {
         let (variant, boxed) = self.context.variant(ty, constructor);
+        let variant = self.stated(variant, [ty].into_iter(), &part.ty);
         match boxed {
             None if self.may_fault(part) => {
                 let part = self.value(part);
@@ -304,29 +305,66 @@ impl Scope<'_> {
         }
     }
 
-    /// A message with its body.
+    /// The path of a variant, whose enum has the type parameters of `all`. If its argument does not
+    /// determine them, the enum is written as a type, to which [`super::generic`] adds them.
+    fn stated<'t>(
+        &self,
+        path: TokenStream,
+        all: impl Iterator<Item = &'t Ty>,
+        argument: &Ty,
+    ) -> TokenStream {
+        if self.context.open_names(all) == self.context.open_names([argument].into_iter()) {
+            return path;
+        }
+        let mut tokens = path.into_iter();
+        let name = tokens.next();
+        quote!(<#name> #(#tokens)*)
+    }
+
+    /// A message as a value, which may be where nothing determines its type.
+    pub fn message_value(&self, id: MessageId, body: &Expr, signed: bool) -> TokenStream {
+        if !self.suffixed.replace(false) {
+            return self.message(id, body, signed);
+        }
+        let variant = self.context.names.variants.get(id.index());
+        let all = self.context.system.messages.iter().map(|message| &message.ty);
+        self.with_body(&self.stated(quote!(Msg::#variant), all, &body.ty), id, body, signed)
+    }
+
+    /// A message that is sent.
     pub fn message(&self, id: MessageId, body: &Expr, signed: bool) -> TokenStream {
+        let variant = self.context.names.variants.get(id.index());
+        self.with_body(&quote!(Msg::#variant), id, body, signed)
+    }
+
+    /// The variant of a message, applied to its body.
+    fn with_body(
+        &self,
+        variant: &TokenStream,
+        id: MessageId,
+        body: &Expr,
+        signed: bool,
+    ) -> TokenStream {
         let context = self.context;
-        let variant = context.names.variants.get(id.index());
         let declared = &context.system[id];
         let boxed = |ty: &Ty, part: TokenStream| match context.holds(ty, &Ty::Msg) {
             true => quote!(Box::new(#part)),
             false => part,
         };
         let msg = match (types::components(&declared.ty), &body.kind) {
-            ([], ExprKind::Unit) => quote!(Msg::#variant),
-            ([], _) if !self.may_fault(body) => quote!(Msg::#variant),
+            ([], ExprKind::Unit) => quote!(#variant),
+            ([], _) if !self.may_fault(body) => quote!(#variant),
             ([], _) => {
                 let body = self.value(body);
-                quote!({ #body; Msg::#variant })
+                quote!({ #body; #variant })
             }
             ([only], _) => {
                 let body = boxed(only, self.value(body));
-                quote!(Msg::#variant(#body))
+                quote!(#variant(#body))
             }
             (types, ExprKind::Tuple(parts)) => {
                 let parts = parts.iter().zip(types).map(|(part, ty)| boxed(ty, self.value(part)));
-                quote!(Msg::#variant(#(#parts),*))
+                quote!(#variant(#(#parts),*))
             }
             (types, _) if let Some(place) = self.whole(body) => {
                 let parts = types.iter().enumerate().map(|(index, ty)| {
@@ -338,13 +376,13 @@ impl Scope<'_> {
                         (!types::is_copy(ty) && !self.is_last(body)).then(|| quote!(.clone()));
                     boxed(ty, quote!(#place.#index #clone))
                 });
-                quote!(Msg::#variant(#(#parts),*))
+                quote!(#variant(#(#parts),*))
             }
             (types, _) => {
                 let names: Vec<_> = (1..=types.len()).map(|n| format_ident!("part{n}")).collect();
                 let parts = names.iter().zip(types).map(|(name, ty)| boxed(ty, quote!(#name)));
                 let body = self.value(body);
-                quote!({ let (#(#names),*) = #body; Msg::#variant(#(#parts),*) })
+                quote!({ let (#(#names),*) = #body; #variant(#(#parts),*) })
             }
         };
         match signed && context.facts.authenticates {

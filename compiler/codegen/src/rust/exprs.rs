@@ -266,7 +266,9 @@ impl<'a> Scope<'a> {
             ExprKind::Unary(op, a) => self.unary(*op, a, expr),
             ExprKind::Binary(op, a, b) => self.binary(*op, a, b, expr),
             ExprKind::Data(name, part) => call_or_block(self.construction(&expr.ty, name, part)),
-            ExprKind::Message(id, body, signed) => call_or_block(self.message(*id, body, *signed)),
+            ExprKind::Message(id, body, signed) => {
+                call_or_block(self.message_value(*id, body, *signed))
+            }
             ExprKind::Primitive(primitive, args) => self.library(*primitive, args, expr),
             ExprKind::Each(pat, source, body) => self.each(pat, source, body, expr),
             ExprKind::Fold(fold) => self.fold(fold, expr),
@@ -344,8 +346,7 @@ impl<'a> Scope<'a> {
                     let key = self.looked_at(key);
                     return tight(quote!(#map.contains_key(#key)));
                 }
-                let a = self.typed(a, Level::Or, true);
-                tight(quote!(matches!(#a, Sum::Inl(_))))
+                self.matches(a, &quote!(Sum::Inl(_)))
             }
             Unary::IsEmpty => {
                 let a = self.list(bare(a));

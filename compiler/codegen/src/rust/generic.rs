@@ -10,15 +10,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use proc_macro2::{Ident, TokenStream, TokenTree};
 use quote::{ToTokens, quote};
 use syn::visit_mut::{self, VisitMut};
-use syn::{File, Item, PathArguments, Type};
+use syn::{Expr, ExprCall, File, Item, ItemFn, PathArguments, Type};
+
+use super::imports;
 
 /// Adds the necessary type parameters to the items of a module.
 pub fn generalise(file: &mut File, params: &[Ident]) {
     if params.is_empty() {
         return;
     }
-    let mut generic = Generic { params, types: BTreeMap::new() };
+    let mut generic = Generic { params, types: BTreeMap::new(), functions: BTreeMap::new() };
     while generic.learns(file) {}
+    while generic.learns_functions(file) {}
     file.items.iter_mut().for_each(|item| generic.item(item));
 }
 
@@ -30,6 +33,9 @@ struct Generic<'p> {
     /// The generic types of the module, each with the type parameters that it needs: Rust allows no
     /// unused parameters.
     types: BTreeMap<String, Needed>,
+    /// The functions that need type parameters which their arguments do not determine, each with
+    /// all that it needs. Calls of these functions state them.
+    functions: BTreeMap<String, Needed>,
 }
 
 impl Generic<'_> {
@@ -76,6 +82,28 @@ impl Generic<'_> {
         self.types != before
     }
 
+    /// Analyses all functions again. Returns whether it found that some need more parameters.
+    fn learns_functions(&mut self, file: &File) -> bool {
+        let before = self.functions.clone();
+        for item in &file.items {
+            if let Item::Fn(function) = item
+                && let needed = self.needed_by(function)
+                && needed != self.needs(function.sig.inputs.to_token_stream())
+            {
+                self.functions.insert(function.sig.ident.to_string(), needed);
+            }
+        }
+        self.functions != before
+    }
+
+    /// The type parameters of a function: those in its text, and those that its calls state.
+    fn needed_by(&self, function: &ItemFn) -> Needed {
+        let text = function.to_token_stream();
+        let called = self.functions.iter().filter(|(name, _)| imports::calls(&text, name));
+        let stated: Needed = called.flat_map(|(_, needed)| needed).copied().collect();
+        &self.needs(text) | &stated
+    }
+
     fn item(&mut self, item: &mut Item) {
         let needed = match item {
             Item::Struct(def) => {
@@ -83,7 +111,7 @@ impl Generic<'_> {
             }
             Item::Enum(def) => self.types.get(&def.ident.to_string()).cloned().unwrap_or_default(),
             Item::Impl(block) => self.needs(block.self_ty.to_token_stream()),
-            Item::Fn(function) => self.needs(function.sig.to_token_stream()),
+            Item::Fn(function) => self.needed_by(function),
             Item::Macro(call) => {
                 call.mac.tokens = self.named(call.mac.tokens.clone());
                 return;
@@ -98,7 +126,7 @@ impl Generic<'_> {
                     *generics = syn::parse_quote!(<#(#params: Datum = Value),*>);
                 }
                 Item::Impl(syn::ItemImpl { generics, .. })
-                | Item::Fn(syn::ItemFn { sig: syn::Signature { generics, .. }, .. }) => {
+                | Item::Fn(ItemFn { sig: syn::Signature { generics, .. }, .. }) => {
                     *generics = syn::parse_quote!(<#(#params: Datum),*>);
                 }
                 _ => {}
@@ -131,6 +159,17 @@ impl Generic<'_> {
 }
 
 impl VisitMut for Generic<'_> {
+    fn visit_expr_call_mut(&mut self, call: &mut ExprCall) {
+        if let Expr::Path(function) = &*call.func
+            && let Some(name) = function.path.get_ident()
+            && let Some(needed) = self.functions.get(&name.to_string())
+        {
+            let params = self.names(needed);
+            *call.func = syn::parse_quote!(#name::<#(#params),*>);
+        }
+        visit_mut::visit_expr_call_mut(self, call);
+    }
+
     fn visit_type_mut(&mut self, ty: &mut Type) {
         // A type of the runtime, such as `saved::Storage`, may be named like one of the module.
         if let Type::Path(path) = ty

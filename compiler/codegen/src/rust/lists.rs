@@ -8,10 +8,31 @@ use proc_macro2::{Ident, TokenStream};
 use quote::quote;
 
 use super::exprs::{Level, bare, tight};
-use super::imports::mentions;
 use super::scope::Scope;
 use super::types;
 use super::updates::Target;
+
+/// The expressions that may give an expression its value, after definitions and in all branches.
+fn results(expr: &Expr) -> Vec<&Expr> {
+    match &expr.kind {
+        ExprKind::Let(_, _, body) => results(body),
+        ExprKind::If(_, yes, no) => [results(yes), results(no)].concat(),
+        ExprKind::Case(_, arms) => arms.iter().flat_map(|(_, arm)| results(arm)).collect(),
+        _ => vec![expr],
+    }
+}
+
+/// Whether the statements that build a list or bag add an element anywhere.
+fn adds(expr: &Expr) -> bool {
+    results(expr).into_iter().any(|result| match &result.kind {
+        ExprKind::List(parts) | ExprKind::Bag(parts) => !parts.is_empty(),
+        ExprKind::Each(_, _, inner) | ExprKind::Unary(Unary::ToBag | Unary::ToList, inner) => {
+            adds(inner)
+        }
+        ExprKind::Binary(Binary::Append, a, b) => adds(a) || adds(b),
+        _ => true,
+    })
+}
 
 impl Scope<'_> {
     /// The source of a loop: the elements of a list or bag, by value.
@@ -153,9 +174,7 @@ impl Scope<'_> {
             Ty::List(_) => quote!(Vec::new()),
             _ => quote!(Bag::new()),
         };
-        // The statements may never add an element.
-        let adds = mentions(&parts, "joined");
-        let block = match adds {
+        let block = match adds(expr) {
             true => quote!({ let mut joined: #ty = #new; #parts joined }),
             false => quote!({ #parts let joined: #ty = #new; joined }),
         };
@@ -326,6 +345,9 @@ impl Scope<'_> {
     fn changes(&self, fold: &Fold, place: &TokenStream) -> Option<TokenStream> {
         let Pat::Local(id) = fold.state else { return None };
         let is_state = |part: &Expr| part.kind == ExprKind::Local(id);
+        if results(&fold.step).into_iter().all(is_state) {
+            return None;
+        }
         let step = self.changed(&Target::new(place, &is_state), &fold.step)?;
         let (element, source) = self.through(&fold.element, &fold.list);
         Some(quote!(for #element in #source { #step }))

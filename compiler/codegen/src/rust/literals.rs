@@ -46,7 +46,6 @@ pub fn tells(kind: &ExprKind) -> bool {
         | ExprKind::Call(..)
         | ExprKind::Invoke(..)
         | ExprKind::Data(..)
-        | ExprKind::Message(..)
         | ExprKind::Each(..)
         | ExprKind::Fold(_)
         | ExprKind::Lambda(..) => false,

@@ -76,6 +76,9 @@ impl MachineContext<'_> {
         let memberships = self.memberships().into_iter().map(|(_, name)| quote!(#name: bool,));
         let halted = self.stops().then(|| quote!(halted: bool,));
         let begun = self.reads_first().then(|| quote!(begun: bool,));
+        let types = self.context.type_params().map(|(_, name)| name);
+        let marker =
+            self.marker().map(|_| quote!(_types: std::marker::PhantomData<(#(#types,)*)>,));
         let complex = self
             .vars()
             .any(|(id, var)| !self.has_struct(id) && self.context.is_complex(&var.ty))
@@ -104,8 +107,15 @@ impl MachineContext<'_> {
                 #begun
                 #(#fields,)*
                 #(#groups,)*
+                #marker
             }
         }
+    }
+
+    /// The value of the field that gives the struct all type parameters, if it needs such a field.
+    /// Its methods may use any of them.
+    pub fn marker(self) -> Option<TokenStream> {
+        (!self.context.params_have_all_types()).then(|| quote!(_types: std::marker::PhantomData,))
     }
 
     /// Whether an initial value depends on another variable.
@@ -172,11 +182,12 @@ impl MachineContext<'_> {
             let var = self.names.vars.get(id.index());
             quote!(#name: #var.contains(&loc),)
         });
+        let marker = self.marker();
         let made = quote! {
             #ty {
                 loc,
                 params: params.clone(),
-                #(#constants)* #(#memberships)* #halted #begun #(#fields,)* #(#groups,)*
+                #(#constants)* #(#memberships)* #halted #begun #(#fields,)* #(#groups,)* #marker
             }
         };
         (quote!(#guard #(#defined)*), made)

@@ -204,14 +204,18 @@ impl Context<'_> {
 
     /// The type arguments of a struct with parts of these types, such as `<Cmd>`, if it has any.
     pub(super) fn open_types<'t>(&self, parts: impl Iterator<Item = &'t Ty>) -> String {
+        let names: Vec<_> = self.open_names(parts).into_iter().map(Ident::to_string).collect();
+        if names.is_empty() { String::new() } else { format!("<{}>", names.join(", ")) }
+    }
+
+    /// The type parameters that occur in some types.
+    pub(super) fn open_names<'t>(&self, parts: impl Iterator<Item = &'t Ty>) -> Vec<&Ident> {
         let parts: Vec<_> = parts.collect();
         let has = |name: &str| {
             let is_it = |part: &Ty| matches!(part, Ty::Named(other) if *other == *name);
             parts.iter().any(|ty| facts::each_type(self.system, ty, &mut |part| is_it(part)))
         };
-        let names = self.type_params().filter(|(open, _)| has(open.as_str()));
-        let names: Vec<_> = names.map(|(_, name)| name.to_string()).collect();
-        if names.is_empty() { String::new() } else { format!("<{}>", names.join(", ")) }
+        self.type_params().filter(|(open, _)| has(open.as_str())).map(|(_, name)| name).collect()
     }
 
     /// Whether headers depend on parameters.

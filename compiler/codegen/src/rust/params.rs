@@ -20,6 +20,13 @@ impl Context<'_> {
         params.filter(|(id, it, _)| self.facts.reads(*id) || !is_implementation(&it.ty)).collect()
     }
 
+    /// Whether `Params` has all type parameters. Each machine then gets them through its parameters.
+    pub(super) fn params_have_all_types(&self) -> bool {
+        let given = self.given();
+        self.open_names(given.iter().map(|(_, param, _)| &param.ty)).len()
+            == self.type_params().count()
+    }
+
     pub(super) fn params(&self) -> TokenStream {
         let params = self.given();
         let fields = params.iter().map(|(_, param, name)| {

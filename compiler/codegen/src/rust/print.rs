@@ -31,7 +31,7 @@ pub fn items(tokens: TokenStream) -> syn::File {
 pub fn expression(tokens: TokenStream) -> String {
     let file: syn::File = syn::parse_quote!(const IT: () = #tokens;);
     let text = prettyplease::unparse(&file);
-    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let text = text.lines().map(str::trim).collect::<Vec<_>>().join(" ");
     let text = text.strip_prefix("const IT: () = ").unwrap_or(&text);
     text.strip_suffix(';').unwrap_or(text).to_owned()
 }
@@ -135,7 +135,9 @@ fn open(lines: &mut Vec<String>, start: usize) {
 fn listed(lines: &[String]) -> Option<(usize, String)> {
     let List { first, parts, last, blank } = List::of(lines)?;
     let inner = joined(parts);
-    let inner = inner.strip_suffix(',').unwrap_or(&inner);
+    // A tuple of one component needs its comma.
+    let is_single = parts.len() == 1 && ["((", " (", "<("].iter().any(|end| first.ends_with(end));
+    let inner = inner.strip_suffix(',').filter(|_| !is_single).unwrap_or(&inner);
     let line = format!("{first}{blank}{inner}{blank}{}", inside(last));
     (line.len() <= WIDTH).then_some((parts.len() + 2, line))
 }

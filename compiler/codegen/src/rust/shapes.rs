@@ -99,7 +99,13 @@ const USELESS: &str = "dead_code";
 
 /// Whether a fold never changes its state.
 fn keeps_state(fold: &Fold) -> bool {
-    matches!((&fold.state, &fold.step.kind), (Pat::Local(a), ExprKind::Local(b)) if a == b)
+    let mut step = &fold.step;
+    while let ExprKind::Let(Pat::Local(id), value, body) = &step.kind
+        && body.kind == ExprKind::Local(*id)
+    {
+        step = value;
+    }
+    matches!(step.kind, ExprKind::Local(id) | ExprKind::Lazy(id) if fold.state == Pat::Local(id))
 }
 
 /// The lints that the generated loop or function of an expression may trigger.

@@ -131,6 +131,7 @@ impl MachineContext<'_> {
         let read = self.read();
         let halted = self.stops().then(|| quote!(halted: false,));
         let begun = self.reads_first().then(|| quote!(begun: true,));
+        let marker = self.marker();
         Some(quote! {
             impl #name {
                 fn restored(
@@ -138,7 +139,7 @@ impl MachineContext<'_> {
                     input: &mut Reader<'_>,
                 ) -> Result<Self, WireError> {
                     let loc = input.take_loc()?;
-                    Ok(Self { loc, params: params.clone(), #halted #begun #(#read,)* })
+                    Ok(Self { loc, params: params.clone(), #halted #begun #(#read,)* #marker })
                 }
             }
         })
