@@ -73,8 +73,9 @@ pub(crate) fn enter(reference: &Reference, value: &Value, ty: TyId) -> Option<Me
             Meaning::Record(reference.fields(ty), values.collect::<Option<_>>()?)
         }
         (Con::Msg, _, Value::Msg(msg)) => {
+            // A message with an undeclared header may have any body; no class recognises it.
             // Parameters come before headers, which may depend on them.
-            if !reference.headers().is_empty() {
+            if reference.headers().contains(&msg.header) {
                 reference.declared(msg)?;
             }
             Meaning::Msg(Arc::new(Message { content: (**msg).clone(), delay_span: None }))

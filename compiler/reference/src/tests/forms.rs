@@ -216,6 +216,17 @@ fn a_simulated_location_sees_what_is_wrapped_for_it() {
 }
 
 #[test]
+fn a_wrapped_message_may_have_an_undeclared_header() {
+    let reference = reference(SIMULATED, vec![loc("c"), loc("s")]);
+    let step = |text: &str| {
+        let msg = evc_runtime::text::eval(text, &|_| None).unwrap();
+        ("step", Value::tuple([loc("s"), msg]))
+    };
+    let messages = [step("MSG(``unknown``, true)"), step("MSG(``put``, 2)")];
+    assert_eq!(at_n(&reference, &messages), ["(100, s)", "(2, s)"]);
+}
+
+#[test]
 fn a_simulated_location_has_sub_orderings_of_its_own() {
     let text =
         SIMULATED.replace("Here || Output(\\l.{(100, l)})", "put'base >>= (\\x. Once(Here))");
