@@ -42,6 +42,8 @@ pub enum Form {
     Binary(Binary),
     /// A function of the library.
     Primitive(Primitive),
+    /// The entries of a map as pairs, although the values are tuples: their type was abstract.
+    Pairs,
     /// The application of a function value.
     Call,
     /// A fault with a message.
@@ -87,6 +89,21 @@ fn sum(left: Ty, right: Ty) -> Ty {
 }
 
 impl Form {
+    /// The name of [`Self::Pairs`] in the text.
+    pub const PAIRS: &str = "map-pairs";
+
+    /// The form of an application of a primitive with a result of a type.
+    pub fn of_primitive(op: Primitive, result: &Ty) -> Self {
+        match (op, result.element()) {
+            (Primitive::MapEntries, Some(Ty::Tuple(parts)))
+                if matches!(parts[..], [_, Ty::Tuple(_)]) =>
+            {
+                Self::Pairs
+            }
+            _ => Self::Primitive(op),
+        }
+    }
+
     /// The signature for `count` parts.
     pub fn signature(&self, count: usize) -> Signature {
         let a = || var("'a");
@@ -106,6 +123,9 @@ impl Form {
             Self::Unary(op) => unary(*op),
             Self::Binary(op) => binary(*op),
             Self::Primitive(op) => primitive(*op),
+            Self::Pairs => {
+                (vec![Ty::Map(a().into(), b().into())], list(Ty::Tuple([a(), b()].into())))
+            }
             Self::Call => (vec![Ty::Function(a().into(), b().into()), a()], b()),
             Self::Raised => (vec![Ty::Str], a()),
             Self::Fault(_) => (Vec::new(), a()),
@@ -318,7 +338,7 @@ fn signature(system: &System, expr: &Expr) -> Option<Signature> {
         ExprKind::Or(..) => Form::Or,
         ExprKind::Unary(op, _) => Form::Unary(*op),
         ExprKind::Binary(op, ..) => Form::Binary(*op),
-        ExprKind::Primitive(op, _) => Form::Primitive(*op),
+        ExprKind::Primitive(op, _) => Form::of_primitive(*op, &expr.ty),
         ExprKind::Call(..) => Form::Call,
         ExprKind::Fault(Reason::Raised(_)) => Form::Raised,
         ExprKind::Fault(reason) => Form::Fault(reason.clone()),

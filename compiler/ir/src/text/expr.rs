@@ -1,5 +1,6 @@
 //! Prints expressions, in evml syntax where evml has one.
 
+use super::context::Form;
 use super::names::{self, name, ty};
 use super::{Printer, context};
 use crate::expr::{Binary, Expr, ExprKind, Fold, FoldKind, Reason, Unary};
@@ -67,7 +68,9 @@ impl Printer<'_> {
             ExprKind::List(parts) => atom(format!("[{}]", self.list(parts, "; "))),
             ExprKind::Bag(parts) => atom(format!("{{{}}}", self.list(parts, "; "))),
             ExprKind::Primitive(primitive, args) => {
-                atom(format!("{}({})", primitive.name(), self.list(args, ", ")))
+                let is_pairs = Form::of_primitive(*primitive, &expr.ty) == Form::Pairs;
+                let name = if is_pairs { Form::PAIRS } else { primitive.name() };
+                atom(format!("{name}({})", self.list(args, ", ")))
             }
             ExprKind::Invoke(id, args) => atom(format!(
                 "{}({})",

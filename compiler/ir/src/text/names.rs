@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use smol_str::SmolStr;
 
+use super::context::Form;
 use crate::expr::Primitive;
 use crate::ty::Ty;
 
@@ -90,7 +91,11 @@ pub(super) fn unless(word: &str, text: &str) -> String {
 
 /// The name of a function, which is also quoted if the library has a function of this name.
 pub(super) fn function(text: &str) -> String {
-    if Primitive::named(text).is_some() { format!("'{text}'") } else { name(text) }
+    if Primitive::named(text).is_some() || text == Form::PAIRS {
+        format!("'{text}'")
+    } else {
+        name(text)
+    }
 }
 
 /// The name of a declared type, quoted if necessary.

@@ -34,9 +34,7 @@ impl Scope<'_, '_> {
                 type_of_constructor(&self.tables.types, &name.text).is_some()
             }
             Kind::Invoke(name, args) => match self.primitive(name) {
-                Some(own) => {
-                    self.form_says(&Form::Primitive(own), &args.iter().collect::<Vec<_>>())
-                }
+                Some((form, _)) => self.form_says(&form, &args.iter().collect::<Vec<_>>()),
                 None => true,
             },
             _ => true,
@@ -52,9 +50,14 @@ impl Scope<'_, '_> {
         self.tables.constructors.contains(&name.text)
     }
 
-    /// The library function with that name. Functions of the system with such a name are quoted.
-    fn primitive(&self, name: &Name) -> Option<Primitive> {
-        Primitive::named(&name.text).filter(|_| !name.quoted)
+    /// The library function with that name, and its arity. Functions of the system with such a name
+    /// are quoted.
+    fn primitive(&self, name: &Name) -> Option<(Form, usize)> {
+        match name.text.as_str() {
+            _ if name.quoted => None,
+            Form::PAIRS => Some((Form::Pairs, 1)),
+            text => Primitive::named(text).map(|op| (Form::Primitive(op), op.arity())),
+        }
     }
 
     /// An expression; if `wanted` is given, it must have this type.
@@ -86,11 +89,11 @@ impl Scope<'_, '_> {
                 return self.form(&Form::Call, &[&function, part], wanted, span);
             }
             Kind::Invoke(name, args) => match self.primitive(name) {
-                Some(own) if own.arity() == args.len() => {
+                Some((form, arity)) if arity == args.len() => {
                     let args: Vec<_> = args.iter().collect();
-                    return self.form(&Form::Primitive(own), &args, wanted, span);
+                    return self.form(&form, &args, wanted, span);
                 }
-                Some(own) => return self.count("function", name, own.arity()),
+                Some((_, arity)) => return self.count("function", name, arity),
                 None => self.invoke(name, args)?,
             },
             Kind::Message(name, body, signed) => {
@@ -386,6 +389,7 @@ fn build(form: &Form, parts: Vec<Expr>) -> Option<ExprKind> {
         Form::Unary(op) => ExprKind::Unary(*op, one(parts)?),
         Form::Binary(op) => two(parts).map(|(a, b)| ExprKind::Binary(*op, a, b))?,
         Form::Primitive(own) => ExprKind::Primitive(*own, parts),
+        Form::Pairs => ExprKind::Primitive(Primitive::MapEntries, parts),
         Form::Call => two(parts).map(|(a, b)| ExprKind::Call(a, b))?,
         Form::Raised => ExprKind::Fault(Reason::Raised(one(parts)?)),
         Form::Fault(reason) => ExprKind::Fault(reason.clone()),
