@@ -11,7 +11,7 @@
 //! step, so each can go on with the state of another one.
 //!
 //! `EVC_RANDOM_SEEDS=1000..1300 cargo test -p evc-tests --test suite_random` does it with the
-//! random specifications of those seeds alone.
+//! random specifications of those seeds alone. `.ci/campaign` is faster for many of them.
 
 mod generated {
     include!(concat!(env!("OUT_DIR"), "/drawn.rs"));
@@ -324,6 +324,14 @@ fn assert_lines(ours: &str, theirs: &str, engine: &str, context: &str) {
         assert_eq!(ours, theirs, "as Rust, and {engine}: {context}");
     }
     assert_eq!(ours.len(), theirs.len(), "one run goes on: {context}");
+}
+
+/// Generated Rust leaves out the checks of calculations that cannot overflow. Only Rust's own
+/// checks show that one does, if the result is not used.
+#[test]
+#[should_panic(expected = "attempt to add with overflow")]
+fn the_suite_is_compiled_with_overflow_checks() {
+    std::hint::black_box(std::hint::black_box(i64::MAX) + 1);
 }
 
 #[test]

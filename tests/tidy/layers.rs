@@ -146,7 +146,8 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("evc-tests", ALL),
     ("evc-cluster", &[]),
     ("evc-ir-reader", &["evc-base", "evc-ir"]),
-    ("evc-random", &["evc-ir", "evc-runtime"]),
+    ("evc-random", &["evc-hir", "evc-ir", "evc-driver", "evc-runtime"]),
+    ("evc-campaign", ALL),
     ("evc-bench", ALL),
 ];
 

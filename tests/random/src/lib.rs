@@ -4,18 +4,18 @@
 
 #![allow(clippy::indexing_slicing, reason = "only tests use it, and a wrong index shall end them")]
 
-mod choices;
 mod claims;
-mod classes;
-mod comprehensions;
-mod exprs;
 mod formulas;
+mod prelude;
 mod protocols;
-mod records;
+mod signatures;
+mod specifications;
+#[cfg(test)]
+mod tests;
 mod types;
 mod values;
 
-pub use classes::specification;
 pub use formulas::formulas;
 pub use protocols::{Protocol, protocol};
+pub use specifications::{Size, specification, specification_of};
 pub use values::{message, parameters, size};

@@ -1,148 +1,298 @@
 //! The types of random expressions.
 
-use evc_runtime::rng::Rng;
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
 
-/// A type of data. The last component of a tuple is none.
+/// A type. Tuples are pairs that nest to the right.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Ty {
     Unit,
     Int,
     Bool,
     Loc,
-    Tuple(Vec<Ty>),
-    Locs,
-    Ints,
     Tok,
-    Sum(Box<Self>, Box<Self>),
-    /// The data type that every specification declares.
-    Shape,
-    /// A map from numbers to locations.
-    Ages,
-    /// A signed value.
-    Signed(Box<Self>),
+    Str,
+    Real,
     Digest,
-    /// A set of signed numbers.
-    Votes,
-    /// One of the record types that every specification declares.
-    Record(&'static str),
+    Msg,
+    /// The type of `::Int`.
+    Type,
+    /// An instruction to send a message.
+    Instruction,
+    /// A type without equality that every specification can declare.
+    Declared(Declared),
+    Record(Arc<Record>),
+    List(Arc<Self>),
+    Bag(Arc<Self>),
+    Signed(Arc<Self>),
+    Deq(Arc<Self>),
+    Class(Arc<Self>),
+    Map(Arc<Self>, Arc<Self>),
+    Pair(Arc<Self>, Arc<Self>),
+    Sum(Arc<Self>, Arc<Self>),
+    Function(Arc<Self>, Arc<Self>),
+    /// A type variable of a signature.
+    Variable(Variable),
+}
+
+/// A type with a name of its own.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Declared {
+    /// A data type.
+    Shape,
+    /// A recursive data type.
+    Tree,
+    /// An abstract type.
+    Stamp,
+    /// A type parameter.
+    Item,
+}
+
+/// A record type.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Record {
+    pub name: &'static str,
+    pub fields: Vec<(String, Ty)>,
+}
+
+/// A type variable.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Variable {
+    pub number: usize,
+    pub needs_equality: bool,
+}
+
+/// A substitution of types for variables.
+pub type Substitution = BTreeMap<Variable, Ty>;
+
+impl Declared {
+    pub const ALL: [Self; 4] = [Self::Shape, Self::Tree, Self::Stamp, Self::Item];
+
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Shape => "Shape",
+            Self::Tree => "Tree",
+            Self::Stamp => "Stamp",
+            Self::Item => "Item",
+        }
+    }
+
+    /// The constructors of a data type with their arguments. The first one is not recursive.
+    pub fn constructors(self) -> Vec<(&'static str, Ty)> {
+        let tree = Ty::Declared(Self::Tree);
+        match self {
+            Self::Shape => {
+                vec![("Dot", Ty::Unit), ("Line", Ty::Int.and(Ty::Loc)), ("Some-of", Ty::Int.list())]
+            }
+            Self::Tree => vec![("Leaf", Ty::Int), ("Fork", tree.clone().and(tree))],
+            Self::Stamp | Self::Item => Vec::new(),
+        }
+    }
 }
 
 impl Ty {
-    pub fn random(rng: &mut Rng, depth: u32) -> Self {
-        if rng.below(5) == 0 {
-            return Self::Record(RECORDS[rng.below(RECORDS.len() as u64) as usize]);
-        }
-        match rng.below(if depth == 0 { 15 } else { 20 }) {
-            0..=3 => Self::Int,
-            4 => Self::Bool,
-            5 => Self::Loc,
-            6 => Self::Unit,
-            7 => Self::Locs,
-            8 => Self::Ints,
-            9 => Self::Tok,
-            10 => Self::random_sum(rng),
-            11 => Self::Shape,
-            12 => Self::Ages,
-            13 => Self::Digest,
-            14 => Self::Votes,
-            15 => [note_type, proof_type][rng.below(2) as usize](),
-            _ => {
-                let parts = (0..2 + rng.below(2)).map(|_| Self::random(rng, depth - 1));
-                Self::product(parts.collect())
-            }
-        }
+    pub fn list(self) -> Self {
+        Self::List(self.into())
     }
 
-    pub fn random_sum(rng: &mut Rng) -> Self {
-        let side = |rng: &mut Rng| match rng.below(4) {
-            0 => Self::Unit,
-            1 => Self::Bool,
-            2 => Self::Tuple(vec![Self::Int, Self::Loc]),
-            _ => Self::Int,
-        };
-        Self::Sum(Box::new(side(rng)), Box::new(side(rng)))
+    pub fn bag(self) -> Self {
+        Self::Bag(self.into())
+    }
+
+    pub fn set(self) -> Self {
+        self.map(Self::Unit)
+    }
+
+    pub fn option(self) -> Self {
+        self.or(Self::Unit)
+    }
+
+    pub fn signed(self) -> Self {
+        Self::Signed(self.into())
+    }
+
+    pub fn map(self, value: Self) -> Self {
+        Self::Map(self.into(), value.into())
+    }
+
+    pub fn and(self, second: Self) -> Self {
+        Self::Pair(self.into(), second.into())
+    }
+
+    pub fn or(self, right: Self) -> Self {
+        Self::Sum(self.into(), right.into())
+    }
+
+    pub fn to(self, result: Self) -> Self {
+        Self::Function(self.into(), result.into())
+    }
+
+    pub fn record<N: Into<String>>(
+        name: &'static str,
+        fields: impl IntoIterator<Item = (N, Self)>,
+    ) -> Self {
+        let fields = fields.into_iter().map(|(name, ty)| (name.into(), ty)).collect();
+        Self::Record(Record { name, fields }.into())
+    }
+
+    /// Whether a condition holds for this type or for one in it.
+    pub fn has(&self, holds: &mut dyn FnMut(&Self) -> bool) -> bool {
+        holds(self)
+            || match self {
+                Self::Record(record) => record.fields.iter().any(|(_, ty)| ty.has(holds)),
+                Self::List(a) | Self::Bag(a) | Self::Signed(a) | Self::Deq(a) | Self::Class(a) => {
+                    a.has(holds)
+                }
+                Self::Map(a, b) | Self::Pair(a, b) | Self::Sum(a, b) | Self::Function(a, b) => {
+                    a.has(holds) || b.has(holds)
+                }
+                _ => false,
+            }
+    }
+
+    /// Whether a message or a state can hold its values.
+    pub fn is_data(&self) -> bool {
+        use Ty::{Class, Deq, Function, Instruction, Type};
+        !self.has(&mut |part| matches!(part, Function(..) | Deq(_) | Class(_) | Type | Instruction))
     }
 
     /// Whether `=` is defined on it.
-    pub fn is_comparable(&self) -> bool {
-        match self {
-            Self::Shape | Self::Ages => false,
-            Self::Signed(content) => content.is_comparable(),
-            Self::Record(name) => fields(name).iter().all(|(_, ty)| ty.is_comparable()),
-            Self::Tuple(parts) => parts.iter().all(Self::is_comparable),
-            _ => true,
-        }
+    pub fn has_equality(&self) -> bool {
+        self.is_data()
+            && !self.has(&mut |part| matches!(part, Self::Declared(_) | Self::Real | Self::Msg))
     }
 
-    pub fn product(mut parts: Vec<Self>) -> Self {
-        match parts.pop() {
-            Some(Self::Tuple(rest)) => parts.extend(rest),
-            last => parts.extend(last),
-        }
-        if parts.len() == 1 { parts.remove(0) } else { Self::Tuple(parts) }
+    /// Whether the size of its values has a bound.
+    pub fn is_bounded(&self) -> bool {
+        use Ty::{Bag, Class, Function, Instruction, List, Map, Msg};
+        !self.has(&mut |part| {
+            matches!(part, List(_) | Bag(_) | Map(..) | Function(..) | Class(_) | Msg | Instruction)
+                || matches!(part, Self::Declared(Declared::Shape | Declared::Tree))
+        })
     }
 
-    /// In evml syntax.
-    pub fn text(&self) -> String {
+    /// The number of constructors in its text.
+    pub fn size(&self) -> usize {
         match self {
-            Self::Unit => "Unit".to_owned(),
-            Self::Int => "Int".to_owned(),
-            Self::Bool => "Bool".to_owned(),
-            Self::Loc => "Loc".to_owned(),
-            Self::Locs => "(Loc Bag)".to_owned(),
-            Self::Ints => "(Int List)".to_owned(),
-            Self::Tok => "Tok".to_owned(),
-            Self::Sum(left, right) => format!("({} + {})", left.text(), right.text()),
-            Self::Shape => "Shape".to_owned(),
-            Self::Ages => "((Int, Loc) Map)".to_owned(),
-            Self::Signed(content) => format!("({} Signed)", content.text()),
-            Self::Record(name) => (*name).to_owned(),
-            Self::Digest => "Digest".to_owned(),
-            Self::Votes => "(Int Signed Set)".to_owned(),
-            Self::Tuple(parts) => {
-                let parts: Vec<_> = parts.iter().map(Self::text).collect();
-                format!("({})", parts.join(" * "))
+            Self::List(a) | Self::Bag(a) | Self::Signed(a) | Self::Deq(a) | Self::Class(a) => {
+                1 + a.size()
             }
+            Self::Map(a, b) | Self::Pair(a, b) | Self::Sum(a, b) | Self::Function(a, b) => {
+                1 + a.size() + b.size()
+            }
+            _ => 1,
+        }
+    }
+
+    /// The type of the values that a generator takes from a value of this type.
+    pub fn element(&self) -> Option<Self> {
+        match self {
+            Self::List(a) | Self::Bag(a) => Some((**a).clone()),
+            Self::Map(a, b) | Self::Sum(a, b) if **b == Self::Unit => Some((**a).clone()),
+            Self::Map(key, value) => Some(Self::Pair(key.clone(), value.clone())),
+            _ => None,
+        }
+    }
+
+    /// The parameters of a curried function, and its result.
+    pub fn uncurried(&self) -> (Vec<Self>, Self) {
+        let mut params = Vec::new();
+        let mut result = self;
+        while let Self::Function(param, rest) = result {
+            params.push((**param).clone());
+            result = rest;
+        }
+        (params, result.clone())
+    }
+
+    /// Its type variables, from left to right.
+    pub fn variables(&self) -> Vec<Variable> {
+        let mut found = Vec::new();
+        self.has(&mut |part| {
+            if let Self::Variable(variable) = part {
+                found.push(*variable);
+            }
+            false
+        });
+        found
+    }
+
+    /// One-sided unification: extends a substitution so that it turns this type into `ground`.
+    pub fn matches(&self, ground: &Self, found: &mut Substitution) -> bool {
+        match (self, ground) {
+            (Self::Variable(variable), _) => match found.get(variable) {
+                Some(known) => known == ground,
+                None => {
+                    found.insert(*variable, ground.clone());
+                    !variable.needs_equality || ground.has_equality()
+                }
+            },
+            (Self::List(a), Self::List(b))
+            | (Self::Bag(a), Self::Bag(b))
+            | (Self::Signed(a), Self::Signed(b))
+            | (Self::Deq(a), Self::Deq(b))
+            | (Self::Class(a), Self::Class(b)) => a.matches(b, found),
+            (Self::Map(a, b), Self::Map(c, d))
+            | (Self::Pair(a, b), Self::Pair(c, d))
+            | (Self::Sum(a, b), Self::Sum(c, d))
+            | (Self::Function(a, b), Self::Function(c, d)) => {
+                a.matches(c, found) && b.matches(d, found)
+            }
+            _ => self == ground,
+        }
+    }
+
+    /// The type with its variables replaced.
+    ///
+    /// # Panics
+    /// If the substitution lacks one of them.
+    pub fn instance(&self, substitution: &Substitution) -> Self {
+        let of = |part: &Self| Arc::new(part.instance(substitution));
+        match self {
+            Self::Variable(variable) => substitution[variable].clone(),
+            Self::List(a) => Self::List(of(a)),
+            Self::Bag(a) => Self::Bag(of(a)),
+            Self::Signed(a) => Self::Signed(of(a)),
+            Self::Deq(a) => Self::Deq(of(a)),
+            Self::Class(a) => Self::Class(of(a)),
+            Self::Map(a, b) => Self::Map(of(a), of(b)),
+            Self::Pair(a, b) => Self::Pair(of(a), of(b)),
+            Self::Sum(a, b) => Self::Sum(of(a), of(b)),
+            Self::Function(a, b) => Self::Function(of(a), of(b)),
+            _ => self.clone(),
         }
     }
 }
 
-/// The type of the parameter `note`.
-pub fn note_type() -> Ty {
-    Ty::Signed(Ty::Int.into())
-}
-
-/// The type of the parameter `proof`.
-pub fn proof_type() -> Ty {
-    Ty::Signed(Ty::Tuple(vec![note_type(), Ty::Digest]).into())
-}
-
-/// The constructors of the data type that every specification declares, with what they take.
-pub fn constructors() -> [(&'static str, Ty); 3] {
-    let line = Ty::Tuple(vec![Ty::Int, Ty::Loc]);
-    [("Dot", Ty::Unit), ("Line", line), ("Some-of", Ty::Ints)]
-}
-
-/// The type of the parameter `q`.
-pub fn q_type() -> Ty {
-    Ty::Tuple(vec![Ty::Int, Ty::Bool])
-}
-
-/// The record types that every specification declares. Each may contain those before it.
-pub const RECORDS: [&str; 4] = ["Count", "Entry", "Ballot", "Account"];
-
-/// The fields of one of them.
-pub fn fields(record: &str) -> Vec<(&'static str, Ty)> {
-    let option = Ty::Sum(Ty::Int.into(), Ty::Unit.into());
-    match record {
-        "Count" => vec![("count", Ty::Int)],
-        "Entry" => vec![("epoch", Ty::Int), ("owner", Ty::Loc)],
-        "Ballot" => vec![("epoch", Ty::Int), ("log", Ty::Ints), ("next-one", option)],
-        "Account" => {
-            let nested = [("entry", Ty::Record("Entry")), ("ballot", Ty::Record("Ballot"))];
-            let own = [("ages", Ty::Ages), ("votes", Ty::Votes), ("span", q_type())];
-            nested.into_iter().chain(own).collect()
+/// In the syntax of evml, as an atom or an application.
+impl fmt::Display for Ty {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Unit => write!(out, "Unit"),
+            Self::Int => write!(out, "Int"),
+            Self::Bool => write!(out, "Bool"),
+            Self::Loc => write!(out, "Loc"),
+            Self::Tok => write!(out, "Tok"),
+            Self::Str => write!(out, "String"),
+            Self::Real => write!(out, "Real"),
+            Self::Digest => write!(out, "Digest"),
+            Self::Msg => write!(out, "Msg"),
+            Self::Type => write!(out, "Type"),
+            Self::Instruction => write!(out, "Interface"),
+            Self::Declared(declared) => write!(out, "{}", declared.name()),
+            Self::Record(record) => write!(out, "{}", record.name),
+            Self::List(a) => write!(out, "{a} List"),
+            Self::Bag(a) => write!(out, "{a} Bag"),
+            Self::Signed(a) => write!(out, "{a} Signed"),
+            Self::Deq(a) => write!(out, "{a} Deq"),
+            Self::Class(a) => write!(out, "{a} Class"),
+            Self::Map(key, value) if **value == Self::Unit => write!(out, "{key} Set"),
+            Self::Map(key, value) => write!(out, "({key}, {value}) Map"),
+            Self::Pair(a, b) => write!(out, "({a} * {b})"),
+            Self::Sum(a, b) => write!(out, "({a} + {b})"),
+            Self::Function(a, b) => write!(out, "({a} -> {b})"),
+            Self::Variable(variable) => write!(out, "'t{}", variable.number),
         }
-        other => panic!("`{other}` is no record type"),
     }
 }

@@ -36,6 +36,9 @@ pub fn size(value: &Value) -> usize {
     1 + match value {
         Value::Tuple(values) | Value::List(values) | Value::Bag(values) => all(values),
         Value::Inl(value) | Value::Inr(value) | Value::Data(_, value) => size(value),
+        Value::Record(record) => all(record.values()),
+        Value::Map(map) => map.iter().map(|(key, value)| size(key) + size(value)).sum(),
+        Value::Msg(message) => size(&message.body),
         Value::Signed(signed) => size(signed.content()),
         _ => 0,
     }

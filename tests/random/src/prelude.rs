@@ -1,0 +1,52 @@
+//! The declarations that all random specifications share. Each has only those that it uses.
+
+/// Each declaration with the names that it declares. It may use those before it.
+pub const PRELUDE: &[(&[&str], &str)] = &[
+    (
+        &["Shape", "Dot", "Line", "Some-of", "is_Dot", "is_Line", "get_Line", "get_Some-of"],
+        "data Shape = Dot of Unit | Line of Int * Loc | Some-of of Int List",
+    ),
+    (
+        &["Tree", "Leaf", "Fork", "is_Fork", "get_Leaf"],
+        "data Tree = Leaf of Int | Fork of Tree * Tree",
+    ),
+    (
+        &["Stamp", "stamp", "stamped"],
+        "abstype Stamp = Int * Bool with stamp n = abs_Stamp (n, n > 0) \
+         and stamped s = fst (rep_Stamp s) ;;",
+    ),
+    (&["Item", "item"], "parameter Item : Type\nparameter item : Item"),
+    (&["natural"], "let natural : Int = (2 : Nat)# ;;"),
+    (&["swap"], "let swap (x, y) = (y, x) ;;"),
+    (&["keep"], "let keep x y = x ;;"),
+    (&["twice"], "let twice g x = g (g x) ;;"),
+    (&["larger"], "let max-of a b = imax a b ;;\ninfix 6 max-of\nlet larger a b = a max-of b ;;"),
+    (&["implies"], "let infixr 4 ==> a b = (!a) or b ;;\nlet implies a b = a ==> b ;;"),
+    (&["above"], "variable bound : Int\nlet above bound (n : {n : Int | n > 0}) = n > bound ;;"),
+    (
+        &["or-else"],
+        "type 'a Option = 'a + Unit\nlet or-else d (x : 'a Option) = case x of inl y => y of inr _ => d ;;",
+    ),
+    (&["alter"], "let alter g d (k : ''k) m = map-put k (g (map-get d k m)) m ;;"),
+    (
+        &["take"],
+        "letrec take n xs = case xs of [] => [] \
+         of x . rest => if n <= 0 then [] else x . take (n - 1) rest ;;",
+    ),
+    (
+        &["reversed-onto"],
+        "letrec reversed-onto xs ys = case xs of [] => ys \
+         of x . rest => reversed-onto rest (x . ys) ;;",
+    ),
+    (
+        &["heaviest"],
+        "letrec heaviest t = case t of Leaf n => n \
+         of Fork (l, r) => imax (heaviest l) (heaviest r) ;;",
+    ),
+];
+
+/// The names in a text, and its other words.
+pub fn words(text: &str) -> impl Iterator<Item = &str> {
+    let words = text.split(|sign: char| !sign.is_ascii_alphanumeric() && !"_'-".contains(sign));
+    words.filter(|word| !word.is_empty())
+}
