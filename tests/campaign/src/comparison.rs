@@ -1,14 +1,15 @@
 //! Differential testing: steps the processes of all engines with the same random messages.
 //!
 //! The interpreter sends and offers what the definition does, or both fault; the faults may differ.
-//! Generated Rust also has the faults, the states and the stored bytes of the interpreter.
+//! Generated Rust, and the interpreter with the cache of a search, also have the faults, the states
+//! and the stored bytes of the interpreter.
 
 use std::fmt::Debug;
 
 use evc_base::Diagnostic;
 use evc_driver::render::{Format, render};
 use evc_driver::{Analysis, Memory};
-use evc_interp::{Messages, Program};
+use evc_interp::{Memoized, Messages, Program};
 use evc_ir::System;
 use evc_reference::{Reference, ReferenceProcess};
 use evc_runtime::dynamic::Message;
@@ -31,6 +32,9 @@ const STATE_MAX: usize = 150;
 /// The number of values in the largest sent message that comes back to its sender.
 const MESSAGE_MAX: usize = 20;
 
+/// The name of generated Rust in failures.
+const RUST: &str = "Rust";
+
 /// A specification with its automata.
 pub struct Subject {
     pub analysis: Analysis,
@@ -49,7 +53,8 @@ struct Engines {
 struct Processes {
     defined: Box<dyn Erased>,
     interpreted: Box<dyn Erased>,
-    generated: Option<Box<dyn Erased>>,
+    /// The processes that do exactly what the interpreter does, each with the name of its engine.
+    others: Vec<(&'static str, Box<dyn Erased>)>,
 }
 
 /// Analyses a text.
@@ -144,7 +149,10 @@ impl Subject {
     fn install(&self, engines: &Engines, loc: Loc) -> Result<Option<Processes>, Failure> {
         let Engines { values, reference, program, installer } = engines;
         let defined = erased(ReferenceProcess::<Message>::at(reference, loc), reference.schema());
-        let interpreted = erased(program.at(loc), program.schema());
+        let machine = program.at(loc);
+        let memoized = machine.as_ref().ok().and_then(|machine| Memoized::new(machine.as_ref()?));
+        let memoized = erased(Ok(memoized), program.schema());
+        let interpreted = erased(machine, program.schema());
         let is_installed = interpreted.as_ref().map(Option::is_some);
         let expected = defined.as_ref().map(Option::is_some);
         if is_installed.ok() != expected.ok() {
@@ -158,13 +166,14 @@ impl Subject {
         let generated = installer.map(|install| install(&given, loc)).transpose();
         let generated = generated.map_err(|why| Failure::new("Rust refuses parameters", why))?;
         if let Some(generated) = &generated {
-            same("installation", &generated.as_ref().map(Option::is_some), &is_installed)?;
+            same(RUST, "installation", &generated.as_ref().map(Option::is_some), &is_installed)?;
         }
         let (Ok(Some(defined)), Ok(Some(interpreted))) = (defined, interpreted) else {
             return Ok(None);
         };
-        let generated = generated.and_then(Result::ok).flatten();
-        Ok(Some(Processes { defined, interpreted, generated }))
+        let others = [(RUST, generated), ("the cache", Some(memoized))].into_iter();
+        let others = others.filter_map(|(engine, process)| Some((engine, process?.ok()??)));
+        Ok(Some(Processes { defined, interpreted, others: others.collect() }))
     }
 
     /// An offered action, a message that occurred before, or a new one.
@@ -196,8 +205,8 @@ impl Processes {
             let what = if found.is_ok() == expected.is_ok() { what } else { "faults" };
             return Err(differ("the interpreter", what, &found, &expected));
         }
-        if let Some(generated) = &mut self.generated {
-            same(what, &act(generated.as_mut()), &found)?;
+        for (engine, process) in &mut self.others {
+            same(engine, what, &act(process.as_mut()), &found)?;
         }
         Ok(found.ok().map(|sends| sends.into_iter().map(|send| send.msg).collect()))
     }
@@ -208,18 +217,28 @@ impl Processes {
         if has_halted != self.defined.halted() {
             return Err(differ("the interpreter", "halting", &has_halted, &!has_halted));
         }
-        let Some(generated) = &mut self.generated else { return Ok(()) };
-        same("halting", &generated.halted(), &has_halted)?;
-        same("states", &&generated.state()[..], &state)?;
-        let stored = generated.save();
-        same("stored states", &stored, &self.interpreted.save())?;
-        same("restoring", &stored.map_or(Ok(()), |bytes| generated.restore(&bytes)), &Ok(()))
+        for (engine, process) in &mut self.others {
+            same(engine, "halting", &process.halted(), &has_halted)?;
+            same(engine, "states", &&process.state()[..], &state)?;
+            if *engine == RUST {
+                let stored = process.save();
+                same(engine, "stored states", &stored, &self.interpreted.save())?;
+                let restored = stored.map_or(Ok(()), |bytes| process.restore(&bytes));
+                same(engine, "restoring", &restored, &Ok(()))?;
+            }
+        }
+        Ok(())
     }
 }
 
-/// Fails unless generated Rust gives what the interpreter gives.
-fn same<T: Debug + PartialEq>(what: &str, found: &T, expected: &T) -> Result<(), Failure> {
-    if found == expected { Ok(()) } else { Err(differ("Rust", what, found, expected)) }
+/// Fails unless an engine gives what the interpreter gives.
+fn same<T: Debug + PartialEq>(
+    engine: &str,
+    what: &str,
+    found: &T,
+    expected: &T,
+) -> Result<(), Failure> {
+    if found == expected { Ok(()) } else { Err(differ(engine, what, found, expected)) }
 }
 
 fn differ<T: Debug>(engine: &str, what: &str, found: &T, expected: &T) -> Failure {
