@@ -258,7 +258,10 @@ impl Evaluation<'_> {
     fn source(self, value: &Value, opened: &Opened) -> Result<Source, Needed> {
         let contents = &self.shared.contents;
         if let Some(number) = open::is_open(value) {
-            return Ok(Source::Before(opened.place(number)));
+            // The values of factors are gone when a change is applied.
+            let place = opened.place(number);
+            let is_lost = place.is_in_factor(&self.shared.plan().layout);
+            return if is_lost { Err(Needed(place)) } else { Ok(Source::Before(place)) };
         }
         if let Value::Map(map) = value
             && open::contents(value).open.is_some()

@@ -4,6 +4,7 @@ use evc_runtime::Value;
 use smallvec::SmallVec;
 
 use super::contents::Contents;
+use crate::execution::layout::Layout;
 use crate::execution::open::{self, OPEN_MAX};
 
 /// A place in a state: one of its parts, or a component in a part that is a map.
@@ -28,6 +29,11 @@ impl Place {
     /// The number of this place as an open part of the message; `None` for a place in a state.
     pub fn as_unknown(self) -> Option<usize> {
         (self.component == u32::MAX).then_some(self.part as usize)
+    }
+
+    /// Whether it is in the value of a factor, which follows the parts of the state.
+    pub fn is_in_factor(self, layout: &Layout) -> bool {
+        self.as_unknown().is_none() && self.part as usize >= layout.parts(layout.vars()).start
     }
 
     /// The component with that number.

@@ -175,3 +175,45 @@ fn what_a_function_returns_is_remembered_for_a_signed_value_and_its_copies() {
     assert_eq!(calls.result(checks, at, &open), None);
     assert_eq!(calls.result(other, at, &value), None);
 }
+
+/// The map without the key is a factor of the next state, which reads more variables.
+const FACTOR: &str = r"
+specification factor
+
+import map-put map-remove
+import type Map
+
+type Store = {a : Int; b : Int; bound : Int; marks : Int List; kept : (Int, Int) Map}
+
+action drop : Int
+
+process Keeper =
+  \slf. {a := 0; b := 0; bound := 0; marks := []; kept := {1 -> 10; 2 -> 20; 3 -> 30}}
+  on drop slf key s =
+    {s with kept := let rest = map-remove key s.kept
+                    in if exists mark in s.marks : mark > 0
+                       then map-put (s.a + s.b) s.bound {->}
+                       else rest} ;;
+
+enable drop from (\slf. \_. {1; 2; 3}) o Keeper'memory ;;
+
+main Keeper
+";
+
+#[test]
+fn a_state_can_take_the_entries_of_a_factor() {
+    let mut memory = Memory::default();
+    memory.insert(FILE, FACTOR);
+    let Analysis { sources, hir, .. } = evc_driver::analyse(&memory, FILE).unwrap();
+    let system = evc_lower::lower(&hir, FILE).unwrap();
+    let program = Program::new(&system, Vec::new(), &sources).unwrap();
+    let mut machine = program.at(Loc::new("n")).unwrap().unwrap();
+    let mut memoized = Memoized::new(&machine).unwrap();
+    for key in [2, 1, 3] {
+        let before = machine.clone();
+        let expected = step(&mut machine, message(0, int(key)));
+        assert_eq!(step(&mut memoized, message(0, int(key))), expected);
+        assert_eq!(memoized.machine(), machine);
+        assert_ne!(machine, before);
+    }
+}
