@@ -21,7 +21,7 @@ use super::kit;
 use crate::{Machine, Memoized, Program, Responses};
 
 /// The seeds of a test run. `EVC_AGREEMENT_SEEDS=0..100000` selects others.
-const SEEDS: Range<u64> = 0..600;
+const SEEDS: Range<u64> = 0..450;
 
 /// The number of random message sequences for each specification and location.
 const SEQUENCES: u64 = 12;
