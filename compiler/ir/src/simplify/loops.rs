@@ -103,9 +103,6 @@ impl Known<'_> {
             ExprKind::If(condition, yes, no) if is_nothing(&no) => {
                 Ok(vec![stmt(StmtKind::If(*condition, loops(*yes), Vec::new()))])
             }
-            ExprKind::If(condition, yes, no) if is_nothing(&yes) => {
-                Ok(vec![stmt(StmtKind::If(*condition, Vec::new(), loops(*no)))])
-            }
             ExprKind::Each(outer, first, inner) if !inner.may_fault() => {
                 Ok(vec![stmt(StmtKind::For(outer, *first, loops(*inner)))])
             }
@@ -168,9 +165,6 @@ impl Known<'_> {
                 let mut body = *body;
                 self.expr(&mut body);
                 body
-            }
-            ExprKind::Let(Pat::Local(id), value, body) if body.kind == ExprKind::Local(id) => {
-                *value
             }
             kind => simple(Expr { kind, ty: ty.clone(), span: expr.span, origin: expr.origin }),
         };
@@ -272,10 +266,6 @@ fn each(pat: Pat, source: Expr, body: Expr, ty: Ty, span: evc_base::Span) -> Exp
         ExprKind::If(condition, yes, no) if is_nothing(&no) => {
             let yes = each(pat, *yes, body, ty.clone(), span);
             ExprKind::If(condition, yes.into(), nothing(ty.clone(), span).into())
-        }
-        ExprKind::If(condition, yes, no) if is_nothing(&yes) => {
-            let no = each(pat, *no, body, ty.clone(), span);
-            ExprKind::If(condition, nothing(ty.clone(), span).into(), no.into())
         }
         ExprKind::Each(outer, first, inner) if !inner.may_fault() || !body.may_fault() => {
             let inner = each(pat, *inner, body, ty.clone(), span);
