@@ -12,6 +12,8 @@ mod answers;
 mod cases;
 #[path = "language/engines.rs"]
 mod engines;
+#[path = "language/sharing.rs"]
+mod sharing;
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -163,6 +165,20 @@ fn the_passes_keep_these_results_and_faults() {
 fn programs_that_only_the_interpreter_runs_have_these_results() {
     let count = check("interpreted", |case| engines::outcomes(&analyse(case)));
     assert!(count >= 2, "the corpus has {count} programs for the interpreter");
+}
+
+#[test]
+fn the_engines_agree_on_random_programs_that_share_classes() {
+    let mut sending = 0;
+    for seed in 0..150 {
+        let text = sharing::program(seed);
+        // The output of a test is shown only if it fails.
+        println!("==== seed {seed}\n{text}----");
+        let texts = vec![(PROGRAM.to_owned(), text)];
+        let case = Case { name: format!("seed {seed}"), texts, expected: String::new() };
+        sending += usize::from(engines::outcomes(&analyse(&case)).contains('@'));
+    }
+    assert!(sending > 100, "only {sending} programs send something");
 }
 
 #[test]
