@@ -1,4 +1,5 @@
-//! The passes of the IR, one at a time: each keeps the meaning of a system, and each gains something.
+//! The passes of the IR, one at a time: each keeps the meaning of a system, and each gains
+//! something.
 //!
 //! `EVC_PASSES_SEEDS=1000..9000 cargo test -p evc-tests --test passes random` takes the random
 //! specifications of those seeds. `cargo test -p evc-tests --test passes gain -- --ignored

@@ -1,8 +1,8 @@
 //! Random programs whose classes use the same few classes again and again.
 //!
-//! Lowering evaluates a shared class once, before its users and under the conditions of all of them.
-//! So these classes halt, start sub-processes, exist only at some locations, and have constants that
-//! lowering takes to be able to fault. None does fault.
+//! Lowering evaluates a shared class once, before its users and under the conditions of all of
+//! them. So these classes halt, start sub-processes, exist only at some locations, and have
+//! constants that lowering takes to be able to fault. None does fault.
 
 use std::fmt::Write as _;
 

@@ -9,8 +9,9 @@ use evc_ir::{System, visit};
 use crate::subject::Subject;
 
 /// The passes that have to stay without a gain. They decide which variables and machines a stored
-/// state has, so a node could not open its data folder without them.
-const SHAPING: [&str; 3] = ["constants", "merge", "single"];
+/// state has, so a node could not open its data folder without them. The last one lets `merge` see
+/// that two machines are equal.
+const SHAPING: [&str; 4] = ["constants", "merge", "single", "unused_actions"];
 
 /// The measures of a compiled specification.
 #[derive(Debug, PartialEq)]

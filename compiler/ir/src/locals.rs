@@ -15,8 +15,8 @@ pub use rename::{
 pub use separate::separate;
 
 /// Numbers all locals of a system in the order in which they are bound, and removes unbound ones.
-/// Systems that differ only in source locations and in the numbers of locals become equal except for
-/// the locations. A local that is bound twice remains so, for the verifier to report.
+/// Systems that differ only in source locations and in the numbers of locals become equal except
+/// for the locations. A local that is bound twice remains so, for the verifier to report.
 pub fn number(system: &mut System) {
     for function in &mut system.functions {
         let mut order = Order::default();

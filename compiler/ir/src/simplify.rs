@@ -1,7 +1,8 @@
 //! The passes that make a system smaller and faster. None changes the meaning of the system.
 //!
-//! [`Passes::sequence`] gives their order. Each constant below says what holds after its pass. A pass
-//! takes a system that [`verify`](crate::verify) accepts and returns one, and it keeps these rules:
+//! [`Passes::sequence`] gives their order. Each constant below says what holds after its pass. A
+//! pass takes a system that [`verify`](crate::verify) accepts and returns one, and it keeps these
+//! rules:
 //!
 //! - It copies code only with [`locals::copy_expr`] or [`locals::copy_block`].
 //! - It neither drops an expression that may fault, nor moves it to where it was not evaluated.

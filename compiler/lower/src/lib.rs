@@ -71,8 +71,8 @@ pub struct Passes {
     pub death: bool,
     /// The passes of [`evc_ir::simplify`].
     pub simplify: ir::simplify::Passes,
-    /// The verifier also runs after each of those, not only at the end, to name the pass that breaks
-    /// a rule.
+    /// The verifier also runs after each of those, not only at the end, to name the pass that
+    /// breaks a rule.
     pub verify: bool,
 }
 
@@ -197,8 +197,8 @@ fn stem(file: &str) -> SmolStr {
     file.split_once('.').map_or(file, |(stem, _)| stem).into()
 }
 
-/// Panics if a system is not well formed. That is an error of the compiler, in the step that `after`
-/// names, and no engine may run the result.
+/// Panics if a system is not well formed. That is an error of the compiler, in the step that
+/// `after` names, and no engine may run the result.
 fn assert_well_formed(system: &System, after: &str) {
     let Err(violations) = ir::verify::verify(system) else { return };
     let violations: String = violations.iter().map(|it| format!("  {it}\n")).collect();

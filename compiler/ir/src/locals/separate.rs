@@ -6,8 +6,9 @@ use crate::expr::{Expr, ExprKind, Pat};
 use crate::system::{Local, LocalId, Stmt, StmtKind, System};
 use crate::visit;
 
-/// Gives each binding of a system a local of its own, numbered in order. Lowering builds expressions
-/// before it knows where they go, and may put one in several places, where it binds the same locals.
+/// Gives each binding of a system a local of its own, numbered in order. Lowering builds
+/// expressions before it knows where they go, and may put one in several places, where it binds the
+/// same locals.
 pub fn separate(system: &mut System) {
     for function in &mut system.functions {
         let mut pass = Separate::new(&mut function.locals);

@@ -76,8 +76,8 @@ impl Known<'_> {
         *block = kept;
     }
 
-    /// Replaces a loop over a simple source by other statements. Returns the unchanged loop as an error
-    /// if that is impossible.
+    /// Replaces a loop over a simple source by other statements. Returns the unchanged loop as an
+    /// error if that is impossible.
     fn over(
         &mut self,
         pat: Pat,

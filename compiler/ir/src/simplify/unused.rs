@@ -48,8 +48,8 @@ fn steps(system: &mut System) {
     }
 }
 
-/// The groups of a machine in which no machine has an effect at a trigger. A machine that spawns its
-/// own kind is assumed to have one.
+/// The groups of a machine in which no machine has an effect at a trigger. A machine that spawns
+/// its own kind is assumed to have one.
 fn idle_groups(system: &System, id: MachineId, trigger: Trigger) -> BTreeSet<GroupId> {
     let parent = &system[id];
     let rests = |kind: &MachineId| {

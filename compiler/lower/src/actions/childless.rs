@@ -1,9 +1,10 @@
 //! Tests whether a group had machines before the event.
 //!
-//! A class is evaluated at an event unless it had halted before, which may depend on whether a group
-//! is empty. But [`ExprKind::Childless`] tests the group as it is now. A shared class steps its group
-//! before the classes that use it, and the last machine may halt in that step, with a value that
-//! they still have to get. So a test after a change of its group reads a local from the beginning.
+//! A class is evaluated at an event unless it had halted before, which may depend on whether a
+//! group is empty. But [`ExprKind::Childless`] tests the group as it is now. A shared class steps
+//! its group before the classes that use it, and the last machine may halt in that step, with a
+//! value that they still have to get. So a test after a change of its group reads a local from the
+//! beginning.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -26,8 +26,8 @@ impl<'a> Lowering<'a> {
         }
     }
 
-    /// Like [`Self::bind_once`], only if the value may fault. The result can be dropped, or put where
-    /// it is evaluated later or never.
+    /// Like [`Self::bind_once`], only if the value may fault. The result can be dropped, or put
+    /// where it is evaluated later or never.
     pub(crate) fn bind_if_faulting(&mut self, value: Value<'a>, out: &mut Block) -> Value<'a> {
         if value.may_fault() { self.bind_once(ANONYMOUS, value, out) } else { value }
     }
