@@ -86,7 +86,7 @@ macro_rules! compared {
 }
 
 twins! {
-    absent boot carried choices conditions counter entered functions generic given guarded idle
-    keyed lints literals loops machines named names offered opaque quiet quorums shortcuts types
-    undone updates values
+    absent boot carried choices conditions counter entered factored functions generic given guarded
+    idle keyed lints literals loops machines named names offered opaque quiet quorums shortcuts
+    types undone updates values
 }
