@@ -14,7 +14,7 @@ use crate::configured::entries;
 use crate::module::{self, Module};
 
 /// The random specifications of a test run. `tests/suite_random.rs` says how to ask for others.
-const SEEDS: Range<u64> = 10..46;
+const SEEDS: Range<u64> = 0..36;
 
 /// How many of them are also compiled without the optional passes. With other seeds, all are.
 const VARIED: usize = 20;

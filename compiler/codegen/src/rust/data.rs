@@ -299,7 +299,7 @@ impl Scope<'_> {
             }
             None => variant,
             Some(boxed) => {
-                let part = self.value(part);
+                let part = self.argument(part);
                 if boxed { quote!(#variant(Box::new(#part))) } else { quote!(#variant(#part)) }
             }
         }

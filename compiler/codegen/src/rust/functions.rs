@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_ir::{Expr, ExprKind, Function, FunctionId, LocalId, Pat, Reason, Ty, visit};
+use evc_ir::{Expr, ExprKind, Function, FunctionId, LocalId, Pat, Reason, Ty, Unary, visit};
 use proc_macro2::TokenStream;
 use quote::{format_ident, quote};
 
-use super::exprs::{Level, signed};
+use super::exprs::{Level, signed, tight};
 use super::scope::Scope;
 use super::{Context, documentation, shapes, types};
 
@@ -168,7 +168,7 @@ impl Scope<'_> {
         let mut lent = Vec::new();
         let args = args.iter().zip((0..).map(LocalId)).map(|(arg, param)| {
             if !borrowed.contains(&param) {
-                return self.before(&lent, || self.value(arg));
+                return self.before(&lent, || self.argument(arg));
             }
             let reference = self.before(&lent, || self.looked_at(arg));
             lent.extend((self.is_place(arg) || signed(arg).is_some()).then_some(arg));
@@ -183,8 +183,7 @@ impl Scope<'_> {
         let name = self.context.names.functions.get(id.index());
         let params = known.reads_params.then(|| self.params_ref());
         let is_deeper = known.counts && !known.loops;
-        // The arguments are evaluated at the depth of the caller.
-        let (early, values) = match is_deeper && args.iter().any(|arg| self.may_recur(arg)) {
+        let (early, values) = match is_deeper && args.iter().any(|arg| self.is_early(arg)) {
             true => self.defined_arguments(id, args),
             false => (TokenStream::new(), self.arguments(id, args)),
         };
@@ -204,6 +203,18 @@ impl Scope<'_> {
         }
     }
 
+    /// Whether an argument must be evaluated outside the closure that goes one level deeper. A
+    /// recursion in it counts from the depth of the caller, and a closure that moves one field of a
+    /// record may capture all of them.
+    fn is_early(&self, arg: &Expr) -> bool {
+        let mut moves_field = false;
+        visit::each(arg, &mut |part| {
+            let is_field = matches!(part.kind, ExprKind::Unary(Unary::Field(_), _));
+            moves_field |= is_field && !types::is_copy(&part.ty) && self.is_last(part);
+        });
+        moves_field || self.may_recur(arg)
+    }
+
     /// Whether an expression may apply a recursive function.
     fn may_recur(&self, expr: &Expr) -> bool {
         visit::any(expr, &|kind| match kind {
@@ -221,7 +232,7 @@ impl Scope<'_> {
     fn defined_arguments(&self, id: FunctionId, args: &[Expr]) -> (TokenStream, Vec<TokenStream>) {
         let function = self.context.names.functions.get(id.index()).expect("it has a name");
         let names: Vec<_> = (1..=args.len()).map(|n| format_ident!("{function}_{n}")).collect();
-        let values = args.iter().map(|arg| self.value(arg));
+        let values = args.iter().map(|arg| self.argument(arg));
         let definition = match &names[..] {
             [only] => quote!(let #only = #(#values)*;),
             // All values come first, because one of these names may hide a local.
@@ -263,7 +274,12 @@ impl Scope<'_> {
         let captures =
             captures.iter().filter(|(name, value)| name.to_string() != value.to_string());
         let captures = captures.map(|(name, value)| quote!(let #name = #value;));
-        (quote!({ #(#captures)* Function::new(move #closure) }), Level::Block)
+        let captures: Vec<_> = captures.collect();
+        let function = quote!(Function::new(move #closure));
+        match captures.is_empty() {
+            true => tight(function),
+            false => (quote!({ #(#captures)* #function }), Level::Block),
+        }
     }
 
     /// The application of a function value.
