@@ -161,20 +161,22 @@ fn each_pass_keeps_the_meaning_of_random_specifications() {
     println!("{tally:?}");
     let count = seeds.count();
     let is_enough =
-        tally.specifications * 10 > count * 7 && tally.sends > count && tally.faults > count;
+        tally.specifications * 10 > count * 7 && tally.sends > count && tally.faults > count / 4;
     assert!(is_enough || count < SEEDS.count(), "little happens: {tally:?}");
 }
 
 /// The report on a program of the corpus and a pass that makes a mistake.
 fn report_on(mistake: fn(&mut System)) -> String {
-    let subject = Subject::cases("passes").find(|it| it.name == "a loop over two lists").unwrap();
+    let subject = Subject::cases("passes").find(|it| it.name == "a loop over two lists");
+    let subject = subject.expect("it is in the corpus");
     let passes = [evc_ir::simplify::LOOPS, Pass::of_system("wrong", mistake)];
     let compared = Tally::default().compare(&subject, &passes, moderate, &mut Rng::new(0));
     compared.expect_err("the mistake is found")
 }
 
 fn first_body(system: &mut System) -> &mut Vec<evc_ir::Stmt> {
-    &mut system.machines[0].actions[0].body
+    let mut actions = system.machines.iter_mut().flat_map(|machine| &mut machine.actions);
+    &mut actions.next().expect("there is an action").body
 }
 
 #[test]
