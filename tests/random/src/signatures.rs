@@ -36,6 +36,8 @@ pub struct Function {
     pub result: Ty,
     /// Whether its own text contains an operation that may fault.
     pub is_partial: bool,
+    /// Whether engines implement it, rather than a definition.
+    pub is_primitive: bool,
 }
 
 impl Function {
@@ -65,7 +67,8 @@ impl Signatures {
         let functions = names.iter().zip(copies).filter_map(|(name, copy)| {
             let (params, result) = signature(&hir, &copy.scheme)?.uncurried();
             let is_partial = is_partial(&hir, &copy.body);
-            Some(Function { name: (*name).to_owned(), params, result, is_partial })
+            let is_primitive = hir.definitions_in([&copy.body]).is_empty();
+            Some(Function { name: (*name).to_owned(), params, result, is_partial, is_primitive })
         });
         Self { functions: functions.collect(), library }
     }

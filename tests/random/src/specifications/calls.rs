@@ -46,7 +46,13 @@ impl Writer<'_> {
             && (known.text != "f" || self.risks(1))
         {
             let (params, result) = known.ty.uncurried();
-            functions.push(Function { name: known.text, params, result, is_partial: false });
+            functions.push(Function {
+                name: known.text,
+                params,
+                result,
+                is_partial: false,
+                is_primitive: false,
+            });
         }
         let function = self.any_of(&functions)?;
         let instance = Instance { function, substitution: Substitution::new() };
@@ -82,6 +88,23 @@ impl Writer<'_> {
             _ => 3,
         })?;
         Some(self.application(&instance, Some(old), depth))
+    }
+
+    /// Several nested applications of one function, each of which changes a collection. Their other
+    /// arguments are small.
+    pub fn repeated_call(&mut self, old: &Old) -> Option<String> {
+        old.ty.element()?;
+        let instance = self.instance(&|function, found| {
+            let Function { params, result, .. } = function;
+            let changes = params.len() > 1 && params.contains(result) && result.element().is_some();
+            let weight = if function.is_primitive { 6 } else { 1 };
+            weight * usize::from(changes && result.matches(&old.ty, found))
+        })?;
+        let mut old = Old { parts: Vec::new(), ..old.clone() };
+        for _ in 0..self.one_of(&[2, 2, 3]) {
+            old.text = self.application(&instance, Some(&old), 0);
+        }
+        Some(old.text)
     }
 
     /// The concatenation of two collections of one type, by a function with that signature.
@@ -229,7 +252,9 @@ impl Writer<'_> {
                 _ if is_class && matches!(param, Ty::Function(..)) || state(param).is_some() => {
                     self.step(param, &ty, is_class, depth)
                 }
-                Some(_) if self.one_in(3) => self.reading(&ty).unwrap_or_else(|| self.leaf(&ty)),
+                Some(_) if self.reads_whole() => {
+                    self.reading(&ty).unwrap_or_else(|| self.leaf(&ty))
+                }
                 _ => self.expr(&ty, depth),
             });
         }

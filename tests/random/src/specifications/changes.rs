@@ -38,6 +38,12 @@ impl Writer<'_> {
     /// The old value with changes. `depth` limits their number.
     pub fn changed(&mut self, old: &Old, depth: u32) -> String {
         let Some(less) = depth.checked_sub(1) else { return old.text.clone() };
+        if self.mixture.is_for_rust
+            && self.one_in(3)
+            && let Some(text) = self.repeated_call(old)
+        {
+            return text;
+        }
         match (self.below(12), &old.ty) {
             (0, _) => {
                 let condition = self.expr(&Ty::Bool, depth.min(2));
@@ -83,6 +89,11 @@ impl Writer<'_> {
             format!("{name} := {}", self.changed(&Old { text, ty, parts: Vec::new() }, depth))
         });
         format!("{{{} with {}}}", old.text, changes.collect::<Vec<_>>().join("; "))
+    }
+
+    /// Whether an operand of a change shall be a [reading](Self::reading).
+    pub fn reads_whole(&mut self) -> bool {
+        self.below(3) < if self.mixture.is_for_rust { 2 } else { 1 }
     }
 
     /// A value that depends on a whole record or pair in scope, such as the state.

@@ -135,7 +135,13 @@ impl Writer<'_> {
             });
             (text, params)
         };
-        self.helpers.push(Function { name, params, result, is_partial: false });
+        self.helpers.push(Function {
+            name,
+            params,
+            result,
+            is_partial: false,
+            is_primitive: false,
+        });
         text
     }
 
@@ -160,7 +166,13 @@ impl Writer<'_> {
         });
         let name = "summary".to_owned();
         let params = vec![state.clone()];
-        self.helpers.push(Function { name, params, result: Ty::Int, is_partial: false });
+        self.helpers.push(Function {
+            name,
+            params,
+            result: Ty::Int,
+            is_partial: false,
+            is_primitive: false,
+        });
         format!("let summary (s : {state}) : Int = {} ;;", terms.join(" + "))
     }
 

@@ -35,6 +35,13 @@ impl<'r> Writer<'r> {
             self.readable = self.scope.len();
         }
         let text = match ty {
+            Ty::Int
+                if self.mixture.is_for_rust
+                    && self.one_in(16)
+                    && let Some(text) = self.numeric_loop(ty, 0) =>
+            {
+                text
+            }
             Ty::Class(of) => self.class_of(of, depth.saturating_sub(1)),
             Ty::Function(..) => self.function(ty, depth),
             Ty::Deq(_) => {

@@ -12,6 +12,9 @@ pub struct Mixture {
     pub faults: usize,
     /// Whether the keys of maps may hold bags. Generated Rust does not support that.
     pub has_bags_as_keys: bool,
+    /// Whether it has more of what only generated Rust optimises: several changes of one place, and
+    /// calculations with the results of loops.
+    pub is_for_rust: bool,
     /// The types of the elements of collections.
     pub elements: Vec<Ty>,
     /// The types of states, fields and messages.
@@ -64,6 +67,7 @@ impl Mixture {
         let mut mixture = Self {
             faults: one_of(&[0, 0, 1, 1, 2, Self::FAULTS_MAX], rng),
             has_bags_as_keys,
+            is_for_rust: size == Size::Large,
             elements,
             data,
             store: Ty::Unit,

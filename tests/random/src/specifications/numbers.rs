@@ -6,6 +6,9 @@ use crate::types::Ty;
 /// The number of operands of a chain of operators that the parser keeps flat.
 const ROW: usize = 70;
 
+/// Integers that are near the limit, and some that are not.
+const EXTREMES: [i64; 4] = [i64::MAX, 1 << 62, 1 << 62, 1];
+
 impl Writer<'_> {
     /// An integer literal, usually a small one.
     pub fn integer(&mut self) -> String {
@@ -57,12 +60,15 @@ impl Writer<'_> {
         if self.mixture.faults == 0 || self.loops >= LOOPS_MAX || !ty.is_data() {
             return None;
         }
+        // A bound that is too small shows if a component is large, and is then multiplied.
+        let is_extreme = self.mixture.is_for_rust && !self.one_in(3);
         let list = match self.below(4) {
             0 => format!("(from-upto 0 {})", self.one_of(&[30, 62, 90])),
             1 => self.expr(&Ty::Int.list(), depth),
             _ => {
                 let elements = (0..2 + self.below(3)).map(|_| match self.one_in(3) {
                     true => self.large_integer(),
+                    false if is_extreme => self.one_of(&EXTREMES).to_string(),
                     false => self.leaf(&Ty::Int),
                 });
                 let elements = elements.collect::<Vec<_>>().join("; ");
@@ -79,7 +85,10 @@ impl Writer<'_> {
             true => format!("reduce (\\{element}. \\({state}). ({next}))"),
             false => format!("list_accum (\\({state}). \\{element}. ({next}))"),
         };
-        let result = self.arithmetic(&names);
+        let result = match is_extreme {
+            true => format!("{} * {}", self.one_of(&names), self.one_of(&[2, 4, 7])),
+            false => self.arithmetic(&names),
+        };
         let number = format!("(let ({state}) = {fold} ({start}) {list} in {result})");
         Some(self.derived(ty, &number))
     }
