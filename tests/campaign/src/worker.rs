@@ -10,6 +10,10 @@ use crate::verdict::{Failure, Verdict, caught, from_line, shorten_panics, to_lin
 /// The first argument of a worker. The others are its files.
 pub const WORK: &str = "work";
 
+/// A script that runs its arguments with a limit on processor time, so that an endless loop fails.
+/// A batch takes a few seconds.
+const LIMITED: &str = r#"ulimit -t 120 && exec "$@""#;
+
 /// The main function of a worker. A worker for generated Rust has an installer for each file, by
 /// the file's name without its ending.
 ///
@@ -51,7 +55,8 @@ fn seed(text: &str) -> u64 {
 pub fn verdicts(worker: &Path, files: &[PathBuf]) -> Vec<Verdict> {
     let mut verdicts = Vec::new();
     while let Some(rest @ [_, ..]) = files.get(verdicts.len()..) {
-        let output = Command::new(worker).arg(WORK).args(rest).output();
+        let mut shell = Command::new("sh");
+        let output = shell.args(["-c", LIMITED, "sh"]).arg(worker).arg(WORK).args(rest).output();
         let output = output.unwrap_or_else(|error| panic!("{}: {error}", worker.display()));
         let errors = String::from_utf8_lossy(&output.stderr);
         let with_errors =

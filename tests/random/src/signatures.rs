@@ -36,11 +36,29 @@ pub struct Function {
     pub result: Ty,
     /// Whether its own text contains an operation that may fault.
     pub is_partial: bool,
-    /// Whether engines implement it, rather than a definition.
-    pub is_primitive: bool,
+    pub source: Source,
+}
+
+/// The place where a function is defined.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Source {
+    /// The engines.
+    Primitive,
+    /// The library or the prelude.
+    Shared,
+    /// The random text.
+    Random,
 }
 
 impl Function {
+    /// The places of the parameters that it passes on to its result without multiplying their size.
+    /// A random function promises that only for the last one.
+    pub fn passed_on(&self) -> Vec<usize> {
+        let count = self.params.len();
+        let first = if self.source == Source::Random { count.saturating_sub(1) } else { 0 };
+        (first..count).filter(|place| self.params[*place] == self.result).collect()
+    }
+
     pub fn is_operator(&self) -> bool {
         OPERATORS.contains(&self.name.as_str())
     }
@@ -68,7 +86,8 @@ impl Signatures {
             let (params, result) = signature(&hir, &copy.scheme)?.uncurried();
             let is_partial = is_partial(&hir, &copy.body);
             let is_primitive = hir.definitions_in([&copy.body]).is_empty();
-            Some(Function { name: (*name).to_owned(), params, result, is_partial, is_primitive })
+            let source = if is_primitive { Source::Primitive } else { Source::Shared };
+            Some(Function { name: (*name).to_owned(), params, result, is_partial, source })
         });
         Self { functions: functions.collect(), library }
     }

@@ -2,7 +2,7 @@
 
 use super::mixture::{Mixture, parameters};
 use super::{Direction, LOOPS_MAX, Old, Writer};
-use crate::signatures::{Function, SIGNATURES};
+use crate::signatures::{Function, SIGNATURES, Source};
 use crate::types::{Substitution, Ty};
 
 /// The size of the largest type that a type variable stands for.
@@ -51,7 +51,7 @@ impl Writer<'_> {
                 params,
                 result,
                 is_partial: false,
-                is_primitive: false,
+                source: Source::Random,
             });
         }
         let function = self.any_of(&functions)?;
@@ -81,7 +81,7 @@ impl Writer<'_> {
     /// function has a parameter with the type of its result.
     pub fn changing_call(&mut self, old: &Old, depth: u32) -> Option<String> {
         let instance = self.instance(&|function, found| match &function.result {
-            result if !function.params.contains(result) || !result.matches(&old.ty, found) => 0,
+            result if !result.matches(&old.ty, found) || function.passed_on().is_empty() => 0,
             Ty::Variable(_) => 1,
             // States grow by these, and compilers update them in place.
             _ if function.params.iter().all(Ty::is_data) && function.params.len() > 1 => 12,
@@ -96,8 +96,9 @@ impl Writer<'_> {
         old.ty.element()?;
         let instance = self.instance(&|function, found| {
             let Function { params, result, .. } = function;
-            let changes = params.len() > 1 && params.contains(result) && result.element().is_some();
-            let weight = if function.is_primitive { 6 } else { 1 };
+            let changes =
+                params.len() > 1 && result.element().is_some() && !function.passed_on().is_empty();
+            let weight = if function.source == Source::Primitive { 6 } else { 1 };
             weight * usize::from(changes && result.matches(&old.ty, found))
         })?;
         let mut old = Old { parts: Vec::new(), ..old.clone() };
@@ -239,13 +240,10 @@ impl Writer<'_> {
 
     fn arguments(&mut self, instance: &Instance, old: Option<&Old>, depth: u32) -> Vec<String> {
         let Instance { function, substitution } = instance;
-        let params = function.params.iter().enumerate();
-        let places: Vec<usize> =
-            params.clone().filter(|(_, param)| **param == function.result).map(|it| it.0).collect();
-        let changed = self.any_of(&places);
+        let changed = self.any_of(&function.passed_on());
         let is_class = matches!(function.result, Ty::Class(_));
         let mut arguments = Vec::new();
-        for (place, param) in params {
+        for (place, param) in function.params.iter().enumerate() {
             let ty = param.instance(substitution);
             arguments.push(match old {
                 Some(old) if changed == Some(place) => self.changed(old, depth),

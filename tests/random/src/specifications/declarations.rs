@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::mixture::{ballot, entry, parameters};
 use super::{Class, Direction, Message, Origin, Size, Writer};
 use crate::prelude::{PRELUDE, words};
-use crate::signatures::{Function, SIGNATURES};
+use crate::signatures::{Function, SIGNATURES, Source};
 use crate::types::Ty;
 
 impl Writer<'_> {
@@ -140,7 +140,7 @@ impl Writer<'_> {
             params,
             result,
             is_partial: false,
-            is_primitive: false,
+            source: Source::Random,
         });
         text
     }
@@ -171,7 +171,7 @@ impl Writer<'_> {
             params,
             result: Ty::Int,
             is_partial: false,
-            is_primitive: false,
+            source: Source::Random,
         });
         format!("let summary (s : {state}) : Int = {} ;;", terms.join(" + "))
     }
