@@ -75,7 +75,8 @@ impl Here<'_> {
             }
             Form::Simulated(x, loc, header) => {
                 let inside = self.reference.inside(loc, header, class, o)?;
-                self.halted(x, &inside, e)
+                // The simulated process begins with its first message.
+                Ok(self.past.pred(&inside, e).is_some() && self.halted(x, &inside, e)?)
             }
         }
     }

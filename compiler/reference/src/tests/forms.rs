@@ -1,6 +1,7 @@
 //! The equation of each form of class, where it differs from its neighbours.
 
-use evc_runtime::{Loc, Value};
+use evc_runtime::dynamic::Message;
+use evc_runtime::{Effects, Loc, Process, Value};
 
 use super::kit::{at_n, int, loc, reference};
 use crate::ReferenceProcess;
@@ -224,6 +225,21 @@ fn a_wrapped_message_may_have_an_undeclared_header() {
     };
     let messages = [step("MSG(``unknown``, true)"), step("MSG(``put``, 2)")];
     assert_eq!(at_n(&reference, &messages), ["(100, s)", "(2, s)"]);
+}
+
+#[test]
+fn a_simulated_location_halts_only_after_its_first_message() {
+    let text = "parameter s : Loc input step : Loc * Msg main Local(Null, s, ``step``)";
+    let reference = reference(text, vec![loc("s")]);
+    let installed = ReferenceProcess::<Message>::at(&reference, Loc::new("n"));
+    let mut process = installed.unwrap().expect("it has a process");
+    for (to, has_halted) in [("other", false), ("s", true)] {
+        let msg = evc_runtime::text::eval("MSG(``put``, 1)", &|_| None).unwrap();
+        let body = Value::tuple([loc(to), msg]);
+        let message = Message { index: Some(0), body, authentic: false };
+        process.step(message, &mut Effects::new()).unwrap();
+        assert_eq!(process.halted(), has_halted, "after a message for {to}");
+    }
 }
 
 #[test]
