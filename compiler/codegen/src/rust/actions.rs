@@ -121,9 +121,11 @@ impl MachineContext<'_> {
             })
         });
         let shapes = shapes::in_actions([action].into_iter(), self.defines_complex(action));
+        // The code may remain only because it can fault.
+        let fx = if Needs::of(self, action).out { quote!(fx) } else { quote!(_) };
         Some(quote! {
             #shapes
-            fn offer(&self, fx: &mut Effects<Msg>) -> Result<(), Fault> {
+            fn offer(&self, #fx: &mut Effects<Msg>) -> Result<(), Fault> {
                 #halts
                 #guard
                 #body

@@ -4,8 +4,8 @@ use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::{
-    Binary, Expr, ExprKind, Local, LocalId, ParamId, Pat, Stmt, StmtKind, Trigger, Unary, VarId,
-    visit,
+    Binary, Expr, ExprKind, Local, LocalId, ParamId, Pat, Stmt, StmtKind, Trigger, Ty, Unary,
+    VarId, visit,
 };
 use proc_macro2::{Ident, TokenStream};
 use quote::quote;
@@ -386,6 +386,8 @@ impl<'a> Scope<'a> {
             add(self.captured(|| self.params()), self.params(), false);
         }
         visit::each(body, &mut |part| match part.kind {
+            // These reads are generated as `()`.
+            ExprKind::Local(_) | ExprKind::When(_) if part.ty == Ty::Unit => {}
             ExprKind::Local(id) | ExprKind::Lazy(id) if !bound.contains(&id) => {
                 self.note(id, true);
                 let name = self.local(id);

@@ -22,7 +22,8 @@ pub fn in_actions<'a>(
     actions: impl Iterator<Item = &'a Action> + Clone,
     complex: bool,
 ) -> Option<TokenStream> {
-    let odd = actions.clone().any(|action| is_odd_block(&action.body));
+    // A guard is negated.
+    let odd = actions.clone().any(|action| action.guard.is_some() || is_odd_block(&action.body));
     let mut lints = BTreeSet::from_iter(complex.then_some("type_complexity"));
     for action in actions {
         visit::each_expr(&action.body, &mut |part| lints.extend(of_loop(part)));
@@ -244,6 +245,7 @@ fn is_odd(expr: &Expr) -> bool {
             let owned = written(a) && computes(a);
             expr.ty == Ty::Bool && (a.is_same(b) || literal || owned || limit(a) || limit(b))
         }
+        ExprKind::Primitive(Primitive::Identical, _) => true,
         ExprKind::If(condition, ..) if has_block(condition) => true,
         ExprKind::If(condition, yes, no) => {
             expr.ty == Ty::Unit
