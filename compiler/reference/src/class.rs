@@ -390,7 +390,7 @@ impl Here<'_> {
     /// with the header `h`, whose location is `l`, if `e` is one of its events; else `{}`.
     fn simulated(
         &mut self,
-        x: &Class,
+        x: &There,
         loc: &Expr,
         header: &Expr,
         class: &Class,
@@ -399,7 +399,7 @@ impl Here<'_> {
     ) -> Result<Bag, Fault> {
         let inside = self.reference.inside(loc, header, class, o)?;
         match self.past.info(&inside, e) {
-            Some(_) => self.class(x, &inside, e),
+            Some(_) => self.class(&*self.reference.there(x, class)?, &inside, e),
             None => Ok([].into()),
         }
     }
@@ -446,7 +446,7 @@ impl Reference {
         made.ok_or_else(|| self.ill_typed(class.span))
     }
 
-    /// The `X` of `X @ ls`, at those locations.
+    /// The `X` of `X @ ls` or of `Local(X, l, h)`, which is evaluated only where it runs.
     pub(crate) fn there(&self, x: &There, class: &Class) -> Result<Part, Fault> {
         if let Some(made) = x.made.get() {
             return Ok(made.clone());

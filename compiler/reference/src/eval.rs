@@ -191,7 +191,8 @@ impl Reference {
                 Form::OnLoc(OnLoc { function: shared(function), at })
             }
             ExprKind::Simulated(x, loc, header) => {
-                Form::Simulated(part(x)?, shared(loc), shared(header))
+                let there = There { class: shared(x), made: OnceLock::new() };
+                Form::Simulated(there, shared(loc), shared(header))
             }
             ExprKind::Null => Form::Null,
             _ => return Err(self.ill_typed(expr.span)),

@@ -76,7 +76,8 @@ impl Here<'_> {
             Form::Simulated(x, loc, header) => {
                 let inside = self.reference.inside(loc, header, class, o)?;
                 // The simulated process begins with its first message.
-                Ok(self.past.pred(&inside, e).is_some() && self.halted(x, &inside, e)?)
+                Ok(self.past.pred(&inside, e).is_some()
+                    && self.halted(&*self.reference.there(x, class)?, &inside, e)?)
             }
         }
     }

@@ -153,12 +153,10 @@ impl Heard {
                 self.class(hir, x);
                 self.class(hir, y);
             }
-            Form::Once(x)
-            | Form::Prior(x)
-            | Form::Skip(x)
-            | Form::Default(x, _)
-            | Form::Simulated(x, ..) => self.class(hir, x),
-            Form::At(there, _) => self.expr(hir, &there.class, env),
+            Form::Once(x) | Form::Prior(x) | Form::Skip(x) | Form::Default(x, _) => {
+                self.class(hir, x)
+            }
+            Form::At(there, _) | Form::Simulated(there, ..) => self.expr(hir, &there.class, env),
             Form::OnLoc(inner) => self.expr(hir, &inner.function, env),
             Form::Delegate(x, function) => {
                 self.class(hir, x);

@@ -209,7 +209,7 @@ impl Walk<'_> {
             Form::At(..) => Ok(()),
             Form::OnLoc(inner) => self.class(&*reference.on_loc(inner, class, o.loc)?, o),
             Form::Simulated(x, loc, header) => {
-                self.class(x, &reference.inside(loc, header, class, o)?)
+                self.class(&*reference.there(x, class)?, &reference.inside(loc, header, class, o)?)
             }
             Form::Delegate(x, _) => {
                 self.class(x, o)?;

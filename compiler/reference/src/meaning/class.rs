@@ -65,7 +65,7 @@ pub(crate) enum Form {
     /// `OnLoc(F)`
     OnLoc(OnLoc),
     /// `Local(X, l, h)`
-    Simulated(Part, Arc<Expr>, Arc<Expr>),
+    Simulated(There, Arc<Expr>, Arc<Expr>),
     /// `Null`
     Null,
 }
@@ -77,7 +77,7 @@ pub(crate) struct State {
     pub pairs: Vec<(Arc<Expr>, Part)>,
 }
 
-/// The `X` of an `X @ ls`, which is made only at those locations.
+/// The `X` of `X @ ls` or of `Local(X, l, h)`, which is made only where it runs.
 #[derive(Debug)]
 pub(crate) struct There {
     pub class: Arc<Expr>,

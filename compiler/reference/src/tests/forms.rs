@@ -243,6 +243,21 @@ fn a_simulated_location_halts_only_after_its_first_message() {
 }
 
 #[test]
+fn a_simulated_class_is_evaluated_only_at_its_first_message() {
+    let text = "parameter s : Loc input step : Loc * Msg class Part (n : Int) = Null ;;
+                main Local(Part (1 / 0), s, ``step``)";
+    let reference = reference(text, vec![loc("s")]);
+    let installed = ReferenceProcess::<Message>::at(&reference, Loc::new("n"));
+    let mut process = installed.unwrap().expect("it has a process");
+    for (to, faults) in [("other", false), ("s", true)] {
+        let msg = evc_runtime::text::eval("MSG(``put``, 1)", &|_| None).unwrap();
+        let body = Value::tuple([loc(to), msg]);
+        let message = Message { index: Some(0), body, authentic: false };
+        assert_eq!(process.step(message, &mut Effects::new()).is_err(), faults, "for {to}");
+    }
+}
+
+#[test]
 fn a_simulated_location_has_sub_orderings_of_its_own() {
     let text =
         SIMULATED.replace("Here || Output(\\l.{(100, l)})", "put'base >>= (\\x. Once(Here))");
