@@ -20,7 +20,7 @@ impl Context<'_> {
         params.filter(|(id, it, _)| self.facts.reads(*id) || !is_implementation(&it.ty)).collect()
     }
 
-    /// Whether `Params` has all type parameters. Each machine then gets them through its parameters.
+    /// Whether `Params` has all type parameters. Each machine then gets them from it.
     pub(super) fn params_have_all_types(&self) -> bool {
         let given = self.given();
         self.open_names(given.iter().map(|(_, param, _)| &param.ty)).len()
