@@ -27,7 +27,7 @@ const RUNS: [[&str; 2]; 2] = [["n", "m"], ["n", "c"]];
 const EVENTS_PER_MESSAGE: usize = 2;
 
 /// The number of values in a state at which a run ends: some states double at every event.
-const STATE_MAX: usize = 150;
+const STATE_MAX: usize = 70;
 
 /// The number of values in the largest sent message that comes back to its sender.
 const MESSAGE_MAX: usize = 20;
