@@ -184,6 +184,11 @@ impl Deployment {
         Ok(Program::new(system, self.values.clone(), &self.analysis.sources)?)
     }
 
+    /// Like [`Self::program`], for a program that counts the branches that its processes take.
+    pub fn counting_program(&self, system: &System) -> Result<Program, DeploymentError> {
+        Ok(Program::counting(system, self.values.clone(), &self.analysis.sources)?)
+    }
+
     /// The definition of the language, for the specification in this deployment.
     pub fn reference(&self) -> Result<Reference, evc_reference::Unusable> {
         let hir = &self.analysis.hir;

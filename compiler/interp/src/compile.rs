@@ -22,6 +22,7 @@ use evc_ir::{Expr, ExprKind, Pat, Stmt, StmtKind, visit};
 use evc_runtime::dynamic::Message;
 use evc_runtime::{Fault, FaultKind, Site, Value};
 
+use crate::branches::Branches;
 use crate::execution::compiled::Action;
 use crate::execution::instance::Instance;
 use crate::execution::open::unusable;
@@ -33,11 +34,27 @@ pub(crate) struct Compiler<'a> {
     sources: &'a SourceMap,
     types: &'a Types,
     recursion: Recursion,
+    /// The counter of the branches that run, if they are counted.
+    branches: Option<Branches>,
 }
 
 impl<'a> Compiler<'a> {
     pub fn new(sources: &'a SourceMap, types: &'a Types, recursion: Recursion) -> Self {
-        Self { sources, types, recursion }
+        Self { sources, types, recursion, branches: None }
+    }
+
+    /// The same compiler, whose code counts its branches if there is a counter.
+    pub fn counting(self, branches: Option<Branches>) -> Self {
+        Self { branches, ..self }
+    }
+
+    /// Marks code as a branch: it runs only under a condition.
+    fn branch<T: 'static>(&self, code: Code<T>) -> Code<T> {
+        let Some(probe) = self.branches.as_ref().map(Branches::probe) else { return code };
+        Box::new(move |frame| {
+            probe.reach();
+            code(frame)
+        })
     }
 
     /// The site that a fault reports. In the library it is left unknown: the caller of the library
@@ -66,9 +83,10 @@ impl<'a> Compiler<'a> {
         }
     }
 
+    /// Compiles the body of an action, a conditional or a loop.
     fn block(&self, block: &[Stmt]) -> Code<()> {
         let mut stmts: Vec<_> = block.iter().map(|stmt| self.after_edits(stmt)).collect();
-        match (stmts.pop(), stmts.is_empty()) {
+        self.branch(match (stmts.pop(), stmts.is_empty()) {
             (None, _) => Box::new(|_| Ok(())),
             (Some(only), true) => only,
             (Some(last), false) => Box::new(move |frame| {
@@ -77,7 +95,7 @@ impl<'a> Compiler<'a> {
                 }
                 last(frame)
             }),
-        }
+        })
     }
 
     fn stmt(&self, stmt: &Stmt) -> Code<()> {
@@ -100,7 +118,7 @@ impl<'a> Compiler<'a> {
             StmtKind::If(condition, yes, no) => {
                 let condition = self.test(condition);
                 let yes = self.block(yes);
-                if no.is_empty() {
+                if no.is_empty() && self.branches.is_none() {
                     return Box::new(
                         move |frame| if condition(frame)? { yes(frame) } else { Ok(()) },
                     );
@@ -160,7 +178,7 @@ impl<'a> Compiler<'a> {
             return None;
         }
         let bag = self.operand(bag);
-        let body = self.expr(body);
+        let body = self.branch(self.expr(body));
         let index = Some(message.0);
         let authentic = *signed;
         let ill_typed = self.fault(FaultKind::IllTyped, span);

@@ -19,6 +19,7 @@
 //! `responses` finds messages with the same effect by partial evaluation (N. Jones, C. Gomard, P.
 //! Sestoft, 1993).
 
+mod branches;
 mod compile;
 mod execution;
 mod machine;
@@ -33,6 +34,7 @@ mod typed;
 #[cfg(test)]
 mod tests;
 
+pub use branches::Branches;
 pub use evc_runtime::dynamic::Message;
 pub use machine::Machine;
 pub use memoized::{Memoized, Reaction, unknown};

@@ -8,6 +8,7 @@ use evc_ir::{self as ir, Header as Declared, System, Trigger, VarId};
 use evc_runtime::dynamic::Message;
 use evc_runtime::{Fault, Fixed, Header, Loc, Tok, Value};
 
+use crate::branches::Branches;
 use crate::compile::Compiler;
 use crate::execution::compiled::{Compiled, GroupKind, Kind};
 use crate::execution::open::{contents, guarded};
@@ -67,6 +68,7 @@ impl std::error::Error for Unusable {}
 pub struct Program {
     messages: Messages,
     pub(crate) compiled: Fixed<Compiled>,
+    branches: Option<Branches>,
 }
 
 impl Program {
@@ -77,6 +79,27 @@ impl Program {
     /// The first parameter without a value of its type, or an error in headers that depend on
     /// parameters.
     pub fn new(system: &System, params: Vec<Value>, sources: &SourceMap) -> Result<Self, Unusable> {
+        Self::compile(system, params, sources, None)
+    }
+
+    /// Like [`Program::new`], for a program that counts its [branches](Program::branches).
+    ///
+    /// # Errors
+    /// As [`Program::new`].
+    pub fn counting(
+        system: &System,
+        params: Vec<Value>,
+        sources: &SourceMap,
+    ) -> Result<Self, Unusable> {
+        Self::compile(system, params, sources, Some(Branches::default()))
+    }
+
+    fn compile(
+        system: &System,
+        params: Vec<Value>,
+        sources: &SourceMap,
+        branches: Option<Branches>,
+    ) -> Result<Self, Unusable> {
         let types = Types::new(system);
         let fitted = system.params.iter().enumerate().map(|(index, param)| {
             let value = params.get(index).and_then(|value| types.fitted(value, &param.ty));
@@ -85,6 +108,7 @@ impl Program {
         });
         let params = fitted.collect::<Result<Vec<_>, _>>()?;
         let compiler = Compiler::new(sources, &types, Recursion::of(&system.functions));
+        let compiler = compiler.counting(branches.clone());
         let functions = system.functions.iter().map(|function| compiler.function(function));
         let compiled = Compiled {
             guarded: params.iter().cloned().map(guarded).collect(),
@@ -108,7 +132,8 @@ impl Program {
             }
         }
         let messages = Messages::new(system, &headers, types);
-        Ok(Self { messages, compiled: Fixed::new(Compiled { headers, by_header, ..compiled }) })
+        let compiled = Fixed::new(Compiled { headers, by_header, ..compiled });
+        Ok(Self { messages, compiled, branches })
     }
 
     /// The same program, with processes whose states can be stored. `system` and
@@ -119,7 +144,12 @@ impl Program {
     pub fn stored(self, system: &System, sources: &SourceMap) -> Self {
         let compiled = self.compiled.into_inner().expect("the program is new");
         let compiled = Compiled { stored: Some(Stored::new(system, sources)), ..compiled };
-        Self { messages: self.messages, compiled: Fixed::new(compiled) }
+        Self { messages: self.messages, compiled: Fixed::new(compiled), branches: self.branches }
+    }
+
+    /// The branches that its processes have taken, if it counts them.
+    pub fn branches(&self) -> Option<&Branches> {
+        self.branches.as_ref()
     }
 
     /// Whether both are one program, not only equal ones.

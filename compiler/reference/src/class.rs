@@ -195,7 +195,7 @@ impl Here<'_> {
 
     /// Memory: `Memory(i, t1, X1, …)(e) = Pre(e) = {i loc(e)}` if `first(e)`, else
     /// `State(i, t1, X1, …)(pred(e))`. A [takeover](crate::upgrade) may give it another value.
-    fn before(
+    pub fn before(
         &mut self,
         state: &State,
         class: &Class,

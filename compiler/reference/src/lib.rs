@@ -9,8 +9,8 @@
 //! Reading order: [`ordering`] defines what the equations range over; `class` contains the
 //! equations, and `halting` defines when a class has halted; `eval` and `operate` evaluate the
 //! expressions in them to the values of `meaning`, with the primitives of `library`; [`process`]
-//! and [`schema`] let simulators run it like any other engine, and [`watch`] evaluates single
-//! classes.
+//! and [`schema`] let simulators run it like any other engine, [`watch`] evaluates single classes,
+//! and [`observing`] does both at once.
 //!
 //! Five decisions make the equations a definition of *runs*:
 //!
@@ -46,6 +46,7 @@ pub mod judge;
 mod library;
 pub mod linearizability;
 mod meaning;
+pub mod observing;
 mod offers;
 mod operate;
 pub mod ordering;

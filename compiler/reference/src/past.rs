@@ -93,6 +93,17 @@ pub(crate) struct Here<'a> {
     pub past: &'a mut Past,
 }
 
+impl Here<'_> {
+    /// The values of the main class at the last event, and whether the class halts after it.
+    pub fn receive(&mut self, e: usize) -> Result<(Vec<Instruction>, bool), Fault> {
+        let made = self.main(e)?;
+        if !self.past.halted {
+            self.remember_for_offers(e)?;
+        }
+        Ok((made, self.main_halted(e + 1)?))
+    }
+}
+
 impl Past {
     /// Nothing has happened.
     pub fn new(loc: Loc) -> Self {
@@ -121,6 +132,11 @@ impl Past {
         self.events.len()
     }
 
+    /// The number of stored results.
+    pub fn size(&self) -> usize {
+        self.known.len()
+    }
+
     /// Drops all stored results, which only costs time to recompute them.
     pub fn forget(&mut self) {
         self.known.clear();
@@ -137,15 +153,7 @@ impl Past {
     /// # Errors
     /// Its fault.
     pub fn receive(&mut self, reference: &Reference, msg: Msg) -> Result<Vec<Instruction>, Fault> {
-        let offers = !self.halted;
-        let evaluate = |here: &mut Here<'_>, e| {
-            let made = here.main(e)?;
-            if offers {
-                here.remember_for_offers(e)?;
-            }
-            Ok((made, here.main_halted(e + 1)?))
-        };
-        let (made, halted) = self.event(reference, msg, evaluate)?;
+        let (made, halted) = self.event(reference, msg, |here, e| here.receive(e))?;
         self.halted = halted;
         Ok(made)
     }

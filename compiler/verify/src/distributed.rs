@@ -8,12 +8,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use evc_claims::{Refused, Seen};
 use evc_hir::{Direction, MessageId, Refinement};
-use evc_interp::{Machine, Message};
+use evc_interp::Message;
 use evc_runtime::{Effects, Fault, Loc, Process, Send};
 use foldhash::fast::FixedState;
 use indexmap::IndexSet;
 
 use crate::error::Outcome;
+use crate::process::DifferentialProcess;
 use crate::task::Task;
 
 /// The refined specification.
@@ -29,7 +30,7 @@ pub(crate) struct Distributed {
 /// A state of the refined specification.
 #[derive(Clone, PartialEq, Eq, Hash)]
 struct State {
-    nodes: BTreeMap<Loc, Option<Machine>>,
+    nodes: BTreeMap<Loc, Option<DifferentialProcess>>,
     /// The messages that were sent, each with its destination.
     sent: BTreeSet<(Loc, Message)>,
 }
@@ -49,13 +50,9 @@ pub(crate) fn taken(actions: &[MessageId], seen: &Seen) -> impl Iterator<Item = 
 impl Distributed {
     /// The specification with a process at each node of a deployment, or why it cannot run.
     pub(crate) fn new(task: &Task<'_>, refinement: &Refinement) -> Outcome<Result<Self, Refused>> {
-        let program = match evc_lower::lower(&refinement.spec, &refinement.name) {
-            Ok(system) => task.deployment.program(&system)?,
-            Err(found) => return Ok(Err(task.refusal(found))),
-        };
-        let nodes = task.deployment.config.internal().map(|loc| Ok((loc, program.at(loc)?)));
-        let nodes: Result<_, Fault> = nodes.collect();
-        Ok(nodes.map_err(Refused::new).map(|nodes| Self {
+        let locs = task.deployment.config.internal();
+        let nodes = task.refined(&refinement.spec, &refinement.name, locs)?;
+        Ok(nodes.map(|nodes| Self {
             actions: refinement.steps.iter().map(|step| step.action).collect(),
             directions: refinement.spec.messages.iter().map(|message| message.direction).collect(),
             states: [State { nodes, sent: BTreeSet::new() }].into_iter().collect(),

@@ -9,7 +9,9 @@ use evc_liars::Lying;
 use evc_reference::Claim;
 use evc_runtime::Fault;
 
+use crate::confirmation::Confirmed;
 use crate::counterexample::Found;
+use crate::lockstep::Miscompilation;
 use crate::observations::Occurring;
 use crate::round::Reason;
 
@@ -74,6 +76,8 @@ impl Status {
 /// The overall result of a verification.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Conclusion {
+    /// The program that was searched differs from the definition of the language.
+    Miscompiled,
     /// A run violates a claim, or a step faults.
     Violated,
     /// A limit ended a search with this coverage.
@@ -200,6 +204,8 @@ pub struct Findings {
     pub lying: Option<Lying>,
     /// The messages that liars can send.
     pub lies: Option<Arc<Lies<Message>>>,
+    /// The comparison of the searched programs with the definition, if a verdict needs it.
+    pub confirmation: Option<Result<Confirmed, Miscompilation>>,
     /// The runs in which no step faults.
     faults: Environment,
     /// Whether a search for a refinement has shown that no step faults.
@@ -283,6 +289,23 @@ impl Findings {
             .for_each(|judgement| judgement.status = Status::NotEvaluated(reason.to_owned()));
     }
 
+    /// Whether the result depends on other steps than those of a counterexample to a claim.
+    pub(crate) fn depends_on_searches(&self) -> bool {
+        let is_open =
+            self.found.as_ref().map_or(self.limit.is_none(), |found| found.claim.is_none());
+        is_open
+            || self.remarks.unshown.is_some()
+            || self.claims.iter().any(|judgement| judgement.status < Status::Covered)
+    }
+
+    /// Takes back all verdicts and the counterexample, because they are about another program.
+    pub(crate) fn reject(&mut self, miscompilation: Miscompilation) {
+        self.withdraw("the compiled program differs from the definition");
+        self.found = None;
+        self.remarks.unshown = None;
+        self.confirmation = Some(Err(miscompilation));
+    }
+
     /// Records what liars have tried. A violation ends the rounds in which they get more values, so
     /// no other claim is known to hold then.
     pub(crate) fn record_lies(&mut self, lying: Lying) {
@@ -329,6 +352,7 @@ impl Findings {
     pub fn conclusion(&self) -> Conclusion {
         let weakest = self.claims.iter().map(|judgement| &judgement.status).max();
         match (weakest, self.limit) {
+            _ if matches!(self.confirmation, Some(Err(_))) => Conclusion::Miscompiled,
             _ if self.found.is_some() => Conclusion::Violated,
             (_, Some((limit, coverage))) => Conclusion::Cut(limit, coverage),
             (Some(Status::Violated), _) => panic!("a violated claim has a counterexample"),
@@ -338,6 +362,7 @@ impl Findings {
             _ if self.lying.as_ref().is_some_and(|lying| !lying.is_complete()) => {
                 Conclusion::MoreLies
             }
+            _ if self.confirmation.is_none() => panic!("a complete search is confirmed"),
             (Some(Status::Vacuous(_) | Status::Unsupposed(_)), _) => Conclusion::Vacuous,
             (Some(Status::Held(_)) | None, _) => Conclusion::Verified,
         }

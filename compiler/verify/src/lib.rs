@@ -21,6 +21,11 @@
 //! `monitor` gives the residuals of `evc_claims` to a search as marks. In an `upgrade`, nodes
 //! begin with another version. `growth` finds out why a search does not end.
 //!
+//! A search steps compiled programs, so its verdict depends on the compiler. Each process therefore
+//! has its `history`, and a `ledger` keeps the steps, or a sample of them. In the `confirmation`,
+//! the definition of the language takes these steps in `lockstep` with the compiled processes.
+//! `built` does the same for random runs of a program that was built.
+//!
 //! # From the text of a claim to its verdict
 //!
 //! | in `compiler` | does |
@@ -55,7 +60,9 @@
 )]
 
 mod bounds;
+mod built;
 mod causal;
+mod confirmation;
 mod convergence;
 mod counterexample;
 mod distributed;
@@ -64,10 +71,13 @@ mod fairness;
 mod findings;
 mod forgetting;
 mod growth;
+mod history;
 mod instances;
 mod interpreted;
+mod ledger;
 mod liveness;
 mod local;
+mod lockstep;
 mod memory;
 mod monitor;
 mod observations;
@@ -79,6 +89,7 @@ mod refinement;
 mod replay;
 mod round;
 mod safety;
+mod sent;
 mod supervisor;
 mod symmetry_report;
 mod system;
@@ -86,11 +97,14 @@ mod task;
 mod upgrade;
 
 pub use bounds::{Bounds, ReductionKind};
+pub use built::{Exercised, confirm_built};
+pub use confirmation::Confirmed;
 pub use counterexample::{End, Found, Length};
 pub use error::{Outcome, VerifyError};
 pub use evc_liars::Lying;
 pub use fairness::is_due;
 pub use findings::{Conclusion, Environment, Findings, Judgement, Status};
+pub use lockstep::{Difference, Miscompilation};
 pub use plan::verify;
 pub use process::{DifferentialProcess, EnginePair, Unhandled};
 pub use reach::{NoGoal, never};

@@ -36,7 +36,8 @@ pub(crate) fn round(
         ClaimMonitor::new(task, &round.claims, Goal::Complete, bounds.lossy())?;
     let system = &observable.system;
     let may_reduce = round.method == Method::Reduced && bounds.stops.count == 0;
-    let local = may_reduce.then(|| Local::analyse(bounds, system, &mut monitor, meter)).flatten();
+    let local =
+        may_reduce.then(|| Local::analyse(bounds, &observable, &mut monitor, meter)).flatten();
     let mut ample = local.and_then(|local| local.ample(bounds, None, &monitor));
     let mut progress = |progress: &Progress| meter.watch(progress);
     let mut check =

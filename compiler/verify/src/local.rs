@@ -16,6 +16,7 @@ use crate::bounds::{Bounds, ReductionKind};
 use crate::monitor::ClaimMonitor;
 use crate::process::DifferentialProcess;
 use crate::supervisor::Meter;
+use crate::task::Observable;
 use crate::task::Unobserving;
 
 /// The limits of the analysis.
@@ -61,7 +62,7 @@ impl Local {
     /// and number. Returns `None` if this takes too much effort.
     pub(crate) fn analyse(
         bounds: &Bounds,
-        system: &System<DifferentialProcess>,
+        Observable { system, ledger, .. }: &Observable,
         monitor: &mut ClaimMonitor,
         meter: &mut dyn Meter,
     ) -> Option<Self> {
@@ -80,7 +81,8 @@ impl Local {
         let mut analyse = |is_exact: bool, monitor: &mut ClaimMonitor| {
             let mut observer = observers.next().expect("there are two analyses");
             let explore = if is_exact { LocalReachability::exact } else { LocalReachability::new };
-            let reachability = explore(system, &mut observer, effort.steps, &mut goes_on)?.into();
+            let explore = || explore(system, &mut observer, effort.steps, &mut goes_on);
+            let reachability = ledger.attempt(explore)?.into();
             let mut local = Self { reachability, monitor: observer };
             if proves {
                 local.prove(monitor);

@@ -3,14 +3,14 @@
 //! With liars, a search is repeated with the values that the liars have learned. Most steps of
 //! processes are then the same again.
 
-use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
-use evc_deployment::Deployment;
 use evc_interp::Program;
 use evc_ir::System;
 use evc_runtime::Loc;
 
 use crate::error::Outcome;
+use crate::ledger::Ledger;
 use crate::process::DifferentialProcess;
 
 /// The initial processes of a program at each location.
@@ -26,19 +26,30 @@ pub struct Memory {
 struct Compiled {
     system: System,
     program: Program,
+    /// The steps of the program in all searches. A remembered step takes no branch again.
+    ledger: Arc<Ledger>,
     nodes: Option<Nodes>,
 }
 
 impl Memory {
-    /// The program of a system, which is compiled if it is new.
-    pub(crate) fn program(&self, deployment: &Deployment, system: &System) -> Outcome<Program> {
+    /// The program of a system with its ledger. `compile` makes them if the system is new.
+    pub(crate) fn program(
+        &self,
+        system: &System,
+        compile: impl FnOnce() -> Outcome<(Program, Arc<Ledger>)>,
+    ) -> Outcome<(Program, Arc<Ledger>)> {
         let mut programs = lock(&self.programs);
         if let Some(known) = programs.iter().find(|known| known.system == *system) {
-            return Ok(known.program.clone());
+            return Ok((known.program.clone(), Arc::clone(&known.ledger)));
         }
-        let program = deployment.program(system)?;
-        programs.push(Compiled { system: system.clone(), program: program.clone(), nodes: None });
-        Ok(program)
+        let (program, ledger) = compile()?;
+        programs.push(Compiled {
+            system: system.clone(),
+            program: program.clone(),
+            ledger: Arc::clone(&ledger),
+            nodes: None,
+        });
+        Ok((program, ledger))
     }
 
     /// The initial processes of a program. If it was compiled here, they are created only once.

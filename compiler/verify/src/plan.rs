@@ -12,6 +12,7 @@ use evc_interp::Program;
 use evc_liars::Liars;
 use evc_reference::{Claim, Reference};
 
+use crate::confirmation::{affordable_work, confirm};
 use crate::error::{Outcome, VerifyError};
 use crate::findings::{Conclusion, Ending, Evidence, Findings, Searched};
 use crate::growth::{self, Probing};
@@ -71,6 +72,7 @@ pub fn verify(
                 plan.follow(round, ending, &mut *meter)?;
             }
         }
+        plan.confirm()?;
         plan.explain_limit(&mut *meter)?;
         if let Some(reason) = engines.upgrade.and_then(|upgrade| upgrade.doubted()) {
             plan.findings.withdraw(&reason);
@@ -168,6 +170,7 @@ impl<'a> Plan<'a> {
         self.findings = Findings::new(&claims);
         self.occurring = Occurring::default();
         self.kept = Kept::default();
+        self.whole.recordings.take();
         let reference = self.task().reference.clone();
         let (refinements, others): (Vec<_>, Vec<_>) =
             claims.iter().partition(|claim| is_refinement(&reference, **claim));
@@ -337,6 +340,26 @@ impl<'a> Plan<'a> {
             self.findings.record_lies(liars.lying.clone());
         }
         self.findings.lies.clone_from(&self.whole.bounds.lies);
+        Ok(())
+    }
+
+    /// Lets the definition of the language take the steps on which the findings depend.
+    fn confirm(&mut self) -> Outcome {
+        let findings = &mut self.findings;
+        let recordings = self.whole.recordings.take();
+        let found = findings.found.as_ref();
+        let run =
+            found.map(|found| self.whole.record(found.network, &found.choices)).transpose()?;
+        let confirmed = confirm(run.as_slice(), u64::MAX).and_then(|_| {
+            let searches = [Some(findings.coverage), findings.liveness_coverage].into_iter();
+            let transitions = searches.flatten().map(|coverage| coverage.transitions).sum();
+            let confirm = || confirm(&recordings, affordable_work(transitions));
+            findings.depends_on_searches().then(confirm).transpose()
+        });
+        match confirmed {
+            Ok(confirmed) => findings.confirmation = confirmed.map(Ok),
+            Err(miscompilation) => findings.reject(miscompilation),
+        }
         Ok(())
     }
 

@@ -14,10 +14,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 use evc_deployment::{MessageFilter, machines};
 use evc_interp::{Machine, Message, Messages, Program};
 use evc_net::remote::{self, Remote, RemoteState};
-use evc_runtime::{Effects, Fault, FaultKind, Header, Loc, Process, Schema, Send, Site, Value};
+use evc_runtime::{Effects, Fault, FaultKind, Loc, Process, Schema, Send, Site, Value};
 
 use crate::error::{Outcome, input};
 use crate::interpreted::Interpreted;
+use crate::ledger::{Ledger, Recorder};
+use crate::sent::{Sent, quoted};
 
 /// The treatment of messages that no process handles, because the node has no process, or its
 /// process has halted.
@@ -44,6 +46,8 @@ pub struct DifferentialProcess {
     generated: Option<Box<Generated>>,
     followed: Option<Arc<MessageFilter>>,
     unhandled: Unhandled,
+    /// The recorder of its steps, if a verdict depends on them.
+    recorder: Option<Recorder>,
 }
 
 #[derive(Clone)]
@@ -177,38 +181,6 @@ impl Generated {
     }
 }
 
-/// The observable parts of a sent message.
-#[derive(PartialEq)]
-struct Sent {
-    delay_ms: u64,
-    to: Loc,
-    header: Header,
-    body: Value,
-    authentic: bool,
-}
-
-impl Sent {
-    fn of<S: Schema>(schema: &S, send: &Send<S::Msg>) -> Self {
-        let Send { delay_ms, to, msg } = send;
-        Self {
-            delay_ms: *delay_ms,
-            to: *to,
-            header: schema.header(msg).clone(),
-            body: schema.body(msg),
-            authentic: schema.authentic(msg),
-        }
-    }
-}
-
-impl Display for Sent {
-    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let Self { delay_ms, to, header, body, authentic } = self;
-        let signed = if *authentic { ", signed" } else { "" };
-        write!(f, "{header} {body} to {to}{signed}")?;
-        if *delay_ms > 0 { write!(f, " after {delay_ms} ms") } else { Ok(()) }
-    }
-}
-
 /// A state variable with its value.
 #[derive(PartialEq)]
 struct Variable(String, Value);
@@ -228,12 +200,8 @@ fn differ<T: PartialEq + Display>(
     if generated == interpreted {
         return None;
     }
-    let words = |list: &[T]| match list {
-        [] => "nothing".to_owned(),
-        _ => format!("`{}`", list.iter().map(T::to_string).collect::<Vec<_>>().join("; ")),
-    };
-    let rust = words(generated);
-    let other = words(interpreted);
+    let rust = quoted(generated);
+    let other = quoted(interpreted);
     Some(format!("generated Rust {what} {rust}, but the interpreter {what} {other}"))
 }
 
@@ -265,8 +233,10 @@ pub fn processes(
         }
         let is_there = machine.is_some() || unhandled == Unhandled::Observed;
         let machine = machine.map(|machine| Interpreted::new(machine, follower.is_some()));
-        let process =
-            DifferentialProcess { machine, generated: follower, followed: None, unhandled };
+        let process = DifferentialProcess {
+            generated: follower,
+            ..DifferentialProcess::new(machine, unhandled)
+        };
         Ok((loc, is_there.then_some(process)))
     };
     machines(program, locs)?.into_iter().map(beside).collect()
@@ -276,13 +246,21 @@ impl Process for DifferentialProcess {
     type Msg = Message;
 
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
+        let pending = self.recorder.as_ref().map(|recorder| recorder.begin(&msg));
         let done = self.step_both(msg, fx);
+        if let (Some(recorder), Some(pending)) = (&mut self.recorder, pending) {
+            recorder.end(pending, done.is_err());
+        }
         self.followed.iter().for_each(|followed| followed.keep(fx));
         done
     }
 
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
-        self.machine.iter().try_for_each(|machine| machine.offer(fx))?;
+        let mut offer = || self.machine.iter().try_for_each(|machine| machine.offer(fx));
+        match &self.recorder {
+            Some(recorder) => recorder.offer(offer)?,
+            None => offer()?,
+        }
         self.followed.iter().for_each(|followed| followed.keep(fx));
         Ok(())
     }
@@ -297,15 +275,28 @@ impl Process for DifferentialProcess {
 }
 
 impl DifferentialProcess {
+    fn new(machine: Option<Interpreted>, unhandled: Unhandled) -> Self {
+        Self { machine, generated: None, followed: None, unhandled, recorder: None }
+    }
+
     /// An interpreted process on its own. It has this type too, so the checker is compiled once.
     pub(crate) fn interpreted(machine: Machine) -> Self {
-        let machine = Some(Interpreted::new(machine, false));
-        Self { machine, generated: None, followed: None, unhandled: Unhandled::Dropped }
+        Self::new(Some(Interpreted::new(machine, false)), Unhandled::Dropped)
     }
 
     /// A node in an upgrade.
     pub(crate) fn mixed(node: Interpreted, unhandled: Unhandled) -> Self {
-        Self { machine: Some(node), generated: None, followed: None, unhandled }
+        Self::new(Some(node), unhandled)
+    }
+
+    /// The same process, whose steps at a location are recorded from its initial state on.
+    pub(crate) fn recorded(self, loc: Loc, ledger: &Arc<Ledger>) -> Self {
+        Self { recorder: Some(Recorder::new(loc, ledger)), ..self }
+    }
+
+    /// The interpreted process, if there is one.
+    pub(crate) fn machine(&self) -> Option<&Interpreted> {
+        self.machine.as_ref()
     }
 
     /// Whether no process handles messages there: there is none, or it has halted.

@@ -205,12 +205,14 @@ impl Refinement {
         meter: &mut dyn Meter,
     ) -> Option<Bisimulation<DifferentialProcess>> {
         let steps_max = if round.trial.is_some() { ALONE_MAX_OF_TRIAL } else { ALONE_MAX };
-        let system = &self.observable.system;
+        let Observable { system, ledger, .. } = &self.observable;
         let mut steps =
             Steps::new(self.observable.observations.clone(), self.steps.headers.clone());
         let mut goes_on = within(&task.bounds, ALONE_BYTES_MAX, meter);
-        let reachability = LocalReachability::new(system, &mut steps, steps_max, &mut goes_on)
-            .or_else(|| LocalReachability::exact(system, &mut steps, steps_max, &mut goes_on))?;
+        let analyses = [LocalReachability::new, LocalReachability::exact];
+        let reachability = analyses.into_iter().find_map(|explore| {
+            ledger.attempt(|| explore(system, &mut steps, steps_max, &mut goes_on))
+        })?;
         // Each sight takes other steps, so none stands for another.
         Some(Bisimulation::new(&Rc::new(reachability), &vec![Visibility::Global; steps.seen.len()]))
     }
@@ -294,21 +296,16 @@ fn explore(
         // A class that does not halt.
         main.kind = hir::ExprKind::Form(hir::ClassForm::Prior, nothing.into());
     }
-    let program = match evc_lower::lower(&spec, &refinement.name) {
-        Ok(system) => task.deployment.program(&system)?,
-        Err(found) => return Ok(Err(task.refusal(found))),
-    };
     let loc = Loc::new(&refinement.name);
-    let process = match program.at(loc) {
-        Ok(process) => process.expect("its main class is everywhere"),
-        Err(fault) => return Ok(Err(Refused::new(fault))),
+    let process = match task.refined(&spec, &refinement.name, [loc].into_iter())? {
+        Ok(mut nodes) => nodes.remove(&loc).flatten().expect("its main class is everywhere"),
+        Err(reason) => return Ok(Err(reason)),
     };
     let states_max = Some(task.bounds.states_max.map_or(STATES_MAX, |limit| limit.min(STATES_MAX)));
     let options =
         Options { states_max, depth_max: None, faults: Faults::Allowed, ..task.bounds.options() };
     let mut progress = |progress: &Progress| meter.watch(progress);
-    let explored =
-        evc_check::alone(loc, DifferentialProcess::interpreted(process), &options, &mut progress);
+    let explored = evc_check::alone(loc, process, &options, &mut progress);
     // Without merging, each state of a system that forgets something would be paired with many
     // equivalent states of the refined specification.
     let merges = task.bounds.reductions.contains(&ReductionKind::Alike);

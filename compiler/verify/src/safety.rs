@@ -76,7 +76,7 @@ impl Safety {
             false => ClaimMonitor::new(task, &round.claims, Goal::Alarm, bounds.network)?,
         };
         let local =
-            (!is_liveness).then(|| Local::analyse(bounds, &observable.system, &mut monitor, meter));
+            (!is_liveness).then(|| Local::analyse(bounds, &observable, &mut monitor, meter));
         let local = local.flatten();
         Ok(Self {
             observable,

@@ -10,6 +10,7 @@ use evc_runtime::{Loc, Schema};
 
 use crate::error::{Outcome, input};
 use crate::interpreted::Interpreted;
+use crate::ledger::Ledger;
 use crate::memory::Memory;
 use crate::process::{DifferentialProcess, EnginePair, Unhandled, processes};
 use crate::upgrade::{Mixed, Shadow, Upgrade};
@@ -59,6 +60,15 @@ impl Setup<'_> {
         &self,
         generated: Option<&(&Remote, Arc<EnginePair>)>,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
+        self.recorded_system(generated, None)
+    }
+
+    /// Like [`Self::system`], with processes that record their steps if there is a ledger.
+    pub(crate) fn recorded_system(
+        &self,
+        generated: Option<&(&Remote, Arc<EnginePair>)>,
+        ledger: Option<&Arc<Ledger>>,
+    ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
         let Self { deployment, program, network, unhandled, lies, memory, upgrade } = *self;
         let schema = program.schema();
         let followed = MessageFilter::new(deployment, program.schema())?;
@@ -71,9 +81,15 @@ impl Setup<'_> {
             (None, Some(memory)) => memory.nodes(program, create)?,
             (None, None) => create()?,
         };
-        let within = |node: DifferentialProcess| node.within(&followed);
+        let prepared = |loc, node: DifferentialProcess| match ledger {
+            Some(ledger) => node.within(&followed).recorded(loc, ledger),
+            None => node.within(&followed),
+        };
         let model = Model {
-            nodes: nodes.into_iter().map(|(loc, node)| (loc, node.map(within))).collect(),
+            nodes: nodes
+                .into_iter()
+                .map(|(loc, node)| (loc, node.map(|node| prepared(loc, node))))
+                .collect(),
             initial: Vec::new(),
             boot: deployment.config.boot.then(|| schema.boot()),
             network,

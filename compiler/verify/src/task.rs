@@ -1,13 +1,14 @@
 //! The input of all rounds: a deployment, and its processes with the observations that claims need.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use evc_analysis::Analysis;
 use evc_base::Diagnostic;
 use evc_check::{Choice, Lies, Limit, Monitor, Network, Observer, Progress, SightId, System};
 use evc_claims::{Observed, Refused};
 use evc_deployment::{Deployment, MessageFilter};
-use evc_hir::Selection;
+use evc_hir::{Hir, Selection};
 use evc_interp::{Message, Program};
 use evc_lower::observe::Observation;
 use evc_net::remote::Remote;
@@ -18,14 +19,16 @@ use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Send};
 
 use crate::bounds::{Bounds, ReductionKind};
+use crate::confirmation::{Recording, Recordings, Subject};
 use crate::error::{Outcome, VerifyError, input};
 use crate::fairness;
+use crate::ledger::Ledger;
 use crate::memory::Memory;
 use crate::observations::{Observations, told};
 use crate::process::{DifferentialProcess, EnginePair, Unhandled};
 use crate::supervisor::{Meter, Supervisor};
 use crate::system::{Setup, Upgrading};
-use crate::upgrade::{Shadow, Upgrade};
+use crate::upgrade::{Alone, Shadow, Upgrade};
 
 /// Why liveness properties cannot be judged with `[verify.only]`.
 const CUT_SHORT: &str = "it is a liveness property, and `[verify.only]` cuts runs short";
@@ -64,6 +67,8 @@ pub(crate) struct Task<'a> {
     pub(crate) observes_whole_values: bool,
     /// The caches that the searches with liars share.
     memory: Option<Memory>,
+    /// The steps on which the verdicts so far depend.
+    pub(crate) recordings: Arc<Recordings>,
 }
 
 /// A specification that was lowered with observations.
@@ -76,6 +81,8 @@ pub(crate) struct Lowered {
 pub(crate) struct Observable {
     pub(crate) system: System<DifferentialProcess>,
     pub(crate) observations: Observations,
+    /// The steps that the processes have taken.
+    pub(crate) ledger: Arc<Ledger>,
     /// The comparison of generated Rust with the interpreter.
     pair: Option<Arc<EnginePair>>,
     filter: Option<Arc<MessageFilter>>,
@@ -94,6 +101,7 @@ impl<'a> Task<'a> {
             memory: (!deployment.liars.is_empty()).then(Memory::default),
             properties: deployment.analysis.hir.properties.len(),
             observes_whole_values: false,
+            recordings: Arc::default(),
             deployment,
             reference,
             bounds: engines.bounds.clone(),
@@ -114,6 +122,7 @@ impl<'a> Task<'a> {
             bounds: self.bounds.clone(),
             // Its parameters have other values.
             memory: None,
+            recordings: Arc::clone(&self.recordings),
             ..*self
         })
     }
@@ -145,9 +154,9 @@ impl<'a> Task<'a> {
         Lowered { system, observed }: &Lowered,
         network: Network,
     ) -> Outcome<Observable> {
-        let program = match &self.memory {
-            Some(memory) => memory.program(&self.deployment, system)?,
-            None => self.deployment.program(system)?,
+        let (program, ledger) = match &self.memory {
+            Some(memory) => memory.program(system, || self.compile(system))?,
+            None => self.compile(system)?,
         };
         let declared = self.deployment.analysis.hir.messages.len();
         let mut external: BTreeSet<Loc> = self.deployment.config.external().collect();
@@ -168,8 +177,82 @@ impl<'a> Task<'a> {
         let shadow = self.upgrade.map(|upgrade| Arc::new(shadow(upgrade)));
         let upgrade = self.upgrade.map(|upgrade| Upgrading { upgrade, shadow: shadow.as_ref() });
         let setup = Setup { program: &program, upgrade, ..self.setup(network) };
-        let (system, filter) = setup.system(generated.as_ref())?;
-        Ok(Observable { system, observations, pair: generated.map(|(_, pair)| pair), filter })
+        let (system, filter) = setup.recorded_system(generated.as_ref(), Some(&ledger))?;
+        let subjects = self.subjects(&program, observed, &system)?;
+        self.recordings.add(Recording { ledger: Arc::clone(&ledger), subjects });
+        let pair = generated.map(|(_, pair)| pair);
+        Ok(Observable { system, observations, ledger, pair, filter })
+    }
+
+    /// The program of a system, with an empty ledger for its steps.
+    pub(crate) fn compile(&self, system: &evc_ir::System) -> Outcome<(Program, Arc<Ledger>)> {
+        let program = self.deployment.counting_program(system)?;
+        let versions = self.upgrade.into_iter().flat_map(|upgrade| upgrade.versions());
+        let ledger = Ledger::new(versions.map(|version| version.program).chain([&program]));
+        Ok((program, ledger))
+    }
+
+    /// The steps of a run, as the program without observations takes them.
+    pub(crate) fn record(&self, network: Network, run: &[Choice<Message>]) -> Outcome<Recording> {
+        let ledger = Ledger::new([]);
+        let (system, _) = self.setup(network).recorded_system(None, Some(&ledger))?;
+        let mut state = system.initial().clone();
+        for choice in run {
+            state = system.take(&state, choice).expect("the run was replayed").state;
+        }
+        Ok(Recording { ledger, subjects: self.subjects(&self.plain, &[], &system)? })
+    }
+
+    /// The programs that the nodes of a system run, each with its definition.
+    fn subjects(
+        &self,
+        program: &Program,
+        observed: &[Observed],
+        system: &System<DifferentialProcess>,
+    ) -> Outcome<Vec<Subject>> {
+        let nodes = || self.deployment.config.internal();
+        let Some(upgrade) = self.upgrade else {
+            let process = |loc| system.initial().process(loc)?.machine().cloned();
+            let installed = nodes().map(|loc| (loc, process(loc))).collect();
+            return Ok(vec![Subject::new(program, &self.reference, installed).observing(observed)]);
+        };
+        let mut subjects = Vec::new();
+        for Alone { program, reference, numbers } in upgrade.versions() {
+            subjects.push(Subject::install(program, reference, nodes())?.receiving(numbers));
+        }
+        if !observed.is_empty() {
+            let Analysis { hir, sources, .. } = &Shadow::text(&self.deployment.analysis);
+            let shadow = Reference::new(hir, sources, &self.deployment.values).map_err(input)?;
+            subjects.push(Subject::install(program, &shadow, nodes())?.observing(observed));
+        }
+        Ok(subjects)
+    }
+
+    /// The processes of a refined specification at some locations, which record their steps.
+    pub(crate) fn refined(
+        &self,
+        spec: &Hir,
+        name: &str,
+        locs: impl Iterator<Item = Loc>,
+    ) -> Outcome<Result<BTreeMap<Loc, Option<DifferentialProcess>>, Refused>> {
+        let (program, ledger) = match evc_lower::lower(spec, name) {
+            Ok(system) => self.compile(&system)?,
+            Err(found) => return Ok(Err(self.refusal(found))),
+        };
+        let mut nodes = BTreeMap::new();
+        let mut installed = BTreeMap::new();
+        for loc in locs {
+            let process = match program.at(loc) {
+                Ok(machine) => machine.map(DifferentialProcess::interpreted),
+                Err(fault) => return Ok(Err(Refused::new(fault))),
+            };
+            installed.insert(loc, process.as_ref().and_then(|process| process.machine().cloned()));
+            nodes.insert(loc, process.map(|process| process.recorded(loc, &ledger)));
+        }
+        let reference = self.reference.refined(spec).map_err(input)?;
+        let subjects = vec![Subject::new(&program, &reference, installed)];
+        self.recordings.add(Recording { ledger, subjects });
+        Ok(Ok(nodes))
     }
 
     /// The processes without observations on a network.

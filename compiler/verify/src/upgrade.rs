@@ -15,6 +15,7 @@ use evc_analysis::Novelty;
 use evc_claims::Refused;
 use evc_hir::ty::{Con, View};
 use evc_hir::{Expr, ExprKind, Hir, PropertyKind};
+use evc_interp::Program;
 use evc_reference::{Claim, Reference};
 use evc_runtime::sim::Recovery;
 use evc_runtime::trace::{Happening, Trace};
@@ -27,7 +28,26 @@ pub(crate) use mixed::Mixed;
 pub(crate) use shadow::Shadow;
 pub use versions::Upgrade;
 
+/// A version that runs on its own, without a takeover.
+pub(crate) struct Alone<'u> {
+    pub(crate) program: &'u Program,
+    pub(crate) reference: &'u Reference,
+    /// The number in the common table of each message that it declares.
+    pub(crate) numbers: Vec<u32>,
+}
+
 impl Upgrade {
+    /// The old version and the new one.
+    pub(crate) fn versions(&self) -> [Alone<'_>; 2] {
+        let old = self.numbers.clone();
+        let new = (0..self.declared).collect();
+        [(&self.old, old), (&self.new, new)].map(|(version, numbers)| Alone {
+            program: &version.program,
+            reference: &version.reference,
+            numbers,
+        })
+    }
+
     /// Why a claim cannot be judged while some nodes are old, if so: it would miss the events of a
     /// class that the old version has in another form.
     pub(crate) fn obstacle(&self, reference: &Reference, claim: Claim) -> Option<Refused> {

@@ -37,6 +37,8 @@ mod output;
 mod progress;
 mod reach;
 mod tally;
+#[cfg(test)]
+mod tests;
 mod upgrade;
 
 use limits::{Forced, Limits};

@@ -84,6 +84,7 @@ fn more_local_transitions_prove_more() {
         round: 2 states, 1 transition, depth 1; 1 local transition
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `n` may stop; none restarts
+        compiled as defined: 1 local transition, all that were searched
         invariant small: held
         verified: in every state, with messages delayed or lost
     "#]]
@@ -93,6 +94,7 @@ fn more_local_transitions_prove_more() {
         round: 1 state, 0 transitions, depth 0; 1000 local transitions
         links: all may delay, reorder, lose and duplicate messages, any number of times
         nodes: `n` may stop, or crash and restart, any number of times
+        compiled as defined: 1000 local transitions, all that were searched
         invariant small: held
         verified: for any loss, duplication, delay and crash
     "#]]

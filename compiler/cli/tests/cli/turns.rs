@@ -117,6 +117,7 @@ fn delays_end_when_nothing_else_happens() {
         count: 10 states, 14 transitions, depth 5; 17 local transitions
         links: all may reorder messages; no message is lost; no message is duplicated
         nodes: none stops or crashes
+        compiled as defined: 17 local transitions, all that were searched
         invariant all: held
         verified: in every state, with delays timed, no message lost
     "#]]

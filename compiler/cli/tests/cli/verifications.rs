@@ -439,6 +439,7 @@ fn a_promise_that_can_be_kept_at_any_time_is_told_from_one_that_is() {
         helped: 19 states, 24 transitions, depth 8; 14 local transitions
         links: all may delay, reorder and lose messages; no message is duplicated
         nodes: `a` and `b` may each stop; none restarts
+        compiled as defined: 28 local transitions, all that were searched
         guarantee answered: held
         guarantee later: held
         guarantee thanked: vacuous: it applies to no event
@@ -559,6 +560,7 @@ fn the_ring_of_three_is_verified() {
         leader_ring: 119 states, 127 transitions, depth 27; 79 local transitions
         links: all may delay, reorder, lose and duplicate messages, any number of times
         nodes: `n1`, `n2`, `n3`, `n4` and `n5` may each stop, or crash and restart, any number of times
+        compiled as defined: 79 local transitions, all that were searched
         invariant leaders_vote: held
         guarantee one_leader: held
         guarantee sends_nothing_else: held
@@ -570,6 +572,7 @@ fn the_ring_of_three_is_verified() {
         leader_ring: 39 states, 38 transitions, depth 11; 37 local transitions
         links: all may delay, reorder, lose and duplicate messages, any number of times
         nodes: `n1`, `n2` and `n3` may each stop, or crash and restart, any number of times
+        compiled as defined: 37 local transitions, all that were searched
         invariant leaders_vote: held
         guarantee one_leader: held
         guarantee sends_nothing_else: held

@@ -64,8 +64,17 @@ impl Compiler<'_> {
             }
             ExprKind::If(condition, yes, no) => {
                 let condition = self.test(condition);
-                let yes = self.deferring(yes, target);
-                let no = self.deferring(no, target);
+                let arm = |arm| {
+                    let value = self.deferring(arm, target);
+                    match self.branches {
+                        Some(_) => Operand::Computed(
+                            self.branch(Box::new(move |frame| value.value(frame))),
+                        ),
+                        None => value,
+                    }
+                };
+                let yes = arm(yes);
+                let no = arm(no);
                 Box::new(move |frame| if condition(frame)? { &yes } else { &no }.value(frame))
             }
             ExprKind::Primitive(Primitive::MapPut | Primitive::MapRemove, args) => {

@@ -4,6 +4,7 @@ use evc_ir::{Binary, Expr, ExprKind, Pat, Ty, Unary};
 use evc_runtime::{Fault, FaultKind, Value};
 
 use super::{Code, Compiler, elements};
+use crate::branches::Branches;
 use crate::execution::Frame;
 
 /// Code that appends elements.
@@ -32,8 +33,8 @@ impl Compiler<'_> {
             ExprKind::Each(pat, source, body) => self.each(expr, pat, source, body),
             ExprKind::If(condition, yes, no) => {
                 let condition = self.test(condition);
-                let yes = self.elements(yes);
-                let no = self.elements(no);
+                let yes = self.branch_of_elements(yes);
+                let no = self.branch_of_elements(no);
                 Box::new(
                     move |frame, out| {
                         if condition(frame)? { yes(frame, out) } else { no(frame, out) }
@@ -79,6 +80,16 @@ impl Compiler<'_> {
         }
     }
 
+    /// The elements of an expression that is a [branch](Self::branch).
+    fn branch_of_elements(&self, expr: &Expr) -> Write {
+        let write = self.elements(expr);
+        let Some(probe) = self.branches.as_ref().map(Branches::probe) else { return write };
+        Box::new(move |frame, out| {
+            probe.reach();
+            write(frame, out)
+        })
+    }
+
     /// The elements of a literal.
     fn written(&self, parts: &[Expr]) -> Write {
         let mut parts: Vec<_> = parts.iter().map(|part| self.expr(part)).collect();
@@ -102,7 +113,7 @@ impl Compiler<'_> {
     fn each(&self, expr: &Expr, pat: &Pat, source: &Expr, body: &Expr) -> Write {
         let pat = pat.clone();
         let source = self.expr(source);
-        let body = self.elements(body);
+        let body = self.branch_of_elements(body);
         let ill_typed = self.fault(FaultKind::IllTyped, expr.span);
         Box::new(move |frame, out| {
             let elements = elements(source(frame)?, &ill_typed)?;

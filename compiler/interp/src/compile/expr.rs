@@ -90,7 +90,7 @@ impl Compiler<'_> {
             }
             ExprKind::Message(id, body, signed) => self.message(id.index(), body, *signed),
             ExprKind::Case(value, arms) => {
-                let arms = arms.iter().map(|(shape, arm)| (shape, self.expr(arm)));
+                let arms = arms.iter().map(|(shape, arm)| (shape, self.branch(self.expr(arm))));
                 self.choice(value, arms.collect())
             }
             ExprKind::Let(pat, value, body) => {
@@ -105,8 +105,8 @@ impl Compiler<'_> {
             }
             ExprKind::If(condition, yes, no) => {
                 let condition = self.test(condition);
-                let yes = self.expr(yes);
-                let no = self.expr(no);
+                let yes = self.branch(self.expr(yes));
+                let no = self.branch(self.expr(no));
                 Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
             }
             ExprKind::Unary(op @ (Unary::ToBag | Unary::ToList), list) => {
@@ -213,23 +213,23 @@ impl Compiler<'_> {
             // Few events are the first, so this conjunct is tested before the others.
             ExprKind::And(a, b) if b.needs_first() && !a.may_fault() => {
                 let a = self.test(a);
-                let b = self.test(b);
+                let b = self.branch(self.test(b));
                 Box::new(move |frame| Ok(frame.event.first && a(frame)? && b(frame)?))
             }
             ExprKind::And(a, b) => {
                 let a = self.test(a);
-                let b = self.test(b);
+                let b = self.branch(self.test(b));
                 Box::new(move |frame| Ok(a(frame)? && b(frame)?))
             }
             ExprKind::Or(a, b) => {
                 let a = self.test(a);
-                let b = self.test(b);
+                let b = self.branch(self.test(b));
                 Box::new(move |frame| Ok(a(frame)? || b(frame)?))
             }
             ExprKind::If(condition, yes, no) => {
                 let condition = self.test(condition);
-                let yes = self.test(yes);
-                let no = self.test(no);
+                let yes = self.branch(self.test(yes));
+                let no = self.branch(self.test(no));
                 Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
             }
             ExprKind::Unary(Unary::Not, operand) => {
@@ -257,7 +257,7 @@ impl Compiler<'_> {
                 })
             }
             ExprKind::Case(value, arms) => {
-                let arms = arms.iter().map(|(shape, arm)| (shape, self.test(arm)));
+                let arms = arms.iter().map(|(shape, arm)| (shape, self.branch(self.test(arm))));
                 self.choice(value, arms.collect())
             }
             ExprKind::Binary(op, a, b) => self.comparison(*op, expr, a, b),

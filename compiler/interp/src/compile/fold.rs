@@ -18,7 +18,7 @@ impl Compiler<'_> {
                 if let Some(any) = self.any(fold) {
                     return any;
                 }
-                let step = self.expr(&fold.step);
+                let step = self.branch(self.expr(&fold.step));
                 Box::new(move |frame| {
                     let mut result = start(frame)?;
                     let elements = elements(list(frame)?, &ill_typed)?;
@@ -31,7 +31,7 @@ impl Compiler<'_> {
                 })
             }
             FoldKind::Writing => {
-                let step = self.expr(&fold.step);
+                let step = self.branch(self.expr(&fold.step));
                 Box::new(move |frame| {
                     let mut result = start(frame)?;
                     let mut written = Vec::new();
@@ -52,7 +52,7 @@ impl Compiler<'_> {
             }
             FoldKind::Backward => {
                 let tail = fold.tail.clone();
-                let step = self.expr(&fold.step);
+                let step = self.branch(self.expr(&fold.step));
                 Box::new(move |frame| {
                     let mut result = Ok(start(frame)?);
                     let elements = elements(list(frame)?, &ill_typed)?;
@@ -85,7 +85,7 @@ impl Compiler<'_> {
         }
         let list = self.expr(&fold.list);
         let start = self.test(&fold.start);
-        let test = self.test(test);
+        let test = self.branch(self.test(test));
         let ill_typed = self.fault(FaultKind::IllTyped, fold.list.span);
         let element = fold.element.clone();
         Some(Box::new(move |frame| {

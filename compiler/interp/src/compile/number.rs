@@ -46,8 +46,8 @@ impl Compiler<'_> {
             _ if let Some(place) = Place::of(expr) => Box::new(move |frame| int(place.read(frame))),
             ExprKind::If(condition, yes, no) => {
                 let condition = self.test(condition);
-                let yes = self.int(yes);
-                let no = self.int(no);
+                let yes = self.branch(self.int(yes));
+                let no = self.branch(self.int(no));
                 Box::new(move |frame| if condition(frame)? { yes(frame) } else { no(frame) })
             }
             ExprKind::Unary(Unary::Negate, operand) => {

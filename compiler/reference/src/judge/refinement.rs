@@ -169,7 +169,10 @@ impl Here<'_> {
 
 impl Reference {
     /// The definition of a specification that this one refines, with the same parameters.
-    fn refined(&self, hir: &Hir) -> Result<Self, Unusable> {
+    ///
+    /// # Errors
+    /// If it has no main class, or a header has no value.
+    pub fn refined(&self, hir: &Hir) -> Result<Self, Unusable> {
         if hir.main.is_none() {
             return Err(Unusable::NoMain);
         }

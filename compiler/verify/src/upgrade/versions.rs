@@ -11,6 +11,7 @@ use evc_hir::{self as hir, DefId, Direction, ExprKind, Hir, TypeDef, TypeDefId, 
 use evc_interp::{Message, Messages, Program};
 use evc_ir::storage::Storage;
 use evc_ir::{PartName, System, Ty, VarId};
+use evc_reference::Reference;
 use evc_runtime::upgrade::{Change, Description, Layout, Plan};
 use evc_runtime::{Header, Loc, Schema, Value};
 
@@ -40,6 +41,7 @@ pub struct Upgrade {
 /// One of the versions.
 pub(super) struct Version {
     pub program: Program,
+    pub reference: Reference,
     pub layout: Layout,
 }
 
@@ -140,8 +142,9 @@ impl Version {
         let sources = &deployment.analysis.sources;
         let system = evc_analysis::lower(&deployment.analysis).map_err(VerifyError::NotLowered)?;
         let description = Description::new(&Storage::of(&system, sources).description, &[]);
-        let program = deployment.program(&system)?.stored(&system, sources);
-        Ok((Self { program, layout: description.layout().map_err(input)? }, system))
+        let program = deployment.counting_program(&system)?.stored(&system, sources);
+        let reference = deployment.reference().map_err(input)?;
+        Ok((Self { program, reference, layout: description.layout().map_err(input)? }, system))
     }
 }
 

@@ -74,7 +74,9 @@ impl Printer<'_> {
         if claims.is_empty() && self.arguments.reach.is_none() {
             text.push_str(&self.unclaimed());
         }
-        if let Some(found) = found {
+        if let Some(Err(miscompilation)) = &findings.confirmation {
+            text.push_str(&format!("\n{miscompilation}\n"));
+        } else if let Some(found) = found {
             text.push_str(&self.run(found, &findings.claims)?);
             if findings.is_contradicted {
                 text.push_str("The search missed this run, a random one: please report that.\n");
@@ -140,6 +142,10 @@ impl Printer<'_> {
                 "liveness properties have to hold if {}\n",
                 listed(&conditions)
             ));
+        }
+        if let (Some(Ok(confirmed)), None) = (&findings.confirmation, found) {
+            let but = self.upgrade.map_or("", |_| ", each version without the takeover");
+            text.push_str(&format!("compiled as defined: {confirmed}{but}\n"));
         }
         text
     }
@@ -244,9 +250,13 @@ impl Printer<'_> {
                 let verdict = format!("incomplete: `{goal}` was not evaluated: {reason}\n");
                 (palette.unsure, verdict, Err(Failure::Incomplete))
             }
-            (Conclusion::Cut(..) | Conclusion::Undecided | Conclusion::MoreLies, _) => {
-                (palette.unsure, self.verdict(findings), Err(Failure::Incomplete))
-            }
+            (
+                Conclusion::Miscompiled
+                | Conclusion::Cut(..)
+                | Conclusion::Undecided
+                | Conclusion::MoreLies,
+                _,
+            ) => (palette.unsure, self.verdict(findings), Err(Failure::Incomplete)),
             (Conclusion::Verified | Conclusion::Vacuous, _) => {
                 let samples = match status {
                     Some(Status::Held(samples) | Status::Vacuous(samples)) => tried(samples),
@@ -350,6 +360,10 @@ impl Printer<'_> {
             format!("incomplete: every state was visited, {environment}{promises}, but {why}\n")
         };
         let verdict = match findings.conclusion() {
+            Conclusion::Miscompiled => {
+                return "incomplete: evc has not compiled the specification as defined\n"
+                    .to_owned();
+            }
             Conclusion::Violated => return "violated\n".to_owned(),
             Conclusion::Cut(limit, coverage) => {
                 let disk_helps = matches!(limit, Limit::Memory(_))

@@ -247,6 +247,9 @@ impl Deployed<'_> {
         let found =
             find(&self.deployment, &self.reference, claims, &watch, arguments.engine, &self.output);
         let (findings, _) = found.map_err(told)?;
+        if let Some(Err(miscompilation)) = &findings.confirmation {
+            return Err(format!("with {more:?}: {miscompilation}"));
+        }
         match &findings.found {
             Some(found) if findings.is_contradicted => {
                 let name = found.claim.as_ref().map(|(claim, _)| self.reference.name(*claim));

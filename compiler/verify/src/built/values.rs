@@ -1,0 +1,74 @@
+//! Random values for the bodies of messages.
+
+use evc_ir::{Ty, TypeDef, TypeKind};
+use evc_runtime::record::Fields;
+use evc_runtime::rng::Rng;
+use evc_runtime::{Loc, Tok, Value};
+
+/// The number of different integers, strings and tokens. Few values meet each other often, and a
+/// `Nat` has the type of an integer here, so none is negative.
+const ATOMS: u64 = 5;
+
+/// The greatest number of elements of a collection.
+const ELEMENTS_MAX: u64 = 3;
+
+/// The greatest depth of a value. Data types may be recursive.
+const DEPTH_MAX: u32 = 6;
+
+/// The values that a specification can receive in a configuration.
+#[derive(Clone, Copy)]
+pub(super) struct Values<'a> {
+    pub(super) types: &'a [TypeDef],
+    pub(super) locs: &'a [Loc],
+}
+
+impl Values<'_> {
+    /// A value of a type; `None` if it would need a part that only a node or a configuration has.
+    pub(super) fn draw(self, ty: &Ty, rng: &mut Rng) -> Option<Value> {
+        self.within(ty, DEPTH_MAX, rng)
+    }
+
+    fn within(self, ty: &Ty, depth: u32, rng: &mut Rng) -> Option<Value> {
+        let inner = |ty: &Ty, rng: &mut Rng| self.within(ty, depth.checked_sub(1)?, rng);
+        let elements = |ty: &Ty, rng: &mut Rng| -> Vec<Value> {
+            (0..rng.within(0, ELEMENTS_MAX)).filter_map(|_| inner(ty, rng)).collect()
+        };
+        Some(match ty {
+            Ty::Unit => Value::Unit,
+            Ty::Bool => Value::Bool(rng.below(2) == 1),
+            Ty::Int => Value::Int(rng.below(ATOMS).cast_signed()),
+            Ty::Real => Value::Real(format!("{}.5", rng.below(ATOMS)).into()),
+            Ty::Str => Value::Str(format!("s{}", rng.below(ATOMS)).into()),
+            Ty::Tok => Value::Tok(Tok::new(&format!("t{}", rng.below(ATOMS)))),
+            Ty::Loc => Value::Loc(*pick(self.locs, rng)?),
+            Ty::Tuple(types) | Ty::Record(_, types) => {
+                let parts: Option<Vec<_>> = types.iter().map(|ty| inner(ty, rng)).collect();
+                Value::product(ty.fields().map(Fields::new).as_ref(), parts?)
+            }
+            Ty::List(element) => Value::list(elements(element, rng)),
+            Ty::Bag(element) => Value::bag(elements(element, rng)),
+            Ty::Map(key, value) => {
+                let keys = elements(key, rng).into_iter();
+                Value::Map(keys.filter_map(|key| Some((key, inner(value, rng)?))).collect())
+            }
+            Ty::Sum(left, _) if rng.below(2) == 0 => Value::Inl(inner(left, rng)?.into()),
+            Ty::Sum(_, right) => Value::Inr(inner(right, rng)?.into()),
+            Ty::Named(name) => {
+                let declared = self.types.iter().find(|declared| declared.name == *name);
+                match &declared.expect("verified IR declares its types").kind {
+                    TypeKind::Data(constructors) => {
+                        let (name, argument) = pick(constructors, rng)?;
+                        Value::Data(Tok::new(name), inner(argument, rng)?.into())
+                    }
+                    TypeKind::Abstract(_) | TypeKind::Parameter => return None,
+                }
+            }
+            Ty::Msg | Ty::Digest | Ty::Signed(_) | Ty::Function(..) => return None,
+        })
+    }
+}
+
+/// A random element; `None` if there is none.
+pub(super) fn pick<'a, T>(all: &'a [T], rng: &mut Rng) -> Option<&'a T> {
+    (!all.is_empty()).then(|| &all[rng.below(all.len() as u64) as usize])
+}

@@ -1,0 +1,69 @@
+//! Histories: the messages that a process has handled, as lists that share their beginnings.
+
+use std::hash::BuildHasher;
+use std::sync::Arc;
+
+use evc_interp::Message;
+use evc_runtime::Loc;
+use foldhash::quality::FixedState;
+
+/// The messages that the process of a location has handled since it was installed.
+#[derive(Clone)]
+pub(crate) struct History {
+    pub(crate) loc: Loc,
+    last: Option<Arc<Link>>,
+}
+
+/// The last message of a history.
+struct Link {
+    before: Option<Arc<Link>>,
+    msg: Message,
+    digest: u64,
+}
+
+impl History {
+    /// The history of a process that has handled nothing.
+    pub(crate) fn empty(loc: Loc) -> Self {
+        Self { loc, last: None }
+    }
+
+    /// The history after one more message.
+    pub(crate) fn then(&self, msg: Message) -> Self {
+        let digest = FixedState::default().hash_one((self.digest(), &msg));
+        Self {
+            loc: self.loc,
+            last: Some(Arc::new(Link { before: self.last.clone(), msg, digest })),
+        }
+    }
+
+    /// The history before the last message, and that message; `None` if the history is empty.
+    pub(crate) fn split_last(&self) -> Option<(Self, &Message)> {
+        let link = self.last.as_ref()?;
+        Some((Self { loc: self.loc, last: link.before.clone() }, &link.msg))
+    }
+
+    /// A hash of the location and all messages. It identifies the history in a sample, so a
+    /// collision only leaves a history out.
+    pub(crate) fn digest(&self) -> u64 {
+        let link = self.last.as_ref();
+        link.map_or_else(|| FixedState::default().hash_one(self.loc), |link| link.digest)
+    }
+
+    /// The messages, oldest first.
+    pub(crate) fn messages(&self) -> Vec<&Message> {
+        let links = std::iter::successors(self.last.as_deref(), |link| link.before.as_deref());
+        let mut messages: Vec<_> = links.map(|link| &link.msg).collect();
+        messages.reverse();
+        messages
+    }
+}
+
+/// A history may be longer than the stack is deep, so a loop drops it.
+impl Drop for Link {
+    fn drop(&mut self) {
+        let mut before = self.before.take();
+        while let Some(mut link) = before.and_then(Arc::into_inner) {
+            before = link.before.take();
+        }
+    }
+}
