@@ -1,9 +1,12 @@
-//! Tests a process of the protocol, message by message, without a network.
+//! Tests the compiled processes of the protocol, without a network.
 
 #[allow(dead_code, reason = "a test needs only a part of it")]
 #[rustfmt::skip]
 #[path = "../src/spec.rs"]
 mod spec;
+
+use std::io::ErrorKind;
+use std::process::Command;
 
 use evc_runtime::{Effects, Fault, Fixed, Loc, Process};
 use spec::{Msg, Params};
@@ -26,4 +29,19 @@ fn a_node_shares_what_it_adds() -> Result<(), Fault> {
     let sent: Vec<_> = effects.drain().map(|send| (send.to, send.msg)).collect();
     assert_eq!(sent, [(client, Msg::Total(5))]);
     Ok(())
+}
+
+/// evc lets the program and the definition of the language take the same random runs.
+#[test]
+fn the_program_is_compiled_as_defined() {
+    let specification = "NAME.evml";
+    let program = env!("CARGO_BIN_EXE_NAME");
+    let arguments = ["build", specification, "--confirm", program];
+    match Command::new("evc").args(arguments).status() {
+        Ok(status) => assert!(status.success(), "evc has printed why"),
+        Err(error) if error.kind() == ErrorKind::NotFound => {
+            println!("SKIPPED: evc is not on the PATH");
+        }
+        Err(error) => panic!("cannot run evc: {error}"),
+    }
 }

@@ -1,17 +1,18 @@
 //! Loads specifications and configurations for the commands, and prints diagnostics.
 
 use std::ops::{Deref, DerefMut};
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use evc_base::{Diagnostic, codes};
-use evc_deployment::Deployment;
+use evc_deployment::{Deployment, Reading};
 use evc_driver::config::{self, Format};
 use evc_driver::{Analysis, Disk, Loader};
 use evc_interp::Program;
 use evc_ir::{Direction, System};
+use evc_net::config::Tls;
 use evc_runtime::Loc;
 
-use crate::failure::{Outcome, environment, input};
+use crate::failure::{Outcome, environment, input, write};
 use crate::output::Output;
 
 /// Loads and analyses a specification that is to be run, and prints its diagnostics.
@@ -44,13 +45,50 @@ pub fn runnable(analysis: &Analysis, output: &Output) -> Outcome {
 
 /// Loads a configuration, checks it against a specification, and prints its diagnostics.
 pub fn deploy(analysis: Analysis, config: &Path, output: &Output) -> Outcome<Deployment> {
+    let reading = read(analysis, config)?;
+    output.report(&reading.sources, &reading.findings)?;
+    Ok(reading.deployment?)
+}
+
+/// Loads a configuration, and checks it against a specification.
+pub fn read(analysis: Analysis, config: &Path) -> Outcome<Reading> {
     let name = config.to_string_lossy();
     let text = Disk.load(&name).map_err(environment)?;
     let mut sources = analysis.sources.clone();
     let (configuration, found) = config::read(&mut sources, &analysis.hir, &name, &text);
-    let reading = Deployment::prepare(analysis, configuration, sources, found);
-    output.report(&reading.sources, &reading.findings)?;
-    Ok(reading.deployment?)
+    Ok(Deployment::prepare(analysis, configuration, sources, found))
+}
+
+/// A configuration that a node program can read: the file at `path`, or a translation in `folder`
+/// if only the compiler can read that format, or if the configuration came from standard input.
+pub fn for_program(deployment: &Deployment, path: &Path, folder: &Path) -> Outcome<PathBuf> {
+    match Format::of(&path.to_string_lossy()) {
+        Format::Toml if path != Path::new("-") => Ok(path.to_path_buf()),
+        Format::Toml | Format::Emlc => {
+            let translated = folder.join("configuration.toml");
+            let mut configuration = deployment.configuration.clone();
+            // Relative paths start at the original configuration's folder, not at that of the
+            // translation.
+            if let Some(Tls { authority, certificate, key }) = &deployment.config.tls {
+                configuration.tls = Some(evc_config::Tls {
+                    authority: absolute(authority)?,
+                    certificate: absolute(certificate)?,
+                    key: absolute(key)?,
+                });
+            }
+            if !configuration.places.signers.is_empty() {
+                configuration.keys = Some(absolute(&deployment.config.keys)?);
+            }
+            write(&translated, &configuration.to_toml())?;
+            Ok(translated)
+        }
+    }
+}
+
+/// A path as text, from the root of the file system.
+fn absolute(path: &Path) -> Outcome<String> {
+    let path = std::path::absolute(path).map_err(environment)?;
+    Ok(path.to_string_lossy().into())
 }
 
 /// A deployment with its lowered specification.

@@ -94,6 +94,17 @@ pub fn usual(path: &Path, named: Option<&Path>) -> Outcome<Pair> {
     }
 }
 
+/// The TOML files beside a specification that may be its configurations, the one with its name
+/// first. There are none if the folder cannot be listed.
+pub fn beside(file: &Path) -> Vec<PathBuf> {
+    let listed = |ending| files(folder(file), ending).unwrap_or_default();
+    let specifications = listed("evml");
+    let mut found = listed("toml");
+    found.retain(|config| file.is_file() && may_belong(config, file, &specifications));
+    found.sort_by_key(|config| config.file_stem() != file.file_stem());
+    found
+}
+
 /// The path itself if it is a folder, otherwise the folder that contains the file.
 fn folder(path: &Path) -> &Path {
     let parent = path.parent().filter(|folder| !folder.as_os_str().is_empty());

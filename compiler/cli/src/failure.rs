@@ -15,7 +15,8 @@ use crate::terminal;
 pub enum Failure {
     /// The diagnostics have already been printed: status 1.
     Reported,
-    /// No error was found, but the search was incomplete, which has already been printed: status 3.
+    /// No error of the user was found, but a search was incomplete or a program is not compiled as
+    /// defined, which has already been printed: status 3.
     Incomplete,
     /// The user's input is wrong, and no place in a source text shows it: status 1.
     Input(Box<MietteDiagnostic>),

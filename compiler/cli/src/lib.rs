@@ -22,6 +22,7 @@ mod package;
 mod part;
 mod predecessor;
 mod script;
+mod stepped;
 mod terminal;
 mod variant;
 

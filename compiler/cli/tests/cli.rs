@@ -18,6 +18,8 @@ mod chain;
 mod claims;
 #[path = "kit/command.rs"]
 mod command;
+#[path = "cli/confirmations.rs"]
+mod confirmations;
 #[path = "cli/conformance.rs"]
 mod conformance;
 #[path = "cli/convergences.rs"]

@@ -1,0 +1,100 @@
+//! `evc build` compares the program that it has built with the definition of the language.
+//!
+//! The programs are interpreted ones, which need no toolchain. A program of a slightly different
+//! text stands for a miscompiled one.
+
+use std::fs;
+use std::path::Path;
+
+use expect_test::expect;
+
+use crate::command::{Ended, end_of, evc, folder};
+
+const SUM: &str = r"specification sum
+parameter client : Loc
+input add : Int
+output total : Int
+process Sum = \slf. 0
+  on add slf n sum = (sum + n, {total'send client (if sum + n > 12 then 12 else sum + n)}) ;;
+main Sum
+";
+
+/// The configuration of a real cluster, which has no first messages.
+const CLUSTER: &str = r#"[locations]
+n = "127.0.0.1:7001"
+c = "127.0.0.1:7002"
+[groups]
+external = ["c"]
+[parameters]
+client = "c"
+"#;
+
+const PROGRAM: &str = "target/evc/sum-interpreted/sum-interpreted";
+
+fn write(home: &Path, name: &str, text: &str) {
+    fs::write(home.join(name), text).expect("the folder is new");
+}
+
+fn build(home: &Path, options: &[&str]) -> Ended {
+    end_of(evc(&["build", "sum.evml"]).args(options).current_dir(home), b"")
+}
+
+#[test]
+fn a_program_is_confirmed_with_the_configurations_that_fit() {
+    let home = &folder("confirmed build");
+    write(home, "sum.evml", SUM);
+    write(home, "broken.toml", "[locations]\nn = 1\n");
+    let mut notes = String::new();
+    let mut succeeds = |options: &[&str]| {
+        let ended = build(home, &[&["--variant", "interpreted"], options].concat());
+        assert_eq!((ended.status, ended.out.trim_end()), (Some(0), PROGRAM), "{}", ended.err);
+        notes += &format!("{options:?}\n{}", ended.err);
+    };
+    succeeds(&[]);
+    write(home, "cluster.toml", CLUSTER);
+    succeeds(&[]);
+    succeeds(&["--no-confirm"]);
+    expect![[r#"
+        []
+        note: the program was not compared with the definition of the language: no configuration beside `sum.evml` fits it; name one with `--config`
+        []
+        compiled as defined: 1314 steps in 64 random runs with `cluster.toml`
+        ["--no-confirm"]
+    "#]].assert_eq(&notes);
+    let named = build(home, &["--variant", "interpreted", "--config", "broken.toml"]);
+    assert_eq!((named.status, named.out.as_str()), (Some(1), ""));
+    fs::remove_dir_all(home).expect("it is there");
+}
+
+#[test]
+fn a_wrong_program_is_refused_with_its_run() {
+    let home = &folder("refused build");
+    write(home, "sum.evml", &SUM.replace("then 12", "then 11"));
+    assert_eq!(build(home, &["--variant", "interpreted"]).status, Some(0));
+    assert_eq!(build(home, &["--confirm", PROGRAM]).status, Some(2), "no configuration");
+    write(home, "sum.toml", CLUSTER);
+    assert_eq!(build(home, &["--confirm", PROGRAM]).status, Some(0));
+    assert_eq!(build(home, &["--confirm", "missing"]).status, Some(2));
+
+    write(home, "sum.evml", SUM);
+    let refused = build(home, &["--confirm", PROGRAM]);
+    assert_eq!((refused.status, refused.out.as_str()), (Some(3), ""));
+    expect![[r#"
+        error: `target/evc/sum-interpreted/sum-interpreted` is wrong with `sum.toml`
+        The compiled program differs from the definition of the language at n.
+          1. n boots
+          2. n receives add 2
+          3. n receives add 0
+          4. n receives add 3
+          5. n receives add 4
+          6. n receives add 3
+          7. n receives add 0
+          8. n receives add 4
+        In the last step,
+          the program sends `total 11 to c`, but
+          the definition sends `total 12 to c`.
+        This is a bug in evc: please report it with the specification and this run.
+    "#]]
+    .assert_eq(&refused.err);
+    fs::remove_dir_all(home).expect("it is there");
+}
