@@ -8,6 +8,8 @@ mod configured;
 mod corpus;
 #[path = "build/drawn.rs"]
 mod drawn;
+#[path = "build/examples.rs"]
+mod examples;
 #[path = "build/module.rs"]
 mod module;
 #[path = "build/twins.rs"]
@@ -23,5 +25,6 @@ fn main() {
     write("configured.rs", configured::text(&out));
     write("corpus.rs", corpus::text());
     write("drawn.rs", drawn::text());
+    write("examples.rs", examples::text(&out));
     write("twins.rs", twins::text());
 }

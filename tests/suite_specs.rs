@@ -1,4 +1,4 @@
-//! Every specification of `specs` and of the examples runs in its configurations: by the definition
+//! Every specification of `specs`, and two examples, run in their configurations: by the definition
 //! of the language, interpreted, and as generated Rust.
 //!
 //! One run is calm. In the others messages arrive in any order, some are lost and others repeated:

@@ -1,23 +1,25 @@
-//! The specifications that have a configuration: those of `specs` and of the examples.
+//! The specifications that have a configuration: those of `specs`, and two examples.
 
 use std::path::{Path, PathBuf};
 
 use crate::module::{self, Module};
 
-/// The text of the module that has them all. Each is compiled as users do it, to a file in `out`.
+/// The text of the module that has them all.
 pub fn text(out: &Path) -> String {
     let specs = entries(Path::new("specs")).into_iter();
     let specs = specs.filter(|path| path.extension().is_some_and(|ending| ending == "toml"));
-    let examples = entries(Path::new("../examples")).into_iter();
-    let examples = examples.filter_map(|folder| Some(folder.join(folder.file_name()?)));
-    let paths = specs.chain(examples).map(|path| path.with_extension("evml"));
-    let modules = paths.filter(|path| path.is_file()).map(|path| {
-        evc_build::compile(&path);
-        let stem = path.file_stem().and_then(|stem| stem.to_str()).expect("names are text");
-        let rust = std::fs::read_to_string(out.join(format!("{stem}.rs"))).expect("it is written");
-        Module { key: stem.to_owned(), rust }
-    });
+    let examples = ["leader-ring", "ping-pong"].map(|name| format!("../examples/{name}/{name}"));
+    let paths = specs.chain(examples.map(PathBuf::from)).map(|path| path.with_extension("evml"));
+    let modules = paths.filter(|path| path.is_file()).map(|path| compiled(&path, out));
     module::print(&modules.collect::<Vec<_>>())
+}
+
+/// A specification as Rust, compiled as users do it, to a file in `out`.
+pub fn compiled(path: &Path, out: &Path) -> Module {
+    evc_build::compile(path);
+    let stem = path.file_stem().and_then(|stem| stem.to_str()).expect("names are text");
+    let rust = std::fs::read_to_string(out.join(format!("{stem}.rs"))).expect("it is written");
+    Module { key: stem.to_owned(), rust }
 }
 
 /// What is in a folder, in order. The build script runs again if that changes.
