@@ -28,13 +28,13 @@ use crate::sent::content;
 
 /// The work for the smallest search, in expressions that the definition evaluates: about a tenth of
 /// a second.
-const WORK_MIN: u64 = 1_500_000;
+const WORK_MIN: u64 = 1_200_000;
 
 /// The work for the largest search. More would also take too much memory.
 const WORK_MAX: u64 = 10 * WORK_MIN;
 
-/// The number of transitions of a search that pay for one more unit of work.
-const TRANSITIONS_PER_WORK: u64 = 32;
+/// The number of transitions of a search that pay for one unit of work.
+const TRANSITIONS_PER_WORK: u64 = 8;
 
 /// The work of one step besides that of the definition.
 const STEP_WORK: u64 = 100;
@@ -142,7 +142,7 @@ impl Recordings {
 
 /// The budget for the confirmation of searches with this number of transitions.
 pub(crate) fn affordable_work(transitions: u64) -> u64 {
-    (WORK_MIN + transitions / TRANSITIONS_PER_WORK).min(WORK_MAX)
+    (transitions / TRANSITIONS_PER_WORK).clamp(WORK_MIN, WORK_MAX)
 }
 
 /// Compares the recorded steps as long as the budget lasts, and all landmarks in any case.
@@ -265,7 +265,7 @@ impl<'s> Replay<'s> {
         self.arrive(history, both, length + 1)
     }
 
-    /// Compares the offers after a history, and stores its processes.
+    /// Stores the processes after a history, and compares their offers if the state is new.
     fn arrive(
         &mut self,
         history: &History,
@@ -277,19 +277,24 @@ impl<'s> Replay<'s> {
         let is_merging = matches!(entry, indexmap::map::Entry::Occupied(_));
         entry.or_default();
         let reached = Reached { both, state, length };
-        if self.compared.insert(history.digest()) {
-            let schema = &self.subject.schema;
-            self.measure(|fuel| reached.both.offers(schema, fuel))?;
-            if length <= STORED_LENGTH_MAX || length.is_power_of_two() {
-                self.stored.insert(history.digest(), reached.clone());
-                self.merging.extend(is_merging.then(|| history.clone()));
-            }
+        if !is_merging {
+            self.compare_offers(&reached)?;
+        }
+        let is_stored = length <= STORED_LENGTH_MAX || length.is_power_of_two();
+        if self.compared.insert(history.digest()) && is_stored {
+            self.stored.insert(history.digest(), reached.clone());
+            self.merging.extend(is_merging.then(|| history.clone()));
         }
         Ok(reached)
     }
 
-    /// Continues the merging histories by the steps of their states, in turns, until the work has
-    /// reached `work_max`.
+    fn compare_offers(&mut self, reached: &Reached) -> Result<(), Difference> {
+        let schema = &self.subject.schema;
+        self.measure(|fuel| reached.both.offers(schema, fuel)).map(drop)
+    }
+
+    /// Continues the merging histories by the offers and the steps of their states, in turns, until
+    /// the work has reached `work_max`.
     fn take_second_steps(&mut self, work_max: u64) -> Result<(), Miscompilation> {
         let mut merging = std::mem::take(&mut self.merging);
         let mut turn = 0;
@@ -297,6 +302,10 @@ impl<'s> Replay<'s> {
             for history in std::mem::take(&mut merging) {
                 if self.work >= work_max {
                     return Ok(());
+                }
+                if turn == 0 {
+                    let compared = self.compare_offers(&self.stored[&history.digest()].clone());
+                    compared.map_err(|found| self.subject.miscompilation(&history, found))?;
                 }
                 let handled = &self.states[self.stored[&history.digest()].state];
                 if turn < handled.len() {

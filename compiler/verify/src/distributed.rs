@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_claims::{Refused, Seen};
-use evc_hir::{Direction, MessageId, Refinement};
+use evc_hir::{Direction, Hir, MessageId};
 use evc_interp::Message;
 use evc_runtime::{Effects, Fault, Loc, Process, Send};
 use foldhash::fast::FixedState;
@@ -48,10 +48,12 @@ pub(crate) fn taken(actions: &[MessageId], seen: &Seen) -> impl Iterator<Item = 
 }
 
 impl Distributed {
-    /// The specification with a process at each node of a deployment, or why it cannot run.
-    pub(crate) fn new(task: &Task<'_>, refinement: &Refinement) -> Outcome<Result<Self, Refused>> {
+    /// The refined specification with that index, with a process at each node, or why it cannot
+    /// run.
+    pub(crate) fn new(task: &Task<'_>, index: usize) -> Outcome<Result<Self, Refused>> {
+        let refinement = &task.deployment.analysis.hir.refinements[index];
         let locs = task.deployment.config.internal();
-        let nodes = task.refined(&refinement.spec, &refinement.name, locs)?;
+        let nodes = task.refined(index, |refinement| Hir::clone(&refinement.spec), locs)?;
         Ok(nodes.map(|nodes| Self {
             actions: refinement.steps.iter().map(|step| step.action).collect(),
             directions: refinement.spec.messages.iter().map(|message| message.direction).collect(),

@@ -14,7 +14,7 @@ use evc_runtime::{Fault, Loc};
 use crate::history::History;
 
 /// The greatest size of a sample.
-const SAMPLE_MAX: usize = 1 << 15;
+const SAMPLE_MAX: usize = 1 << 14;
 
 /// The greatest number of steps that are kept because they fault.
 const FAULTS_MAX: usize = 64;

@@ -176,9 +176,9 @@ impl Refinement {
             Claim::Refinement(at) => {
                 let refinement = &task.deployment.analysis.hir.refinements[at as usize];
                 match refinement.is_distributed() {
-                    true => Distributed::new(task, refinement)?
+                    true => Distributed::new(task, at as usize)?
                         .map(|spec| Specification::Distributed(spec.into())),
-                    false => explore(task, refinement, meter)?.map(|(automaton, actions)| {
+                    false => explore(task, at as usize, meter)?.map(|(automaton, actions)| {
                         steps.rules = Monitor::refining(automaton);
                         Specification::Single(
                             refinement.steps.iter().map(|step| step.action).collect(),
@@ -286,18 +286,11 @@ impl Observer<DifferentialProcess> for Steps {
 /// why it has none.
 fn explore(
     task: &Task<'_>,
-    refinement: &hir::Refinement,
+    index: usize,
     meter: &mut dyn Meter,
 ) -> Outcome<Result<(Automaton, ActionNumbers), Refused>> {
-    // It is one process, wherever its main class would place processes.
-    let mut spec = refinement.spec.clone();
-    if let Some(main) = &mut spec.main {
-        let nothing = hir::Expr { kind: hir::ExprKind::Null, ..main.clone() };
-        // A class that does not halt.
-        main.kind = hir::ExprKind::Form(hir::ClassForm::Prior, nothing.into());
-    }
-    let loc = Loc::new(&refinement.name);
-    let process = match task.refined(&spec, &refinement.name, [loc].into_iter())? {
+    let loc = Loc::new(&task.deployment.analysis.hir.refinements[index].name);
+    let process = match task.refined(index, as_one_process, [loc].into_iter())? {
         Ok(mut nodes) => nodes.remove(&loc).flatten().expect("its main class is everywhere"),
         Err(reason) => return Ok(Err(reason)),
     };
@@ -318,4 +311,15 @@ fn explore(
             Err(Refused::new(format!("a limit ended the search of `{loc}` after {states} states")))
         }
     })
+}
+
+/// A refined specification as one process, wherever its main class would place processes.
+fn as_one_process(refinement: &hir::Refinement) -> hir::Hir {
+    let mut spec = hir::Hir::clone(&refinement.spec);
+    if let Some(main) = &mut spec.main {
+        let nothing = hir::Expr { kind: hir::ExprKind::Null, ..main.clone() };
+        // A class that does not halt.
+        main.kind = hir::ExprKind::Form(hir::ClassForm::Prior, nothing.into());
+    }
+    spec
 }

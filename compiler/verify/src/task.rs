@@ -8,7 +8,7 @@ use evc_base::Diagnostic;
 use evc_check::{Choice, Lies, Limit, Monitor, Network, Observer, Progress, SightId, System};
 use evc_claims::{Observed, Refused};
 use evc_deployment::{Deployment, MessageFilter};
-use evc_hir::{Hir, Selection};
+use evc_hir::{Hir, Refinement, Selection};
 use evc_interp::{Message, Program};
 use evc_lower::observe::Observation;
 use evc_net::remote::Remote;
@@ -228,14 +228,16 @@ impl<'a> Task<'a> {
         Ok(subjects)
     }
 
-    /// The processes of a refined specification at some locations, which record their steps.
+    /// The processes of the refined specification with that index at some locations, which record
+    /// their steps. `text` returns the specification in the form in which it runs.
     pub(crate) fn refined(
         &self,
-        spec: &Hir,
-        name: &str,
+        index: usize,
+        text: fn(&Refinement) -> Hir,
         locs: impl Iterator<Item = Loc>,
     ) -> Outcome<Result<BTreeMap<Loc, Option<DifferentialProcess>>, Refused>> {
-        let (program, ledger) = match evc_lower::lower(spec, name) {
+        let refinement = &self.deployment.analysis.hir.refinements[index];
+        let (program, ledger) = match evc_lower::lower(&text(refinement), &refinement.name) {
             Ok(system) => self.compile(&system)?,
             Err(found) => return Ok(Err(self.refusal(found))),
         };
@@ -249,7 +251,8 @@ impl<'a> Task<'a> {
             installed.insert(loc, process.as_ref().and_then(|process| process.machine().cloned()));
             nodes.insert(loc, process.map(|process| process.recorded(loc, &ledger)));
         }
-        let reference = self.reference.refined(spec).map_err(input)?;
+        let defined = text(&self.reference.hir().refinements[index]);
+        let reference = self.reference.refined(&defined).map_err(input)?;
         let subjects = vec![Subject::new(&program, &reference, installed)];
         self.recordings.add(Recording { ledger, subjects });
         Ok(Ok(nodes))
