@@ -6,11 +6,12 @@
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
+use std::thread;
 
 use evc_deployment::Deployment;
 use evc_driver::Analysis;
 use evc_ir::System;
-use evc_runtime::{Fault, Loc, Process, Schema};
+use evc_runtime::{Fault, Loc, Process, Schema, stack};
 use evc_tests::{Spec, given, read, root};
 use evc_verify::{Exercised, Miscompilation, confirm_built};
 
@@ -20,7 +21,7 @@ mod generated {
 }
 
 /// The fraction of the work of `evc build` that each comparison takes.
-const SHARES: u64 = 8;
+const SHARES: u64 = 12;
 
 /// The result of the runs of an engine.
 type Ran = Result<Exercised, Miscompilation>;
@@ -88,14 +89,23 @@ fn compare(path: &Path, configurations: &BTreeSet<PathBuf>) -> Vec<PathBuf> {
 #[test]
 fn engines_agree_on_every_example_with_every_configuration() {
     let package = root().join("tests");
-    let mut all = BTreeSet::new();
-    let mut used = BTreeSet::new();
-    for path in generated::SPECIFICATIONS {
-        let path = package.join(path);
-        let configurations = configurations(path.parent().expect("it is in a folder"));
-        used.extend(evc_runtime::stack::ample(|| compare(&path, &configurations)));
-        all.extend(configurations);
+    let kv = package.join("../examples/kv");
+    let mut unused = BTreeSet::new();
+    let mut threads = Vec::new();
+    for path in generated::SPECIFICATIONS.iter().map(|path| package.join(path)) {
+        let mut configurations = configurations(path.parent().expect("it is in a folder"));
+        // The server `kv` runs this specification.
+        if path.ends_with("aneris.evml") {
+            configurations.extend(self::configurations(&kv));
+        }
+        unused.extend(configurations.clone());
+        threads.push(thread::spawn(move || stack::ample(|| compare(&path, &configurations))));
     }
-    assert!(all.len() > 70, "only {} configurations are found", all.len());
-    assert_eq!(all.difference(&used).next(), None, "no specification beside it takes a step");
+    assert!(unused.len() > 70, "only {} configurations are found", unused.len());
+    for thread in threads {
+        let used = thread.join().expect("the engines agree");
+        unused.retain(|config| !used.contains(config));
+    }
+    // The server gives PBFT its service as Rust functions, which the definition cannot run.
+    assert_eq!(Vec::from_iter(unused), [kv.join("pbft.toml")], "no specification takes a step");
 }

@@ -58,7 +58,7 @@ fn a_program_is_confirmed_with_the_configurations_that_fit() {
         []
         note: the program was not compared with the definition of the language: no configuration beside `sum.evml` fits it; name one with `--config`
         []
-        compiled as defined: 1314 steps in 64 random runs with `cluster.toml`
+        compiled as defined: 6404 steps in 64 random runs with `cluster.toml`
         ["--no-confirm"]
     "#]].assert_eq(&notes);
     let named = build(home, &["--variant", "interpreted", "--config", "broken.toml"]);
@@ -83,13 +83,11 @@ fn a_wrong_program_is_refused_with_its_run() {
         error: `target/evc/sum-interpreted/sum-interpreted` is wrong with `sum.toml`
         The compiled program differs from the definition of the language at n.
           1. n boots
-          2. n receives add 2
-          3. n receives add 0
-          4. n receives add 3
-          5. n receives add 4
-          6. n receives add 3
-          7. n receives add 0
-          8. n receives add 4
+          2. n receives add 3
+          3. n receives add 4
+          4. n receives add 2
+          5. n receives add 1
+          6. n receives add 4
         In the last step,
           the program sends `total 11 to c`, but
           the definition sends `total 12 to c`.

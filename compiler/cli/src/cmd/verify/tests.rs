@@ -119,7 +119,13 @@ fn a_wrong_value_of_an_observed_class_is_found() {
     let text = r"class Last = State (\slf. 0, \slf. \n. \last. HOLE, go'base) ;;
         invariant small on last in Last == last < 3 ;;
         main Null";
-    differs(text, &[], &expect![[""]]);
+    differs(
+        text,
+        &[],
+        &expect![
+            "go 1: lets the class at f.evml:7:36 produce `1` / lets the class at f.evml:7:36 produce `2`"
+        ],
+    );
 }
 
 #[test]
