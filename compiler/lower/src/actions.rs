@@ -153,7 +153,9 @@ impl<'a> Lowering<'a> {
             span,
         };
         match bag {
-            Bag::Children(group, message) => {
+            // The machines of another group yield values, as in `(X >>= F || Y) ? d` if `Y` is never
+            // empty. This machine has to pass them on.
+            Bag::Children(group, message) if self.scope().yielded.get(&group) == Some(&None) => {
                 out.push(step(group, message, self.main_span));
                 Ok(())
             }
