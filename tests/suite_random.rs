@@ -13,6 +13,7 @@
 //! `EVC_RANDOM_SEEDS=1000..1300 cargo test -p evc-tests --test suite_random` does it with the
 //! random specifications of those seeds alone. `.ci/campaign` is faster for many of them.
 
+#[allow(clippy::only_used_in_recursion, reason = "a random function may only pass an argument on")]
 mod generated {
     include!(concat!(env!("OUT_DIR"), "/drawn.rs"));
 }

@@ -267,11 +267,11 @@ fn mistakes_in_protocols_are_seen_or_change_nothing() {
     ];
     let counts = judge_mistakes(&paths.map(from_file), 100, &mut solver);
     expect![[r#"
-        differs, runs agree: 21
-        differs, runs differ: 65
+        differs, runs agree: 20
+        differs, runs differ: 67
         equal, runs agree: 5
         undecided, runs agree: 4
-        undecided, runs differ: 5
+        undecided, runs differ: 4
     "#]]
     .assert_eq(&counts);
 }

@@ -165,7 +165,13 @@ fn a_lost_update_is_found() {
 fn a_refined_specification_is_confirmed_too() {
     let text = r"refines g with pick from go'base ;;
         main Null";
-    differs(text, &[], &expect![": then offers `g pick 1 to g; g pick 1 to g` / then offers `g pick 1 to g; g pick 2 to g`"]);
+    differs(
+        text,
+        &[],
+        &expect![
+            ": then offers `g pick 1 to g; g pick 1 to g` / then offers `g pick 1 to g; g pick 2 to g`"
+        ],
+    );
 }
 
 /// One of 65,535 steps takes the branch, and the sample has some hundred.
