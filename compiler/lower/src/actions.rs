@@ -153,8 +153,8 @@ impl<'a> Lowering<'a> {
             span,
         };
         match bag {
-            // The machines of another group yield values, as in `(X >>= F || Y) ? d` if `Y` is never
-            // empty. This machine has to pass them on.
+            // Other groups yield values, which this machine passes on. An example is `X >>= F` in
+            // `((X >>= F) || Y) ? d`, if `Y` is never empty.
             Bag::Children(group, message) if self.scope().yielded.get(&group) == Some(&None) => {
                 out.push(step(group, message, self.main_span));
                 Ok(())
