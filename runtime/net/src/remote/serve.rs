@@ -27,8 +27,9 @@ struct Host<'p, P: Instance> {
     kept: BTreeMap<P::Process, i64>,
     /// All messages so far, the boot message first. A trace keeps them too.
     messages: Vec<MsgOf<P>>,
-    /// Their numbers; equal messages have the same number.
-    numbers: BTreeMap<MsgOf<P>, i64>,
+    /// Their numbers, by the message and its body. Messages are equal whatever the order of their
+    /// bags is, but that order decides the order of sends.
+    numbers: BTreeMap<(MsgOf<P>, Value), i64>,
     fx: Effects<MsgOf<P>>,
 }
 
@@ -200,7 +201,7 @@ impl<P: Instance> Host<'_, P> {
         let authentic = self.schema.authentic(&msg);
         let is_action = self.schema.is_action(&msg);
         let next = self.messages.len() as i64;
-        let number = *self.numbers.entry(msg.clone()).or_insert(next);
+        let number = *self.numbers.entry((msg.clone(), body.clone())).or_insert(next);
         if number == next {
             self.messages.push(msg);
         }
