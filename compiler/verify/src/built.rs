@@ -34,11 +34,9 @@ const RUNS_MIN: u64 = 4;
 /// The work of a step of the program, which may be behind a pipe.
 const STEP_WORK: u64 = 1_000;
 
-/// The number of values in a message or a state that ends a run: some data doubles at each step.
-const SIZE_MAX: usize = 20_000;
-
-/// The number of steps of a process after which its state is measured.
-const STEPS_UNMEASURED: usize = 4;
+/// The number of values in a message or a state that ends a run: some data doubles at each step,
+/// and the definition takes quadratic time to build a list.
+const SIZE_MAX: usize = 2_000;
 
 /// The extent to which the definition agrees with a program that was built.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -208,8 +206,7 @@ impl<'a, P: Process, S: Schema<Msg = P::Msg>> Run<'a, P, S> {
         node.offers = node.both.offers(schema, &mut self.fuel).map_err(differs)?;
         self.steps += u64::from(!self.fuel.is_spent());
         self.fuel.0 = self.fuel.0.saturating_sub(STEP_WORK);
-        let is_measured = node.received.len().is_multiple_of(STEPS_UNMEASURED);
-        let state = node.both.compiled.iter().filter(|_| is_measured).flat_map(Process::state);
+        let state = node.both.compiled.iter().flat_map(Process::state);
         let bodies = sends.iter().map(|send| schema.body(&send.msg));
         let is_small = state.map(|(_, value)| value).chain(bodies).all(|it| size(&it) <= SIZE_MAX);
         self.send(sends.into_iter());
