@@ -226,6 +226,11 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
         }
     }
 
+    /// Whether the initial state is stored. A limit of 0 states leaves no room for it.
+    fn has_begun(&self) -> bool {
+        self.visited.len() > 0
+    }
+
     /// The same search, in steps of [`Transactions`].
     fn in_transactions(self) -> Self {
         Self { transactions: Some(Transactions::new(self.cache.nodes())), ..self }
@@ -235,7 +240,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     fn reduce(&mut self, ample: Option<&'a mut Ample<P>>, symmetry: Option<&'a mut Symmetry<P>>) {
         self.ample = ample;
         self.ample.iter_mut().for_each(|ample| ample.begin());
-        let Some(symmetry) = symmetry else { return };
+        let Some(symmetry) = symmetry.filter(|_| self.has_begun()) else { return };
         let mut initial = PackedState::default();
         self.collapsed.unfold(&self.visited.row(self.first), &mut initial);
         symmetry.orbits.begin(&initial);
@@ -326,6 +331,9 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
 
     /// Starts again from the initial state, to reach a violation.
     fn pursue(&mut self, goal: Goal) {
+        if !self.has_begun() {
+            return;
+        }
         let mut row = self.visited.row(self.first).to_vec();
         // If states have no component for the environment, this one is always 0.
         row.resize(self.collapsed.witness_width() - 1, 0);
@@ -368,7 +376,7 @@ impl<'a, P: Process<Msg: Sync> + Sync> Search<'a, P> {
     }
 
     pub(super) fn run(&mut self) -> ControlFlow<End> {
-        if self.visited.len() == 0 {
+        if !self.has_begun() {
             return ControlFlow::Break(End::Limit(Limit::States(0)));
         }
         self.judge(&[0; SHARDS])?;

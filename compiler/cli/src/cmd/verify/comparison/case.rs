@@ -3,7 +3,6 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use clap::Parser;
 use evc_check::{Choice, Keeping, Lie, Network, Stops};
 use evc_deployment::Deployment;
 use evc_driver::{Analysis, Disk};
@@ -11,31 +10,23 @@ use evc_interp::Message;
 use evc_prove::{Program, Solver, Task, Verdict, prove};
 use evc_random::Protocol;
 use evc_reference::{Claim, Reference};
-use evc_runtime::Loc;
 use evc_runtime::rng::Rng;
-use evc_verify::{Bounds, End, Environment, Findings, Length, Status};
+use evc_verify::{Bounds, End, Environment, Findings, Length, Scope, Status};
 
-use super::super::Arguments;
 use super::super::claims::{find, reference};
+use super::super::line::Line;
+use super::super::progress::Watch;
 use super::oracle::{Runs, Witness, random_traces};
 use super::translation;
-use crate::deployment::{deploy, lower};
+use crate::deployment::lower;
 use crate::failure::{Failure, Outcome};
-use crate::output::{self, Output};
+use crate::output::Output;
 
 /// The limits of a search, so that each protocol takes little time.
 const LIMITS: [&str; 4] = ["--max-states", "1000", "--memory", "16"];
 
 /// The options of a search with reductions, whose analysis of single processes is short.
 pub const REDUCED: &[&str] = &["--local", "300"];
-
-#[derive(Parser)]
-struct Line {
-    #[command(flatten)]
-    output: output::Options,
-    #[command(flatten)]
-    arguments: Arguments,
-}
 
 /// A protocol and its files.
 pub struct Case {
@@ -224,28 +215,29 @@ impl Case {
     }
 
     fn deploy(&self) -> Outcome<Deployed<'_>> {
-        let line = Line::parse_from(self.command(&[]));
-        let output = Output::new(&line.output);
+        let Line { output, .. } = Line::of(self.command(&[]).into_iter().skip(1));
+        let Scope { deployment, bounds, .. } = self.scope(&[])?;
+        Ok(Deployed { case: self, reference: reference(&deployment)?, deployment, bounds, output })
+    }
+
+    /// The scope of `evc verify` with further options.
+    fn scope(&self, more: &[&str]) -> Outcome<Scope> {
+        let Line { output, arguments } = Line::of(self.command(more).into_iter().skip(1));
         let analysis = evc_driver::analyse(&Disk, &self.folder.join("f.evml").to_string_lossy());
         let analysis = analysis.expect("the file is there");
         assert!(analysis.is_sound(), "{:?}", analysis.diagnostics);
-        let mut deployment = deploy(analysis, &self.folder.join("f.toml"), &output)?;
-        line.arguments.allow_failures(&mut deployment)?;
-        if let Some(liar) = &line.arguments.byzantine {
-            deployment = deployment.with_liars(&[Loc::lookup(liar).expect("it is a node")]);
-        }
-        let bounds = line.arguments.watch(&deployment)?.bounds;
-        Ok(Deployed { case: self, reference: reference(&deployment)?, deployment, bounds, output })
+        let (scope, _) = arguments.scope(analysis, &self.folder.join("f.toml"), &output)?;
+        Ok(scope.cases().next().expect("there is a set of liars"))
     }
 }
 
 impl Deployed<'_> {
     /// The findings of `evc verify` with further options.
     fn search(&self, claims: &[Claim], more: &[&str]) -> Compared<Findings> {
-        let Line { arguments, .. } = Line::parse_from(self.case.command(more));
-        let watch = arguments.watch(&self.deployment).map_err(told)?;
-        let found =
-            find(&self.deployment, &self.reference, claims, &watch, arguments.engine, &self.output);
+        let scope = self.case.scope(more).map_err(told)?;
+        let watch = Watch::new(&scope.bounds, false);
+        let engine = super::super::Engine::Interp;
+        let found = find(&scope, &self.reference, claims, &watch, engine, &self.output);
         let (findings, _) = found.map_err(told)?;
         if let Some(Err(miscompilation)) = &findings.confirmation {
             return Err(format!("with {more:?}: {miscompilation}"));
