@@ -83,6 +83,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "evc-deployment",
             "evc-check",
             "evc-liars",
+            "evc-config",
             "evc-runtime",
             "evc-net",
         ],

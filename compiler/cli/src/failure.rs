@@ -25,6 +25,15 @@ pub enum Failure {
 }
 
 impl Failure {
+    /// The exit status.
+    pub fn status(&self) -> u8 {
+        match self {
+            Self::Reported | Self::Input(_) => 1,
+            Self::Environment(_) => 2,
+            Self::Incomplete => 3,
+        }
+    }
+
     /// Adds a hint.
     pub fn help(mut self, help: impl Display) -> Self {
         if let Self::Input(reason) | Self::Environment(reason) = &mut self {
@@ -50,6 +59,7 @@ impl From<VerifyError> for Failure {
                 let help = "`evc verify --agree` shows the run in which they differ";
                 input(difference).help(help)
             }
+            VerifyError::Conflict(conflict) => environment(conflict),
             error => input(error),
         }
     }

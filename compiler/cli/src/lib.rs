@@ -5,6 +5,7 @@
 //! about a specification are printed to standard error in the format of `--message-format`, with
 //! exit status 1. Errors of files, ports and tools have status 2, an incomplete search status 3.
 
+mod answer;
 mod chart_file;
 mod cmd;
 mod conformance;
@@ -124,17 +125,9 @@ fn run() -> ExitCode {
         Command::Lsp(arguments) => cmd::lsp::run(&arguments),
         Command::Completions(arguments) => cmd::completions::run(&arguments, Arguments::command()),
     };
-    match result {
-        Ok(()) => ExitCode::SUCCESS,
-        Err(Failure::Reported) => ExitCode::from(1),
-        Err(Failure::Incomplete) => ExitCode::from(3),
-        Err(Failure::Input(reason)) => {
-            failure::tell(reason.as_ref());
-            ExitCode::from(1)
-        }
-        Err(Failure::Environment(reason)) => {
-            failure::tell(reason.as_ref());
-            ExitCode::from(2)
-        }
+    let Err(failure) = result else { return ExitCode::SUCCESS };
+    if let Failure::Input(reason) | Failure::Environment(reason) = &failure {
+        failure::tell(reason.as_ref());
     }
+    ExitCode::from(failure.status())
 }

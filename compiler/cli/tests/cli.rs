@@ -12,6 +12,8 @@ mod automata;
 mod browser;
 #[path = "cli/byzantine.rs"]
 mod byzantine;
+#[path = "cli/cases.rs"]
+mod cases;
 #[path = "cli/chain.rs"]
 mod chain;
 #[path = "cli/claims.rs"]

@@ -13,6 +13,8 @@ pub struct Bounds {
     pub network: Network,
     /// The maximum number of visited states.
     pub states_max: Option<u64>,
+    /// The same for a search that follows causes or forgets, and so has no reductions.
+    pub unreduced_states_max: u64,
     /// The maximum number of choices in a run.
     pub depth_max: Option<u32>,
     /// The maximum number of local transitions that are computed before the search, if the user
@@ -20,6 +22,8 @@ pub struct Bounds {
     pub local_max: Option<u64>,
     /// The maximum memory.
     pub memory_max_bytes: u64,
+    /// The maximum time, which the supervisor enforces.
+    pub seconds_max: Option<u64>,
     /// Where visited states go if memory runs out.
     pub disk: Option<Arc<dyn Disk>>,
     /// The number of threads.
@@ -36,6 +40,14 @@ pub struct Bounds {
     pub keeping: Keeping,
     /// The order of the search with the seed of its random choices; `None` for breadth first.
     pub route: Option<(Strategy, u64)>,
+    /// The number of random runs against which verdicts are checked.
+    pub runs: u32,
+    /// The maximum number of instances of a claim.
+    pub instances_max: usize,
+    /// The distance from the latest round beyond which a search that forgets counts rounds as old.
+    pub lag: u32,
+    /// How often liars get new values after trials, and how often after whole searches.
+    pub new_lies_max: usize,
     /// The maximum number of bodies that liars try for each header.
     pub bodies: usize,
     /// The messages that liars send, if there are any and this is known.
@@ -76,4 +88,9 @@ pub enum ReductionKind {
     Order,
     /// Interchangeable locations.
     Symmetry,
+}
+
+impl ReductionKind {
+    /// All reductions.
+    pub const ALL: [Self; 4] = [Self::Proof, Self::Alike, Self::Order, Self::Symmetry];
 }

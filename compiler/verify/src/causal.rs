@@ -26,9 +26,6 @@ use crate::round::Round;
 use crate::supervisor::Meter;
 use crate::task::{Observable, Task};
 
-/// The maximum number of states, unless the user sets another one.
-const STATES_MAX: u64 = 300_000;
-
 /// The number of states between two progress reports.
 const PROGRESS_STATES: usize = 256;
 
@@ -138,7 +135,7 @@ impl Search<'_> {
 
     /// Reports the progress, given the numbers of known and of visited states. Fails at a limit.
     fn poll(&self, meter: &mut dyn Meter, known: usize, visited: usize) -> Result<(), Refused> {
-        let states_max = self.task.bounds.states_max.unwrap_or(STATES_MAX);
+        let states_max = self.task.bounds.unreduced_states_max;
         let progress = Progress {
             states: known as u64,
             transitions: self.coverage.transitions,

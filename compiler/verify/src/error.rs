@@ -17,9 +17,44 @@ pub enum VerifyError {
     /// Generated Rust and the interpreter behave differently.
     #[error("{0}")]
     Difference(String),
+    /// Settings exclude each other.
+    #[error(transparent)]
+    Conflict(#[from] Conflict),
     /// Any other reason, as text.
     #[error("{0}")]
     Other(String),
+}
+
+/// Settings whose runs no search covers together.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Conflict {
+    /// Timed delays, and nodes that crash or stop.
+    #[error(
+        "`--delays timed` cannot be combined with `--crashes` or `--stops`: nodes crash at any \
+         time, but timed delays do not cover every time"
+    )]
+    TimedCrashes,
+    /// Timed delays and actions.
+    #[error(
+        "`--delays timed` cannot be combined with actions: they happen at any time, but timed \
+         delays do not cover every time"
+    )]
+    TimedActions,
+    /// Timed delays and liars.
+    #[error(
+        "`--delays timed` cannot be combined with `--byzantine`: liars lie at any time, but timed \
+         delays do not cover every time"
+    )]
+    TimedLiars,
+    /// Timed delays and an upgrade.
+    #[error(
+        "`--delays timed` cannot be combined with `--from`: nodes are upgraded at any time, but \
+         timed delays do not cover every time"
+    )]
+    TimedUpgrade,
+    /// Liars and an upgrade.
+    #[error("`byzantine` in the configuration cannot be combined with `--from`")]
+    UpgradeWithLiars,
 }
 
 /// The result of a verification step.

@@ -11,6 +11,7 @@ use evc_runtime::Fault;
 
 use crate::confirmation::Confirmed;
 use crate::counterexample::Found;
+use crate::first_limit::FirstLimit;
 use crate::lockstep::Miscompilation;
 use crate::observations::Occurring;
 use crate::round::Reason;
@@ -117,7 +118,7 @@ pub(crate) struct Searched {
 /// The role of a search, with its additions to a report.
 #[derive(Default)]
 pub(crate) enum Role {
-    /// Nothing: its limit only concerns its claims.
+    /// Nothing.
     #[default]
     Aside,
     /// It visits the states for a refinement, and says whether that shows that no step faults.
@@ -186,8 +187,8 @@ pub struct Findings {
     pub found: Option<Found>,
     /// Whether `found` is a random run that contradicts a claim verified by a search.
     pub is_contradicted: bool,
-    /// The limit that made a search incomplete, if any, with the coverage at that point.
-    pub limit: Option<(Limit, Coverage)>,
+    /// The limit that made a search incomplete, if any.
+    pub(crate) limit: FirstLimit,
     /// The parts that grow in long runs, if the system was too large for the limits: a sentence for
     /// each part.
     pub growth: Vec<String>,
@@ -243,7 +244,7 @@ impl Findings {
                 Judgement { claim, status, environment };
         }
         self.found = found;
-        let limit = limit.map(|limit| (limit, coverage));
+        self.limit.hit(limit, coverage);
         match role {
             Role::Aside => {}
             Role::Refinement { is_free_of_faults } => {
@@ -258,11 +259,9 @@ impl Findings {
                 }
                 self.remarks = remarks;
                 self.faults = environment;
-                self.limit = limit;
             }
             Role::Forgetting { tested_round } => {
                 self.liveness_coverage = Some(coverage);
-                self.limit = limit;
                 self.tested_round = tested_round;
             }
             Role::Liveness => {
@@ -270,7 +269,6 @@ impl Findings {
                     .liveness_coverage
                     .filter(|known| known.states > coverage.states)
                     .or(Some(coverage));
-                self.limit = self.limit.or(limit);
             }
         }
     }
@@ -317,16 +315,19 @@ impl Findings {
 
     /// Whether the verdicts so far depend on time passing in every run.
     pub(crate) fn needs_time(&self) -> bool {
-        let mut all =
-            self.claims.iter().map(|judgement| judgement.environment).chain([self.faults]);
-        self.limit.is_none() && all.any(|environment| environment != Environment::AnyNetwork)
+        let shown = self.claims.iter().filter(|judgement| judgement.status < Status::Covered);
+        let faults = self.limit.is_none().then_some(self.faults);
+        let mut all = shown.map(|judgement| judgement.environment).chain(faults);
+        all.any(|environment| environment != Environment::AnyNetwork)
     }
 
     /// Takes back the verdicts that need every run, if `reason` says why the searches have missed
     /// some runs.
     pub(crate) fn miss(&mut self, reason: Option<Limit>) {
-        let Some(limit) = reason else { return };
-        self.limit = Some((limit, self.liveness_coverage.unwrap_or(self.coverage)));
+        if reason.is_none() {
+            return;
+        }
+        self.limit.hit(reason, self.liveness_coverage.unwrap_or(self.coverage));
         for judgement in self
             .claims
             .iter_mut()
@@ -351,7 +352,7 @@ impl Findings {
     /// The overall result: no stronger than the verdict on the weakest claim.
     pub fn conclusion(&self) -> Conclusion {
         let weakest = self.claims.iter().map(|judgement| &judgement.status).max();
-        match (weakest, self.limit) {
+        match (weakest, self.limit.get()) {
             _ if matches!(self.confirmation, Some(Err(_))) => Conclusion::Miscompiled,
             _ if self.found.is_some() => Conclusion::Violated,
             (_, Some((limit, coverage))) => Conclusion::Cut(limit, coverage),

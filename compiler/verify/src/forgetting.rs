@@ -31,9 +31,6 @@ use view::{Moment, NO_ROUND, View, Views};
 
 mod view;
 
-/// The maximum number of states, unless the user sets another one.
-const STATES_MAX: u64 = 300_000;
-
 /// The number of states between two progress reports.
 const PROGRESS_STATES: usize = 64;
 
@@ -204,7 +201,7 @@ impl Stepper<'_> {
 
     /// The limit that ends the search after `explored` states, if any.
     fn limit(&self, graph: &Graph, explored: usize, meter: &mut dyn Meter) -> Option<Limit> {
-        let states_max = self.task.bounds.states_max.unwrap_or(STATES_MAX);
+        let states_max = self.task.bounds.unreduced_states_max;
         let progress = Progress {
             states: graph.moments.len() as u64,
             transitions: graph.coverage.transitions,

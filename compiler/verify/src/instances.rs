@@ -20,9 +20,6 @@ use crate::findings::{Environment, Findings, Judgement, Status};
 use crate::observations::Occurring;
 use crate::task::Task;
 
-/// The maximum number of instances of a claim.
-const INSTANCES_MAX: usize = 64;
-
 /// The claims of a verification, and those that the rounds judge instead.
 pub(crate) struct Instances {
     claims: Vec<(Claim, Arguments)>,
@@ -94,6 +91,7 @@ impl Instances {
             let datum = reference.produced(*class, value);
             datum.iter().for_each(|datum| universe.add(reference, *class, datum));
         }
+        let most = whole.bounds.instances_max;
         let candidates = |(claim, arguments): &(Claim, Arguments)| {
             if self.faulty.contains(claim) {
                 return Err(Refused::new(
@@ -106,9 +104,9 @@ impl Instances {
                 .iter()
                 .fold(1, |count: usize, values| count.saturating_mul(values.len()))
             {
-                ..=INSTANCES_MAX => Ok(candidates),
+                count if count <= most => Ok(candidates),
                 count => Err(Refused::new(format!(
-                    "it has {count} instances to check, and at most {INSTANCES_MAX} are checked"
+                    "it has {count} instances to check, and at most {most} are checked"
                 ))),
             }
         };

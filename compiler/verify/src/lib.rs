@@ -5,6 +5,8 @@
 //! definition of the language. This crate does no I/O and has no clock: the caller implements
 //! [`Supervisor`], which receives the progress and ends searches that take too long.
 //!
+//! `settings` resolves options and configuration into a [`Scope`], which says what verdicts cover.
+//!
 //! `plan` has the only loop. It takes one `round` after the other, and `findings` turns their
 //! evidence into verdicts. Each kind of round has a module:
 //!
@@ -69,6 +71,7 @@ mod distributed;
 mod error;
 mod fairness;
 mod findings;
+mod first_limit;
 mod forgetting;
 mod growth;
 mod history;
@@ -89,7 +92,9 @@ mod refinement;
 mod replay;
 mod round;
 mod safety;
+mod scope;
 mod sent;
+mod settings;
 mod supervisor;
 mod symmetry_report;
 mod system;
@@ -100,7 +105,7 @@ pub use bounds::{Bounds, ReductionKind};
 pub use built::{Exercised, confirm_built};
 pub use confirmation::Confirmed;
 pub use counterexample::{End, Found, Length};
-pub use error::{Outcome, VerifyError};
+pub use error::{Conflict, Outcome, VerifyError};
 pub use evc_liars::Lying;
 pub use fairness::is_due;
 pub use findings::{Conclusion, Environment, Findings, Judgement, Status};
@@ -110,6 +115,8 @@ pub use process::{DifferentialProcess, EnginePair, Unhandled};
 pub use reach::{NoGoal, never};
 pub use replay::Replayed;
 pub use round::Round;
+pub use scope::Scope;
+pub use settings::{Resources, Settings};
 pub use supervisor::{Meter, Supervisor};
 pub use symmetry_report::listed;
 pub use system::Setup;

@@ -21,6 +21,7 @@ use crate::observations::Occurring;
 use crate::refinement::Refinement;
 use crate::round::{Method, Question, Reason, Round};
 use crate::safety::Safety;
+use crate::scope::Scope;
 use crate::supervisor::Meter;
 use crate::task::{Engines, Task, observation};
 use crate::{causal, convergence, forgetting, liveness, random_runs};
@@ -33,30 +34,32 @@ const TRIAL_WITH_LIARS: u64 = 100_000;
 /// exploring large processes alone.
 const TRIAL_OF_REFINEMENT: u64 = 10_000;
 
-/// How often liars get new values after trials, and how often after whole searches.
-const NEW_LIES_MAX: usize = 3;
-
 /// How often a search in transactions is corrected before it gives way to one in single steps.
 const MISLED_MAX: usize = 8;
 
 /// Why refinements and convergences are not judged with `[verify.forget]`.
 const NEEDS_WHOLE_STATES: &str = "it needs whole states, and `[verify.forget]` forgets a part";
 
-/// Searches for runs that violate claims of a deployment. Also returns its compiled program.
+/// Searches for runs that violate claims in a scope. Also returns the compiled program.
 ///
 /// # Errors
 /// If no result is possible, for a reason that the user can correct.
+///
+/// # Panics
+/// If the scope has liars, and is not one of [`Scope::cases`].
 pub fn verify(
     engines: &Engines<'_>,
-    deployment: &Deployment,
+    scope: &Scope,
     reference: &Reference,
     claims: &[Claim],
 ) -> Outcome<(Findings, Program)> {
+    assert!(scope.is_case(), "a search has one set of liars");
+    let deployment = &scope.deployment;
+    let upgrade = scope.upgrade.as_ref();
     let system = evc_analysis::lower(&deployment.analysis).map_err(VerifyError::NotLowered)?;
     reference.at_ease(|reference| {
-        let whole = Task::new(engines, deployment.clone(), reference.clone(), &system)?;
-        let obstacle =
-            |claim| engines.upgrade.and_then(|upgrade| upgrade.obstacle(reference, claim));
+        let whole = Task::new(engines, scope, reference.clone(), &system)?;
+        let obstacle = |claim| upgrade.and_then(|upgrade| upgrade.obstacle(reference, claim));
         let judged: Vec<Claim> =
             claims.iter().copied().filter(|it| obstacle(*it).is_none()).collect();
         let liars =
@@ -74,7 +77,7 @@ pub fn verify(
         }
         plan.confirm()?;
         plan.explain_limit(&mut *meter)?;
-        if let Some(reason) = engines.upgrade.and_then(|upgrade| upgrade.doubted()) {
+        if let Some(reason) = upgrade.and_then(|upgrade| upgrade.doubted()) {
             plan.findings.withdraw(&reason);
         }
         for (place, claim) in claims.iter().enumerate() {
@@ -380,7 +383,8 @@ impl<'a> Plan<'a> {
         let is_over = self.findings.found.is_some()
             || self.findings.limit.is_some()
             || self.whole.supervisor.is_over();
-        let is_new = liars.hear(&self.occurring.messages, !is_over && *count < NEW_LIES_MAX)?;
+        let is_due = !is_over && *count < self.whole.bounds.new_lies_max;
+        let is_new = liars.hear(&self.occurring.messages, is_due)?;
         *count += usize::from(is_new);
         Ok(is_new)
     }

@@ -18,9 +18,6 @@ use crate::replay::Stage;
 use crate::system::Setup;
 use crate::task::Task;
 
-/// The number of random runs.
-const RUNS: u64 = 50;
-
 /// The least and the greatest limit for the number of choices in a run.
 const LENGTHS: RangeInclusive<u64> = 4..=200;
 
@@ -48,7 +45,7 @@ pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
         findings.claims.iter().all(|judgement| judgement.environment == Environment::AnyNetwork);
     let mut work = 0;
     let mut made = 0;
-    for seed in 0..RUNS {
+    for seed in 0..u64::from(task.bounds.runs) {
         if task.supervisor.is_over() {
             break;
         }

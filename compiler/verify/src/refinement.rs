@@ -139,7 +139,7 @@ impl Refinement {
                 return Ok(Ending::Again(Reason::NoTransactions));
             }
             Verdict::Incomplete(limit) | Verdict::Unshown(_, limit) => {
-                searched.limit = Some(limit);
+                searched.limit = Some(meter.reason(limit));
                 Evidence::Unknown(Refused::new("a limit ended its search"))
             }
             Verdict::Violated(run) => {

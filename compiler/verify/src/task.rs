@@ -26,6 +26,7 @@ use crate::ledger::Ledger;
 use crate::memory::Memory;
 use crate::observations::{Observations, told};
 use crate::process::{DifferentialProcess, EnginePair, Unhandled};
+use crate::scope::Scope;
 use crate::supervisor::{Meter, Supervisor};
 use crate::system::{Setup, Upgrading};
 use crate::upgrade::{Alone, Shadow, Upgrade};
@@ -33,11 +34,9 @@ use crate::upgrade::{Alone, Shadow, Upgrade};
 /// Why liveness properties cannot be judged with `[verify.only]`.
 const CUT_SHORT: &str = "it is a liveness property, and `[verify.only]` cuts runs short";
 
-/// The settings of a verification: bounds, supervisor and engines.
+/// The supervisor of a verification, and the engines that step its processes.
 #[derive(Clone, Copy)]
 pub struct Engines<'a> {
-    /// The bounds of the searches.
-    pub bounds: &'a Bounds,
     /// Receives the progress, and may end searches.
     pub supervisor: &'a dyn Supervisor,
     /// The program generated from the specification, if its processes are to be stepped together
@@ -45,8 +44,6 @@ pub struct Engines<'a> {
     pub generated: Option<&'a Remote>,
     /// The treatment of messages that no process handles.
     pub unhandled: Unhandled,
-    /// The upgrade that the nodes go through, if any.
-    pub upgrade: Option<&'a Arc<Upgrade>>,
 }
 
 /// The verification of a deployment.
@@ -89,10 +86,10 @@ pub(crate) struct Observable {
 }
 
 impl<'a> Task<'a> {
-    /// The verification of a deployment with that lowered specification.
+    /// The verification of a scope with that lowered specification.
     pub(crate) fn new(
         engines: &Engines<'a>,
-        deployment: Deployment,
+        Scope { deployment, bounds, upgrade, .. }: &'a Scope,
         reference: Reference,
         system: &evc_ir::System,
     ) -> Outcome<Self> {
@@ -102,13 +99,13 @@ impl<'a> Task<'a> {
             properties: deployment.analysis.hir.properties.len(),
             observes_whole_values: false,
             recordings: Arc::default(),
-            deployment,
+            deployment: deployment.clone(),
             reference,
-            bounds: engines.bounds.clone(),
+            bounds: bounds.clone(),
             supervisor: engines.supervisor,
             generated: engines.generated,
             unhandled: engines.unhandled,
-            upgrade: engines.upgrade,
+            upgrade: upgrade.as_ref(),
         })
     }
 

@@ -9,7 +9,8 @@ use serde::Deserialize;
 
 use super::sim::Survey;
 use super::verify::Tally;
-use crate::failure::{Failure, Outcome, environment, input, write};
+use crate::answer::Answer;
+use crate::failure::{Outcome, environment, input, write};
 use crate::output::print;
 use crate::overwrite::Inputs;
 use crate::part::{Counterexample, FORMAT, REPORT_START, Report};
@@ -60,7 +61,8 @@ struct Placed {
     report: Report<Results>,
 }
 
-/// Prints the sum of the results. Without a violation, it is incomplete if a part is missing.
+/// Prints the sum of the results. Without a violation, it is incomplete if a part is missing or a
+/// claim was not evaluated.
 pub fn run(arguments: &Arguments) -> Outcome {
     Inputs::default().and(&arguments.files).protect(&arguments.trace)?;
     let all = read(&arguments.files)?;
@@ -83,7 +85,11 @@ pub fn run(arguments: &Arguments) -> Outcome {
     let is_complete = match &sum {
         Results::Runs(survey) => {
             text += &survey.text();
-            missing.is_empty()
+            let is_evaluated = survey.is_evaluated();
+            if !is_evaluated && survey.worst.is_none() {
+                text += "incomplete: some claims were not evaluated in some runs\n";
+            }
+            is_evaluated && missing.is_empty()
         }
         Results::Search(tally) => {
             text += &tally.text();
@@ -95,12 +101,15 @@ pub fn run(arguments: &Arguments) -> Outcome {
         text += &format!("missing parts: {}{more}\n", missing.join(", "));
     }
     print(&text)?;
-    match (sum.worst(), &arguments.trace) {
-        (Some(worst), Some(path)) => write(path, &worst.trace).and(Err(Failure::Reported)),
-        (Some(_), None) => Err(Failure::Reported),
-        (None, _) if is_complete => Ok(()),
-        (None, _) => Err(Failure::Incomplete),
+    if let (Some(worst), Some(path)) = (sum.worst(), &arguments.trace) {
+        write(path, &worst.trace)?;
     }
+    let answer = match sum.worst() {
+        Some(_) => Answer::No,
+        None if is_complete => Answer::Yes,
+        None => Answer::Unknown,
+    };
+    answer.outcome()
 }
 
 /// The reports in some files, whose other lines are ignored.

@@ -1,23 +1,21 @@
 //! `evc verify`
 
-use std::collections::BTreeSet;
 use std::num::NonZeroUsize;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use clap::{Parser, ValueEnum};
-use evc_base::Span;
-use evc_check::{Coverage, Delays, Faults, Keeping, Links, Network, Stops, Strategy};
-use evc_config::{Byzantine, Failures, Verify};
-use evc_deployment::{Deployment, Quota};
+use clap::ValueEnum;
+use evc_base::{FileId, Span};
+use evc_check::{Coverage, Delays, Disk, Keeping, Network, Strategy};
+use evc_config::{Byzantine, Failures};
 use evc_driver::Analysis;
 use evc_reference::Claim;
-use evc_runtime::sim::Recovery;
-use evc_verify::{Bounds, ReductionKind};
+use evc_verify::{ReductionKind, Resources, Scope, Settings};
 
+use crate::answer::Answer;
 use crate::deployment::{analyse, deploy};
 use crate::discovery::{self, Pair};
-use crate::failure::{Failure, Outcome, environment};
+use crate::failure::{Outcome, environment};
 use crate::failure_options::FailureOptions;
 use crate::output::{Output, print};
 use crate::overwrite::Inputs;
@@ -32,6 +30,8 @@ mod disk;
 mod emitted;
 mod explore;
 mod limits;
+#[cfg(test)]
+mod line;
 mod memory;
 mod output;
 mod progress;
@@ -41,7 +41,8 @@ mod tally;
 mod tests;
 mod upgrade;
 
-use limits::{Forced, Limits};
+use limits::Forced;
+use output::Files;
 use progress::Watch;
 pub use tally::Tally;
 
@@ -153,6 +154,10 @@ pub struct Arguments {
     /// Disable one reduction; repeatable
     #[arg(long, value_name = "REASON")]
     without: Vec<Shortcut>,
+    /// After the search, let the definition of the language judge each claim on N random runs
+    /// [default: 50]
+    #[arg(long, value_name = "N")]
+    runs: Option<u32>,
     /// The engine that steps the processes
     #[arg(long, value_enum, default_value = "interp")]
     engine: Engine,
@@ -205,10 +210,7 @@ pub struct Arguments {
 const EXPLORED_MAX: u64 = 100_000;
 
 /// The limit for the states of a search that the user has not asked for.
-const FEW_STATES: &str = "20000";
-
-/// The default number of bodies that liars try for each header.
-const BODIES_MAX: u32 = 1_000;
+const FEW_STATES: u64 = 20_000;
 
 /// The meaning of delays.
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -269,7 +271,7 @@ enum Promises {
 /// Verifies the requested specifications, and prints the results.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     arguments.check_part()?;
-    let mut worst = Ok(());
+    let mut worst = Answer::Yes;
     let tasks = discovery::to_verify(&arguments.path, arguments.config.as_deref())?;
     for (at, Pair { specification: file, configuration: config }) in tasks.iter().enumerate() {
         if arguments.config.is_none() {
@@ -282,29 +284,19 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         let inputs = Inputs::of(&analysis).and(configurations).and(&arguments.from);
         inputs
             .protect(arguments.trace.iter().chain(&arguments.chart).chain(&arguments.emit_test))?;
-        let mut deployment = deploy(analysis, config, output)?;
-        arguments.allow_failures(&mut deployment)?;
-        let goal = self::reach::goal(&mut deployment.analysis.hir, arguments.reach.as_deref())?;
-        let mut watch = arguments.watch(&deployment)?;
-        watch.upgrade =
-            upgrade::prepare(arguments, &mut deployment, config, &watch.bounds, output)?;
-        let is_wrong = !matches!(worst, Ok(()) | Err(Failure::Incomplete));
+        let (scope, goal) = arguments.scope(analysis, config, output)?;
+        let watch = Watch::new(&scope.bounds, arguments.progress);
         let others = tasks.iter().skip(at + 1).map(|task| task.configuration.clone()).collect();
-        let rest = Rest { network: watch.bounds.network, others, is_wrong };
+        let rest = Rest { network: scope.bounds.network, others, worst };
         watch.limits.enforce(move |forced| rest.give_up(forced));
-        let outcome = match arguments.agree {
-            true => agreement::agree(&deployment, &watch, arguments, output),
-            false => arguments.verify(&deployment, &watch, goal, output),
+        let answer = match arguments.agree {
+            true => agreement::agree(&scope, &watch, arguments, output),
+            false => claims::verify(&scope, &watch, arguments, goal, output),
         };
         watch.limits.end();
-        worst = match (worst, outcome) {
-            (Ok(()), outcome) => outcome,
-            (Err(Failure::Incomplete), Err(failure)) => Err(failure),
-            (worst, Ok(()) | Err(Failure::Reported | Failure::Incomplete)) => worst,
-            (_, Err(failure)) => return Err(failure),
-        };
+        worst = worst.max(answer?);
     }
-    worst
+    worst.outcome()
 }
 
 /// Searches a few states for a run that violates one of some claims, and prints it if there is one.
@@ -314,16 +306,20 @@ pub fn look_for_violation(
     names: &[String],
     output: &Output,
 ) -> Outcome {
-    #[derive(Parser)]
-    struct Line {
-        #[command(flatten)]
-        arguments: Arguments,
+    let byzantine = Some(Byzantine::Any(0));
+    let settings = Settings { states_max: Some(FEW_STATES), byzantine, ..Settings::default() };
+    let scope = settings.resolve(deploy(analysis, config, output)?, resources(None, None))?;
+    claims::look_for_violation(&scope, names, output)
+}
+
+/// The resources of this machine. Without a number of threads, there is one for each core.
+fn resources(threads: Option<NonZeroUsize>, disk: Option<Arc<dyn Disk>>) -> Resources {
+    let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
+    Resources {
+        threads: threads.unwrap_or_else(cores).get(),
+        memory: |asked| asked.map_or_else(memory::affordable, memory::granted),
+        disk,
     }
-    let Line { arguments } = Line::parse_from(["evc", "SPEC", "--max-states", FEW_STATES]);
-    let mut deployment = deploy(analysis, config, output)?;
-    arguments.allow_failures(&mut deployment)?;
-    let watch = arguments.watch(&deployment)?;
-    claims::look_for_violation(&deployment, &watch, &arguments, names, output)
 }
 
 /// The context of a search that may have to be ended together with the program.
@@ -331,8 +327,8 @@ struct Rest {
     network: Network,
     /// The remaining configurations.
     others: Vec<PathBuf>,
-    /// Whether a previous configuration had a violation or an error.
-    is_wrong: bool,
+    /// The answer for the previous configurations.
+    worst: Answer,
 }
 
 impl Rest {
@@ -346,54 +342,25 @@ impl Rest {
         let text: String = suspect.into_iter().chain(others).collect();
         // The program ends even if printing fails.
         let _ = print(&(text + &covered::incomplete(limit, &coverage, self.network)));
-        std::process::exit(if self.is_wrong { 1 } else { 3 });
+        std::process::exit(self.worst.max(Answer::Unknown).status().into());
     }
 }
 
 impl Arguments {
-    /// Sets the failures of a deployment: options take precedence over `[verify]`, and `[verify]`
-    /// over `[environment]`.
-    fn allow_failures(&self, deployment: &mut Deployment) -> Outcome {
-        let options = Failures { drop: self.drop, dup: self.dup, ..self.failures.failures() };
-        Ok(deployment.allow(options.or(&deployment.configuration.verify.failures))?)
-    }
-
-    /// Searches for violations, for each set of liars that is to be tried, until there is one.
-    fn verify(
+    /// The scope of the options with a configuration, and the claim that stands for `--reach`.
+    fn scope(
         &self,
-        deployment: &Deployment,
-        watch: &Watch,
-        goal: Option<Claim>,
+        analysis: Analysis,
+        config: &Path,
         output: &Output,
-    ) -> Outcome {
-        let said = self.byzantine.as_deref().map(|text| {
-            let nowhere = Span::new(deployment.configuration.file, 0, 0);
-            Byzantine::read(text, |_, _| nowhere)
-        });
-        let said = said.or_else(|| deployment.configuration.verify.byzantine.clone());
-        let liars = said.map_or(Ok(vec![Vec::new()]), |said| deployment.liars_of(&said))?;
-        let mut worst = Ok(());
-        let tally = &mut Tally::default();
-        for liars in liars {
-            let outcome = match liars.is_empty() {
-                true => claims::verify(deployment, watch, self, goal, tally, output),
-                false => {
-                    claims::verify(&deployment.with_liars(&liars), watch, self, goal, tally, output)
-                }
-            };
-            match outcome {
-                Ok(()) => {}
-                Err(Failure::Incomplete) => worst = outcome,
-                Err(Failure::Reported) if tally.worst.is_some() => {
-                    worst = outcome;
-                    break;
-                }
-                Err(_) => return outcome,
-            }
-        }
-        tally.is_complete = worst.is_ok();
-        self.part.map_or(Ok(()), |part| part.report(deployment, None, tally))?;
-        worst
+    ) -> Outcome<(Scope, Option<Claim>)> {
+        let mut deployment = deploy(analysis, config, output)?;
+        let goal = reach::goal(&mut deployment.analysis.hir, self.reach.as_deref())?;
+        let resources = resources(self.threads, self.disk.as_deref().map(disk::open).transpose()?);
+        let settings = self.settings(deployment.configuration.file);
+        let mut scope = settings.resolve(deployment, resources)?;
+        upgrade::prepare(self, &mut scope, config, output)?;
+        Ok((scope, goal))
     }
 
     /// Checks that the parts of a search differ.
@@ -410,111 +377,37 @@ impl Arguments {
         self.seed.wrapping_add(self.part.map_or(0, |part| part.index.into()))
     }
 
-    /// The failures of messages and nodes that the configuration allows. Options override it.
-    fn network(&self, deployment: &Deployment) -> Network {
-        let said = &deployment.configuration.verify;
-        let failures = &deployment.environment;
-        let links = if failures.is_ordered { Links::Fifo } else { Links::Unordered };
-        let delays = match self.delays {
-            Some(Timing::Timed) => Delays::Timed,
-            None if said.is_timed => Delays::Timed,
-            Some(Timing::Any) | None => Delays::Any,
-        };
-        let mut crashing =
-            deployment.config.internal().filter(|node| failures.crashes.includes(*node));
-        let all_keep = crashing.all(|node| failures.kept.contains(&node));
-        let recovery = if all_keep { Recovery::Kept } else { Recovery::Fresh };
-        // If neither the order nor the timing of messages matters, a node that crashes and keeps
-        // its state is the same as a slow node.
-        let is_slow = all_keep && (links, delays) == (Links::Unordered, Delays::Any);
-        let lies = count(self.lies, said, "lies").unwrap_or(Network::ANY);
-        let has_liars = !self.agree && (self.byzantine.is_some() || said.byzantine.is_some());
-        // Liars can send again what others have sent, in any order.
-        let is_free = has_liars && lies == Network::ANY;
-        let links = if is_free { Links::Unordered } else { links };
-        Network {
-            links,
-            delays,
-            recovery,
-            drop: failures.drop,
-            duplicate: if is_free { Network::ANY } else { failures.dup },
-            crash: if is_slow { 0 } else { failures.crashes.count },
-            copies: match count(self.copies, said, "copies").filter(|copies| *copies > 0) {
-                _ if is_free => 1,
-                copies => copies.unwrap_or(u32::MAX),
+    /// The settings that the options make. `config` is the file of the configuration.
+    fn settings(&self, config: FileId) -> Settings {
+        let liars = |text| Byzantine::read(text, |_, _| Span::new(config, 0, 0));
+        Settings {
+            failures: Failures { drop: self.drop, dup: self.dup, ..self.failures.failures() },
+            delays: self.delays.map(|timing| match timing {
+                Timing::Any => Delays::Any,
+                Timing::Timed => Delays::Timed,
+            }),
+            copies: self.copies,
+            byzantine: match self.agree {
+                true => Some(Byzantine::Any(0)),
+                false => self.byzantine.as_deref().map(liars),
             },
-            lies,
-            expects: false,
-        }
-    }
-
-    /// Refuses timed delays together with anything that may happen at any time, because they do not
-    /// cover every time.
-    fn check_delays(&self, deployment: &Deployment, network: Network, stops: u32) -> Outcome {
-        let said = &deployment.configuration.verify;
-        if network.delays == Delays::Timed && (network.crash > 0 || stops > 0) {
-            return Err(environment(
-                "`--delays timed` cannot be combined with `--crashes` or `--stops`: nodes crash at \
-                 any time, but timed delays do not cover every time",
-            ));
-        }
-        if network.delays == Delays::Timed && !deployment.analysis.hir.enables.is_empty() {
-            return Err(environment(
-                "`--delays timed` cannot be combined with actions: they happen at any time, but \
-                 timed delays do not cover every time",
-            ));
-        }
-        if network.delays == Delays::Timed && (self.byzantine.is_some() || said.byzantine.is_some())
-        {
-            return Err(environment(
-                "`--delays timed` cannot be combined with `--byzantine`: liars lie at any time, but \
-                 timed delays do not cover every time",
-            ));
-        }
-        Ok(())
-    }
-
-    /// The bounds of the search, according to the configuration. Options override it.
-    fn watch(&self, deployment: &Deployment) -> Outcome<Watch> {
-        let said = &deployment.configuration.verify;
-        let mib = self.memory.or_else(|| said.get("memory"));
-        let memory_max_bytes = match mib {
-            Some(mib) => memory::granted(mib.saturating_mul(1 << 20)),
-            None => memory::affordable(),
-        };
-        let network = self.network(deployment);
-        let drop = network.drop;
-        let Quota { count: stopping, nodes } = deployment.environment.stops.clone();
-        let stops = Stops { count: stopping, nodes };
-        self.check_delays(deployment, network, stops.count)?;
-        let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
-        let bounds = Bounds {
-            threads: self.threads.unwrap_or_else(cores).get(),
-            // If no message waits for another one, losing a message is the same as delaying it
-            // forever, which the search includes anyway.
-            network: Network { drop: if network.waits() { drop } else { 0 }, ..network },
-            states_max: self
-                .max_states
-                .or_else(|| said.get("max-states"))
-                .or(self.explore.map(|_| EXPLORED_MAX)),
-            depth_max: count(self.depth, said, "depth"),
-            local_max: self.local.or_else(|| said.get("local")),
-            memory_max_bytes,
-            disk: self.disk.as_deref().map(disk::open).transpose()?,
-            faults: if self.allow_faults || self.reach.is_some() {
-                Faults::Allowed
-            } else {
-                Faults::Violations
-            },
-            reductions: match self.plain {
-                true => BTreeSet::new(),
-                false => {
-                    let left_out: Vec<_> =
-                        self.without.iter().map(|shortcut| shortcut.reduction()).collect();
-                    let all =
-                        Shortcut::value_variants().iter().map(|shortcut| shortcut.reduction());
-                    all.filter(|reduction| !left_out.contains(reduction)).collect()
-                }
+            lies: self.lies,
+            bodies: self.bodies,
+            lag: None,
+            states_max: self.max_states,
+            states_default: self.explore.map(|_| EXPLORED_MAX),
+            depth_max: self.depth,
+            local_max: self.local,
+            memory_max_mib: self.memory,
+            seconds_max: self.time,
+            allows_faults: self.allow_faults || self.reach.is_some(),
+            keeping: Some(match self.promises {
+                Promises::Always => Keeping::Always,
+                Promises::Possible => Keeping::Possible,
+            }),
+            without: match self.plain {
+                true => ReductionKind::ALL.into(),
+                false => self.without.iter().map(|shortcut| shortcut.reduction()).collect(),
             },
             route: match self.search {
                 Search::Breadth => None,
@@ -522,18 +415,17 @@ impl Arguments {
                 Search::Random => Some((Strategy::Random, self.seed())),
                 Search::Swarm => Some((Strategy::Swarm, self.seed())),
             },
-            drop,
-            stops,
-            keeping: match self.promises {
-                Promises::Always => Keeping::Always,
-                Promises::Possible => Keeping::Possible,
-            },
-            bodies: count(self.bodies, said, "bodies").unwrap_or(BODIES_MAX) as usize,
-            lies: None,
-        };
-        let seconds_max = self.time.or_else(|| said.get("time"));
-        let limits = Arc::new(Limits::new(seconds_max, memory_max_bytes));
-        Ok(Watch { bounds, limits, tells_progress: self.progress, upgrade: None })
+            runs: self.runs,
+        }
+    }
+
+    /// The files that are to get the counterexample.
+    fn files(&self) -> Files<'_> {
+        Files {
+            trace: self.trace.as_deref(),
+            chart: self.chart.as_deref(),
+            test: self.emit_test.as_deref(),
+        }
     }
 }
 
@@ -551,10 +443,4 @@ fn duplicates(text: &str) -> Result<u32, String> {
         "any" => Ok(Network::ANY),
         _ => text.parse().map_err(|_| format!("expected a number up to {} or `any`", u32::MAX)),
     }
-}
-
-/// The value of an option, or else that of the configuration.
-fn count(option: Option<u32>, said: &Verify, key: &str) -> Option<u32> {
-    let fits = |said| u32::try_from(said).expect("a configuration has no greater count");
-    option.or_else(|| said.get(key).map(fits))
 }

@@ -17,9 +17,6 @@ use crate::error::{Outcome, input};
 use crate::process::DifferentialProcess;
 use crate::task::Task;
 
-/// The lag, unless the configuration sets it.
-const LAG: u64 = 1;
-
 /// The latest round of a run in which none has occurred.
 pub(super) const NO_ROUND: i64 = i64::MIN;
 
@@ -60,7 +57,7 @@ impl Views {
             variables: BTreeMap::new(),
             messages: BTreeMap::new(),
             schema: task.plain.schema(),
-            lag: configuration.verify.get("lag").unwrap_or(LAG) as i64,
+            lag: task.bounds.lag.into(),
         };
         let states = initial.processes().flat_map(|(_, process)| process.state());
         let mut variables: Vec<String> = states.map(|(name, _)| name).collect();

@@ -83,6 +83,11 @@ impl Survey {
         self.worst = shorter(self.worst.take(), worst);
     }
 
+    /// Whether each claim has a verdict in each run.
+    pub fn is_evaluated(&self) -> bool {
+        self.counts.iter().all(|count| count.not_evaluated == 0)
+    }
+
     /// Notes on the claims that were vacuous in every run, one per line.
     pub fn notes(&self) -> String {
         let all = self.names.iter().zip(&self.counts);

@@ -4,27 +4,26 @@
 //! `evc build`, uses no reductions, and counts a step that faults in both engines as agreement.
 
 use evc_check::{Faults, Options, Progress, Report, Verdict, Violation};
-use evc_deployment::Deployment;
 use evc_net::remote::Remote;
-use evc_verify::{End, EnginePair, Length, Meter as _, Replayed, Setup, Unhandled};
+use evc_verify::{End, EnginePair, Length, Meter as _, Replayed, Scope, Setup, Unhandled};
 
 use super::Arguments;
 use super::covered::{environment, incomplete};
 use super::output::{Shown, shown};
 use super::progress::{Meter, Watch};
+use crate::answer::Answer;
 use crate::cmd::generated;
 use crate::deployment::lower;
-use crate::failure::{Failure, Outcome, input};
+use crate::failure::{Outcome, input};
 use crate::output::{Output, print};
 
 /// Compares the engines, and shows a shortest run in which they differ.
 pub fn agree(
-    deployment: &Deployment,
+    Scope { deployment, bounds, .. }: &Scope,
     watch: &Watch,
     arguments: &Arguments,
     output: &Output,
-) -> Outcome {
-    let bounds = &watch.bounds;
+) -> Outcome<Answer> {
     let ir = lower(&deployment.analysis, output)?;
     let program = deployment.program(&ir)?;
     let setup = Setup {
@@ -72,22 +71,24 @@ pub fn agree(
             let limit = match verdict {
                 Verdict::Incomplete(limit) => limit,
                 Verdict::Unshown(..) => unreachable!("an unreduced search always has a trace"),
-                Verdict::Verified | Verdict::Violated(_) => return print("identical\n"),
+                Verdict::Verified | Verdict::Violated(_) => {
+                    return print("identical\n").map(|()| Answer::Yes);
+                }
             };
             print(&incomplete(limit, &coverage, bounds.network))?;
-            return Err(Failure::Incomplete);
+            return Ok(Answer::Unknown);
         }
     };
     let Replayed { trace, journal, .. } = setup.replay(&found.choices)?;
     let run = Shown { trace: &trace, journal: &journal, violated: None };
-    let run = shown(deployment, arguments, run, End::Any, Length::Shortest)?;
+    let run = shown(deployment, arguments.files(), run, End::Any, Length::Shortest)?;
     let difference = difference(found.violation);
     print(&format!(
         "{name}: generated Rust and the interpreter differ after agreeing on {transitions} \
          transitions\n\n{run}\nIn the last step of this run, {difference}.\nNo shorter run has a \
          difference.\n\ndifferent\n"
     ))?;
-    Err(Failure::Reported)
+    Ok(Answer::No)
 }
 
 /// How the engines differ in a step.

@@ -1,33 +1,68 @@
 //! Searches for runs that violate the claims of a specification.
 
+use evc_chart::Palette;
 use evc_deployment::Deployment;
 use evc_interp::Program;
 use evc_net::remote::Remote;
 use evc_reference::{Claim, Reference};
-use evc_verify::{Engines, Findings, Unhandled, VerifyError};
+use evc_verify::{Engines, Findings, Scope, Unhandled, VerifyError};
 
+use super::covered::all_liars;
 use super::explore::explore;
-use super::output::Printer;
+use super::output::{Files, Printer};
 use super::progress::Watch;
 use super::tally::Tally;
+use super::upgrade::Versions;
 use super::{Arguments, Engine, reach};
+use crate::answer::Answer;
 use crate::cmd::generated;
 use crate::cmd::sim::verdicts::claims;
 use crate::deployment::lower;
 use crate::failure::{Failure, Outcome, input};
-use crate::interruption;
 use crate::output::{Output, print};
+use crate::{interruption, terminal};
 
-/// Searches for violations, prints the results, and adds them to a tally.
+/// Searches for violations with one set of liars after the other, until a run decides the question.
+/// Prints the results.
 pub fn verify(
-    deployment: &Deployment,
+    scope: &Scope,
+    watch: &Watch,
+    arguments: &Arguments,
+    goal: Option<Claim>,
+    output: &Output,
+) -> Outcome<Answer> {
+    let decisive = if goal.is_some() { Answer::Yes } else { Answer::No };
+    let mut tally = Tally::default();
+    let mut open = Vec::new();
+    let mut last = decisive;
+    for case in scope.cases() {
+        last = verify_case(&case, watch, arguments, goal, &mut tally, output)?;
+        match last {
+            Answer::Unknown => open.extend(case.liars),
+            _ if last == decisive => break,
+            _ => {}
+        }
+    }
+    let answer = if last == decisive || open.is_empty() { last } else { Answer::Unknown };
+    if answer != decisive && scope.liars.len() > 1 {
+        let line = all_liars(answer, scope.liars.len(), &open);
+        print(&format!("\n{}", Palette::led(answer.style(&terminal::output_palette()), &line)))?;
+    }
+    tally.is_complete = answer == Answer::Yes;
+    arguments.part.map_or(Ok(()), |part| part.report(&scope.deployment, None, &tally))?;
+    Ok(answer)
+}
+
+/// Searches for violations with one set of liars, prints the results, and adds them to a tally.
+fn verify_case(
+    scope: &Scope,
     watch: &Watch,
     arguments: &Arguments,
     goal: Option<Claim>,
     tally: &mut Tally,
     output: &Output,
-) -> Outcome {
-    let reference = reference(deployment)?;
+) -> Outcome<Answer> {
+    let reference = reference(&scope.deployment)?;
     let claims = match goal {
         Some(goal) => {
             reach::check(&reference, goal, arguments.reach.as_deref().unwrap_or_default())?;
@@ -35,50 +70,44 @@ pub fn verify(
         }
         None => claims(&reference, &arguments.check)?,
     };
-    let (findings, program) =
-        find(deployment, &reference, &claims, watch, arguments.engine, output)?;
+    let (findings, program) = find(scope, &reference, &claims, watch, arguments.engine, output)?;
     // The search is over, so the limits no longer apply.
     watch.limits.end();
+    let held = arguments.when_upgraded.as_deref();
     let printer = Printer {
-        deployment,
+        scope,
         reference: &reference,
-        bounds: &watch.bounds,
-        upgrade: watch.upgrade.as_deref(),
-        arguments,
+        goal: arguments.reach.as_deref(),
+        versions: arguments.from.as_deref().map(|old| Versions { old, held }),
+        files: arguments.files(),
         output,
     };
-    let outcome = printer.print(&findings);
+    let answer = printer.print(&findings)?;
     tally.add(&findings, arguments.seed());
-    match arguments.explore {
-        Some(port) => {
-            interruption::end_on_signal();
-            explore(&printer, &program, &findings, port)
-        }
-        None => outcome,
+    if let Some(port) = arguments.explore {
+        interruption::end_on_signal();
+        explore(&printer, &program, &findings, port)?;
     }
+    Ok(answer)
 }
 
-/// Searches for violations of the claims with some names, and prints the results only if it finds
-/// one.
-pub fn look_for_violation(
-    deployment: &Deployment,
-    watch: &Watch,
-    arguments: &Arguments,
-    names: &[String],
-    output: &Output,
-) -> Outcome {
-    let reference = reference(deployment)?;
+/// Searches for violations of the claims with some names if no node lies, and prints the results
+/// only if it finds one.
+pub fn look_for_violation(scope: &Scope, names: &[String], output: &Output) -> Outcome {
+    let reference = &reference(&scope.deployment)?;
     let mut claims = reference.claims();
     claims.retain(|claim| names.iter().any(|name| *name == reference.name(*claim)));
-    let (findings, _) = find(deployment, &reference, &claims, watch, arguments.engine, output)?;
+    let watch = &Watch::new(&scope.bounds, false);
+    let (findings, _) = find(scope, reference, &claims, watch, Engine::Interp, output)?;
     watch.limits.end();
     if findings.found.as_ref().is_none_or(|found| found.claim.is_none()) {
         return Ok(());
     }
     print("\n")?;
-    let bounds = &watch.bounds;
-    Printer { deployment, reference: &reference, bounds, upgrade: None, arguments, output }
-        .print(&findings)
+    let files = Files::default();
+    Printer { scope, reference, goal: None, versions: None, files, output }
+        .print(&findings)?
+        .outcome()
 }
 
 /// The evaluator for the claims of a deployment.
@@ -88,23 +117,18 @@ pub fn reference(deployment: &Deployment) -> Outcome<Reference> {
 
 /// Searches for violations.
 pub fn find(
-    deployment: &Deployment,
+    scope: &Scope,
     reference: &Reference,
     claims: &[Claim],
     watch: &Watch,
     engine: Engine,
     output: &Output,
 ) -> Outcome<(Findings, Program)> {
+    let deployment = &scope.deployment;
     let find = |generated: Option<&Remote>| {
         let unhandled = Unhandled::with_claims(!claims.is_empty());
-        let engines = Engines {
-            bounds: &watch.bounds,
-            supervisor: watch,
-            generated,
-            unhandled,
-            upgrade: watch.upgrade.as_ref(),
-        };
-        let found = evc_verify::verify(&engines, deployment, reference, claims);
+        let engines = Engines { supervisor: watch, generated, unhandled };
+        let found = evc_verify::verify(&engines, scope, reference, claims);
         found.map_err(|error| match error {
             VerifyError::NotLowered(found) => {
                 match output.report(&deployment.analysis.sources, &found) {

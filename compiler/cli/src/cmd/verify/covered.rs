@@ -9,6 +9,8 @@ use evc_runtime::Loc;
 use evc_runtime::sim::Recovery;
 use evc_verify::listed;
 
+use crate::answer::Answer;
+
 /// The greatest number of nodes that are named. For more nodes, only their number is printed.
 const NAMED_MAX: usize = 8;
 
@@ -32,6 +34,22 @@ pub fn incomplete(limit: Limit, coverage: &Coverage, network: Network) -> String
     let environment = environment(network);
     let states = counted(*states, "state");
     format!("incomplete: {limit}. Covered {states}{near}, {environment}{rest}\n")
+}
+
+/// The last line for `count` sets of liars, if no run has decided the question. The searches with
+/// the sets `open` had no verdict.
+pub fn all_liars(answer: Answer, count: usize, open: &[Vec<Loc>]) -> String {
+    let all = format!("with each of the {count} sets of liars, as far as its last line says");
+    match (answer, open) {
+        (Answer::Yes, _) => format!("verified: {all}\n"),
+        (Answer::No, _) => format!("unreachable: {all}\n"),
+        (Answer::Unknown, []) => unreachable!("some search had no verdict"),
+        (Answer::Unknown, [first, ..]) => format!(
+            "incomplete: no verdict for {} of the {count} sets of liars, the first being {}\n",
+            open.len(),
+            named(first)
+        ),
+    }
 }
 
 /// Describes the failures that a search has covered.
@@ -232,5 +250,8 @@ pub fn conditions(
             format!("only {nodes} may crash, at most {}", counted(crash, "time"))
         }
     });
-    [ordered, timed, few, lost, duplicated, stopped, crashed].into_iter().flatten().collect()
+    // A crash cuts connections, and only `drop` lets their messages get lost.
+    let kept = (links == Links::Fifo && crash > 0)
+        .then(|| "a crash loses no further message between nodes".to_owned());
+    [ordered, timed, few, lost, duplicated, stopped, crashed, kept].into_iter().flatten().collect()
 }

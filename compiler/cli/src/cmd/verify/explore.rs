@@ -73,13 +73,13 @@ impl<'a> Explorer<'a> {
         // A run that violates a liveness property may depend on lost messages.
         let network = match (&findings.found, findings.liveness_coverage) {
             (Some(found), _) => found.network,
-            (None, Some(_)) => printer.bounds.lossy(),
-            (None, None) => printer.bounds.network,
+            (None, Some(_)) => printer.scope.bounds.lossy(),
+            (None, None) => printer.scope.bounds.network,
         };
         let unhandled = Unhandled::with_claims(!findings.claims.is_empty());
         let lies = findings.lies.as_deref();
         let setup = Setup {
-            deployment: printer.deployment,
+            deployment: &printer.scope.deployment,
             program,
             network,
             unhandled,
@@ -184,7 +184,7 @@ impl<'a> Explorer<'a> {
         };
         let trace = trace.with_cut(self.is_cut(&walk));
         let run = output::Shown { trace: &trace, journal: &journal, violated: None };
-        let drawn = || output::chart(self.printer.deployment, run, End::Any, "chosen");
+        let drawn = || output::chart(self.setup.deployment, run, End::Any, "chosen");
         match request.path.as_str() {
             "/trace" => {
                 let mut answer = page("application/jsonl", trace.to_json_lines());
@@ -195,7 +195,7 @@ impl<'a> Explorer<'a> {
             "/chart" => page("text/html; charset=utf-8", sequence::html(&drawn())),
             _ => {
                 let mut shown = self.shown(&walk);
-                let nodes = self.printer.deployment.config.internal();
+                let nodes = self.setup.deployment.config.internal();
                 let judged = Run::of(&trace)
                     .map(|run| self.judged(&run.among(nodes).with_cut(trace.is_cut())));
                 let more = json!({
@@ -211,7 +211,7 @@ impl<'a> Explorer<'a> {
     /// The page, with the data that all states share.
     fn page(&self) -> String {
         let data = json!({
-            "spec": self.printer.deployment.name(),
+            "spec": self.setup.deployment.name(),
             "verdict": self.verdict,
             "counterexample": self.counterexample,
         });
@@ -296,7 +296,7 @@ impl<'a> Explorer<'a> {
             "run": walk.choices.iter().map(|choice| self.told(choice)).collect::<Vec<_>>(),
             "next": next.collect::<Vec<_>>(),
             "waiting": waiting.collect::<Vec<_>>(),
-            "nodes": self.printer.deployment.config.internal()
+            "nodes": self.setup.deployment.config.internal()
                 .map(|loc| self.node(walk, loc)).collect::<Vec<_>>(),
             "budget": {
                 "duplicates": [state.duplicated(), duplicates],
@@ -308,7 +308,7 @@ impl<'a> Explorer<'a> {
 
     fn node(&self, walk: &Walk, loc: Loc) -> Json {
         let process = walk.state.process(loc);
-        let remembered = self.printer.deployment.remembered();
+        let remembered = self.setup.deployment.remembered();
         let shown = |process: &DifferentialProcess| remembered.shown(loc, process.state());
         let variables = process.map(shown).unwrap_or_default();
         let before = walk.before.as_ref().and_then(|state| state.process(loc));
@@ -375,7 +375,7 @@ impl<'a> Explorer<'a> {
         if let Some(fault) = &taken.fault {
             return json!({"fault": fault.to_string()});
         }
-        let remembered = self.printer.deployment.remembered();
+        let remembered = self.setup.deployment.remembered();
         let variables = |state: &State<DifferentialProcess>| {
             state.process(loc).map(|process| remembered.shown(loc, process.state()))
         };

@@ -1,5 +1,7 @@
 //! Prints the results of a search.
 
+use std::path::Path;
+
 use evc_base::counted;
 use evc_chart::Palette;
 use evc_chart::history::{Deed, Incident, Journal};
@@ -12,15 +14,16 @@ use evc_reference::{Claim, Reference, Run, Verdict};
 use evc_runtime::Loc;
 use evc_runtime::trace::Trace;
 use evc_verify::{
-    Bounds, Conclusion, End, Environment, Findings, Found, Judgement, Length, Status, listed,
+    Conclusion, End, Environment, Findings, Found, Judgement, Length, Scope, Status, listed,
 };
 
 use super::covered::{clients, conditions, environment, failures, incomplete, named};
-use super::reach;
-use super::{Arguments, emitted};
+use super::upgrade::{self, Versions};
+use super::{emitted, reach};
+use crate::answer::Answer;
 use crate::chart_file::ChartFile;
 use crate::cmd::sim::verdicts::{facts, marked};
-use crate::failure::{Failure, Outcome, write};
+use crate::failure::{Outcome, write};
 use crate::output::{Output, print};
 use crate::terminal;
 
@@ -35,29 +38,40 @@ const DISK_STATES: u64 = 1_000;
 
 const DISK_HINT: &str = "memory: with `--disk DIR`, a breadth-first search can go on\n";
 
+/// The files that are to get a counterexample.
+#[derive(Clone, Copy, Default)]
+pub struct Files<'a> {
+    /// As a trace.
+    pub trace: Option<&'a Path>,
+    /// As a sequence chart.
+    pub chart: Option<&'a Path>,
+    /// As a Rust test.
+    pub test: Option<&'a Path>,
+}
+
 /// The context of a report.
 pub struct Printer<'a> {
-    /// The deployment that was searched.
-    pub deployment: &'a Deployment,
+    /// The runs that were searched.
+    pub scope: &'a Scope,
     /// The evaluator for the claims.
     pub reference: &'a Reference,
-    /// The bounds of the search.
-    pub bounds: &'a Bounds,
-    /// The upgrade that the nodes went through, if any.
-    pub upgrade: Option<&'a evc_verify::Upgrade>,
-    /// The command line.
-    pub arguments: &'a Arguments,
+    /// The name of the goal, if the question is whether a run reaches it.
+    pub goal: Option<&'a str>,
+    /// The names for the upgrade of the scope.
+    pub versions: Option<Versions<'a>>,
+    /// The files that are to get the counterexample.
+    pub files: Files<'a>,
     /// Prints diagnostics.
     pub output: &'a Output,
 }
 
 impl Printer<'_> {
-    /// Prints the results, writes the requested files, and determines the exit status.
-    pub fn print(&self, findings: &Findings) -> Outcome {
+    /// Prints the results, writes the requested files, and returns the answer.
+    pub fn print(&self, findings: &Findings) -> Outcome<Answer> {
         let Findings { claims, found, .. } = findings;
         let palette = terminal::output_palette();
         let mut text = self.head(findings);
-        let claims = if self.arguments.reach.is_some() { &[] } else { &claims[..] };
+        let claims = if self.goal.is_some() { &[] } else { &claims[..] };
         for Judgement { claim, status, .. } in claims {
             let kind = self.reference.kind(*claim);
             let name = self.reference.name(*claim);
@@ -71,7 +85,7 @@ impl Printer<'_> {
                 Palette::led(style, &verdict_words(status))
             ));
         }
-        if claims.is_empty() && self.arguments.reach.is_none() {
+        if claims.is_empty() && self.goal.is_none() {
             text.push_str(&self.unclaimed());
         }
         if let Some(Err(miscompilation)) = &findings.confirmation {
@@ -87,18 +101,14 @@ impl Printer<'_> {
             ));
         }
         findings.growth.iter().for_each(|sentence| text.push_str(&format!("growth: {sentence}\n")));
-        if let Some(goal) = &self.arguments.reach {
-            return self.reached(goal, findings, text);
-        }
-        let outcome = self.outcome(findings);
-        let style = match outcome {
-            Ok(()) => palette.good,
-            Err(Failure::Incomplete) => palette.unsure,
-            Err(_) => palette.bad,
+        let answer = self.answer(findings);
+        let last = match self.goal {
+            Some(goal) => self.reached(goal, findings),
+            None => self.verdict(findings),
         };
-        text.push_str(&Palette::led(style, &self.verdict(findings)));
+        text.push_str(&Palette::led(answer.style(&palette), &last));
         print(&text)?;
-        outcome
+        Ok(answer)
     }
 
     /// The lines before the verdicts: how much was searched, and in which environment.
@@ -111,7 +121,7 @@ impl Printer<'_> {
         let Coverage { states, transitions, depth, .. } = widest.unwrap_or(coverage);
         let mut text = format!(
             "{}: {}, {}, depth {depth}",
-            self.deployment.name(),
+            self.scope.deployment.name(),
             counted(*states, "state"),
             counted(*transitions, "transition")
         );
@@ -120,18 +130,19 @@ impl Printer<'_> {
         }
         text.push('\n');
         findings.remarks.symmetry.iter().for_each(|said| text.push_str(&format!("{said}\n")));
-        if self.bounds.route.is_some() && *states > SYMMETRY_STATES {
+        if self.scope.bounds.route.is_some() && *states > SYMMETRY_STATES {
             text.push_str("symmetry: only `--search breadth` looks for interchangeable nodes\n");
         }
         text.push_str(&failures(
-            self.deployment,
-            self.bounds.network,
+            &self.scope.deployment,
+            self.scope.bounds.network,
             is_for_any_network(findings),
         ));
-        text.push_str(&clients(self.deployment));
-        let versions =
-            |upgrade| super::upgrade::words(self.arguments, upgrade, self.reference, findings);
-        text.extend(self.upgrade.map(versions));
+        text.push_str(&clients(&self.scope.deployment));
+        if let Some(upgrade) = &self.scope.upgrade {
+            let versions = self.versions.expect("an upgrade has an old version");
+            text.push_str(&upgrade::words(versions, upgrade, self.reference, findings));
+        }
         findings
             .lying
             .iter()
@@ -144,21 +155,32 @@ impl Printer<'_> {
             ));
         }
         if let (Some(Ok(confirmed)), None) = (&findings.confirmation, found) {
-            let but = self.upgrade.map_or("", |_| ", each version without the takeover");
+            let but = self.versions.map_or("", |_| ", each version without the takeover");
             text.push_str(&format!("compiled as defined: {confirmed}{but}\n"));
         }
         text
     }
 
-    /// The exit status.
-    fn outcome(&self, findings: &Findings) -> Outcome {
+    /// The answer to the question of the search. A run that reaches a goal violates the claim that
+    /// none does.
+    fn answer(&self, findings: &Findings) -> Answer {
         // A specification without claims may be checked only for faults. But if it defines
         // propositions, the user has probably forgotten to claim them.
         let is_forgotten = findings.claims.is_empty() && !self.reference.unclaimed().is_empty();
-        match findings.conclusion() {
-            Conclusion::Violated => Err(Failure::Reported),
-            Conclusion::Verified if !is_forgotten => Ok(()),
-            _ => Err(Failure::Incomplete),
+        match (findings.conclusion(), self.goal) {
+            (Conclusion::Violated, None) => Answer::No,
+            (Conclusion::Violated, Some(_)) => Answer::Yes,
+            (Conclusion::Verified | Conclusion::Vacuous, Some(_)) => Answer::No,
+            (Conclusion::Verified, None) if !is_forgotten => Answer::Yes,
+            (
+                Conclusion::Verified
+                | Conclusion::Vacuous
+                | Conclusion::Miscompiled
+                | Conclusion::Cut(..)
+                | Conclusion::Undecided
+                | Conclusion::MoreLies,
+                _,
+            ) => Answer::Unknown,
         }
     }
 
@@ -184,15 +206,15 @@ impl Printer<'_> {
         let violated = found.claim.as_ref().map(|(claim, violation)| {
             let kind = self.reference.kind(*claim);
             let name = self.reference.name(*claim);
-            match &self.arguments.reach {
+            match self.goal {
                 Some(goal) => marked(format!("reaches {goal}"), violation),
                 None => marked(format!("violates {kind} {name}"), violation),
             }
         });
         let run = Shown { trace, journal, violated: violated.as_ref() };
-        let shown = shown(self.deployment, self.arguments, run, found.end, found.length)?;
+        let shown = shown(&self.scope.deployment, self.files, run, found.end, found.length)?;
         let why = match &found.claim {
-            Some((_, violation)) if let Some(goal) = &self.arguments.reach => {
+            Some((_, violation)) if let Some(goal) = self.goal => {
                 reach::explanation(goal, violation, found)
             }
             Some((claim, violation)) => self.explanation(*claim, violation, found),
@@ -210,13 +232,20 @@ impl Printer<'_> {
                 format!("The last step of this run faults. {fault}.{least}\n")
             }
         };
-        if let Some(path) = &self.arguments.emit_test {
+        if let Some(path) = self.files.test {
             let claim = found.claim.as_ref();
             let what =
                 claim.map(|(claim, _)| (self.reference.kind(*claim), self.reference.name(*claim)));
             write(
                 path,
-                &emitted::test(self.deployment, found.network, found, what, &why, self.output)?,
+                &emitted::test(
+                    &self.scope.deployment,
+                    found.network,
+                    found,
+                    what,
+                    &why,
+                    self.output,
+                )?,
             )?;
         }
         Ok(format!("\n{shown}\n{why}\n"))
@@ -238,40 +267,25 @@ impl Printer<'_> {
         }
     }
 
-    /// Prints whether a run reaches a goal. Such a run violates the claim that the goal is never
-    /// reached.
-    fn reached(&self, goal: &str, findings: &Findings, mut text: String) -> Outcome {
-        let palette = terminal::output_palette();
-        let environment = environment(self.bounds.network);
-        let status = findings.claims.first().map(|judgement| &judgement.status);
-        let (style, verdict, outcome) = match (findings.conclusion(), status) {
-            (Conclusion::Violated, _) => (palette.good, "reached\n".to_owned(), Ok(())),
-            (Conclusion::Undecided, Some(Status::NotEvaluated(reason))) => {
-                let verdict = format!("incomplete: `{goal}` was not evaluated: {reason}\n");
-                (palette.unsure, verdict, Err(Failure::Incomplete))
-            }
-            (
-                Conclusion::Miscompiled
-                | Conclusion::Cut(..)
-                | Conclusion::Undecided
-                | Conclusion::MoreLies,
-                _,
-            ) => (palette.unsure, self.verdict(findings), Err(Failure::Incomplete)),
-            (Conclusion::Verified | Conclusion::Vacuous, _) => {
-                let samples = match status {
-                    Some(Status::Held(samples) | Status::Vacuous(samples)) => tried(samples),
-                    _ => String::new(),
-                };
-                let assumption = self.assumption(findings);
-                let verdict = format!(
-                    "unreachable: no run reaches `{goal}`{samples}, {environment}{assumption}\n"
-                );
-                (palette.bad, verdict, Err(Failure::Reported))
-            }
+    /// The last line of a search for a goal.
+    fn reached(&self, goal: &str, findings: &Findings) -> String {
+        let [Judgement { status, .. }] = &findings.claims[..] else {
+            unreachable!("a goal is the only claim of its search")
         };
-        text.push_str(&Palette::led(style, &verdict));
-        print(&text)?;
-        outcome
+        match (self.answer(findings), findings.conclusion(), status) {
+            (Answer::Yes, ..) => "reached\n".to_owned(),
+            (Answer::No, _, Status::Held(samples) | Status::Vacuous(samples)) => {
+                let environment = environment(self.scope.bounds.network);
+                let samples = tried(samples);
+                let provisos = self.provisos(findings);
+                format!("unreachable: no run reaches `{goal}`{samples}, {environment}{provisos}\n")
+            }
+            (Answer::No, ..) => format!("unreachable: {}\n", verdict_words(status)),
+            (_, Conclusion::Undecided, Status::NotEvaluated(reason)) => {
+                format!("incomplete: `{goal}` was not evaluated: {reason}\n")
+            }
+            (Answer::Unknown, ..) => self.verdict(findings),
+        }
     }
 
     /// The violated claim, the events that show the violation, and the part of the claim that is
@@ -323,7 +337,7 @@ impl Printer<'_> {
                     true => "at any time, other steps could make it true",
                     false => "no other step can make it true",
                 };
-                let rounds = match self.deployment.configuration.forget.is_empty() {
+                let rounds = match self.scope.deployment.configuration.forget.is_empty() {
                     true => "",
                     false => " but for what is forgotten",
                 };
@@ -345,19 +359,10 @@ impl Printer<'_> {
 
     /// The last line: what the search has covered.
     pub fn verdict(&self, findings: &Findings) -> String {
-        let environment = environment(self.bounds.network);
-        let mut promises = self.promises(findings);
-        if self.deployment.configuration.clients.iter().any(|client| client.times.is_some())
-            && !is_for_any_network(findings)
-        {
-            promises.insert_str(0, ", and as many requests as `[[clients]]` allows");
-        }
-        if !self.deployment.configuration.only.is_empty() {
-            promises.push_str(", with only the messages that `[verify.only]` allows");
-        }
-        promises.push_str(&self.assumption(findings));
+        let environment = environment(self.scope.bounds.network);
+        let provisos = self.provisos(findings);
         let incomplete_because = |why| {
-            format!("incomplete: every state was visited, {environment}{promises}, but {why}\n")
+            format!("incomplete: every state was visited, {environment}{provisos}, but {why}\n")
         };
         let verdict = match findings.conclusion() {
             Conclusion::Miscompiled => {
@@ -367,10 +372,10 @@ impl Printer<'_> {
             Conclusion::Violated => return "violated\n".to_owned(),
             Conclusion::Cut(limit, coverage) => {
                 let disk_helps = matches!(limit, Limit::Memory(_))
-                    && self.bounds.disk.is_none()
+                    && self.scope.bounds.disk.is_none()
                     && coverage.states >= DISK_STATES;
                 let hint = if disk_helps { DISK_HINT } else { "" };
-                return hint.to_owned() + &incomplete(limit, &coverage, self.bounds.network);
+                return hint.to_owned() + &incomplete(limit, &coverage, self.scope.bounds.network);
             }
             // The search has ended when it found that too much is forgotten.
             Conclusion::Undecided
@@ -396,7 +401,7 @@ impl Printer<'_> {
             }
             Conclusion::Vacuous => "vacuous: no property applies to any event,",
             Conclusion::Verified if !findings.claims.is_empty() => "verified:",
-            Conclusion::Verified => match self.bounds.faults {
+            Conclusion::Verified => match self.scope.bounds.faults {
                 Faults::Violations => "no properties: no step faults,",
                 Faults::Allowed => "no properties: nothing was checked,",
             },
@@ -405,19 +410,36 @@ impl Printer<'_> {
             true => "for any loss, duplication, delay and crash".into(),
             false => format!("in every state, {environment}"),
         };
-        let lies =
-            findings.lying.as_ref().map_or("", |_| ", and lies made of the values that occur");
-        let upgrade =
-            self.upgrade.map_or("", |_| ", while nodes turn from the old version to this one");
         let is_sampled = findings.claims.iter().any(|judgement| judgement.status.is_sampled());
         let samples =
             if is_sampled { "; quantifiers range over the values that occur" } else { "" };
-        format!("{verdict} {covered}{lies}{upgrade}{promises}{samples}\n")
+        format!("{verdict} {covered}{provisos}{samples}\n")
+    }
+
+    /// The parts of the scope besides the network. Each last line about all runs has them.
+    fn provisos(&self, findings: &Findings) -> String {
+        let Scope { deployment, upgrade, .. } = self.scope;
+        let configuration = &deployment.configuration;
+        let has_few_requests = configuration.clients.iter().any(|client| client.times.is_some())
+            && !is_for_any_network(findings);
+        let said = |is_so: bool, words| if is_so { words } else { "" };
+        [
+            said(findings.lying.is_some(), ", and lies made of the values that occur"),
+            said(upgrade.is_some(), ", while nodes turn from the old version to this one"),
+            said(has_few_requests, ", and as many requests as `[[clients]]` allows"),
+            &self.promises(findings),
+            said(
+                !configuration.only.is_empty(),
+                ", with only the messages that `[verify.only]` allows",
+            ),
+            &self.assumption(findings),
+        ]
+        .concat()
     }
 
     /// The assumption on which a verdict rests if the search forgets something.
     fn assumption(&self, findings: &Findings) -> String {
-        if self.deployment.configuration.forget.is_empty() {
+        if self.scope.deployment.configuration.forget.is_empty() {
             return String::new();
         }
         let mut text =
@@ -429,9 +451,9 @@ impl Printer<'_> {
     /// The limits on failures that apply to liveness properties but not to safety properties.
     fn conditions(&self, findings: &Findings) -> Vec<String> {
         conditions(
-            self.deployment,
-            self.bounds.lossy(),
-            &self.bounds.stops,
+            &self.scope.deployment,
+            self.scope.bounds.lossy(),
+            &self.scope.bounds.stops,
             is_for_any_network(findings),
         )
     }
@@ -441,7 +463,7 @@ impl Printer<'_> {
         if findings.liveness_coverage.is_none() {
             return String::new();
         }
-        let kept = match self.bounds.keeping {
+        let kept = match self.scope.bounds.keeping {
             Keeping::Always => "liveness properties hold",
             Keeping::Possible => "liveness properties can still be fulfilled from every state",
         };
@@ -468,7 +490,7 @@ pub struct Shown<'a> {
 /// files.
 pub fn shown(
     deployment: &Deployment,
-    arguments: &Arguments,
+    files: Files<'_>,
     run: Shown<'_>,
     end: End,
     length: Length,
@@ -479,10 +501,10 @@ pub fn shown(
         Length::Any => "some",
     };
     let chart = chart(deployment, run, end, schedule);
-    if let Some(path) = &arguments.chart {
+    if let Some(path) = files.chart {
         write(path, &ChartFile::of(path)?.draw(&chart))?;
     }
-    if let Some(path) = &arguments.trace {
+    if let Some(path) = files.trace {
         write(path, &run.trace.to_json_lines())?;
     }
     let palette = terminal::output_palette();

@@ -21,16 +21,25 @@ const PATIENCE: Duration = Duration::from_secs(3);
 /// The time that evc may spend on finding out what grows, after the time limit or a signal.
 const LINGERING: Duration = Duration::from_secs(1);
 
-/// The bounds and limits of a search.
+/// The supervisor of a verification.
 pub struct Watch {
-    /// The bounds of the search.
-    pub bounds: Bounds,
+    /// The greatest number of states, and the greatest memory use.
+    bounds: (u64, u64),
     /// The limits for time and memory.
     pub limits: Arc<Limits>,
     /// Whether to print progress even if standard error is not a terminal.
-    pub tells_progress: bool,
-    /// The upgrade that the nodes go through, if any.
-    pub upgrade: Option<Arc<evc_verify::Upgrade>>,
+    tells_progress: bool,
+}
+
+impl Watch {
+    /// The supervisor for these bounds. Their time begins now.
+    pub fn new(bounds: &Bounds, tells_progress: bool) -> Self {
+        Self {
+            bounds: (bounds.states_max.unwrap_or(u64::MAX), bounds.memory_max_bytes),
+            limits: Arc::new(Limits::new(bounds.seconds_max, bounds.memory_max_bytes)),
+            tells_progress,
+        }
+    }
 }
 
 impl Supervisor for Watch {
@@ -77,7 +86,7 @@ enum Form {
 
 impl Meter {
     /// Starts measuring a search.
-    pub fn new(Watch { bounds, limits, tells_progress, .. }: &Watch) -> Self {
+    pub fn new(Watch { bounds, limits, tells_progress }: &Watch) -> Self {
         let form = match terminal::rewrites_lines() {
             true => Form::OneLine,
             false if *tells_progress => Form::Lines,
@@ -89,7 +98,7 @@ impl Meter {
             rounds: 0,
             told: None,
             form,
-            bounds: (bounds.states_max.unwrap_or(u64::MAX), bounds.memory_max_bytes),
+            bounds: *bounds,
             limits: Arc::clone(limits),
             ended: None,
             lingers: None,

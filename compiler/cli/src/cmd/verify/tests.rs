@@ -5,15 +5,13 @@
 
 use std::fs;
 
-use clap::Parser;
 use evc_driver::Disk;
 use evc_verify::{Conclusion, Confirmed, Findings, Status};
 use expect_test::{Expect, expect};
 
-use super::Arguments;
 use super::claims::{find, reference};
-use crate::deployment::deploy;
-use crate::output::{self, Output};
+use super::line::Line;
+use super::progress::Watch;
 
 const CONFIGURATION: &str = r#"boot = false
 [locations]
@@ -45,20 +43,10 @@ enable pick from (\slf. \last. {1; HOLE}) o Picked ;;
 main Null
 ";
 
-#[derive(Parser)]
-struct Line {
-    #[command(flatten)]
-    output: output::Options,
-    #[command(flatten)]
-    arguments: Arguments,
-}
-
 /// The findings for a text whose definition has `defined` in its hole.
 fn findings(text: &str, defined: &str, options: &[&str]) -> Findings {
-    let Line { output, arguments } =
-        Line::parse_from([&["evc verify", "f.evml"], options].concat());
-    let output = &Output::new(&output);
-    let deployed = |hole: &str| {
+    let Line { output, arguments } = &Line::of([&["f.evml"], options].concat());
+    let scope = |hole: &str| {
         let folder = tempfile::tempdir().expect("temporary files can be written");
         let write = |name: &str, text: &str| {
             let path = folder.path().join(name);
@@ -69,12 +57,13 @@ fn findings(text: &str, defined: &str, options: &[&str]) -> Findings {
         let file = write("f.evml", &[HEAD, text].concat());
         let analysis = evc_driver::analyse(&Disk, &file.to_string_lossy()).expect("it is there");
         assert!(analysis.is_sound(), "{:?}", analysis.diagnostics);
-        deploy(analysis, &write("f.toml", CONFIGURATION), output).expect("the configuration fits")
+        let scope = arguments.scope(analysis, &write("f.toml", CONFIGURATION), output);
+        scope.expect("the configuration fits").0
     };
-    let deployment = &deployed("1");
-    let reference = &reference(&deployed(defined)).expect("it has a main class");
-    let watch = &arguments.watch(deployment).expect("the options are right");
-    let found = find(deployment, reference, &reference.claims(), watch, arguments.engine, output);
+    let reference = &reference(&scope(defined).deployment).expect("it has a main class");
+    let scope = &scope("1");
+    let watch = &Watch::new(&scope.bounds, false);
+    let found = find(scope, reference, &reference.claims(), watch, arguments.engine, output);
     let (findings, _) = found.expect("the text can be searched");
     findings
 }

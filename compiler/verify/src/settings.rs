@@ -1,0 +1,199 @@
+//! Settings, and the rules that resolve them into the [`Scope`] of a verification.
+//!
+//! An option takes precedence over `[verify]`, which takes precedence over `[environment]`, and
+//! that over the defaults on this page.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use evc_check::{Delays, Disk, Faults, Keeping, Links, Network, Stops, Strategy};
+use evc_config::{Byzantine, Failures, Verify};
+use evc_deployment::{Deployment, Quota};
+use evc_runtime::sim::Recovery;
+
+use crate::bounds::{Bounds, ReductionKind};
+use crate::error::{Conflict, Outcome};
+use crate::scope::Scope;
+
+/// The number of bodies that liars try for each header.
+const BODIES: u32 = 1_000;
+
+/// How often liars get new values after trials, and how often after whole searches.
+const NEW_LIES: usize = 3;
+
+/// The number of instances of a claim.
+const INSTANCES: usize = 64;
+
+/// The number of states of a search that has no reductions, because it follows causes or forgets.
+const UNREDUCED_STATES: u64 = 300_000;
+
+/// The distance from the latest round beyond which `[verify.forget]` counts rounds as old.
+const LAG: u32 = 1;
+
+/// The number of random runs against which verdicts are checked.
+const RUNS: u32 = 50;
+
+/// What a user asks of a verification. `None` leaves a choice to the configuration.
+#[derive(Clone, Debug, Default)]
+pub struct Settings {
+    /// The failures of links and nodes.
+    pub failures: Failures,
+    /// The meaning of delays.
+    pub delays: Option<Delays>,
+    /// The maximum number of equal messages in flight to a node; 0 for no limit.
+    pub copies: Option<u32>,
+    /// The nodes that lie.
+    pub byzantine: Option<Byzantine>,
+    /// The maximum number of lies in a run.
+    pub lies: Option<u32>,
+    /// The maximum number of bodies that liars try for each header.
+    pub bodies: Option<u32>,
+    /// The distance from the latest round beyond which rounds are old.
+    pub lag: Option<u32>,
+    /// The maximum number of visited states.
+    pub states_max: Option<u64>,
+    /// The maximum number of visited states if the configuration has none either.
+    pub states_default: Option<u64>,
+    /// The maximum number of choices in a run.
+    pub depth_max: Option<u32>,
+    /// The maximum number of local transitions that are computed before the search.
+    pub local_max: Option<u64>,
+    /// The maximum memory, in MiB.
+    pub memory_max_mib: Option<u64>,
+    /// The maximum time.
+    pub seconds_max: Option<u64>,
+    /// Whether a step may fault. It has no effect then.
+    pub allows_faults: bool,
+    /// When liveness properties count as fulfilled.
+    pub keeping: Option<Keeping>,
+    /// The reductions that searches must not use.
+    pub without: BTreeSet<ReductionKind>,
+    /// The order of the search with the seed of its random choices; `None` for breadth first.
+    pub route: Option<(Strategy, u64)>,
+    /// The number of random runs against which verdicts are checked.
+    pub runs: Option<u32>,
+}
+
+/// What the machine offers to a search.
+#[derive(Clone, Debug)]
+pub struct Resources {
+    /// The number of threads.
+    pub threads: usize,
+    /// Returns the bytes of memory that a search gets, if it asks for some number or for none.
+    pub memory: fn(Option<u64>) -> u64,
+    /// Where visited states go if memory runs out.
+    pub disk: Option<Arc<dyn Disk>>,
+}
+
+impl Settings {
+    /// The scope of a verification of a deployment.
+    ///
+    /// # Errors
+    /// If the settings name a location that is not a node, or exclude each other.
+    pub fn resolve(self, mut deployment: Deployment, resources: Resources) -> Outcome<Scope> {
+        let settings = self.or(&deployment.configuration.verify);
+        deployment.allow(settings.failures.clone())?;
+        let liars = match &settings.byzantine {
+            Some(byzantine) => deployment.liars_of(byzantine)?,
+            None => vec![Vec::new()],
+        };
+        let has_liars = liars.iter().any(|set| !set.is_empty());
+        let network = settings.network(&deployment, has_liars);
+        let Quota { count, nodes } = deployment.environment.stops.clone();
+        if network.delays == Delays::Timed {
+            if network.crash > 0 || count > 0 {
+                return Err(Conflict::TimedCrashes.into());
+            }
+            if !deployment.analysis.hir.enables.is_empty() {
+                return Err(Conflict::TimedActions.into());
+            }
+            if has_liars {
+                return Err(Conflict::TimedLiars.into());
+            }
+        }
+        let Resources { threads, memory, disk } = resources;
+        let states_max = settings.states_max.or(settings.states_default);
+        let bytes = settings.memory_max_mib.map(|mib| mib.saturating_mul(1 << 20));
+        let bounds = Bounds {
+            // If no message waits for another one, losing a message is the same as delaying it
+            // forever, which the search includes anyway.
+            network: Network { drop: if network.waits() { network.drop } else { 0 }, ..network },
+            drop: network.drop,
+            stops: Stops { count, nodes },
+            keeping: settings.keeping.unwrap_or(Keeping::Always),
+            faults: if settings.allows_faults { Faults::Allowed } else { Faults::Violations },
+            lag: settings.lag.unwrap_or(LAG),
+            bodies: settings.bodies.unwrap_or(BODIES) as usize,
+            new_lies_max: NEW_LIES,
+            lies: None,
+            instances_max: INSTANCES,
+            states_max,
+            unreduced_states_max: states_max.unwrap_or(UNREDUCED_STATES),
+            depth_max: settings.depth_max,
+            local_max: settings.local_max,
+            memory_max_bytes: memory(bytes),
+            seconds_max: settings.seconds_max,
+            disk,
+            threads,
+            reductions: &BTreeSet::from(ReductionKind::ALL) - &settings.without,
+            route: settings.route,
+            runs: settings.runs.unwrap_or(RUNS),
+        };
+        Ok(Scope { deployment, bounds, liars, upgrade: None })
+    }
+
+    /// These settings, where each open choice is that of the table `[verify]`.
+    fn or(self, table: &Verify) -> Self {
+        let count = |key| {
+            let fits = |count| u32::try_from(count).expect("a configuration has no greater count");
+            table.get(key).map(fits)
+        };
+        Self {
+            failures: self.failures.or(&table.failures),
+            delays: self.delays.or(table.is_timed.then_some(Delays::Timed)),
+            copies: self.copies.or(count("copies")),
+            byzantine: self.byzantine.or_else(|| table.byzantine.clone()),
+            lies: self.lies.or(count("lies")),
+            bodies: self.bodies.or(count("bodies")),
+            lag: self.lag.or(count("lag")),
+            states_max: self.states_max.or(table.get("max-states")),
+            depth_max: self.depth_max.or(count("depth")),
+            local_max: self.local_max.or(table.get("local")),
+            memory_max_mib: self.memory_max_mib.or(table.get("memory")),
+            seconds_max: self.seconds_max.or(table.get("time")),
+            ..self
+        }
+    }
+
+    /// The network that has all runs with the failures of a deployment, and with these lies.
+    fn network(&self, deployment: &Deployment, has_liars: bool) -> Network {
+        let failures = &deployment.environment;
+        let links = if failures.is_ordered { Links::Fifo } else { Links::Unordered };
+        let delays = self.delays.unwrap_or(Delays::Any);
+        let mut crashing =
+            deployment.config.internal().filter(|node| failures.crashes.includes(*node));
+        let all_keep = crashing.all(|node| failures.kept.contains(&node));
+        // If neither the order nor the timing of messages matters, a node that crashes and keeps
+        // its state is the same as a slow node.
+        let is_slow = all_keep && (links, delays) == (Links::Unordered, Delays::Any);
+        let lies = self.lies.unwrap_or(Network::ANY);
+        let network = Network {
+            links,
+            delays,
+            recovery: if all_keep { Recovery::Kept } else { Recovery::Fresh },
+            drop: failures.drop,
+            duplicate: failures.dup,
+            crash: if is_slow { 0 } else { failures.crashes.count },
+            copies: self.copies.filter(|copies| *copies > 0).unwrap_or(u32::MAX),
+            lies,
+            expects: false,
+        };
+        match has_liars && lies == Network::ANY {
+            // Liars can send again what others have sent, in any order.
+            true => {
+                Network { links: Links::Unordered, duplicate: Network::ANY, copies: 1, ..network }
+            }
+            false => network,
+        }
+    }
+}
