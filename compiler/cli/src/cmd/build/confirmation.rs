@@ -93,7 +93,12 @@ impl<'a> Confirmation<'a> {
             total = Exercised { runs: total.runs + runs, steps: total.steps + steps };
         }
         if total.steps == 0 {
-            return unconfirmed("its nodes take no step that the definition can afford");
+            let why = "its nodes take no step that the definition can afford";
+            return match self.is_required {
+                true => Err(environment(format!("cannot confirm `{}`: {why}", program.display()))
+                    .help("name a configuration with smaller values with `--config`")),
+                false => unconfirmed(why),
+            };
         }
         let files: Vec<_> = self.deployments.iter().map(|it| it.config.file.as_str()).collect();
         tell(&format!(
