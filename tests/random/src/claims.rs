@@ -7,8 +7,10 @@ use evc_runtime::rng::Rng;
 const EVENTS_MAX: u32 = 3;
 
 /// What a proposition can observe: classes that produce numbers.
-const CLASSES: [&str; 11] =
-    ["go'base", "x'base", "x'base", "y'base", "z'base", "out'base", "out'base", "S", "T", "G", "H"];
+const CLASSES: [&str; 15] = [
+    "go'base", "x'base", "x'base", "y'base", "z'base", "out'base", "out'base", "S", "T", "G", "H",
+    "N", "Q", "P'state", "Same",
+];
 
 /// The variables that a proposition can use.
 #[derive(Clone, Default)]
@@ -32,9 +34,11 @@ pub(crate) struct Claims<'r> {
 }
 
 impl<'r> Claims<'r> {
-    /// The lines of so many claims. An assumption may come before the last ones.
+    /// The lines of so many claims. An assumption may come before the last ones. The proposition
+    /// `goal` can become true for good, and `avoided` says that it does not.
     pub(crate) fn write(rng: &'r mut Rng, values: u64, count: u64) -> Vec<String> {
         let mut claims = Self { rng, values, count: 0, events: 0, lines: Vec::new() };
+        claims.goal();
         let assumed = claims.rng.below(4 * count);
         for number in 0..count {
             claims.events = 0;
@@ -46,10 +50,10 @@ impl<'r> Claims<'r> {
                     .push(format!("let assumed = true /\\ {assumption} ;;\nassume assumed"));
             }
             let name = format!("c{number}");
-            let claim = match claims.rng.below(12) {
-                0..3 => claims.property(&name),
-                3..6 => guarantee(&name, &claims.usual()),
-                6 => guarantee(&name, &claims.linearizable()),
+            let claim = match claims.rng.below(13) {
+                0..4 => claims.property(number),
+                4..7 => guarantee(&name, &claims.usual()),
+                7 => guarantee(&name, &claims.linearizable()),
                 _ => {
                     let depth = 2 + claims.rng.below(3) as u32;
                     guarantee(&name, &claims.proposition(depth, &Known::default()))
@@ -58,6 +62,18 @@ impl<'r> Claims<'r> {
             claims.lines.push(claim);
         }
         claims.lines
+    }
+
+    /// Defines `goal` and `avoided`.
+    fn goal(&mut self) {
+        let first = self.word(&CLASSES);
+        let second = self.word(&CLASSES);
+        let relation = self.relation();
+        let order = self.word(&["e1 before e2", "e1 l-before e2", "e1 <> e2", "e1 = e2"]);
+        self.lines.push(format!(
+            "let goal = exists e1 e2 : Event. exists x y : Int. {first} observes x @ e1 /\\ \
+             {second} observes y @ e2 /\\ {order} /\\ x {relation} y ;;\nlet avoided = not goal ;;"
+        ));
     }
 
     fn pick(&mut self, all: &[String]) -> Option<String> {
@@ -166,7 +182,11 @@ impl<'r> Claims<'r> {
         let event = self.name("e");
         let value = self.name("n");
         let is_record = self.rng.below(5) == 0;
-        let class = if is_record { "Both".to_owned() } else { self.class(known) };
+        let (class, pattern) = match self.rng.below(10) {
+            _ if is_record => (self.word(&["Both", "R'state"]).to_owned(), value.clone()),
+            0 => ("Role".to_owned(), format!("(Busy {value})")),
+            _ => (self.class(known), value.clone()),
+        };
         let ty = if is_record { "Pair" } else { "Int" };
         let kind = self.word(&["forall", "exists"]);
         let other = if self.rng.below(6) == 0 { self.word(&["forall", "exists"]) } else { kind };
@@ -182,7 +202,7 @@ impl<'r> Claims<'r> {
             _ => format!("{kind} {event} : Event. {other} {value} : {ty}."),
         };
         let connective = if kind == "forall" { "=>" } else { "/\\" };
-        format!("({quantifiers} {class} observes {value} @ {event} {connective} {body})")
+        format!("({quantifiers} {class} observes {pattern} @ {event} {connective} {body})")
     }
 
     /// A proposition with a new name for a number.
@@ -217,33 +237,43 @@ impl<'r> Claims<'r> {
         format!("({name} {argument} {event})")
     }
 
-    /// A property of one of the six forms. Its body may speak of other events.
-    fn property(&mut self, name: &str) -> String {
-        let class = self.word(&["K k", "F k", "x'base", "out'base", "S", "T", "G", "H"]);
+    /// A property of one of the six forms. Its body may speak of other events. If it speaks only of
+    /// what single nodes receive, its name begins with `local`.
+    fn property(&mut self, number: u64) -> String {
+        let class = self.word(&[
+            "K k", "F k", "x'base", "out'base", "S", "T", "G", "H", "N", "Q", "P'state", "Same",
+        ]);
+        let state = self.word(&["S", "T", "K k", "P'state", "Same"]);
         let relation = self.relation();
-        let number = self.rng.below(self.values);
-        let mut body = |usual: String, numbers: &[&str]| {
-            let numbers = numbers.iter().map(ToString::to_string).collect();
-            self.events = EVENTS_MAX - 1;
-            let other = self.proposition(2, &Known { numbers, ..Known::default() });
-            if self.rng.below(4) == 0 { other } else { usual }
+        let bound = self.rng.below(self.values);
+        let form = self.rng.below(9);
+        let is_unary = matches!(form, 0 | 1 | 7);
+        let is_usual = self.rng.below(4) > 0;
+        let body = match is_unary {
+            true if is_usual => format!("x {relation} {bound}"),
+            false if is_usual => format!("x {relation} y"),
+            _ => {
+                let names = if is_unary { &["x"][..] } else { &["x", "y"] };
+                let numbers = names.iter().map(ToString::to_string).collect();
+                self.events = EVENTS_MAX - 1;
+                self.proposition(2, &Known { numbers, ..Known::default() })
+            }
         };
-        let one = body(format!("x {relation} {number}"), &["x"]);
-        let two = body(format!("x {relation} y"), &["x", "y"]);
-        let state = self.word(&["S", "T", "K k"]);
-        match self.rng.below(8) {
-            0 | 1 => format!("invariant {name} on x in {class} == {one} ;;"),
-            2 => format!("ordering {name} on x then y in {class} == {two} ;;"),
-            3 => format!("consistency {name} on x and y in {class} == {two} ;;"),
+        let is_local = is_usual && form < 7 && class != "out'base";
+        let name = format!("{}{number}", if is_local { "local" } else { "c" });
+        match form {
+            0 | 1 => format!("invariant {name} on x in {class} == {body} ;;"),
+            2 => format!("ordering {name} on x then y in {class} == {body} ;;"),
+            3 => format!("consistency {name} on x and y in {class} == {body} ;;"),
             4 => format!("memory {name} on x then y in {class} with n in G == n {relation} y ;;"),
-            5 => {
+            5 | 6 => {
                 let condition = self.word(&["true", "n > s", "n = s"]);
                 format!(
-                    "progress {name} on x then y in {state} with n in H and condition (s). {condition} == {two} ;;"
+                    "progress {name} on x then y in {state} with n in H and condition (s). {condition} == {body} ;;"
                 )
             }
-            6 => format!("convergence {name} on x in {state} == x {relation} {number} ;;"),
-            _ => format!("convergence {name} on x and y in {state} == x {relation} y ;;"),
+            7 => format!("convergence {name} on x in {state} == {body} ;;"),
+            _ => format!("convergence {name} on x and y in {state} == {body} ;;"),
         }
     }
 

@@ -4,6 +4,7 @@
 
 #![allow(clippy::indexing_slicing, reason = "only tests use it, and a wrong index shall end them")]
 
+mod bodies;
 mod claims;
 mod formulas;
 mod prelude;
@@ -14,6 +15,7 @@ mod specifications;
 mod tests;
 mod types;
 mod values;
+pub mod variants;
 
 pub use formulas::formulas;
 pub use protocols::{Protocol, protocol};

@@ -3,9 +3,11 @@
 
 use evc_runtime::rng::Rng;
 
+use crate::bodies::Body;
 use crate::claims::Claims;
 
 /// What `evc verify` is given.
+#[derive(Clone)]
 pub struct Protocol {
     /// The text of the specification.
     pub specification: String,
@@ -31,7 +33,9 @@ pub fn protocol(rng: &mut Rng) -> Protocol {
     let values = 2 + rng.below(2);
     let goes_on = rng.below(6) == 0;
     let has_home = rng.below(2) == 0;
-    let mut writer = Writer { rng, values, goes_on, has_home };
+    let body = Body::draw(rng);
+    let has_faults = rng.below(10) == 0;
+    let mut writer = Writer { rng, values, goes_on, has_home, body, has_faults };
     let options = writer.options();
     let is_timed = options.contains(&"timed".to_owned());
     let mut specification = writer.specification(is_timed);
@@ -53,6 +57,10 @@ struct Writer<'r> {
     goes_on: bool,
     /// Whether one of the nodes is special.
     has_home: bool,
+    /// The body of the message `note`.
+    body: &'static Body,
+    /// Whether handlers may fault.
+    has_faults: bool,
 }
 
 impl Writer<'_> {
@@ -109,6 +117,9 @@ impl Writer<'_> {
         }
         if self.once_in(12) {
             add("--threads", "2".to_owned());
+        }
+        if self.has_faults && !self.once_in(4) {
+            options.push("--allow-faults".to_owned());
         }
         options
     }
@@ -188,8 +199,9 @@ impl Writer<'_> {
             let message = self.pick(messages);
             let place = self.place();
             let number = self.number();
-            sends.push(match self.rng.below(6) {
+            sends.push(match self.rng.below(7) {
                 5 => self.output(),
+                6 if at < 2 => self.body.send(place, &number),
                 0 => format!("{message}''send {} {place} ({number})", self.pick(&["10", "20"])),
                 _ => format!("{message}'send {place} ({number})"),
             });
@@ -209,8 +221,12 @@ impl Writer<'_> {
         // Hardly anything would happen if the first messages did nothing.
         let condition = if at == 0 { "true".to_owned() } else { self.condition() };
         let sends = self.sends(at);
-        let other = if self.once_in(4) { self.sends(at) } else { "{}".to_owned() };
-        let state = self.pick(&["S", "S", "T"]);
+        let other = match self.rng.below(4) {
+            0 => self.sends(at),
+            1 | 2 if self.has_faults => "{out'send ann (0 / n)}".to_owned(),
+            _ => "{}".to_owned(),
+        };
+        let state = self.pick(&["S", "S", "S", "T", "T", "Same"]);
         let message = MESSAGES[at];
         format!(
             "(\\slf. \\n. \\s. if {condition} then {sends} else {other}) o ({message}'base, {state})"
@@ -222,7 +238,10 @@ impl Writer<'_> {
         let values = self.values;
         let mut lines = vec![
             "specification f".to_owned(),
-            "import linearizable".to_owned(),
+            "import linearizable content sign signer".to_owned(),
+            "import type Signed".to_owned(),
+            "type Pair = {one : Int; other : Int}".to_owned(),
+            "data Mode = Idle of Unit | Busy of Int".to_owned(),
             "parameter nodes : Loc Bag".to_owned(),
             "parameter home : Loc".to_owned(),
             "parameter next : Loc -> Loc".to_owned(),
@@ -236,6 +255,14 @@ impl Writer<'_> {
         lines.push(format!("class S = {} ;;", self.state(None)));
         lines.push(format!("class T = {} ;;", self.state(None)));
         lines.push(format!("class K k = {} ;;", self.state(Some("k"))));
+        lines.extend(self.body.declarations());
+        let mut parts: Vec<String> = Vec::new();
+        self.processes(&mut lines, &mut parts);
+        lines.push(format!("class Same = {} ;;", self.pick(&["S", "T", "P'state", "P'memory"])));
+        lines.push(self.quotient());
+        lines.push(
+            "class Role = (\\slf. \\s. {if s = 0 then Idle () else Busy s}) o T ;;".to_owned(),
+        );
         let filters = [("F k", "n = k", "S"), ("G", "true", "T"), ("H", "true", "S")];
         for (name, condition, state) in filters {
             let own = self.condition();
@@ -253,18 +280,17 @@ impl Writer<'_> {
             "class Either b = (\\slf. \\n. if (n > 0) = b then {n} else {}) o go'base ;;"
                 .to_owned(),
         );
-        lines.push("type Pair = {one : Int; other : Int}".to_owned());
         lines.push(
             "class Both = (\\slf. \\s. \\t. {{one := s; other := t}}) o (S, T) ;;".to_owned(),
         );
-        let mut parts: Vec<String> = Vec::new();
+        parts.push(format!("((\\slf. \\n. \\s. {}) o (N, S))", self.sends(2)));
         for at in 0..MESSAGES.len() {
             let handler = self.handler(at);
             lines.push(format!("class H{at} = {handler} ;;"));
             parts.push(format!("H{at}"));
         }
         if self.once_in(8) {
-            lines.push(self.process());
+            lines.push(self.sub_process());
             let begin = self.pick(&["go'base", "H", "G"]);
             let begin = if self.goes_on { "go'base" } else { begin };
             parts.push(format!("({begin} >>= Sub)"));
@@ -275,6 +301,33 @@ impl Writer<'_> {
         }
         lines.push(self.main(&parts));
         lines.join("\n") + "\n"
+    }
+
+    /// Declares the process `P` with a number as its state, and `R` with a record. The main class may
+    /// have them as parts.
+    fn processes(&mut self, lines: &mut Vec<String>, parts: &mut Vec<String>) {
+        let at = 1 + self.rng.below(3) as usize;
+        let first = self.number();
+        let second = self.number();
+        let sends = if self.once_in(2) { self.sends(at) } else { "{}".to_owned() };
+        lines.push(format!(
+            "process P = \\slf. 0 on go slf n s = {first} on {} slf n s = ({second}, {sends}) ;;",
+            MESSAGES[at]
+        ));
+        lines.push(format!(
+            "process R = \\slf. {{one := 0; other := 0}} on {} slf n r = let s = r.other in \
+             {{one := s; other := {}}} ;;",
+            self.message(),
+            self.number()
+        ));
+        parts.extend(["P", "R"].into_iter().filter(|_| self.once_in(3)).map(str::to_owned));
+    }
+
+    /// The class `Q`, which only claims observe. In some protocols it faults for some numbers.
+    fn quotient(&mut self) -> String {
+        let divisor = self.pick(&["(s + 1)", "(n + 1)", "(n + s + 1)", "(n - s)", "s", "n"]);
+        let base = self.base();
+        format!("class Q = (\\slf. \\n. \\s. {{n + 0 / {divisor}}}) o ({base}, S) ;;")
     }
 
     /// Declares an action that may happen once, and returns what a node does then.
@@ -306,9 +359,10 @@ impl Writer<'_> {
 
     /// The class whose values are steps of the refined specification.
     fn step(&mut self) -> String {
-        match self.rng.below(3) {
+        match self.rng.below(4) {
             0 => self.base(),
-            _ => self.pick(&["G", "H"]).to_owned(),
+            1 => "out'base".to_owned(),
+            _ => self.pick(&["G", "H", "G", "H", "N", "Q"]).to_owned(),
         }
     }
 
@@ -330,7 +384,7 @@ impl Writer<'_> {
     }
 
     /// The class of a sub-process.
-    fn process(&mut self) -> String {
+    fn sub_process(&mut self) -> String {
         let at = 1 + self.rng.below(2) as usize;
         let condition = self.condition();
         let sends = self.sends(at);

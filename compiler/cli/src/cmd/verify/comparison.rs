@@ -2,17 +2,10 @@
 //! the definition of the language gives on all runs, and must not depend on reductions or on other
 //! claims. A faster comparison checks only the translation of claims, on single runs. No run may
 //! violate a claim that `evc prove` proves. The definition itself is compared with formulas whose
-//! truth is known.
+//! truth is known. `laws` relate the verdicts of two verifications.
 //!
-//! The ordinary tests check a few protocols. To check others for some time, starting with a given
-//! seed:
-//!
-//! ```sh
-//! export EVC_SECONDS=3600 EVC_SEED=1000
-//! cargo test --release -p evc --lib comparison -- --ignored --nocapture
-//! ```
-//!
-//! Each difference is printed with the command that reproduces it; its files are kept.
+//! The ordinary tests check a few protocols, and `.ci/campaign` checks others for as long as one
+//! wants. Each difference is printed with the command that reproduces it; its files are kept.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -24,15 +17,21 @@ use evc_allocator as _;
 use evc_random::{Protocol, formulas, protocol};
 use evc_runtime::rng::Rng;
 
-use self::case::{Case, REDUCED};
+use self::case::{Case, Compared};
+use self::laws::{Input, LAWS};
 use self::solver::has_solver;
 use super::limits::now;
 
 mod case;
+mod laws;
+mod options;
 mod oracle;
+mod relations;
 #[path = "../../../tests/kit/solver.rs"]
 mod solver;
 mod translation;
+mod verification;
+mod witnesses;
 
 /// The number of protocols in the ordinary tests.
 const PROTOCOLS: u64 = 16;
@@ -42,15 +41,15 @@ const PROTOCOLS: u64 = 16;
 struct Comparison {
     generate: fn(&mut Rng) -> Protocol,
     /// Returns the verdicts or a difference.
-    compare: fn(&Case) -> Result<Vec<String>, String>,
+    compare: fn(&Case) -> Compared<Vec<String>>,
 }
 
-const VERDICTS: Comparison = Comparison { generate: protocol, compare: Case::compare };
-const RESIDUALS: Comparison =
-    Comparison { generate: protocol, compare: Case::compare_translations };
-const PROOFS: Comparison = Comparison { generate: protocol, compare: Case::compare_proofs };
+const VERDICTS: Comparison = Comparison { generate: protocol, compare: witnesses::verdicts };
+const RELATIONS: Comparison = Comparison { generate: protocol, compare: relations::check };
+const RESIDUALS: Comparison = Comparison { generate: protocol, compare: witnesses::translations };
+const PROOFS: Comparison = Comparison { generate: protocol, compare: witnesses::proofs };
 const PROOFS_OF_FORMULAS: Comparison = Comparison { generate: formulas, ..PROOFS };
-const TRUTHS: Comparison = Comparison { generate: formulas, compare: Case::compare_truths };
+const TRUTHS: Comparison = Comparison { generate: formulas, compare: witnesses::truths };
 
 /// How often each verdict was given, and the number of protocols with a difference.
 #[derive(Debug, Default)]
@@ -61,16 +60,29 @@ struct Tally {
 
 /// Checks the protocols with these seeds.
 fn compare(seeds: impl Iterator<Item = u64>, folder: &str, comparison: Comparison) -> Tally {
+    compare_with(&[], seeds, folder, comparison)
+}
+
+/// The same with further options.
+fn compare_with(
+    options: &[&str],
+    seeds: impl Iterator<Item = u64>,
+    folder: &str,
+    comparison: Comparison,
+) -> Tally {
     let folder = std::env::temp_dir().join(format!("evc-{folder}-{}", std::process::id()));
     let mut tally = Tally::default();
     for seed in seeds {
         let began = now();
-        let case = Case::new((comparison.generate)(&mut Rng::new(seed)), seed, &folder);
+        let mut protocol = (comparison.generate)(&mut Rng::new(seed));
+        protocol.options.extend(options.iter().map(ToString::to_string));
+        let input = Input { protocol, old: None };
+        let case = Case::new(input, seed, &folder.join(seed.to_string())).written();
         let compared = catch_unwind(AssertUnwindSafe(|| (comparison.compare)(&case)));
         let seconds = now().duration_since(began).as_secs();
         let is_slow = seconds > 10;
         if is_slow {
-            println!("seed {seed} takes {seconds} s: {}", case.command(REDUCED).join(" "));
+            println!("seed {seed} takes {seconds} s: {}", case.command(&[]));
         }
         match compared.unwrap_or_else(|_| Err("it panics".to_owned())) {
             Ok(verdicts) => {
@@ -81,7 +93,7 @@ fn compare(seeds: impl Iterator<Item = u64>, folder: &str, comparison: Compariso
             }
             Err(difference) => {
                 tally.differences += 1;
-                println!("seed {seed}: {difference}\n  {}\n", case.command(REDUCED).join(" "));
+                println!("seed {seed}: {difference}\n  {}\n", case.command(&[]));
             }
         }
         if seed.is_multiple_of(1000) {
@@ -100,12 +112,32 @@ fn verdicts_are_those_of_the_definition_on_all_runs() {
     }
 }
 
-/// In the first protocol, a shorter run than the first counterexample needs the causal order. In
-/// the second, only a run without any number violates a claim about all numbers.
+#[test]
+fn laws_hold() {
+    let tally = compare(0..2 * PROTOCOLS, "laws", RELATIONS);
+    assert_eq!(tally.differences, 0, "see above");
+    for law in LAWS {
+        let compared = format!("{}: {}", law.name, relations::VIOLATED);
+        assert!(tally.verdicts.contains_key(&compared), "{compared}: {tally:?}");
+    }
+}
+
+/// Each folder has a protocol that the generator once drew, and on which a search was wrong.
 #[test]
 fn rare_protocols_have_the_verdicts_of_the_definition() {
-    let tally = compare([3_002_619, 3_006_231].into_iter(), "rare", VERDICTS);
-    assert_eq!(tally.differences, 0, "see above");
+    let folders = fs::read_dir(evc_tests::root().join("tests/random/rare")).expect("it is there");
+    for folder in folders.map(|entry| entry.expect("it can be read").path()) {
+        let read = |name| evc_tests::read(&folder.join(name));
+        let protocol = Protocol {
+            specification: read("f.evml"),
+            refined: Some(read("g.evml")),
+            configuration: read("f.toml"),
+            options: read("options.txt").lines().map(str::to_owned).collect(),
+            truths: None,
+        };
+        let case = Case::new(Input { protocol, old: None }, 0, &folder);
+        witnesses::verdicts(&case).unwrap_or_else(|wrong| panic!("{}: {wrong}", case.command(&[])));
+    }
 }
 
 #[test]
@@ -166,6 +198,12 @@ fn verdicts_for_long() {
 
 #[test]
 #[ignore = "it takes as long as one wants"]
+fn laws_for_long() {
+    compare_for_long("laws-for-long", RELATIONS);
+}
+
+#[test]
+#[ignore = "it takes as long as one wants"]
 fn residuals_for_long() {
     compare_for_long("residuals-for-long", RESIDUALS);
 }
@@ -186,7 +224,8 @@ fn compare_for_long(folder: &str, comparison: Comparison) {
     let first = number("EVC_SEED", PROTOCOLS);
     let began = now();
     let seeds = (first..).take_while(|_| now().duration_since(began) < time);
-    let tally = compare(seeds, folder, comparison);
+    // A rare claim takes minutes. A limit in time can only leave its verdict open.
+    let tally = compare_with(&["--time", "2"], seeds, folder, comparison);
     let verdicts: u64 = tally.verdicts.values().sum();
     println!("{verdicts} verdicts in {} s from seed {first}: {tally:#?}", time.as_secs());
     assert_eq!(tally.differences, 0, "see above");

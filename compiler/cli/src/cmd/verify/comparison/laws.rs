@@ -1,0 +1,251 @@
+//! Laws: pairs of verifications whose verdicts are related, whatever the protocol does. They need
+//! no oracle, so they reach liars, upgrades and systems with too many runs to list.
+
+use evc_random::{Protocol, variants};
+use evc_runtime::rng::Rng;
+
+/// The input of `evc verify`.
+#[derive(Clone)]
+pub struct Input {
+    pub protocol: Protocol,
+    /// The text for `--from`.
+    pub old: Option<String>,
+}
+
+/// How the verdicts on a claim in two verifications are related.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Relation {
+    /// They are the same, or one is open.
+    Same,
+    /// The second has all runs of the first, so it does not verify what the first violates.
+    MoreRuns,
+    /// The same for violations by a prefix of a run. The second need not have the complete runs.
+    MorePrefixes,
+    /// The same for claims about what single nodes receive, if this node, which lies in the second,
+    /// has no part in the violation.
+    Liar(&'static str),
+    /// The second searches for `goal`, and reaches it just if the first violates `avoided`.
+    Goal,
+}
+
+/// An instance of a law.
+pub struct Instance {
+    pub first: Input,
+    pub second: Input,
+    pub relation: Relation,
+}
+
+/// A law. It may have no instance for an input.
+#[derive(Clone, Copy)]
+pub struct Law {
+    pub name: &'static str,
+    pub instance: fn(&Input, &mut Rng) -> Option<Instance>,
+}
+
+/// The law that few claims fall under.
+pub const LIAR: Law = Law { name: "a liar", instance: liar };
+
+pub const LAWS: [Law; 14] = [
+    Law { name: "more failures", instance: more_failures },
+    Law { name: "a freer network", instance: freer_network },
+    Law { name: "more clients", instance: more_clients },
+    Law { name: "more lies", instance: more_lies },
+    LIAR,
+    Law { name: "a silent liar", instance: silent_liar },
+    Law { name: "other names", instance: other_names },
+    Law { name: "aliases", instance: aliases },
+    Law { name: "another search", instance: another_search },
+    Law { name: "a limit", instance: limit },
+    Law { name: "a goal", instance: goal },
+    Law { name: "an upgrade without change", instance: upgrade_without_change },
+    Law { name: "an upgrade at once", instance: upgrade_at_once },
+    Law { name: "an upgrade that waits", instance: upgrade_that_waits },
+];
+
+impl Input {
+    /// The value of an option; empty for a flag.
+    pub fn option(&self, name: &str) -> Option<&str> {
+        let mut words = self.protocol.options.iter().skip_while(|word| *word != name);
+        words.next()?;
+        Some(words.next().filter(|word| !word.starts_with("--")).map_or("", String::as_str))
+    }
+
+    fn without(&self, name: &str) -> Self {
+        let mut input = self.clone();
+        let options = &mut input.protocol.options;
+        if let Some(at) = options.iter().position(|word| word == name) {
+            options.drain(at..=at + usize::from(self.option(name) != Some("")));
+        }
+        input
+    }
+
+    /// This input with an option; a flag has an empty value.
+    fn with(&self, name: &str, value: &str) -> Self {
+        let mut input = self.without(name);
+        let words = [name, value].into_iter().filter(|word| !word.is_empty());
+        input.protocol.options.extend(words.map(str::to_owned));
+        input
+    }
+
+    fn with_text(&self, specification: String) -> Self {
+        Self { protocol: Protocol { specification, ..self.protocol.clone() }, old: None }
+    }
+
+    /// This input with more text in the configuration, before a table.
+    fn configured(&self, text: &str, table: &str) -> Self {
+        let mut input = self.clone();
+        let configuration = &mut input.protocol.configuration;
+        configuration.insert_str(configuration.find(table).expect("it has this table"), text);
+        input
+    }
+
+    /// This input with any delays and without liars, which other options need.
+    fn plain(&self) -> Self {
+        self.without("--delays").honest()
+    }
+
+    fn honest(&self) -> Self {
+        self.without("--byzantine").without("--lies")
+    }
+
+    fn is_timed(&self) -> bool {
+        self.option("--delays").is_some()
+    }
+
+    /// The relation to an input with more runs. More runs can be more ways to fulfil a promise, and
+    /// fewer messages that exceed `--copies`.
+    fn wider(&self) -> Relation {
+        match self.option("--promises").or(self.option("--copies")) {
+            Some(_) => Relation::MorePrefixes,
+            None => Relation::MoreRuns,
+        }
+    }
+}
+
+fn pick<'a>(all: &[&'a str], rng: &mut Rng) -> &'a str {
+    all[rng.below(all.len() as u64) as usize]
+}
+
+fn same(first: Input, second: Input) -> Option<Instance> {
+    Some(Instance { first, second, relation: Relation::Same })
+}
+
+fn wider(first: Input, second: Input) -> Option<Instance> {
+    Some(Instance { relation: first.wider(), first, second })
+}
+
+fn more_failures(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let (name, values): (_, &[&str]) = match rng.below(6) {
+        0 => ("--drop", &["2"]),
+        1 | 2 if input.is_timed() => ("--dup", &["2"]),
+        1 | 2 if input.option("--dup") == Some("any") => return None,
+        1 | 2 => ("--dup", &["2", "any"]),
+        3 if !input.is_timed() => ("--crashes", &["2"]),
+        4 if !input.is_timed() => ("--stops", &["2"]),
+        _ => ("--cuts", &["a:b"]),
+    };
+    wider(input.clone(), input.with(name, pick(values, rng)))
+}
+
+fn freer_network(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let (first, name) = match rng.below(3) {
+        0 if input.is_timed() => (input.clone(), "--delays"),
+        1 => (input.with("--copies", "1"), "--copies"),
+        _ => (input.with("--links", "fifo"), "--links"),
+    };
+    wider(first.clone(), first.without(name))
+}
+
+fn more_clients(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let first = input.plain();
+    let to = pick(&["a", "b"], rng);
+    let times = pick(&["1", "'any'"], rng);
+    let client =
+        format!("[[clients]]\nto = '{to}'\nheader = 'go'\nvalues = ['0', '1']\ntimes = {times}\n");
+    wider(first.clone(), first.configured(&client, "[verify]"))
+}
+
+fn more_lies(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let liar = input.plain().with("--byzantine", pick(&["a", "b"], rng));
+    let first = liar.with("--lies", pick(&["0", "1"], rng));
+    let second = liar.with("--lies", pick(&["1", "2", "any"], rng));
+    match rng.below(4) {
+        0 => wider(first, second.with("--bodies", pick(&["0", "1"], rng))),
+        _ => wider(first, second),
+    }
+}
+
+fn liar(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let first = input.plain();
+    let liar = pick(&["a", "b"], rng);
+    Some(Instance {
+        second: first.with("--byzantine", liar),
+        first,
+        relation: Relation::Liar(liar),
+    })
+}
+
+fn silent_liar(input: &Input, _: &mut Rng) -> Option<Instance> {
+    // Claims observe the boot message of an honest node, even if it has no process.
+    input.protocol.configuration.starts_with("boot = false").then_some(())?;
+    let first = input.plain().configured("d = \"127.0.0.1:7004\"\n", "[groups]");
+    same(first.clone(), first.with("--byzantine", "d").with("--lies", "0"))
+}
+
+fn other_names(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    same(input.clone(), input.with_text(variants::renamed(&input.protocol.specification, rng)))
+}
+
+fn aliases(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    same(input.clone(), input.with_text(variants::aliased(&input.protocol.specification, rng)))
+}
+
+fn another_search(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    // Reductions give liars further values.
+    let first = input.honest();
+    let second = match rng.below(8) {
+        0..3 => first.with("--without", pick(&["proof", "alike", "order", "symmetry"], rng)),
+        3 => first.with("--local", pick(&["0", "20", "5000"], rng)),
+        4 => first.with("--threads", "3"),
+        5 => first.with("--search", "random").with("--seed", &rng.below(100).to_string()),
+        6 => first.with("--search", "swarm").with("--part", "1/2"),
+        _ => first.with("--runs", "20"),
+    };
+    same(first, second)
+}
+
+fn limit(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let name = pick(&["--max-states", "--depth"], rng);
+    same(input.clone(), input.with(name, pick(&["0", "1", "2", "5", "20"], rng)))
+}
+
+fn goal(input: &Input, _: &mut Rng) -> Option<Instance> {
+    let first = input.with("--allow-faults", "").with("--check", "avoided");
+    Some(Instance { first, second: input.with("--reach", "goal"), relation: Relation::Goal })
+}
+
+fn upgrade_without_change(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let first = input.plain();
+    let old = Some(variants::respelled(&input.protocol.specification, rng));
+    let second =
+        if rng.below(4) == 0 { first.with("--when-upgraded", "go") } else { first.clone() };
+    same(first, Input { old, ..second })
+}
+
+/// In some runs, all nodes take over before anything else happens.
+fn upgrade_at_once(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let first = input.plain();
+    let change =
+        if rng.below(2) == 0 { variants::with_other_state } else { variants::with_other_handler };
+    let old = Some(change(&input.protocol.specification, rng));
+    wider(first.clone(), Input { old, ..first })
+}
+
+/// In some prefixes of runs, no node has taken over yet.
+fn upgrade_that_waits(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    let second = input.plain();
+    let old = variants::with_other_handler(&input.protocol.specification, rng);
+    let first = second.with_text(old.clone());
+    let second = Input { old: Some(old), ..second };
+    Some(Instance { first, second, relation: Relation::MorePrefixes })
+}

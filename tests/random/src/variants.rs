@@ -1,0 +1,85 @@
+//! Variants of the text of a random protocol, for laws that compare their verdicts.
+
+use evc_runtime::rng::Rng;
+
+/// The classes that claims observe, and that have no arguments.
+const OBSERVED: [&str; 7] = ["S", "T", "G", "H", "N", "Q", "Both"];
+
+/// The classes that have no state of their own, so that an upgrade may rename them.
+const STATELESS: [&str; 8] = ["G", "H", "N", "Q", "H0", "H1", "H2", "H3"];
+
+/// Spellings with the same meaning.
+const SYNONYMS: [[&str; 2]; 4] = [
+    ["(s + 1)", "(1 + s)"],
+    ["if n = s ", "if s = n "],
+    ["if n > s ", "if s < n "],
+    ["if true & ", "if "],
+];
+
+/// The same specification in which some classes have other names.
+pub fn renamed(text: &str, rng: &mut Rng) -> String {
+    rename(text, &[&OBSERVED[..], &["K", "F", "At"]].concat(), rng)
+}
+
+/// The same specification in which the names of some classes are aliases of other names.
+pub fn aliased(text: &str, rng: &mut Rng) -> String {
+    let alias = |line: &str| {
+        let is_defined = |name: &&str| line.starts_with(&format!("class {name} = "));
+        match OBSERVED.into_iter().find(is_defined).filter(|_| rng.below(4) > 0) {
+            Some(name) => {
+                let first = line.replacen(name, &format!("First{name}"), 1);
+                format!("{first}\nclass {name} = First{name} ;;\n")
+            }
+            None => format!("{line}\n"),
+        }
+    };
+    text.lines().map(alias).collect()
+}
+
+/// A version of a specification that behaves alike, and has the same parts of the state.
+pub fn respelled(text: &str, rng: &mut Rng) -> String {
+    // The part of the sub-processes has the name of the class that spawns them.
+    let spawns = |class: &&str| text.contains(&format!("({class} >>="));
+    let classes: Vec<&str> = STATELESS.into_iter().filter(|class| !spawns(class)).collect();
+    let mut text = rename(text, &classes, rng);
+    for [one, other] in SYNONYMS.into_iter().filter(|_| rng.below(2) == 0) {
+        text = text.replace(one, other);
+    }
+    text
+}
+
+/// A version of a specification in which one handler sends other messages. The classes that claims
+/// observe are the same.
+pub fn with_other_handler(text: &str, rng: &mut Rng) -> String {
+    let start = format!("class H{} = (\\slf. \\n. \\s. if ", rng.below(4));
+    let change = ["n = 0 or ", "s = 1 or ", "n = 1 & ", "s = 0 & "][rng.below(4) as usize];
+    assert!(text.contains(&start), "each message has a handler");
+    text.replace(&start, &format!("{start}{change}"))
+}
+
+/// A version of a specification in which a state class or a process counts differently.
+pub fn with_other_state(text: &str, rng: &mut Rng) -> String {
+    let (start, update) = match rng.below(3) {
+        0 => ("class S = ", "\\s. "),
+        1 => ("class T = ", "\\s. "),
+        _ => ("process P = ", "on go slf n s = "),
+    };
+    let change = |line: &str| match line.starts_with(start) {
+        true => {
+            line.replacen(update, &format!("{update}if n = 1 then wrap (s + 1) else "), 1) + "\n"
+        }
+        false => format!("{line}\n"),
+    };
+    text.lines().map(change).collect()
+}
+
+/// Gives most of these classes other names.
+fn rename(text: &str, classes: &[&str], rng: &mut Rng) -> String {
+    let chosen: Vec<&str> = classes.iter().copied().filter(|_| rng.below(4) > 0).collect();
+    let is_separator = |character: char| !character.is_alphanumeric();
+    let rename = |piece: &str| match chosen.contains(&piece.trim_end_matches(is_separator)) {
+        true => format!("Other{piece}"),
+        false => piece.to_owned(),
+    };
+    text.split_inclusive(is_separator).map(rename).collect()
+}
