@@ -151,7 +151,24 @@ impl Formulas {
                 self.contents(later).some
             }
             Node::Event(Events::EverySoFar, ..) => false,
+            // An infinite run can satisfy an assumption that is open after each of its prefixes.
+            Node::All(parts)
+                if parts
+                    .iter()
+                    .any(|part| !self.contents(*part).some && self.is_liveness(*part))
+                    && parts.iter().any(|part| self.assumes_responses(*part)) =>
+            {
+                true
+            }
             node => node.parts().iter().any(|part| self.recurs(*part)),
+        }
+    }
+
+    /// Whether a formula has an assumption that requires an event for each event.
+    fn assumes_responses(&self, formula: Formula) -> bool {
+        match &**self.node(formula) {
+            Node::Event(Events::EverySoFar, _, body) => self.contents(*body).some,
+            node => node.parts().iter().any(|part| self.assumes_responses(*part)),
         }
     }
 

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use evc_hir::ty::{Con, View};
-use evc_hir::{Expr, ExprKind, Hir, LocalId, ParamId, PropertyId, Quantifier};
+use evc_hir::{Expr, ExprKind, Guarantee, Hir, LocalId, ParamId, PropertyId, Quantifier};
 use evc_reference::datum::Universe;
 use evc_reference::{Claim, Reference};
 use evc_runtime::Value;
@@ -100,7 +100,7 @@ impl Arguments {
 /// Adds to a specification a copy of one of its claims, with parameters in place of the general
 /// variables.
 pub fn instantiate(hir: &mut Hir, claim: Claim, params: &BTreeMap<LocalId, ParamId>) -> Claim {
-    let expr = match claim {
+    let (expr, assumptions) = match claim {
         Claim::Property(id) => {
             let mut property = hir[id].clone();
             property.variables.clear();
@@ -108,14 +108,17 @@ pub fn instantiate(hir: &mut Hir, claim: Claim, params: &BTreeMap<LocalId, Param
             hir.properties.push(property);
             return Claim::Property(PropertyId(hir.properties.len() as u32 - 1));
         }
-        Claim::Definition(id) => &hir[id].body,
-        Claim::Guarantee(at) => &hir.guarantees[at as usize],
+        Claim::Definition(id) => (&hir[id].body, Vec::new()),
+        Claim::Guarantee(at) => {
+            let guarantee = &hir.guarantees[at as usize];
+            (&guarantee.proposition, guarantee.assumptions.clone())
+        }
         Claim::Refinement(_) => panic!("a refinement has no variables"),
     };
     let mut expr = unnamed(hir, expr).clone();
     remove_quantifiers(&mut expr, params);
     expr.apply(params);
-    hir.guarantees.push(expr);
+    hir.guarantees.push(Guarantee { proposition: expr, assumptions });
     Claim::Guarantee(hir.guarantees.len() as u32 - 1)
 }
 

@@ -27,22 +27,26 @@ impl Translation<'_> {
     /// The formula of a statement about a claim.
     pub(crate) fn claim(&mut self, claim: Claim, statement: Statement) -> Built {
         let hir = self.hir;
-        let expr = match claim {
+        let (expr, assumptions) = match claim {
             Claim::Property(id) => return self.property(&hir[id], statement),
-            Claim::Guarantee(at) => &hir.guarantees[at as usize],
-            Claim::Definition(id) => &hir[id].body,
+            Claim::Guarantee(at) => {
+                let guarantee = &hir.guarantees[at as usize];
+                (&guarantee.proposition, &guarantee.assumptions[..])
+            }
+            Claim::Definition(id) => (&hir[id].body, &[][..]),
             Claim::Refinement(_) => {
                 return Err(Refused::new("it compares whole runs with another specification"));
             }
         };
-        let constraints = self.constraints(&parameters(hir, [expr]))?;
+        let constraints = self.constraints(&parameters(hir, assumptions.iter().chain([expr])))?;
+        let assumed = self.assumed(assumptions.iter())?;
         let violated = match statement {
             Statement::Violation => self.proposition(expr, false, &Scope::new())?,
             Statement::Application => {
                 self.proposition(&without_conclusion(hir, expr), false, &Scope::new())?
             }
         };
-        Ok(self.formulas.join(true, [constraints, violated]))
+        Ok(self.formulas.join(true, [constraints, assumed, violated]))
     }
 
     /// That the constraints of some parameters hold.

@@ -35,7 +35,10 @@ impl Hir {
             let conditions = with.map(|(_, condition)| condition);
             conditions.chain(&mut property.assumptions).chain([&mut property.body])
         });
-        for claim in guarantees.iter_mut().chain(&mut assumptions).chain(of_properties) {
+        let of_guarantees = guarantees.iter_mut().flat_map(|guarantee| {
+            [&mut guarantee.proposition].into_iter().chain(&mut guarantee.assumptions)
+        });
+        for claim in of_guarantees.chain(&mut assumptions).chain(of_properties) {
             self.instantiate_uses(&generic, claim);
         }
         self.guarantees = guarantees;

@@ -64,7 +64,7 @@ pub struct Hir {
     /// The properties, in order.
     pub properties: Vec<Property>,
     /// The propositions named by `guarantee`, in order.
-    pub guarantees: Vec<Expr>,
+    pub guarantees: Vec<Guarantee>,
     /// The propositions named by `assume`, in order.
     pub assumptions: Vec<Expr>,
     /// The predicates of all subset types `{x : T | P}`, which have no effect at run time.
@@ -530,7 +530,7 @@ pub struct Property {
     pub variables: Vec<LocalId>,
     /// The class observed, applied to its arguments.
     pub class: Expr,
-    /// Whether the class is defined by `State (…)`, rather than `Memory (…)` or another form.
+    /// Whether the class stands for `State (…)`, rather than `Memory (…)` or another form.
     pub is_state: bool,
     /// The pattern for the value at the first event.
     pub first: Pat,
@@ -554,6 +554,22 @@ pub struct Property {
     pub doc: Option<String>,
     /// Where its name is declared.
     pub span: Span,
+}
+
+/// A proposition that the specification claims.
+#[derive(Clone, Debug)]
+pub struct Guarantee {
+    /// The proposition.
+    pub proposition: Expr,
+    /// The assumptions that its text declares above it.
+    pub assumptions: Vec<Expr>,
+}
+
+impl Guarantee {
+    /// The proposition, followed by the assumptions.
+    pub fn exprs(&self) -> impl Iterator<Item = &Expr> {
+        [&self.proposition].into_iter().chain(&self.assumptions)
+    }
 }
 
 /// The class that a progress or memory property is about.

@@ -21,7 +21,8 @@ use smol_str::SmolStr;
 
 use crate::ty::{Con, View};
 use crate::{
-    Def, DefId, DefKind, Expr, ExprKind, Hir, IncludeId, ParamId, Property, Quantifier, Refinement,
+    Def, DefId, DefKind, Expr, ExprKind, Guarantee, Hir, IncludeId, ParamId, Property, Quantifier,
+    Refinement,
 };
 use dependencies::Dependencies;
 pub use hypotheses::without_conclusion;
@@ -61,6 +62,16 @@ pub fn statement(program: &ast::Program, hir: &Hir, declared: Span) -> Option<St
 /// parameters.
 pub fn parameters<'h>(hir: &'h Hir, claims: impl IntoIterator<Item = &'h Expr>) -> Vec<ParamId> {
     Dependencies::of(hir, claims).params.into_iter().collect()
+}
+
+/// The name by which a declaration refers to a proposition or a class; `_` for other expressions.
+pub fn name_of<'h>(hir: &'h Hir, expr: &Expr) -> &'h str {
+    match &expr.kind {
+        ExprKind::Global(id, _) => &hir[*id].name,
+        ExprKind::Param(id) => &hir[*id].name,
+        ExprKind::Constant(id, _) => &hir[*id].name,
+        _ => "_",
+    }
 }
 
 /// Whether an expression says something of events, directly or through definitions.
@@ -194,15 +205,19 @@ impl Semantics<'_> {
     }
 
     /// A proposition that the specification claims of every event ordering.
-    fn guarantee(&self, claim: &Expr) -> Statement {
-        let (name, include) = match &claim.kind {
+    fn guarantee(&self, guarantee: &Guarantee) -> Statement {
+        let (name, include) = match &guarantee.proposition.kind {
             ExprKind::Global(id, _) => (self.hir[*id].name.clone(), self.hir[*id].include),
             _ => ("proposition".into(), None),
         };
         let mut statement = Statement::new(format!("guarantee {}", self.name(include, &name)));
-        let depends = Dependencies::of(self.hir, [claim]);
+        let depends = Dependencies::of(self.hir, guarantee.exprs());
         self.context(&mut statement, &depends, "forall");
-        statement.body(&name);
+        let assumed = guarantee.assumptions.iter().map(|expr| name_of(self.hir, expr).to_owned());
+        match guarantee.assumptions.is_empty() {
+            true => statement.body(&name),
+            false => statement.implication(&assumed.collect::<Vec<_>>(), &name),
+        }
         statement
     }
 

@@ -101,7 +101,7 @@ impl Problem {
             };
             goals.push((property.span, goal));
         }
-        for expr in &hir.guarantees {
+        for expr in hir.guarantees.iter().map(|guarantee| &guarantee.proposition) {
             translation.is_lemma = is_in_proof(expr.span);
             let goal = Goal {
                 kind: "guarantee",

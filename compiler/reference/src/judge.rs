@@ -38,11 +38,11 @@ use std::ptr::from_ref;
 use std::sync::{Arc, PoisonError};
 
 use evc_base::Span;
-use evc_hir::semantics::{linearizability, parameters, without_conclusion};
+use evc_hir::semantics::{linearizability, name_of, parameters, without_conclusion};
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{
-    Connective, DefId, Expr, ExprKind, LocalId, ParamId, Property, PropertyId, PropertyKind,
-    Quantifier, Refinement,
+    Connective, DefId, Expr, ExprKind, Guarantee, LocalId, ParamId, Property, PropertyId,
+    PropertyKind, Quantifier, Refinement,
 };
 use evc_runtime::{Fault, Header, Loc, Value};
 
@@ -137,7 +137,7 @@ impl Reference {
         let is_claimed = |id: DefId| {
             let is_it =
                 |expr: &Expr| matches!(expr.kind, ExprKind::Global(global, _) if global == id);
-            hir.guarantees.iter().any(is_it)
+            hir.guarantees.iter().flat_map(Guarantee::exprs).any(is_it)
         };
         let defs = (0..).map(DefId).zip(&hir.defs).skip(hir.library);
         let defs = defs.filter(|(id, def)| {
@@ -197,10 +197,30 @@ impl Reference {
     pub fn proposition(&self, claim: Claim) -> Option<&Expr> {
         let hir = &self.program.hir;
         match claim {
-            Claim::Guarantee(at) => hir.guarantees.get(at as usize),
+            Claim::Guarantee(at) => Some(&hir.guarantees.get(at as usize)?.proposition),
             Claim::Definition(id) => Some(&hir[id].body),
             Claim::Property(_) | Claim::Refinement(_) => None,
         }
+    }
+
+    /// The assumptions that restrict a claim: those above a property or a guarantee.
+    ///
+    /// # Panics
+    /// If the claim comes from another specification.
+    pub fn assumptions(&self, claim: Claim) -> &[Expr] {
+        let hir = &self.program.hir;
+        match claim {
+            Claim::Property(id) => &hir[id].assumptions,
+            Claim::Guarantee(at) => {
+                &hir.guarantees.get(at as usize).expect("a claim of this specification").assumptions
+            }
+            Claim::Definition(_) | Claim::Refinement(_) => &[],
+        }
+    }
+
+    /// The names of the assumptions of a claim.
+    pub fn assumed(&self, claim: Claim) -> Vec<&str> {
+        self.assumptions(claim).iter().map(|expr| name_of(&self.program.hir, expr)).collect()
     }
 
     /// Whether a claim says what holds from some time on.
@@ -326,7 +346,7 @@ impl Reference {
                 named_messages(hir, [class, body].into_iter().chain(with).chain(assumptions))
             }
             Claim::Guarantee(_) | Claim::Definition(_) => {
-                named_messages(hir, self.proposition(claim))
+                named_messages(hir, self.assumptions(claim).iter().chain(self.proposition(claim)))
             }
             Claim::Refinement(at) => {
                 named_messages(hir, self.refinement(at).steps.iter().map(|step| &step.class))
@@ -475,21 +495,29 @@ impl<'a> Judge<'a> {
             Claim::Guarantee(_) | Claim::Definition(_) => {
                 let expr =
                     self.reference.proposition(claim).expect("a claim of this specification");
-                self.proposition(expr)
+                self.proposition(expr, self.reference.assumptions(claim))
             }
             Claim::Refinement(at) => self.refinement(self.reference.refinement(at)),
         };
         verdict.unwrap_or_else(|trouble| Verdict::NotEvaluated(trouble.into()))
     }
 
-    /// A proposition whose only assumptions are the constraints of parameters.
-    fn proposition(&mut self, expr: &Expr) -> Decided<Verdict> {
-        for id in self.depended(expr).iter() {
-            if let Some(vacuity) = self.constraint(*id)? {
-                return Ok(Verdict::Vacuous(vacuity));
+    /// A proposition, under the constraints of parameters and some assumptions.
+    fn proposition(&mut self, expr: &Expr, assumptions: &[Expr]) -> Decided<Verdict> {
+        for part in assumptions.iter().chain([expr]) {
+            for id in self.depended(part).iter() {
+                if let Some(vacuity) = self.constraint(*id)? {
+                    return Ok(Verdict::Vacuous(vacuity));
+                }
             }
         }
-        let truth = self.truth(expr, &Env::default())?;
+        let assumed = match self.all_assumed(assumptions)? {
+            Ok(truth) => truth,
+            Err(vacuity) => return Ok(Verdict::Vacuous(vacuity)),
+        };
+        let mut truth = self.truth(expr, &Env::default())?;
+        // Only a violation depends on the truth of the assumptions.
+        truth.certain &= truth.holds || assumed.certain;
         Ok(match truth {
             Truth { holds: true, .. } if self.is_vacuous(expr)? => {
                 Verdict::Vacuous(Vacuity::Nothing(self.sampled(truth)))

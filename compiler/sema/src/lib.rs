@@ -24,6 +24,7 @@ mod names;
 mod past;
 mod prelude;
 mod problems;
+mod unfold;
 pub mod wf;
 
 #[cfg(test)]

@@ -3,7 +3,8 @@
 
 use evc_hir::ty::{Con, Scheme, TyId, View};
 use evc_hir::{
-    Builtin, Component, DefId, Expr, ExprKind, Hir, Local, LocalId, MessageId, Quantifier,
+    Builtin, Component, DefId, Expr, ExprKind, Guarantee, Hir, Local, LocalId, MessageId,
+    Quantifier,
 };
 use evc_reference::Claim;
 
@@ -38,8 +39,8 @@ pub enum NoGoal {
 /// If the name stands for something else.
 pub fn never(hir: &mut Hir, name: &str) -> Result<Claim, NoGoal> {
     let happens = goal(hir, name)?;
-    let never = negated(hir, happens);
-    hir.guarantees.push(never);
+    let proposition = negated(hir, happens);
+    hir.guarantees.push(Guarantee { proposition, assumptions: Vec::new() });
     Ok(Claim::Guarantee(hir.guarantees.len() as u32 - 1))
 }
 

@@ -141,7 +141,7 @@ fn expressions(reference: &Reference, claim: Claim) -> Vec<&Expr> {
             hir.refinements[at as usize].steps.iter().map(|step| &step.class).collect()
         }
         Claim::Guarantee(_) | Claim::Definition(_) => {
-            reference.proposition(claim).into_iter().collect()
+            reference.proposition(claim).into_iter().chain(reference.assumptions(claim)).collect()
         }
     }
 }

@@ -84,7 +84,7 @@ fn each_claim_is_judged_and_a_violated_one_is_a_failure() {
         {"claim":"forward","kind":"ordering","verdict":"violated","events":[{"event":0,"step":0,"loc":"n","name":"now","value":4},{"event":2,"step":2,"loc":"n","name":"later","value":1}],"variables":[]}
         {"claim":"rested","kind":"invariant","verdict":"vacuous","reason":"it applies to no event of this run"}
         {"claim":"divided","kind":"invariant","verdict":"not evaluated","reason":"spec.evml:13:37: division by zero"}
-        {"claim":"forward_if_fair","kind":"ordering","verdict":"vacuous","reason":"the assumption `fair` is violated","events":[],"variables":[{"name":"e","event":2,"step":2,"loc":"n"},{"name":"n","value":-3}]}
+        {"claim":"forward_if_fair","kind":"ordering","verdict":"vacuous","reason":"the assumption `fair` is violated","events":[],"variables":[{"name":"e","event":2,"step":2,"loc":"n"},{"name":"n","value":-3}],"assumptions":["fair"]}
         {"claim":"slow","kind":"let","verdict":"held","tried":[{"type":"Int","values":5}]}
     "#]].assert_eq(&format!("{{\"claim\"{claims}"));
     // The output is a valid trace, and its replay has the same verdicts.

@@ -3,7 +3,7 @@
 
 use std::mem::{replace, take};
 
-use evc_hir::semantics::suppositions;
+use evc_hir::semantics::{name_of, suppositions};
 use evc_hir::{Expr, ExprKind, ParamId, Property};
 
 use super::proposition::Truth;
@@ -20,20 +20,29 @@ impl Judge<'_> {
                 return Ok(Err(vacuity));
             }
         }
+        let all = match self.all_assumed(&property.assumptions)? {
+            Ok(truth) => truth,
+            Err(vacuity) => return Ok(Err(vacuity)),
+        };
+        for class in single {
+            if let Some(violation) = self.several(class)? {
+                let supposition = Supposition::SingleValued(self.named(class));
+                return Ok(Err(Vacuity::Supposition(supposition, violation)));
+            }
+        }
+        Ok(Ok(all))
+    }
+
+    /// Whether some assumptions are true of the run; if not, the first that is false.
+    pub(super) fn all_assumed(&mut self, assumptions: &[Expr]) -> Decided<Result<Truth, Vacuity>> {
         let mut all = Truth::certainly(true);
-        for assumption in &property.assumptions {
+        for assumption in assumptions {
             let (truth, violation) = self.assumed(assumption)?;
             if truth == Truth::certainly(false) {
                 let supposition = Supposition::Assumption(self.named(assumption));
                 return Ok(Err(Vacuity::Supposition(supposition, violation)));
             }
             all.certain &= truth.certain;
-        }
-        for class in single {
-            if let Some(violation) = self.several(class)? {
-                let supposition = Supposition::SingleValued(self.named(class));
-                return Ok(Err(Vacuity::Supposition(supposition, violation)));
-            }
         }
         Ok(Ok(all))
     }
@@ -88,12 +97,6 @@ impl Judge<'_> {
 
     /// The name of a proposition or class that is named.
     fn named(&self, expr: &Expr) -> String {
-        let hir = &self.reference.program.hir;
-        match &expr.kind {
-            ExprKind::Global(id, _) => hir[*id].name.to_string(),
-            ExprKind::Param(id) => hir[*id].name.to_string(),
-            ExprKind::Constant(id, _) => hir[*id].name.to_string(),
-            _ => "_".to_owned(),
-        }
+        name_of(&self.reference.program.hir, expr).to_owned()
     }
 }

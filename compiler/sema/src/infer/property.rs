@@ -13,15 +13,13 @@ use evc_syntax::ast::{self, PropertyKind};
 use smol_str::{SmolStr, format_smolstr};
 
 use super::Infer;
-use crate::hir::{DefId, Expr, ExprKind, ParamId, Pat, PatKind, Property, PropertyText};
-use crate::hir::{LocalId, StateKind, With};
+use crate::hir::{Expr, ExprKind, ParamId, Pat, PatKind, Property, PropertyText};
+use crate::hir::{Guarantee, LocalId, StateKind, With};
 use crate::names::Entry;
 use crate::past::{self, PresentKind};
 use crate::problems;
 use crate::ty::{Con, TyId, View};
-
-/// The combinators of the library that are equivalent to `State (…)`.
-const STATE_COMBINATORS: &[&str] = &["State1", "State2", "State3", "State4"];
+use crate::unfold::unfolded;
 
 /// The state for properties, for one text.
 #[derive(Debug, Default)]
@@ -62,7 +60,8 @@ impl Infer {
         if property.kind == PropertyKind::Convergence && self.is_sound() {
             self.refuse_passing(&class, &property.class);
         }
-        let is_state = self.is_state(&class);
+        let defined = unfolded(&self.hir, &class).map(|defined| &defined.kind);
+        let is_state = matches!(defined, Some(ExprKind::State(StateKind::State, ..)));
         let property = Property {
             name: name.text.clone(),
             kind: property.kind,
@@ -209,29 +208,6 @@ impl Infer {
         }
     }
 
-    /// Whether the definition of a class is `State (…)` inside its parameters and local
-    /// definitions.
-    fn is_state(&self, class: &Expr) -> bool {
-        let ExprKind::Global(id, _) = &class.spine().0.kind else { return false };
-        let mut body = &self.hir[*id].body;
-        while let ExprKind::Lambda(_, inner)
-        | ExprKind::Let(_, _, inner)
-        | ExprKind::LetRec(_, _, inner) = &body.kind
-        {
-            body = inner;
-        }
-        match (&body.kind, &body.spine().0.kind) {
-            (ExprKind::State(kind, ..), _) => *kind == StateKind::State,
-            (_, ExprKind::Global(combinator, _)) => self.is_state_combinator(*combinator),
-            _ => false,
-        }
-    }
-
-    fn is_state_combinator(&self, id: DefId) -> bool {
-        let is_library = (id.0 as usize) < self.hir.library;
-        is_library && STATE_COMBINATORS.contains(&self.hir[id].name.as_str())
-    }
-
     /// The parameters so far that are classes.
     fn class_parameters(&mut self) -> Vec<Expr> {
         for (at, param) in self.hir.params.iter().enumerate().skip(self.properties.looked_at) {
@@ -264,7 +240,7 @@ impl Infer {
         text
     }
 
-    /// `assume p q`: hypotheses of all properties that follow.
+    /// `assume p q`: hypotheses of all properties and guarantees that follow.
     pub(super) fn assume(&mut self, _item: &ast::Item, names: &[ast::Name]) {
         let assumed = self.propositions(names);
         self.hir.assumptions.extend(assumed.iter().cloned());
@@ -274,7 +250,9 @@ impl Infer {
     /// `guarantee p q`: claims of the specification.
     pub(super) fn guarantee(&mut self, _item: &ast::Item, names: &[ast::Name]) {
         let guaranteed = self.propositions(names);
-        self.hir.guarantees.extend(guaranteed);
+        let assumptions = &self.properties.assumptions;
+        let guarantee = |proposition| Guarantee { proposition, assumptions: assumptions.clone() };
+        self.hir.guarantees.extend(guaranteed.into_iter().map(guarantee));
     }
 
     /// The named propositions. A `Bool` is not accepted: only declarations of type `Prop` are

@@ -53,7 +53,8 @@ impl Mentions {
         let refinements = hir.refinements.iter().flat_map(|refinement| {
             refinement.args.iter().chain(refinement.steps.iter().map(|step| &step.class))
         });
-        let roots = hir.guarantees.iter().chain(&hir.predicates).chain(&hir.main);
+        let roots = hir.guarantees.iter().flat_map(crate::hir::Guarantee::exprs);
+        let roots = roots.chain(&hir.predicates).chain(&hir.main);
         let roots = roots.chain(enables).chain(refinements);
         let roots = roots.chain(hir.carries.iter().flat_map(crate::hir::Carry::exprs));
         roots.for_each(|root| found.expr(hir, root, None));

@@ -59,7 +59,8 @@ fn observed(hir: &Hir) -> BTreeSet<MessageId> {
     });
     let steps = hir.refinements.iter().flat_map(|refinement| &refinement.steps);
     let mut traffic = Traffic::default();
-    for claim in properties.chain(&hir.guarantees).chain(steps.map(|step| &step.class)) {
+    let guarantees = hir.guarantees.iter().map(|guarantee| &guarantee.proposition);
+    for claim in properties.chain(guarantees).chain(steps.map(|step| &step.class)) {
         traffic.expr(hir, claim);
     }
     traffic.received

@@ -32,6 +32,9 @@ pub struct Survey {
     /// The number of runs that a limit of steps or time has ended.
     cut: u64,
     names: Vec<String>,
+    /// For each claim, the words that name its assumptions. Parts of older versions lack them.
+    #[serde(default)]
+    assumptions: Vec<String>,
     counts: Vec<Count>,
     /// The shortest run with a violation.
     pub worst: Option<Counterexample>,
@@ -64,7 +67,7 @@ impl Survey {
 
     /// Adds the results of other runs of the same simulation.
     pub fn join(&mut self, other: Self) {
-        let Self { runs, events, faulty, cut, names, counts, worst } = other;
+        let Self { runs, events, faulty, cut, names, assumptions, counts, worst } = other;
         self.runs += runs;
         self.events += events;
         self.faulty += faulty;
@@ -73,6 +76,7 @@ impl Survey {
         if self.names.is_empty() {
             self.counts = vec![Count::default(); names.len()];
             self.names = names;
+            self.assumptions = assumptions;
         }
         for (count, other) in self.counts.iter_mut().zip(counts) {
             count.held += other.held;
@@ -110,7 +114,7 @@ impl Survey {
             text.push_str(&format!(", {} ended by a limit", self.cut));
         }
         text.push('\n');
-        for (name, count) in self.names.iter().zip(&self.counts) {
+        for (at, (name, count)) in self.names.iter().zip(&self.counts).enumerate() {
             let all = [
                 (count.violated, "violated"),
                 (count.held, "held"),
@@ -119,7 +123,9 @@ impl Survey {
             ];
             let said = all.iter().filter(|(count, _)| *count > 0);
             let said: Vec<_> = said.map(|(count, what)| format!("{what} in {count}")).collect();
-            text.push_str(&format!("{name}: {}\n", said.join(", ")));
+            let assuming = self.assumptions.get(at).filter(|_| count.held > 0);
+            let assuming = assuming.map_or("", String::as_str);
+            text.push_str(&format!("{name}: {}{assuming}\n", said.join(", ")));
         }
         if let Some(Counterexample { events, seed, .. }) = &self.worst {
             text.push_str(&format!(
@@ -158,6 +164,7 @@ fn work(
         survey.add(seed, run, verdicts);
         if survey.names.is_empty() {
             survey.names = claims.iter().flat_map(Claims::names).collect();
+            survey.assumptions = claims.iter().flat_map(Claims::assumptions).collect();
         }
         Ok(())
     };

@@ -7,6 +7,7 @@ use evc_reference::judge::{Place, Sample, Shown, Sighting, Violation};
 use evc_reference::{Claim, NoClaim, Reference, Run, Vacuity, Verdict};
 use evc_runtime::Loc;
 use evc_runtime::json::{write_array, write_number, write_str, write_value};
+use evc_verify::listed;
 
 use super::simulation;
 use crate::failure::{Failure, Outcome, input};
@@ -57,6 +58,11 @@ impl Claims {
         Ok(self.reference.judge(&events.with_cut(run.trace.is_cut()), &self.claims))
     }
 
+    /// The words that name the assumptions of each claim, as [`assuming`] returns them.
+    pub fn assumptions(&self) -> Vec<String> {
+        self.claims.iter().map(|claim| assuming(&self.reference, *claim)).collect()
+    }
+
     /// The keyword and the name of each claim.
     pub fn names(&self) -> Vec<String> {
         let name = |claim: &Claim| {
@@ -76,6 +82,12 @@ pub fn claims(reference: &Reference, named: &[String]) -> Outcome<Vec<Claim>> {
         }
     }
     Ok(claims)
+}
+
+/// The words after a verdict that name the assumptions of its claim; empty if there are none.
+pub fn assuming(reference: &Reference, claim: Claim) -> String {
+    let names: Vec<_> = reference.assumed(claim).iter().map(|name| format!("`{name}`")).collect();
+    if names.is_empty() { String::new() } else { format!(", assuming {}", listed(&names)) }
 }
 
 /// The failure for a name that cannot be checked.
@@ -110,26 +122,35 @@ impl Verdicts {
 
     /// The verdicts as text.
     pub fn text(&self, palette: &Palette) -> String {
-        let line = |(kind, name, verdict): (&str, String, &Verdict)| {
+        let line = |((kind, name, verdict), assuming): ((&str, String, &Verdict), String)| {
             let style = match verdict {
                 Verdict::Held(_) => palette.good,
                 Verdict::Violated(_) => palette.bad,
                 Verdict::Vacuous(_) | Verdict::NotEvaluated(_) => palette.unsure,
             };
-            format!("{kind} {name}: {}\n", Palette::led(style, &verdict.to_string()))
+            let words = match verdict {
+                Verdict::Held(_) => format!("{verdict}{assuming}"),
+                _ => verdict.to_string(),
+            };
+            format!("{kind} {name}: {}\n", Palette::led(style, &words))
         };
-        self.each().map(line).collect()
+        self.each().zip(self.claims.assumptions()).map(line).collect()
     }
 
     /// One JSON object per line.
     pub fn json(&self) -> String {
         let mut out = String::new();
-        for (kind, name, verdict) in self.each() {
+        for ((kind, name, verdict), claim) in self.each().zip(&self.claims.claims) {
             out.push_str("{\"claim\":");
             write_str(&name, &mut out);
             out.push_str(",\"kind\":");
             write_str(kind, &mut out);
             write_verdict(verdict, &mut out);
+            let assumed = self.claims.reference.assumed(*claim);
+            if !assumed.is_empty() {
+                out.push_str(",\"assumptions\":");
+                write_array(&assumed, &mut out, |name, out| write_str(name, out));
+            }
             out.push_str("}\n");
         }
         out
