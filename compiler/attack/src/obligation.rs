@@ -1,15 +1,16 @@
 //! The oldest obligation of a liveness claim, and the outcome that fulfils it.
 //!
 //! An obligation is a residual of `evc_claims` that violates the claim if nothing more happens.
+//! Colours follow the causes of events, so that `before` is the causal order.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::rc::Rc;
 
-use evc_claims::{Automaton, Formula, Letter, Refused, Samples, Seen, Statement, Truth};
-use evc_deployment::Deployment;
+use evc_claims::{Automaton, Formula, Letter, Refused, Renaming, Samples, Seen, Statement, Truth};
+use evc_deployment::{Deployment, DeploymentError, machines};
 use evc_hir::{Direction, Selection};
-use evc_interp::{Message, Messages, Program};
+use evc_interp::{Machine, Message, Messages, Program};
 use evc_lower::observe::Observation;
 use evc_reference::datum::Universe;
 use evc_reference::{Claim, Output, Reference};
@@ -56,6 +57,11 @@ pub(crate) enum Obligation {
 /// A claim under attack, with processes that make its observations.
 pub struct Target {
     program: Program,
+    /// The processes without observations, which tell the faults of the protocol from those of
+    /// classes that only the claim observes.
+    pub(crate) plain: BTreeMap<Loc, Option<Machine>>,
+    /// Whether a step has faulted. From then on, new runs also step the plain processes.
+    pub(crate) has_faults: bool,
     pub(crate) schema: Messages,
     automaton: Automaton,
     /// The number of declared messages. Observations are numbered after them.
@@ -111,17 +117,27 @@ impl Target {
             before: observed.before,
             selection: &Selection::Whole,
         });
-        let system = evc_analysis::lower_observed(analysis, &observed.collect::<Vec<_>>());
-        let system = system.map_err(|found| {
-            let first = found.first().expect("what cannot be lowered has a diagnostic");
-            Refused::at(reference, first.primary.span, &first.message)
-        })?;
-        let program = deployment.program(&system).map_err(Refused::new)?;
+        let install = |observed: &[Observation<'_>]| {
+            let system = evc_analysis::lower_observed(analysis, observed).map_err(|found| {
+                let first = found.first().expect("what cannot be lowered has a diagnostic");
+                Refused::at(reference, first.primary.span, &first.message)
+            })?;
+            let program = deployment.program(&system).map_err(Refused::new)?;
+            match machines(&program, deployment.config.internal()) {
+                Ok(processes) => Ok((program, processes)),
+                Err(DeploymentError::Process { fault, .. }) => Err(Refused::new(fault)),
+                Err(error) => Err(Refused::new(error)),
+            }
+        };
+        let (_, plain) = install(&[])?;
+        let (program, _) = install(&observed.collect::<Vec<_>>())?;
         let texts =
             automaton.observed.iter().map(|observed| analysis.sources.text(observed.class.span));
         Ok(Self {
             schema: program.schema(),
             program,
+            plain: plain.into_iter().collect(),
+            has_faults: false,
             declared: declared.len(),
             classes: texts.map(|text| text.trim_end_matches("'base").to_owned()).collect(),
             headers: reference.observed_headers(claim),
@@ -143,35 +159,53 @@ impl Target {
         self.first_of(residuals)
     }
 
-    /// The obligation after a step at a location. Removes the observations from `sends`.
+    /// The obligation after a step; `None` if the step makes no difference to the claim. `colours`
+    /// returns the colours of the causes of its events at each location.
     pub(crate) fn after(
         &mut self,
         obligation: &Obligation,
-        loc: Loc,
-        sends: &mut Vec<Send<Message>>,
-    ) -> Result<Obligation, Refused> {
-        let seen = self.observe(loc, sends);
+        seen: &Seen,
+        colours: impl Fn(Loc) -> u64,
+    ) -> Result<Option<Obligation>, Refused> {
         let (Obligation::Absent(residuals) | Obligation::Open(residuals)) = obligation else {
-            return Ok(obligation.clone());
+            return Ok(None);
         };
-        let Some(letter) = self.letter(&seen)? else { return Ok(obligation.clone()) };
+        let Some(letter) = self.letter(seen)? else { return Ok(None) };
         let mut after = Vec::new();
         for residual in residuals.iter() {
-            after.extend(self.automaton.after(*residual, letter).iter());
+            after.extend(self.automaton.after_coloured(*residual, letter, &colours).iter());
         }
         after.sort_unstable();
         after.dedup();
         if let Obligation::Absent(_) = obligation {
-            return self.first_of(after);
+            return self.first_of(after).map(Some);
         }
         let open = self.obligations(after)?;
-        Ok(match open.is_empty() {
-            true => Obligation::Fulfilled(self.outcome(seen)),
+        Ok(Some(match open.is_empty() {
+            true => Obligation::Fulfilled(self.outcome(seen.clone())),
             false => Obligation::Open(open.into()),
-        })
+        }))
     }
 
-    fn observe(&self, loc: Loc, sends: &mut Vec<Send<Message>>) -> Seen {
+    /// Gives an obligation as few colours as possible, and returns their renaming. `places` has the
+    /// colours at each location and in each message.
+    pub(crate) fn recolour(
+        &mut self,
+        obligation: &mut Obligation,
+        places: &[u64],
+    ) -> Result<Option<Renaming>, Refused> {
+        let (Obligation::Absent(residuals) | Obligation::Open(residuals)) = obligation else {
+            return Ok(None);
+        };
+        let recoloured = self.automaton.all_recoloured(residuals, places);
+        let (recoloured, renaming) =
+            recoloured.ok_or_else(|| Refused::new("it depends on too many causes"))?;
+        *residuals = recoloured.into();
+        Ok(Some(renaming))
+    }
+
+    /// Removes the observations from the sends of a step, and returns what the claim sees of it.
+    pub(crate) fn observe(&self, loc: Loc, sends: &mut Vec<Send<Message>>) -> Seen {
         let mut values = vec![Vec::new(); self.classes.len()];
         let class = |send: &Send<Message>| (send.msg.index? as usize).checked_sub(self.declared);
         for send in sends.extract_if(.., |send| class(send).is_some()) {

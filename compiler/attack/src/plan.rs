@@ -37,8 +37,23 @@ pub struct Plan {
 /// Attacks a claim. `world` has the processes of [`Target::program`], and has taken no step.
 ///
 /// # Errors
-/// If it is unknown whether the claim is open after some step.
+/// If it is unknown whether the claim is open after some step, as after a fault in a class that
+/// only the claim observes.
 pub fn attack(
+    target: &mut Target,
+    world: &World<Machine, Messages>,
+    plan: &Plan,
+) -> Result<Report, Refused> {
+    let had_faults = target.has_faults;
+    match attempt(target, world, plan) {
+        // Telling the two kinds of fault apart takes a second process at each node.
+        Err(_) if target.has_faults && !had_faults => attempt(target, world, plan),
+        report => report,
+    }
+}
+
+/// Attacks from the first step on.
+fn attempt(
     target: &mut Target,
     world: &World<Machine, Messages>,
     plan: &Plan,

@@ -3,10 +3,11 @@
 //! Unlike the simulator's world, a state is cheap to copy: copies share each process until it takes
 //! a step. Messages have the numbers that they have in the world, so the world can repeat a run.
 
+use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
 
-use evc_claims::Refused;
+use evc_claims::{NEW_COLOUR, Refused};
 use evc_interp::{Machine, Message, Messages};
 use evc_runtime::sim::{Effect, Network, World};
 use evc_runtime::{Effects, Header, Loc, Process, Schema, Send};
@@ -56,6 +57,8 @@ pub(crate) struct Flight {
     pub(crate) is_delayed: bool,
     /// Whether it must not overtake others on its link.
     is_ordered: bool,
+    /// The colours of the causes of its receipt.
+    colours: u64,
     pub(crate) msg: Message,
 }
 
@@ -63,6 +66,10 @@ pub(crate) struct Flight {
 struct Node {
     loc: Loc,
     process: Option<Rc<Machine>>,
+    /// The process without observations, if there is one and the state follows it.
+    plain: Option<Rc<Machine>>,
+    /// The colours of its events so far.
+    colours: u64,
     /// The number of messages that it has sent to nodes.
     sent: u64,
 }
@@ -83,6 +90,8 @@ pub(crate) struct State {
     nodes: Vec<Node>,
     /// In the order in which they were sent.
     pub(crate) flights: Vec<Flight>,
+    /// The colours of the outputs so far, by their locations.
+    outside: BTreeMap<Loc, u64>,
     network: Rc<Network>,
     /// Whether messages take the time of the network, and timers are exact.
     pub(crate) is_timed: bool,
@@ -102,8 +111,13 @@ impl State {
         is_timed: bool,
         target: &mut Target,
     ) -> Result<Self, Refused> {
-        let node =
-            |(loc, _)| Node { loc, process: world.process(loc).cloned().map(Rc::new), sent: 0 };
+        let node = |(loc, _)| Node {
+            loc,
+            process: world.process(loc).cloned().map(Rc::new),
+            plain: target.plain[&loc].clone().filter(|_| target.has_faults).map(Rc::new),
+            colours: 0,
+            sent: 0,
+        };
         let nodes: Vec<Node> = world.nodes().into_iter().map(node).collect();
         let schema = world.schema();
         let mut flights = Vec::new();
@@ -127,6 +141,7 @@ impl State {
                 due_ms: pending.due_ms,
                 is_delayed: false,
                 is_ordered: false,
+                colours: 0,
                 msg,
             });
         }
@@ -134,6 +149,7 @@ impl State {
             nodes,
             number: flights.len() as u64,
             flights,
+            outside: BTreeMap::new(),
             network: Rc::new(network.clone()),
             is_timed,
             obligation: target.initial()?,
@@ -232,7 +248,8 @@ impl State {
         self.deliver_at(index, self.earliest_ms(index), target)
     }
 
-    /// Delivers a message at a time that the network allows.
+    /// Delivers a message at a time that the network allows. Fails if the step faults, unless the
+    /// fault is known to be one of the protocol.
     pub(crate) fn deliver_at(
         &mut self,
         index: usize,
@@ -246,19 +263,47 @@ impl State {
         self.totals.now_ms = time_ms;
         self.totals.steps += 1;
         self.totals.wait = self.totals.wait.max(self.wait(&flight));
-        let Node { loc, process, .. } = &mut self.nodes[flight.to];
+        let Node { loc, process, plain, colours, .. } = &mut self.nodes[flight.to];
+        let plain = plain.as_mut().filter(|plain| !plain.halted());
+        let step = |plain: &mut Rc<Machine>| {
+            Rc::make_mut(plain).step(flight.msg.clone(), &mut Effects::new())
+        };
+        if let Some(Err(_)) = plain.map(step) {
+            // A step that faults changes nothing, and is no event.
+            self.totals.faults += 1;
+            return Ok(());
+        }
         let mut fx = Effects::new();
         if let Some(process) = process
-            && Rc::make_mut(process).step(flight.msg, &mut fx).is_err()
+            && let Err(fault) = Rc::make_mut(process).step(flight.msg, &mut fx)
         {
-            // A step that faults changes nothing.
-            fx.clear();
-            self.totals.faults += 1;
+            target.has_faults = true;
+            return Err(Refused::new(fault));
         }
         let mut sends = fx.drain().collect();
-        self.obligation = target.after(&self.obligation, *loc, &mut sends)?;
+        let seen = target.observe(*loc, &mut sends);
+        let causes = *colours | flight.colours;
+        let colours_at = |loc| causes | self.outside.get(&loc).copied().unwrap_or(0);
+        let after = target.after(&self.obligation, &seen, colours_at)?;
+        *colours = causes | u64::from(after.is_some()) << NEW_COLOUR;
+        for output in &seen.outputs {
+            *self.outside.entry(output.to).or_default() |= *colours;
+        }
         for send in sends {
             self.launch(flight.to, send);
+        }
+        after.map_or(Ok(()), |after| self.oblige(after, target))
+    }
+
+    /// Replaces the obligation, and keeps only the colours that the new one needs.
+    fn oblige(&mut self, obligation: Obligation, target: &mut Target) -> Result<(), Refused> {
+        self.obligation = obligation;
+        let nodes = self.nodes.iter_mut().map(|node| &mut node.colours);
+        let flights = self.flights.iter_mut().map(|flight| &mut flight.colours);
+        let places: Vec<&mut u64> = nodes.chain(flights).chain(self.outside.values_mut()).collect();
+        let colours: Vec<u64> = places.iter().map(|colours| **colours).collect();
+        if let Some(renaming) = target.recolour(&mut self.obligation, &colours)? {
+            places.into_iter().for_each(|colours| *colours = renaming.apply(*colours));
         }
         Ok(())
     }
@@ -282,6 +327,7 @@ impl State {
             due_ms: departs_ms.saturating_add(transit.most_ms),
             is_delayed: delay_ms > 0,
             is_ordered: transit.is_ordered && delay_ms == 0,
+            colours: self.nodes[from].colours,
             msg,
         };
         if let Some(ahead) = self.flights.iter().rfind(|other| other.shares_link(&flight)) {

@@ -215,6 +215,18 @@ impl Automaton {
         Some((self.formulas.recoloured(state, &renaming), renaming))
     }
 
+    /// Like [`Automaton::recoloured`], for all states to which one run leads.
+    pub fn all_recoloured(
+        &mut self,
+        states: &[Formula],
+        places: &[u64],
+    ) -> Option<(Vec<Formula>, Renaming)> {
+        let colours = states.iter().map(|state| self.formulas.contents(*state).colours);
+        let renaming = Renaming::new(colours.fold(0, |all, own| all | own), places)?;
+        let states = states.iter().map(|state| self.formulas.recoloured(*state, &renaming));
+        Some((states.collect(), renaming))
+    }
+
     /// Whether the statement is true of a run that leads to a state, whatever follows.
     pub fn is_true_now(&mut self, state: Formula, samples: &mut Samples) -> Truth {
         self.formulas.decide(state, false, samples)

@@ -7,15 +7,18 @@ use evc_attack::{End, Limits, Plan, Report, Target};
 use evc_chart::Palette;
 use evc_claims::Refused;
 use evc_deployment::machines;
+use evc_hir::ExprKind;
 use evc_ir::System;
-use evc_reference::{Claim, Reference};
+use evc_reference::judge::Obstacle;
+use evc_reference::{Claim, Reference, Verdict as Judged};
 use evc_runtime::sim::{Delay, Effect};
 use serde_json::json;
 
 use super::arguments::{Arguments, Order};
 use super::seeds::{self, Seeds};
 use super::shown::Finished;
-use super::simulation::{Simulation, Start};
+use super::simulation::{Run, Simulation, Start};
+use super::verdicts::Claims;
 use super::{engine, verdicts};
 use crate::failure::{Failure, Outcome, environment, input, write};
 use crate::output::{Output, print};
@@ -46,14 +49,21 @@ pub fn run(
         None => simulation.seed,
     };
     let simulation = Simulation { seed, ..simulation.clone() };
-    let report = attacked.attack(&simulation, &mut target, arguments.wants_records())?;
+    let is_assumed = !reference.assumptions(claim).is_empty();
+    let report =
+        attacked.attack(&simulation, &mut target, arguments.wants_records() || is_assumed)?;
     if let Some(deliveries) = &report.schedule {
         let simulation = &Simulation { deliveries: Some(deliveries), ..simulation.clone() };
         let run = &engine::run(simulation, system, output)?;
         if let Some(path) = &arguments.trace {
             write(path, &run.trace.to_json_lines())?;
         }
-        Finished { simulation, system, run, verdicts: None }.show()?;
+        if arguments.wants_records() {
+            Finished { simulation, system, run, verdicts: None }.show()?;
+        }
+        if is_assumed && matches!(report.end, End::Open | End::Violated) {
+            attacked.check_assumptions(simulation, run)?;
+        }
     }
     print(&if arguments.json { attacked.json(&report) } else { attacked.text(&report) })?;
     if let End::Violated = report.end { Err(Failure::Reported) } else { Ok(()) }
@@ -84,8 +94,29 @@ fn check_network(simulation: &Simulation<'_>) -> Outcome {
 
 impl Attacked<'_> {
     fn target(&self, simulation: &Simulation<'_>) -> Outcome<Target> {
-        let target = Target::new(simulation.deployment, self.reference, self.claim);
+        // The attacker does not know assumptions: a step that violates one would fulfil the claim.
+        let claim = match self.reference.proposition(self.claim).map(|expr| &expr.kind) {
+            Some(ExprKind::Global(id, _)) => Claim::Definition(*id),
+            _ => self.claim,
+        };
+        let target = Target::new(simulation.deployment, self.reference, claim);
         target.map_err(|reason| self.refusal(simulation.arguments, &reason))
+    }
+
+    /// Checks that the run of an attack satisfies the assumptions of the claim.
+    fn check_assumptions(&self, simulation: &Simulation<'_>, run: &Run) -> Outcome {
+        let claims = Claims::of(simulation.deployment, &[self.name.to_owned()], true)?;
+        let verdicts = claims.expect("a claim is named").verdicts(run)?;
+        let reason = match verdicts.first().expect("the claim has a verdict") {
+            Judged::Vacuous(vacuity) => format!("in the run of the attacker, {vacuity}"),
+            Judged::NotEvaluated(Obstacle::Unfinished(_))
+            | Judged::Held(_)
+            | Judged::Violated(_) => {
+                return Ok(());
+            }
+            Judged::NotEvaluated(obstacle) => obstacle.to_string(),
+        };
+        Err(self.refusal(simulation.arguments, &Refused::new(reason)))
     }
 
     /// Prints why the claim cannot be attacked, and returns the failure.
