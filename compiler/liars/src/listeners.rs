@@ -41,9 +41,13 @@ impl<'a> Listeners<'a> {
         let system = evc_analysis::lower_observed(&deployment.analysis, observed);
         let Ok(system) = system else { return Ok(None) };
         let declared = system.messages.len() - observed.len();
-        let program = deployment.program(&observations::without(&system, declared))?;
+        // An observed class may have no initial state, which only concerns the claims that read it.
+        let program = deployment.program(&observations::without(&system, declared));
+        let installed =
+            program.and_then(|program| machines(&program, deployment.config.internal()));
+        let Ok(installed) = installed else { return Ok(None) };
         let mut nodes = Vec::new();
-        for (loc, machine) in machines(&program, deployment.config.internal())? {
+        for (loc, machine) in installed {
             let Some(machine) = machine.as_ref().and_then(Memoized::new) else { return Ok(None) };
             nodes.push((loc, machine));
         }

@@ -21,10 +21,14 @@ use crate::counterexample::Length;
 use crate::error::Outcome;
 use crate::findings::{Environment, Evidence, Role, Searched};
 use crate::monitor::{ClaimMonitor, Goal, MonitoredClaim};
+use crate::observed_fault::has_report;
 use crate::process::DifferentialProcess;
 use crate::round::Round;
 use crate::supervisor::Meter;
 use crate::task::{Observable, Task};
+pub(crate) use application::without_application;
+
+mod application;
 
 /// The number of states between two progress reports.
 const PROGRESS_STATES: usize = 256;
@@ -77,26 +81,32 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     let network = Network { copies: task.bounds.network.copies, ..task.bounds.lossy() };
     let (mut monitor, observable) =
         ClaimMonitor::new(task, &round.claims, Goal::Complete, network)?;
-    let mut search = Search {
-        task,
-        claim: monitor.claims.pop().expect("an earlier round has observed the claim"),
-        letters: BTreeMap::new(),
-        verdicts: BTreeMap::new(),
-        samples: Samples::new(),
-        nodes: IndexSet::default(),
-        runs: StateGraph::new(task.deployment.config.internal().collect()),
-        events: IndexMap::default(),
-        due: IndexMap::default(),
-        coverage: Coverage::default(),
-        observable,
-    };
+    let claim = monitor.claims.pop().expect("an earlier round has observed the claim");
+    let mut search = Search::new(task, observable, claim);
     let explored = search.explore(meter).and_then(|()| search.judge_again());
     let explored = explored.and_then(|()| search.look_for_application(meter));
+    let explored = search.observable.observations.obstacle().map_or(explored, Err);
     search.observable.check()?;
     search.conclude(explored)
 }
 
-impl Search<'_> {
+impl<'a> Search<'a> {
+    fn new(task: &'a Task<'a>, observable: Observable, claim: MonitoredClaim) -> Self {
+        Self {
+            task,
+            observable,
+            claim,
+            letters: BTreeMap::new(),
+            verdicts: BTreeMap::new(),
+            samples: Samples::new(),
+            nodes: IndexSet::default(),
+            runs: StateGraph::new(task.deployment.config.internal().collect()),
+            events: IndexMap::default(),
+            due: IndexMap::default(),
+            coverage: Coverage::default(),
+        }
+    }
+
     /// Visits the states breadth first, up to the first step that violates the claim.
     fn explore(&mut self, meter: &mut dyn Meter) -> Result<(), Refused> {
         let state = self.observable.system.initial().clone();
@@ -156,8 +166,8 @@ impl Search<'_> {
         })
     }
 
-    /// Visits states until the claim is known not to be vacuous. The search for violations stops at
-    /// states from which no violation can follow, but the claim may apply only beyond them.
+    /// Visits states until the claim may apply to a run. The search for violations stops at states
+    /// from which no violation can follow, but the claim may apply only beyond them.
     fn look_for_application(&mut self, meter: &mut dyn Meter) -> Result<(), Refused> {
         let mut states = IndexSet::<_, FixedState>::default();
         states.insert(self.observable.system.initial().clone());
@@ -193,7 +203,9 @@ impl Search<'_> {
         let painted = causes | 1 << NEW_COLOUR;
         let mut colours = node.colours.clone();
         let mut seen = None;
+        let mut is_reported = false;
         let mut see = |loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>| {
+            is_reported = has_report(sends);
             let part = self.claim.part_of(&observations.take(loc, msg, sends));
             let tells_liars =
                 sends.iter().any(|send| self.task.deployment.liars.contains(&send.to));
@@ -205,6 +217,11 @@ impl Search<'_> {
             painted
         };
         let state = system.take_coloured(&node.state, index, &mut see);
+        if is_reported {
+            // The rest of this run is unknown, so it is no counterexample.
+            let node = Node { state, residual: Formula::FALSE, colours: BTreeMap::new() };
+            return Ok((vec![node], false));
+        }
         let network = system.network();
         let letter = match seen {
             Some(seen) if let Some(known) = self.letters.get(&seen) => *known,
@@ -361,6 +378,7 @@ impl Search<'_> {
             found,
             coverage: self.coverage,
             role,
+            applications: self.claim.application(&self.observable).into_iter().collect(),
             ..Searched::default()
         })
     }

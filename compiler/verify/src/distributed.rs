@@ -6,8 +6,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_claims::{Refused, Seen};
-use evc_hir::{Direction, Hir, MessageId};
+use evc_claims::Refused;
+use evc_hir::{Direction, Hir, Refinement};
 use evc_interp::Message;
 use evc_runtime::{Effects, Fault, Loc, Process, Send};
 use foldhash::fast::FixedState;
@@ -15,12 +15,13 @@ use indexmap::IndexSet;
 
 use crate::error::Outcome;
 use crate::process::DifferentialProcess;
+use crate::refined_step::RefinedStep;
 use crate::task::Task;
 
 /// The refined specification.
 pub(crate) struct Distributed {
-    /// The message for each observed class.
-    actions: Vec<MessageId>,
+    /// Why it has no processes at the external locations, if so.
+    outside: Option<Refused>,
     /// The direction of each of its messages.
     directions: Vec<Direction>,
     /// Its states; the initial one is first.
@@ -35,39 +36,40 @@ struct State {
     sent: BTreeSet<(Loc, Message)>,
 }
 
-/// The steps that a refined specification takes at an event, in order, given its message for each
-/// observed class.
-pub(crate) fn taken(actions: &[MessageId], seen: &Seen) -> impl Iterator<Item = Message> {
-    actions.iter().zip(&seen.values).flat_map(|(action, values)| {
-        values.iter().map(|body| Message {
-            index: Some(action.0),
-            body: body.clone(),
-            authentic: false,
-        })
-    })
-}
-
 impl Distributed {
-    /// The refined specification with that index, with a process at each node, or why it cannot
-    /// run.
+    /// The refined specification with that index, with a process at each location, or why it
+    /// cannot run.
     pub(crate) fn new(task: &Task<'_>, index: usize) -> Outcome<Result<Self, Refused>> {
         let refinement = &task.deployment.analysis.hir.refinements[index];
-        let locs = task.deployment.config.internal();
-        let nodes = task.refined(index, |refinement| Hir::clone(&refinement.spec), locs)?;
+        let config = &task.deployment.config;
+        let text = |refinement: &Refinement| Hir::clone(&refinement.spec);
+        let mut nodes = task.refined(index, text, config.internal().chain(config.external()))?;
+        // The processes at external locations only matter if outputs are steps.
+        let outside = nodes.as_ref().err().cloned();
+        if outside.is_some() {
+            nodes = task.refined(index, text, config.internal())?;
+        }
         Ok(nodes.map(|nodes| Self {
-            actions: refinement.steps.iter().map(|step| step.action).collect(),
+            outside,
             directions: refinement.spec.messages.iter().map(|message| message.direction).collect(),
             states: [State { nodes, sent: BTreeSet::new() }].into_iter().collect(),
         }))
     }
 
-    /// The number of the state after the steps of an event; `None` if they are not possible.
-    pub(crate) fn after(&mut self, state: u32, seen: &Seen) -> Result<Option<u32>, Refused> {
+    /// The number of the state after some steps; `None` if they are not possible.
+    pub(crate) fn after(
+        &mut self,
+        state: u32,
+        steps: &[RefinedStep],
+    ) -> Result<Option<u32>, Refused> {
         let mut state = self.states[state as usize].clone();
-        for step in taken(&self.actions, seen) {
-            let possible = self.possible(&state, seen.loc, &step).map_err(Refused::new)?;
+        for RefinedStep { loc, msg } in steps {
+            if !state.nodes.contains_key(loc) {
+                return Err(self.outside.clone().expect("each location has an entry otherwise"));
+            }
+            let possible = self.possible(&state, *loc, msg).map_err(Refused::new)?;
             let Some(msg) = possible else { return Ok(None) };
-            let process = state.nodes.get_mut(&seen.loc).expect("each node has an entry");
+            let process = state.nodes.get_mut(loc).expect("it has an entry");
             let Some(process) = process.as_mut().filter(|process| !process.halted()) else {
                 continue;
             };

@@ -13,6 +13,7 @@ use crate::confirmation::Confirmed;
 use crate::counterexample::Found;
 use crate::first_limit::FirstLimit;
 use crate::lockstep::Miscompilation;
+use crate::monitor::Application;
 use crate::observations::Occurring;
 use crate::round::Reason;
 
@@ -97,6 +98,8 @@ pub enum Conclusion {
 pub(crate) enum Ending {
     /// It has to be repeated.
     Again(Reason),
+    /// It has to be repeated without these claims, which read a class that has this fault.
+    Without(Vec<(Claim, Refused)>),
     Done(Box<Searched>),
 }
 
@@ -113,6 +116,8 @@ pub(crate) struct Searched {
     pub(crate) coverage: Coverage,
     pub(crate) role: Role,
     pub(crate) occurring: Occurring,
+    /// The claims that may apply to a run, although the search knows no such run.
+    pub(crate) applications: Vec<Application>,
 }
 
 /// The role of a search, with its additions to a report.
@@ -150,7 +155,7 @@ pub(crate) enum Evidence {
     Violated,
     /// No run of the search violates it.
     Unviolated {
-        /// Whether some run has events to which it applies.
+        /// Whether it applies to some run, unless its [`Application`] shows otherwise.
         applies: bool,
         /// The types of which only some values were tried.
         samples: Samples,
@@ -271,6 +276,12 @@ impl Findings {
                     .or(Some(coverage));
             }
         }
+    }
+
+    /// The verdict on a claim that rounds judge.
+    pub(crate) fn status(&mut self, claim: Claim) -> &mut Status {
+        let judgement = self.claims.iter_mut().find(|judgement| judgement.claim == claim);
+        &mut judgement.expect("rounds judge the claims of the plan").status
     }
 
     /// Inserts the verdict on a claim that no round has judged.

@@ -21,7 +21,7 @@ use evc_runtime::rng::Rng;
 
 use crate::counterexample::{End, Found, Length, Refuted, Suspect};
 use crate::error::{Outcome, input};
-use crate::findings::{Environment, Evidence, Role, Searched};
+use crate::findings::{Ending, Environment, Evidence, Role, Searched};
 use crate::liveness;
 use crate::monitor::{ClaimMonitor, Goal};
 use crate::round::Round;
@@ -88,7 +88,7 @@ struct Graph {
 }
 
 /// Takes the round, for faults and all claims.
-pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Searched> {
+pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Ending> {
     let network = task.bounds.lossy();
     let has_others =
         !task.deployment.liars.is_empty() || task.upgrade.is_some() || task.cuts_runs().is_some();
@@ -103,10 +103,13 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     let mut stepper = Stepper { task, observable, monitor, views };
     let explored = stepper.explore(meter);
     stepper.observable.check()?;
+    if let Some(faulting) = stepper.monitor.faulting(task, network)? {
+        return Ok(Ending::Without(faulting));
+    }
     let mut graph = match explored {
         Ok(graph) => graph,
         Err(reason) if round.claims.is_empty() => return Err(input(reason)),
-        Err(reason) => return Ok(Searched::refused(&round.claims, &reason)),
+        Err(reason) => return Ok(Searched::refused(&round.claims, &reason).into()),
     };
     stepper.monitor.refresh();
     let mut found = None;
@@ -139,7 +142,9 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
         coverage: graph.coverage,
         role: Role::Forgetting { tested_round: graph.tested_round },
         occurring: monitor.occurring(task),
-    })
+        applications: monitor.applications(&stepper.observable),
+    }
+    .into())
 }
 
 impl Stepper<'_> {
@@ -238,6 +243,7 @@ impl Stepper<'_> {
                 sights = Some(self.monitor.see(node, msg, sends));
                 0
             });
+        self.monitor.observations.obstacle().map_or(Ok(()), Err)?;
         Ok((self.views.moment(Some(moment), state)?, sights))
     }
 

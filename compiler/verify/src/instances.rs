@@ -5,7 +5,7 @@
 
 use std::collections::BTreeMap;
 
-use evc_claims::{Arguments, Automaton, Candidates, Refused, instantiate};
+use evc_claims::{Arguments, Candidates, Refused, instantiate};
 use evc_deployment::Deployment;
 use evc_hir::ty::{Con, TyId};
 use evc_hir::{LocalId, Param, ParamId};
@@ -26,8 +26,6 @@ pub(crate) struct Instances {
     instances: Vec<Instance>,
     /// The values that are tried for each general claim, or why it has no instances.
     tried: BTreeMap<Claim, Result<Candidates, Refused>>,
-    /// The general claims with an observation that faults.
-    faulty: Vec<Claim>,
     /// The values that may occur, and those that certainly do.
     occurring: Occurring,
     certain: Occurring,
@@ -55,7 +53,6 @@ impl Instances {
                 .collect(),
             instances: Vec::new(),
             tried: BTreeMap::new(),
-            faulty: Vec::new(),
             occurring: Occurring::default(),
             certain: Occurring::default(),
             needs_states: false,
@@ -92,12 +89,7 @@ impl Instances {
             datum.iter().for_each(|datum| universe.add(reference, *class, datum));
         }
         let most = whole.bounds.instances_max;
-        let candidates = |(claim, arguments): &(Claim, Arguments)| {
-            if self.faulty.contains(claim) {
-                return Err(Refused::new(
-                    "a class that it observes faults for some arguments that occur",
-                ));
-            }
+        let candidates = |(_, arguments): &(Claim, Arguments)| {
             let candidates = arguments.candidates(reference, &universe)?;
             match candidates
                 .values
@@ -170,18 +162,11 @@ impl Instances {
     pub(crate) fn revise(
         &mut self,
         whole: &Task<'_>,
-        task: &Task<'_>,
         findings: &Findings,
         occurring: &Occurring,
     ) -> Outcome<bool> {
         if self.tried.is_empty() {
             return Ok(false);
-        }
-        if let Some(found) = findings.found.as_ref().filter(|found| found.claim.is_none())
-            && let Some(claim) = self.faulting(task, found)?
-        {
-            self.faulty.push(claim);
-            return Ok(true);
         }
         self.is_closed |= findings.found.is_none() && findings.limit.is_none();
         self.occurring.extend(occurring);
@@ -218,28 +203,9 @@ impl Instances {
         Ok(!is_certain)
     }
 
-    /// The general claim whose observations alone make the last step of a run fault.
-    fn faulting(&self, task: &Task<'_>, found: &Found) -> Outcome<Option<Claim>> {
-        if found
-            .trace
-            .records()
-            .iter()
-            .any(|record| record.fault.is_some() || record.offer_fault.is_some())
-        {
-            return Ok(None);
-        }
-        for Instance { claim, of, .. } in
-            self.instances.iter().filter(|instance| instance.claim != instance.of)
-        {
-            let automaton = Automaton::of_violation(&task.reference, *claim);
-            let Ok(system) = automaton.and_then(|automaton| task.lower(&automaton.observed)) else {
-                continue;
-            };
-            if task.observable(&system, found.network)?.faults(&found.choices) {
-                return Ok(Some(*of));
-            }
-        }
-        Ok(None)
+    /// The claim of the text that an instance stands for.
+    pub(crate) fn origin(&self, instance: Claim) -> Claim {
+        self.instance(instance).of
     }
 
     fn instance(&self, claim: Claim) -> &Instance {
@@ -262,7 +228,7 @@ impl Instances {
             ) {
                 (Some(status), _) => status,
                 // More values may occur in the states that were not visited.
-                (None, Some(Err(reason))) if !is_partial || self.faulty.contains(claim) => {
+                (None, Some(Err(reason))) if !is_partial => {
                     Status::NotEvaluated(reason.to_string())
                 }
                 (None, _) if is_partial => Status::Covered,

@@ -45,7 +45,8 @@ pub(crate) struct Recorder {
 
 /// A step that has begun.
 pub(crate) struct Pending {
-    history: History,
+    /// The history that ends with the step.
+    pub(crate) history: History,
     /// The number of branches that were taken before it.
     branches: usize,
 }

@@ -21,7 +21,9 @@
 //! | `random_runs` | a violation that the searches have missed |
 //!
 //! `monitor` gives the residuals of `evc_claims` to a search as marks. In an `upgrade`, nodes
-//! begin with another version. `growth` finds out why a search does not end.
+//! begin with another version. `growth` finds out why a search does not end. `observed_fault`
+//! handles faults in classes that only claims observe, and `causal/application` looks for a run to
+//! which a claim applies.
 //!
 //! A search steps compiled programs, so its verdict depends on the compiler. Each process therefore
 //! has its `history`, and a `ledger` keeps the steps, or a sample of them. In the `confirmation`,
@@ -84,10 +86,12 @@ mod lockstep;
 mod memory;
 mod monitor;
 mod observations;
+mod observed_fault;
 mod plan;
 mod process;
 mod random_runs;
 mod reach;
+mod refined_step;
 mod refinement;
 mod replay;
 mod round;

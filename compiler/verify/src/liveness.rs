@@ -43,6 +43,9 @@ pub(crate) fn round(
     let mut check =
         LivenessCheck::new(system, &mut monitor, ample.as_mut(), &bounds.options(), &mut progress);
     observable.check()?;
+    if let Some(faulting) = monitor.faulting(task, bounds.lossy())? {
+        return Ok(Ending::Without(faulting));
+    }
     monitor.refresh();
     let mut claims = monitor.evidence(|_| Evidence::NeedsCauses(None));
     let mut found = None;
@@ -65,6 +68,7 @@ pub(crate) fn round(
         coverage: check.coverage(),
         role: Role::Liveness,
         occurring: monitor.occurring(task),
+        applications: monitor.applications(&observable),
     };
     match &mut searched.found {
         // With partial-order reduction, the run found first need not be the shortest.

@@ -92,8 +92,8 @@ impl Local {
         let local = analyse(false, monitor);
         match &local {
             Some(analysis) if proves && monitor.claims.iter().all(|claim| claim.is_proved) => {
-                monitor.is_proved =
-                    analysis.reachability.faults() == 0 || bounds.faults == Faults::Allowed;
+                monitor.is_proved = analysis.monitor.observations.fault.is_none()
+                    && (analysis.reachability.faults() == 0 || bounds.faults == Faults::Allowed);
                 local
             }
             // The exact analysis proves more, but only for the budgets of this network.

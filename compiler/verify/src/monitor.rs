@@ -14,9 +14,10 @@ use evc_runtime::{Loc, Send};
 use crate::error::{Outcome, input};
 use crate::findings::Evidence;
 use crate::observations::{Observations, Occurring};
+use crate::observed_fault::{first_fault, has_report};
 use crate::process::DifferentialProcess;
 use crate::task::{Observable, Task};
-pub(crate) use claim::MonitoredClaim;
+pub(crate) use claim::{Application, MonitoredClaim};
 pub(crate) use residuals::Goal;
 
 mod claim;
@@ -37,8 +38,8 @@ pub(crate) struct ClaimMonitor {
     refused: Vec<(Claim, Refused)>,
     /// The claims that a search for alarms leaves out, because only complete runs violate them.
     postponed: Vec<Claim>,
-    /// For each sight, the index of its claim.
-    sights: Vec<usize>,
+    /// For each sight, the index of its claim; `None` for the sight of observed faults.
+    sights: Vec<Option<usize>>,
     rules: Monitor,
     /// The marks that complete runs must not have, each with the index of its claim.
     due: Vec<(usize, usize)>,
@@ -72,22 +73,27 @@ impl ClaimMonitor {
                 Err(reason) => refused.push((*claim, reason)),
             }
         }
-        let lower = |claims: &[MonitoredClaim]| {
-            task.lower(&claims.iter().flat_map(|claim| claim.observed.clone()).collect::<Vec<_>>())
+        let observe = |claims: &[MonitoredClaim]| {
+            let observed: Vec<_> = claims.iter().flat_map(|claim| claim.observed.clone()).collect();
+            task.observe(&observed, network)
         };
-        let system = lower(&open).or_else(|_| {
-            open.retain(|claim| {
-                let lowered = task.lower(&claim.observed);
-                lowered.map_err(|reason| refused.push((claim.claim, reason))).is_ok()
-            });
-            lower(&open).map_err(|_| input("the properties cannot be observed together"))
-        })?;
+        let observable = match observe(&open)? {
+            Ok(observable) => observable,
+            Err(_) => {
+                for claim in std::mem::take(&mut open) {
+                    match task.observe(&claim.observed, network)? {
+                        Ok(_) => open.push(claim),
+                        Err(reason) => refused.push((claim.claim, reason)),
+                    }
+                }
+                observe(&open)?.map_err(|_| input("the properties cannot be observed together"))?
+            }
+        };
         let mut count = 0;
         for claim in &mut open {
             claim.first = count;
             count += claim.observed.len();
         }
-        let observable = task.observable(&system, network)?;
         let monitor = Self {
             observations: observable.observations.clone(),
             claims: open,
@@ -129,6 +135,46 @@ impl ClaimMonitor {
             .collect()
     }
 
+    /// The claims that read a class with an observed fault, each with that fault; `None` if there
+    /// was no such fault.
+    pub(crate) fn faulting(
+        &self,
+        task: &Task<'_>,
+        network: Network,
+    ) -> Outcome<Option<Vec<(Claim, Refused)>>> {
+        let Some(found) = &self.observations.fault else { return Ok(None) };
+        let mut faulting = Vec::new();
+        for claim in &self.claims {
+            let alone = task.observe(&claim.observed, network)?.map_err(input)?;
+            let process = alone.system.initial().process(found.history.loc);
+            let process = process.and_then(|process| process.machine().cloned());
+            let fault = first_fault(process, &found.history);
+            faulting.extend(fault.map(|fault| (claim.claim, Refused::new(fault))));
+        }
+        if faulting.is_empty() {
+            // The classes exceed a limit only together.
+            let all = self.claims.iter().map(|claim| (claim.claim, Refused::new(&found.fault)));
+            faulting.extend(all);
+        }
+        Ok(Some(faulting))
+    }
+
+    /// Runs an analysis that takes steps which no run may have. They show neither an observed fault
+    /// nor that a claim applies to a run.
+    pub(crate) fn speculate<T>(&mut self, analyse: impl FnOnce(&mut Self) -> T) -> T {
+        let fault = self.observations.fault.clone();
+        let witnessed: Vec<bool> = self.claims.iter().map(|claim| claim.is_witnessed).collect();
+        let result = analyse(self);
+        self.observations.fault = fault;
+        self.claims.iter_mut().zip(witnessed).for_each(|(claim, was)| claim.is_witnessed = was);
+        result
+    }
+
+    /// The claims that may apply to a run of `observable`, although no such run is known.
+    pub(crate) fn applications(&self, observable: &Observable) -> Vec<Application> {
+        self.claims.iter().filter_map(|claim| claim.application(observable)).collect()
+    }
+
     /// The messages and class values that were observed.
     pub(crate) fn occurring(&self, task: &Task<'_>) -> Occurring {
         let mut occurring = self.observations.occurring();
@@ -146,7 +192,7 @@ impl ClaimMonitor {
 
     /// The index of the claim that an alarm belongs to.
     pub(crate) fn alarmed(&self, alarm: BadTransition) -> usize {
-        self.sights[alarm.at.index()]
+        self.sights[alarm.at.index()].expect("only claims have alarms")
     }
 
     /// The index of the claim that a complete run violates if a mark is set.
@@ -166,7 +212,10 @@ impl ClaimMonitor {
             true => Visibility::Free,
         };
         let of_claims: Vec<Visibility> = self.claims.iter().zip(claims).map(visibility).collect();
-        self.sights.iter().map(|claim| of_claims[*claim]).collect()
+        self.sights
+            .iter()
+            .map(|claim| claim.map_or(Visibility::Global, |at| of_claims[at]))
+            .collect()
     }
 
     /// Takes into account all values that have occurred. New marks may then be needed.
@@ -199,20 +248,28 @@ impl ClaimMonitor {
     }
 
     fn add_rules(&mut self, sight: SightId) {
-        let claim = &self.claims[self.sights[sight.index()]];
+        let Some(number) = self.sights[sight.index()] else { return };
+        let claim = &self.claims[number];
         self.wants_more |= claim.is_open() && !claim.violation.add_rules(sight, &mut self.rules);
     }
 }
 
 impl Observer<DifferentialProcess> for ClaimMonitor {
     fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<SightId> {
+        let is_reported = has_report(sends);
         let seen = self.observations.take(loc, msg, sends);
+        if is_reported {
+            // The sight keeps reductions from leaving the step out.
+            let known = self.sights.iter().position(Option::is_none);
+            self.sights.extend(known.is_none().then_some(None));
+            return vec![SightId::new(known.unwrap_or(self.sights.len() - 1) as u32)];
+        }
         let mut sights = Vec::new();
         for number in 0..self.claims.len() {
             let next = SightId::new(self.sights.len() as u32);
             let Some(sight) = self.claims[number].sight(&seen, next) else { continue };
             if sight == next {
-                self.sights.push(number);
+                self.sights.push(Some(number));
                 self.add_rules(sight);
             }
             sights.push(sight);
@@ -230,6 +287,6 @@ impl Observer<DifferentialProcess> for ClaimMonitor {
 
     fn has_enough(&self, states: u64) -> bool {
         let is_over = self.is_proved && self.claims.iter().all(MonitoredClaim::applies);
-        is_over || self.wants_more && states >= self.enough
+        is_over || self.observations.fault.is_some() || self.wants_more && states >= self.enough
     }
 }

@@ -4,13 +4,16 @@
 //! of what a step sends.
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
-use evc_claims::Seen;
+use evc_claims::{Refused, Seen};
 use evc_hir::ty::TyId;
 use evc_interp::{Message, Messages};
 use evc_reference::Output;
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Schema, Send, Value};
+
+use crate::observed_fault::{FaultClassifier, ObservedFault, has_report};
 
 /// Separates observations and outputs from the messages between nodes.
 #[derive(Clone)]
@@ -26,11 +29,19 @@ pub(crate) struct Observations {
     pub(crate) fair: BTreeSet<Header>,
     /// The messages that were handled or sent.
     pub(crate) heard: BTreeSet<Message>,
+    /// The classifier to which the processes report observed faults.
+    pub(crate) classifier: Arc<FaultClassifier>,
+    /// The first observed fault. If there is one, the search lacks the runs through it.
+    pub(crate) fault: Option<ObservedFault>,
 }
 
 impl Observations {
     /// Removes the observations from the messages of a step, and returns them with its outputs.
     pub(crate) fn take(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Seen {
+        if has_report(sends) {
+            let report = sends.remove(0).msg;
+            self.fault.get_or_insert_with(|| self.classifier.reported(&report));
+        }
         let mut values = vec![Vec::new(); self.classes];
         let class = |send: &Send<Message>| (send.msg.index? as usize).checked_sub(self.declared);
         for send in sends.extract_if(.., |send| class(send).is_some()) {
@@ -46,6 +57,11 @@ impl Observations {
             Output { to: send.to, msg, is_delayed: send.delay_ms > 0 }
         });
         Seen { loc, values, outputs: outputs.collect() }
+    }
+
+    /// Why a claim is not evaluated that reads all observed classes, if one of them has faulted.
+    pub(crate) fn obstacle(&self) -> Option<Refused> {
+        self.fault.as_ref().map(|found| Refused::new(&found.fault))
     }
 
     /// Whether an action that stays possible happens in the end.

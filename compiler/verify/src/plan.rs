@@ -3,7 +3,7 @@
 //! Nothing else repeats a search. A round ends with evidence about its claims, or with the reason
 //! for which it has to be repeated; [`Plan::follow`] decides what comes next.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use evc_check::{Coverage, Delays, Limit, Strategy};
 use evc_claims::{Automaton, Linearizable, Refused};
@@ -14,9 +14,10 @@ use evc_reference::{Claim, Reference};
 
 use crate::confirmation::{affordable_work, confirm};
 use crate::error::{Outcome, VerifyError};
-use crate::findings::{Conclusion, Ending, Evidence, Findings, Searched};
+use crate::findings::{Conclusion, Ending, Evidence, Findings, Searched, Status};
 use crate::growth::{self, Probing};
 use crate::instances::Instances;
+use crate::monitor::Application;
 use crate::observations::Occurring;
 use crate::refinement::Refinement;
 use crate::round::{Method, Question, Reason, Round};
@@ -126,6 +127,8 @@ struct Plan<'a> {
     occurring: Occurring,
     /// The parts that grow, if a search was large.
     growth: Option<Outcome<Vec<String>>>,
+    /// The claims that may apply to a run, although no search knows such a run.
+    applications: BTreeMap<Claim, Application>,
     kept: Kept,
 }
 
@@ -155,6 +158,7 @@ impl<'a> Plan<'a> {
             new_lies: [0; 2],
             occurring: Occurring::default(),
             growth: None,
+            applications: BTreeMap::new(),
             kept: Kept::default(),
         };
         plan.begin(Reason::First)?;
@@ -173,6 +177,7 @@ impl<'a> Plan<'a> {
         self.findings = Findings::new(&claims);
         self.occurring = Occurring::default();
         self.kept = Kept::default();
+        self.applications.clear();
         self.whole.recordings.take();
         let reference = self.task().reference.clone();
         let (refinements, others): (Vec<_>, Vec<_>) =
@@ -226,10 +231,10 @@ impl<'a> Plan<'a> {
     }
 
     /// Takes a round. If the round was a search for violations, returns how it has ended.
-    fn take(&mut self, round: &Round, meter: &mut dyn Meter) -> Outcome<Option<Ending>> {
+    fn take(&mut self, round: &Round, plain: &mut dyn Meter) -> Outcome<Option<Ending>> {
         let task = self.instantiated.as_ref().unwrap_or(&self.whole);
         let Kept { refinement, safety, liveness, .. } = &mut self.kept;
-        let meter = &mut Probing { meter, task, growth: &mut self.growth };
+        let meter = &mut Probing { meter: plain, task, growth: &mut self.growth };
         Ok(Some(match round.question {
             Question::Refinement | Question::Convergence if task.forgets() => {
                 Searched::refused(&round.claims, &Refused::new(NEEDS_WHOLE_STATES)).into()
@@ -243,14 +248,14 @@ impl<'a> Plan<'a> {
                 Safety::round(safety, task, round, meter)?
             }
             Question::Liveness => liveness::round(liveness, task, round, meter)?,
-            Question::Convergence => convergence::round(task, round, meter)?.into(),
-            Question::Forgetting => forgetting::round(task, round, meter)?.into(),
+            Question::Convergence => convergence::round(task, round, meter)?,
+            Question::Forgetting => forgetting::round(task, round, meter)?,
             Question::Causal => causal::round(task, round, meter)?.into(),
             Question::Zeno => {
                 self.findings.miss(task.standstill(meter)?);
                 return Ok(None);
             }
-            Question::Values => return self.close().map(|()| None),
+            Question::Values => return self.close(plain).map(|()| None),
             Question::RandomRuns => {
                 return random_runs::round(&self.whole, &mut self.findings).map(|()| None);
             }
@@ -260,6 +265,17 @@ impl<'a> Plan<'a> {
     /// Decides what follows a search.
     fn follow(&mut self, round: Round, ending: Ending, meter: &mut dyn Meter) -> Outcome {
         let mut searched = match ending {
+            Ending::Again(Reason::Apart) => {
+                let alone = |claim: &Claim| Round { claims: vec![*claim], ..round.clone() };
+                for round in round.claims.iter().rev().map(alone) {
+                    self.repeat(round, Reason::Apart);
+                }
+                return Ok(());
+            }
+            Ending::Without(faulting) => {
+                self.leave_out(round, faulting);
+                return Ok(());
+            }
             Ending::Again(reason) => {
                 self.repeat(round, reason);
                 return Ok(());
@@ -284,8 +300,32 @@ impl<'a> Plan<'a> {
         }
         self.kept = Kept::default();
         self.pass_on(&searched);
+        for (claim, _) in &searched.claims {
+            self.applications.remove(claim);
+        }
+        let applications = searched.applications.drain(..);
+        self.applications.extend(applications.map(|open| (open.claim.claim, open)));
         self.findings.record(searched);
         Ok(())
+    }
+
+    /// Repeats a round without the claims that read a class with a fault. A run without that fault
+    /// may still violate them, so each gets a search of its own.
+    fn leave_out(&mut self, mut round: Round, faulting: Vec<(Claim, Refused)>) {
+        round.claims.retain(|claim| faulting.iter().all(|(other, _)| other != claim));
+        let evidence = |(claim, fault)| match round.question {
+            Question::Forgetting => (claim, Evidence::Unknown(fault)),
+            _ => (claim, Evidence::NeedsCauses(Some(fault))),
+        };
+        let searched = Searched {
+            claims: faulting.into_iter().map(evidence).collect(),
+            ..Searched::default()
+        };
+        self.kept = Kept::default();
+        self.pass_on(&searched);
+        self.findings.record(searched);
+        let again = self.round(round.question, round.claims);
+        self.rounds.push_front(Round { reason: Reason::ObservedFault, ..again });
     }
 
     /// Adds the round that repeats another one.
@@ -331,18 +371,44 @@ impl<'a> Plan<'a> {
     }
 
     /// Begins again if liars or instances have new values. Otherwise completes the findings.
-    fn close(&mut self) -> Outcome {
-        let task = self.instantiated.as_ref().unwrap_or(&self.whole);
+    fn close(&mut self, meter: &mut dyn Meter) -> Outcome {
         let has_new_instances =
-            self.instances.revise(&self.whole, task, &self.findings, &self.occurring)?;
+            self.instances.revise(&self.whole, &self.findings, &self.occurring)?;
         if self.has_new_lies(false)? || has_new_instances {
             return self.begin(Reason::NewValues);
         }
+        self.decide_applications(meter)?;
         self.instances.gather(&self.whole, &mut self.findings)?;
         if let Some(liars) = &self.liars {
             self.findings.record_lies(liars.lying.clone());
         }
         self.findings.lies.clone_from(&self.whole.bounds.lies);
+        Ok(())
+    }
+
+    /// Takes back the verdict `held` from the claims that apply to no run. For a claim with
+    /// instances, a run for one instance suffices.
+    fn decide_applications(&mut self, meter: &mut dyn Meter) -> Outcome {
+        let mut open: BTreeMap<Claim, Vec<Application>> = BTreeMap::new();
+        let mut witnessed = BTreeSet::new();
+        for judgement in &self.findings.claims {
+            let origin = self.instances.origin(judgement.claim);
+            match (&judgement.status, self.applications.remove(&judgement.claim)) {
+                (Status::Held(_), Some(question)) => open.entry(origin).or_default().push(question),
+                (Status::Held(_), None) => witnessed.extend([origin]),
+                _ => {}
+            }
+        }
+        let task = self.instantiated.as_ref().unwrap_or(&self.whole);
+        for (_, instances) in open.iter().filter(|(origin, _)| !witnessed.contains(*origin)) {
+            for (claim, obstacle) in causal::without_application(task, instances, meter)? {
+                let status = self.findings.status(claim);
+                *status = match obstacle {
+                    Some(reason) => Status::NotEvaluated(reason.to_string()),
+                    None => Status::Vacuous(status.samples().expect("it has held").clone()),
+                };
+            }
+        }
         Ok(())
     }
 

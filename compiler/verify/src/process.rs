@@ -17,8 +17,10 @@ use evc_net::remote::{self, Remote, RemoteState};
 use evc_runtime::{Effects, Fault, FaultKind, Loc, Process, Schema, Send, Site, Value};
 
 use crate::error::{Outcome, input};
+use crate::history::History;
 use crate::interpreted::Interpreted;
 use crate::ledger::{Ledger, Recorder};
+use crate::observed_fault::FaultClassifier;
 use crate::sent::{Sent, quoted};
 
 /// The treatment of messages that no process handles, because the node has no process, or its
@@ -41,13 +43,16 @@ impl Unhandled {
 /// An interpreted process, with a generated one that must behave alike.
 #[derive(Clone)]
 pub struct DifferentialProcess {
-    /// `None` at a node without a process, if its events count nevertheless.
+    /// `None` at a node without a process, if its events count nevertheless, and after an observed
+    /// fault.
     machine: Option<Interpreted>,
     generated: Option<Box<Generated>>,
     followed: Option<Arc<MessageFilter>>,
     unhandled: Unhandled,
     /// The recorder of its steps, if a verdict depends on them.
     recorder: Option<Recorder>,
+    /// The classifier of its faults, if it makes observations.
+    classifier: Option<Arc<FaultClassifier>>,
 }
 
 #[derive(Clone)]
@@ -247,12 +252,16 @@ impl Process for DifferentialProcess {
 
     fn step(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
         let pending = self.recorder.as_ref().map(|recorder| recorder.begin(&msg));
-        let done = self.step_both(msg, fx);
+        let done = self.step_both(msg, pending.as_ref().map(|pending| &pending.history), fx);
         if let (Some(recorder), Some(pending)) = (&mut self.recorder, pending) {
-            recorder.end(pending, done.is_err());
+            recorder.end(pending, !matches!(done, Ok(None)));
         }
         self.followed.iter().for_each(|followed| followed.keep(fx));
-        done
+        if let Some((loc, report)) = done? {
+            *self = Self::new(None, self.unhandled);
+            fx.send(loc, report);
+        }
+        Ok(())
     }
 
     fn offer(&self, fx: &mut Effects<Message>) -> Result<(), Fault> {
@@ -276,7 +285,14 @@ impl Process for DifferentialProcess {
 
 impl DifferentialProcess {
     fn new(machine: Option<Interpreted>, unhandled: Unhandled) -> Self {
-        Self { machine, generated: None, followed: None, unhandled, recorder: None }
+        Self {
+            machine,
+            generated: None,
+            followed: None,
+            unhandled,
+            recorder: None,
+            classifier: None,
+        }
     }
 
     /// An interpreted process on its own. It has this type too, so the checker is compiled once.
@@ -292,6 +308,11 @@ impl DifferentialProcess {
     /// The same process, whose steps at a location are recorded from its initial state on.
     pub(crate) fn recorded(self, loc: Loc, ledger: &Arc<Ledger>) -> Self {
         Self { recorder: Some(Recorder::new(loc, ledger)), ..self }
+    }
+
+    /// The same process, which reports observed faults. It has to record its steps for that.
+    pub(crate) fn reporting(self, classifier: Option<&Arc<FaultClassifier>>) -> Self {
+        Self { classifier: classifier.cloned(), ..self }
     }
 
     /// The interpreted process, if there is one.
@@ -317,17 +338,32 @@ impl DifferentialProcess {
         Self { followed: followed.clone(), ..self }
     }
 
-    fn step_both(&mut self, msg: Message, fx: &mut Effects<Message>) -> Result<(), Fault> {
-        let Some(machine) = &mut self.machine else { return Ok(()) };
-        let Some(generated) = &mut self.generated else { return machine.step(msg, fx) };
-        let done = machine.step(msg.clone(), fx);
-        let difference = generated.follow(&msg, machine, &done, fx.sends());
-        generated.pair.note(difference)?;
-        if generated.pair.is_comparison && done.is_err() {
+    /// Takes the last step of `history`. After an observed fault, returns the location and the
+    /// report.
+    fn step_both(
+        &mut self,
+        msg: Message,
+        history: Option<&History>,
+        fx: &mut Effects<Message>,
+    ) -> Result<Option<(Loc, Message)>, Fault> {
+        let Some(machine) = &mut self.machine else { return Ok(None) };
+        let generated = self.generated.as_mut().map(|generated| (generated, msg.clone()));
+        let done = machine.step(msg, fx);
+        if let (Err(fault), Some(classifier), Some(history)) = (&done, &self.classifier, history)
+            && let Some(report) = classifier.report(history, fault)
+        {
             fx.clear();
-            return Ok(());
+            return Ok(Some((history.loc, report)));
         }
-        done
+        if let Some((generated, msg)) = generated {
+            let difference = generated.follow(&msg, machine, &done, fx.sends());
+            generated.pair.note(difference)?;
+            if generated.pair.is_comparison && done.is_err() {
+                fx.clear();
+                return Ok(None);
+            }
+        }
+        done.map(|()| None)
     }
 
     /// The parts that distinguish it from other processes.

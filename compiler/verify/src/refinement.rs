@@ -7,7 +7,7 @@
 //! first. The states of a distributed specification, and the histories of calls, are computed when
 //! the search reaches them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use evc_check::{
@@ -15,19 +15,21 @@ use evc_check::{
     Progress, Report, SightId, Verdict, Visibility,
 };
 use evc_claims::{Linearizable, Observed, Refused, Samples, Seen};
-use evc_hir::{self as hir, MessageId};
+use evc_hir as hir;
 use evc_interp::Message;
 use evc_reference::{Claim, Reference};
 use evc_runtime::{Header, Loc, Send};
 
 use crate::bounds::ReductionKind;
 use crate::counterexample::{End, Suspect};
-use crate::distributed::{Distributed, taken};
+use crate::distributed::Distributed;
 use crate::error::{Outcome, input};
 use crate::findings::{Ending, Evidence, Role, Searched};
 use crate::local::within;
 use crate::observations::Observations;
+use crate::observed_fault::has_report;
 use crate::process::DifferentialProcess;
+use crate::refined_step::{RefinedStep, taken};
 use crate::round::{Method, Reason, Round};
 use crate::supervisor::Meter;
 use crate::task::{Observable, Task};
@@ -52,12 +54,15 @@ pub(crate) struct Refinement {
 
 /// Sees the steps that a system takes in an automaton.
 struct Steps {
+    reference: Reference,
     observations: Observations,
     /// The headers of the outputs that the claim observes.
-    headers: Vec<Header>,
+    headers: BTreeSet<Header>,
     /// The distinct steps, indexed by sight, and the sight of each step.
     seen: Vec<Seen>,
     sights: BTreeMap<Seen, SightId>,
+    /// For each sight, the steps that it takes in a refined specification, or why they are unknown.
+    taken: Vec<Result<Vec<RefinedStep>, Refused>>,
     /// `None` if the steps are only numbered.
     specification: Option<Specification>,
     rules: Monitor,
@@ -70,10 +75,11 @@ type ActionNumbers = BTreeMap<Message, u32>;
 
 /// The specification of the allowed steps.
 enum Specification {
-    /// One process, whose automaton is in the monitor: the action for each observed class, and the
-    /// numbers of the actions.
-    Single(Vec<MessageId>, ActionNumbers),
-    Distributed(Box<Distributed>),
+    /// One process, whose automaton is in the monitor: the index of the refinement, and the numbers
+    /// of the actions.
+    Single(usize, ActionNumbers),
+    /// The index of the refinement, and its processes.
+    Distributed(usize, Box<Distributed>),
     Linearizable(Box<Linearizable>),
 }
 
@@ -130,8 +136,16 @@ impl Refinement {
         observable.check()?;
         let mut searched =
             Searched { coverage, occurring: steps.observations.occurring(), ..Searched::default() };
+        let fault = steps.observations.obstacle();
         let evidence = match verdict {
             _ if let Some(obstacle) = steps.obstacle.take() => Evidence::Unknown(obstacle),
+            Verdict::Verified if let Some(fault) = &fault => Evidence::Unknown(fault.clone()),
+            Verdict::Violated(run)
+                if let Some(fault) = &fault
+                    && observable.has_observed_fault(&run.choices) =>
+            {
+                Evidence::Unknown(fault.clone())
+            }
             Verdict::Verified => {
                 Evidence::Unviolated { applies: steps.apply(), samples: Samples::new() }
             }
@@ -140,7 +154,7 @@ impl Refinement {
             }
             Verdict::Incomplete(limit) | Verdict::Unshown(_, limit) => {
                 searched.limit = Some(meter.reason(limit));
-                Evidence::Unknown(Refused::new("a limit ended its search"))
+                Evidence::Unknown(fault.unwrap_or_else(|| Refused::new("a limit ended its search")))
             }
             Verdict::Violated(run) => {
                 let suspect = Suspect {
@@ -164,35 +178,31 @@ impl Refinement {
     }
 
     fn new(task: &Task<'_>, claim: Claim, meter: &mut dyn Meter) -> Outcome<Result<Self, Refused>> {
-        let lowered =
-            Self::observed(&task.reference, claim).and_then(|observed| task.lower(&observed));
-        let observable = match lowered {
-            Ok(system) => task.observable(&system, task.bounds.network)?,
+        let observable = match Self::observed(&task.reference, claim) {
+            Ok(observed) => task.observe(&observed, task.bounds.network)?,
+            Err(reason) => Err(reason),
+        };
+        let observable = match observable {
+            Ok(observable) => observable,
             Err(reason) => return Ok(Err(reason)),
         };
-        let mut steps = Steps::new(observable.observations.clone(), Vec::new());
+        let mut steps = Steps::new(task, claim, observable.observations.clone());
         steps.rules = Monitor::lazy();
         let specification = match claim {
             Claim::Refinement(at) => {
                 let refinement = &task.deployment.analysis.hir.refinements[at as usize];
                 match refinement.is_distributed() {
                     true => Distributed::new(task, at as usize)?
-                        .map(|spec| Specification::Distributed(spec.into())),
+                        .map(|spec| Specification::Distributed(at as usize, spec.into())),
                     false => explore(task, at as usize, meter)?.map(|(automaton, actions)| {
                         steps.rules = Monitor::refining(automaton);
-                        Specification::Single(
-                            refinement.steps.iter().map(|step| step.action).collect(),
-                            actions,
-                        )
+                        Specification::Single(at as usize, actions)
                     }),
                 }
             }
             _ => Linearizable::new(&task.reference, claim)
                 .map(|spec| Specification::Linearizable(spec.into())),
         };
-        if let Ok(Specification::Linearizable(_)) = specification {
-            steps.headers.extend(task.reference.observed_headers(claim));
-        }
         Ok(specification
             .map(|spec| Self { observable, steps: Steps { specification: Some(spec), ..steps } }))
     }
@@ -206,8 +216,7 @@ impl Refinement {
     ) -> Option<Bisimulation<DifferentialProcess>> {
         let steps_max = if round.trial.is_some() { ALONE_MAX_OF_TRIAL } else { ALONE_MAX };
         let Observable { system, ledger, .. } = &self.observable;
-        let mut steps =
-            Steps::new(self.observable.observations.clone(), self.steps.headers.clone());
+        let mut steps = Steps::new(task, round.claims[0], self.observable.observations.clone());
         let mut goes_on = within(&task.bounds, ALONE_BYTES_MAX, meter);
         let analyses = [LocalReachability::new, LocalReachability::exact];
         let reachability = analyses.into_iter().find_map(|explore| {
@@ -219,10 +228,12 @@ impl Refinement {
 }
 
 impl Steps {
-    fn new(observations: Observations, headers: Vec<Header>) -> Self {
+    fn new(task: &Task<'_>, claim: Claim, observations: Observations) -> Self {
         Self {
+            reference: task.reference.clone(),
             observations,
-            headers,
+            headers: task.reference.observed_headers(claim),
+            taken: Vec::new(),
             seen: Vec::new(),
             sights: BTreeMap::new(),
             specification: None,
@@ -235,27 +246,45 @@ impl Steps {
     fn apply(&self) -> bool {
         match &self.specification {
             Some(Specification::Linearizable(calls)) => calls.has_answers,
-            _ => !self.seen.is_empty(),
+            _ => self.taken.iter().flatten().any(|steps| !steps.is_empty()),
         }
+    }
+
+    /// The sight of a step that has none yet.
+    fn add(&mut self, seen: Seen) -> SightId {
+        if let Some(Specification::Single(index, _) | Specification::Distributed(index, _)) =
+            &self.specification
+        {
+            self.taken.push(taken(&self.reference, *index, &seen));
+        }
+        if let Some(Specification::Single(_, numbers)) = &self.specification {
+            let number = |step: &RefinedStep| numbers.get(&step.msg).copied();
+            self.rules.take(match self.taken.last().expect("it was just added") {
+                Ok(steps) => steps.iter().map(number).collect(),
+                // The search ends there, and the obstacle takes the place of the violation.
+                Err(reason) => {
+                    self.obstacle = Some(reason.clone());
+                    vec![None]
+                }
+            });
+        }
+        let sight = SightId::new(self.seen.len() as u32);
+        self.seen.push(seen.clone());
+        self.sights.insert(seen, sight);
+        sight
     }
 }
 
 impl Observer<DifferentialProcess> for Steps {
     fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<SightId> {
+        // The sight of an observed fault takes no steps, but keeps processes apart.
+        let is_reported = has_report(sends);
         let mut seen = self.observations.take(loc, msg, sends);
         seen.outputs.retain(|output| self.headers.contains(&output.msg.header));
-        if seen.outputs.is_empty() && seen.values.iter().all(Vec::is_empty) {
+        if !is_reported && seen.outputs.is_empty() && seen.values.iter().all(Vec::is_empty) {
             return Vec::new();
         }
-        let sight = self.sights.entry(seen).or_insert_with_key(|seen| {
-            if let Some(Specification::Single(actions, numbers)) = &self.specification {
-                let taken = taken(actions, seen);
-                self.rules.take(taken.map(|step| numbers.get(&step).copied()).collect());
-            }
-            self.seen.push(seen.clone());
-            SightId::new(self.seen.len() as u32 - 1)
-        });
-        vec![*sight]
+        vec![self.sights.get(&seen).copied().unwrap_or_else(|| self.add(seen))]
     }
 
     fn extend(&mut self, stage: u32, sight: SightId) {
@@ -264,7 +293,10 @@ impl Observer<DifferentialProcess> for Steps {
         }
         let seen = &self.seen[sight.index()];
         let after = match &mut self.specification {
-            Some(Specification::Distributed(processes)) => processes.after(stage, seen),
+            Some(Specification::Distributed(_, processes)) => {
+                let taken = self.taken[sight.index()].as_ref().map_err(Refused::clone);
+                taken.and_then(|steps| processes.after(stage, steps))
+            }
             Some(Specification::Linearizable(calls)) => calls.after(stage, seen),
             Some(Specification::Single(..)) | None => panic!("its monitor is not lazy"),
         };

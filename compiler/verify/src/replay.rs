@@ -4,15 +4,15 @@
 //! ones or to a halted node. So the system that was searched is stepped, too: it determines which
 //! choices are possible and which messages are in flight.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_chart::history::Journal;
 use evc_check::{Choice, Delays, DeliveryConstraint, Flight, Lie, Links, State, System};
-use evc_deployment::{machines, posted};
-use evc_interp::{Machine, Message, Messages};
+use evc_deployment::posted;
+use evc_interp::{Message, Messages};
 use evc_runtime::sim::{Options, Pending, Schedule, Step, World};
 use evc_runtime::trace::{self, Happening, Posted, Trace};
-use evc_runtime::{Header, Loc, Process, Schema, Send, Value};
+use evc_runtime::{Header, Loc, Process, Record, Schema, Send, Value};
 
 use crate::error::{Outcome, input};
 use crate::interpreted::Interpreted;
@@ -135,7 +135,10 @@ pub(crate) struct Stage<'a> {
     steps: Vec<Step>,
     /// The time in the system, in milliseconds. The simulator advances its time only when a message
     /// arrives.
-    now_ms: u64,
+    now_ms: u128,
+    /// The times at which messages are due, if the simulator's clock ends before them, by the
+    /// event that sends each and its index there.
+    late: BTreeMap<(u64, usize), u128>,
     /// The messages that are in flight in the simulator but not in the system.
     gone: BTreeSet<u64>,
     /// The requests of clients that were posted to the simulator.
@@ -152,16 +155,7 @@ impl<'a> Stage<'a> {
     pub(crate) fn new(setup: &Setup<'a>, copies: &'a [usize]) -> Outcome<Self> {
         let Setup { deployment, program, network, .. } = *setup;
         let config = &deployment.config;
-        let plain = |(loc, machine): (Loc, Option<Machine>)| {
-            (loc, machine.map(|machine| Interpreted::Machine(machine.into())))
-        };
-        let nodes: Vec<_> = match setup.upgrade {
-            Some(upgrade) => {
-                let nodes = upgrade.nodes(config.internal())?.into_iter();
-                nodes.map(|(loc, node)| (loc, Some(node))).collect()
-            }
-            None => machines(program, config.internal())?.into_iter().map(plain).collect(),
-        };
+        let nodes = setup.installed()?;
         let schema = program.schema();
         let external = config.external().collect();
         let schedule = match network.delays {
@@ -182,6 +176,7 @@ impl<'a> Stage<'a> {
             world,
             steps: Vec::new(),
             now_ms: 0,
+            late: BTreeMap::new(),
             gone: BTreeSet::new(),
             posted: Vec::new(),
             reserved: Vec::new(),
@@ -192,9 +187,26 @@ impl<'a> Stage<'a> {
         Ok(stage)
     }
 
-    /// The choices that are possible next.
+    /// The choices that are possible next, without the actions that have just faulted.
     pub(crate) fn choices(&self) -> Vec<Choice<Message>> {
-        self.system.choices(&self.state)
+        let mut choices = self.system.choices(&self.state);
+        choices.retain(|choice| match choice {
+            Choice::Act(loc, action) => self.offered(*loc, action).is_some(),
+            _ => true,
+        });
+        choices
+    }
+
+    /// The place of an action among those that a node offers in the simulator; `None` if it has
+    /// faulted in this state. The system goes on offering such an action, which has no effect.
+    fn offered(&self, loc: Loc, action: &Message) -> Option<usize> {
+        let schema = self.world.schema();
+        let header = schema.header(action);
+        let body = schema.body(action);
+        let mut offered = self.world.offered().into_iter();
+        let offer =
+            offered.find(|offer| offer.at == loc && offer.header == *header && offer.value == body);
+        offer.map(|offer| offer.place)
     }
 
     /// Posts the message of a choice to the simulator, if it is a request of a client. A trace can
@@ -256,7 +268,12 @@ impl<'a> Stage<'a> {
         for step in &steps {
             if let Step::Event(record) = step {
                 self.leave_out(record.event, &taken.sends);
+                self.note_late(record);
             }
+        }
+        if let Choice::Act(..) = choice {
+            let is_made = !steps.is_empty() || taken.fault.is_some();
+            assert!(is_made, "the world has every action that a process offers and can take");
         }
         if self.setup.lies.is_some() {
             self.said.extend(taken.sends.into_iter().map(|send| send.msg));
@@ -306,15 +323,8 @@ impl<'a> Stage<'a> {
             }
             Choice::Deliver(flight) => vec![trace::Choice::Deliver(self.find(flight))],
             Choice::Act(loc, action) => {
-                let schema = self.world.schema();
-                let header = schema.header(action);
-                let body = schema.body(action);
-                let mut offered = self.world.offered().into_iter();
-                let offer = offered.find(|offer| {
-                    offer.at == *loc && offer.header == *header && offer.value == body
-                });
-                let offer = offer.expect("the world has every action that a process offers");
-                vec![trace::Choice::Act(*loc, offer.place)]
+                let place = self.offered(*loc, action);
+                place.map(|place| trace::Choice::Act(*loc, place)).into_iter().collect()
             }
             // The simulator determines the actions after each event, and records the fault there.
             Choice::Offer(_) => Vec::new(),
@@ -390,6 +400,25 @@ impl<'a> Stage<'a> {
         self.gone.extend(sent.iter().map(|pending| pending.message));
     }
 
+    /// Records when the messages of an event are due, if that is beyond the simulator's clock.
+    fn note_late(&mut self, record: &Record) {
+        if self.system.network().delays != Delays::Timed {
+            return;
+        }
+        for pending in self.pending().iter().filter(|pending| pending.due_ms == u64::MAX) {
+            if let Some(cause) = pending.cause.filter(|cause| cause.event == record.event) {
+                let delay_ms = record.sends[cause.send].delay_ms;
+                self.late.insert((cause.event, cause.send), self.now_ms + u128::from(delay_ms));
+            }
+        }
+    }
+
+    /// The time at which a message is due. A duplicate is due with its original.
+    fn due_ms(&self, pending: &Pending) -> u128 {
+        let late = pending.cause.and_then(|cause| self.late.get(&(cause.event, cause.send)));
+        late.copied().unwrap_or(pending.due_ms.into())
+    }
+
     /// Advances the time as in the system, and records which messages are not in flight there.
     fn compare(&mut self) {
         let boots = self.state.processes().any(|(loc, _)| self.state.boots(loc));
@@ -398,7 +427,7 @@ impl<'a> Stage<'a> {
                 self.state.process(pending.to).is_some_and(|process| !process.halted())
             };
             let pending = self.pending().into_iter();
-            let next_ms = pending.filter(listens).map(|pending| pending.due_ms).min();
+            let next_ms = pending.filter(listens).map(|pending| self.due_ms(&pending)).min();
             // If no message is in flight, no time passes.
             self.now_ms = self.now_ms.max(next_ms.unwrap_or(self.now_ms));
         }
@@ -434,9 +463,11 @@ impl<'a> Stage<'a> {
     fn is_same(&self, flight: &Flight<Message>, pending: &Pending) -> bool {
         let network = self.system.network();
         let is_local = pending.from == Some(pending.to) && network.is_harmful();
-        let is_late = network.delays == Delays::Timed && pending.due_ms > self.now_ms;
+        let wait_ms = self.due_ms(pending).saturating_sub(self.now_ms);
+        let wait_ms = u64::try_from(wait_ms).expect("no message waits longer than its delay");
+        let is_late = network.delays == Delays::Timed && wait_ms > 0;
         let turn = match pending.from {
-            _ if is_late => DeliveryConstraint::Later(pending.due_ms - self.now_ms),
+            _ if is_late => DeliveryConstraint::Later(wait_ms),
             Some(from) if pending.linked && network.links == Links::Fifo => {
                 DeliveryConstraint::Link(from)
             }

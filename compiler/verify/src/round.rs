@@ -64,6 +64,10 @@ pub(crate) enum Reason {
     AnyRun,
     /// The definition of the language has refuted a violation. Its claim is left out from now on.
     Refuted,
+    /// A class that only claims observe has faulted. These claims are left out from now on.
+    ObservedFault,
+    /// The claims of the last round cannot be observed together, so each gets a round.
+    Apart,
 }
 
 /// The order in which a round visits states, and the orders of steps that it explores.
@@ -113,6 +117,8 @@ impl fmt::Display for Round {
             Reason::Shorter => "; again, for a shortest counterexample",
             Reason::AnyRun => "; again, for any counterexample",
             Reason::Refuted => "; again, without a property that needs the causes of events",
+            Reason::ObservedFault => "; again, without a property whose class faults",
+            Reason::Apart => "; again, for one property at a time",
         })
     }
 }

@@ -103,8 +103,9 @@ impl Safety {
         if is_useful && bounds.reductions.contains(&ReductionKind::Symmetry) {
             let mut goes_on = within(bounds, BYTES_MAX, meter);
             let Self { observable, quotient, monitor, .. } = self;
-            self.symmetry =
-                Some(Symmetry::new(&observable.system, quotient.as_deref(), monitor, &mut goes_on));
+            self.symmetry = Some(monitor.speculate(|monitor| {
+                Symmetry::new(&observable.system, quotient.as_deref(), monitor, &mut goes_on)
+            }));
         }
     }
 
@@ -181,6 +182,9 @@ impl Safety {
                 )
             }
         };
+        if let Some(faulting) = self.monitor.faulting(task, self.observable.system.network())? {
+            return Ok(Ending::Without(faulting));
+        }
         let report = match (&report.verdict, round.method) {
             (Verdict::Incomplete(Limit::Misled), _) => return Ok(Ending::Again(Reason::Misled)),
             (Verdict::Incomplete(Limit::Reduced) | Verdict::Unshown(..), Method::Transactions) => {
@@ -360,6 +364,19 @@ impl Safety {
         };
         // A search along single runs does not cover infinite runs, and ends at the first violation.
         let limit = limit.filter(|_| !is_proved).or(network.expects.then_some(Limit::Endless));
-        Ok(Searched { claims, environment, found, limit, coverage, role, occurring }.into())
+        let mut searched = Searched {
+            claims,
+            environment,
+            found,
+            limit,
+            coverage,
+            role,
+            occurring,
+            ..Default::default()
+        };
+        if searched.limit.is_none() && searched.found.is_none() {
+            searched.applications = self.monitor.applications(&self.observable);
+        }
+        Ok(searched.into())
     }
 }

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use evc_check::{Client, Delays, Failures, Lies, Model, Network, Outputs, System};
-use evc_deployment::{Deployment, Environment, Interval, MessageFilter, installed};
-use evc_interp::{Message, Program};
+use evc_deployment::{Deployment, Environment, Interval, MessageFilter, installed, machines};
+use evc_interp::{Machine, Message, Program};
 use evc_net::remote::Remote;
 use evc_runtime::{Loc, Schema};
 
@@ -12,6 +12,7 @@ use crate::error::{Outcome, input};
 use crate::interpreted::Interpreted;
 use crate::ledger::Ledger;
 use crate::memory::Memory;
+use crate::observed_fault::FaultClassifier;
 use crate::process::{DifferentialProcess, EnginePair, Unhandled, processes};
 use crate::upgrade::{Mixed, Shadow, Upgrade};
 
@@ -60,14 +61,16 @@ impl Setup<'_> {
         &self,
         generated: Option<&(&Remote, Arc<EnginePair>)>,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
-        self.recorded_system(generated, None)
+        self.recorded_system(generated, None, None)
     }
 
-    /// Like [`Self::system`], with processes that record their steps if there is a ledger.
+    /// Like [`Self::system`], with processes that record their steps if there is a ledger, and
+    /// then report observed faults if there is a classifier.
     pub(crate) fn recorded_system(
         &self,
         generated: Option<&(&Remote, Arc<EnginePair>)>,
         ledger: Option<&Arc<Ledger>>,
+        classifier: Option<&Arc<FaultClassifier>>,
     ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
         let Self { deployment, program, network, unhandled, lies, memory, upgrade } = *self;
         let schema = program.schema();
@@ -82,7 +85,7 @@ impl Setup<'_> {
             (None, None) => create()?,
         };
         let prepared = |loc, node: DifferentialProcess| match ledger {
-            Some(ledger) => node.within(&followed).recorded(loc, ledger),
+            Some(ledger) => node.within(&followed).recorded(loc, ledger).reporting(classifier),
             None => node.within(&followed),
         };
         let model = Model {
@@ -101,6 +104,20 @@ impl Setup<'_> {
             None => system,
         };
         Ok((system, followed))
+    }
+
+    /// The initial process of each node, without the cache of a search.
+    pub(crate) fn installed(&self) -> Outcome<Vec<(Loc, Option<Interpreted>)>> {
+        let locs = self.deployment.config.internal();
+        let plain = |(loc, machine): (Loc, Option<Machine>)| {
+            (loc, machine.map(|machine| Interpreted::Machine(machine.into())))
+        };
+        Ok(match self.upgrade {
+            Some(upgrade) => {
+                upgrade.nodes(locs)?.into_iter().map(|(loc, node)| (loc, Some(node))).collect()
+            }
+            None => machines(self.program, locs)?.into_iter().map(plain).collect(),
+        })
     }
 
     /// Adds the failures of single nodes and links, and the messages from outside.

@@ -7,7 +7,7 @@ use evc_analysis::Analysis;
 use evc_base::Diagnostic;
 use evc_check::{Choice, Lies, Limit, Monitor, Network, Observer, Progress, SightId, System};
 use evc_claims::{Observed, Refused};
-use evc_deployment::{Deployment, MessageFilter};
+use evc_deployment::{Deployment, DeploymentError, MessageFilter};
 use evc_hir::{Hir, Refinement, Selection};
 use evc_interp::{Message, Program};
 use evc_lower::observe::Observation;
@@ -25,6 +25,7 @@ use crate::fairness;
 use crate::ledger::Ledger;
 use crate::memory::Memory;
 use crate::observations::{Observations, told};
+use crate::observed_fault::{FaultClassifier, has_report};
 use crate::process::{DifferentialProcess, EnginePair, Unhandled};
 use crate::scope::Scope;
 use crate::supervisor::{Meter, Supervisor};
@@ -69,12 +70,13 @@ pub(crate) struct Task<'a> {
 }
 
 /// A specification that was lowered with observations.
-pub(crate) struct Lowered {
-    pub(crate) system: evc_ir::System,
+struct Lowered {
+    system: evc_ir::System,
     observed: Vec<Observed>,
 }
 
 /// The processes of a deployment on a network. The processes make observations.
+#[derive(Clone)]
 pub(crate) struct Observable {
     pub(crate) system: System<DifferentialProcess>,
     pub(crate) observations: Observations,
@@ -125,7 +127,7 @@ impl<'a> Task<'a> {
     }
 
     /// The specification with observations of some classes, or why they cannot be observed.
-    pub(crate) fn lower(&self, observed: &[Observed]) -> Result<Lowered, Refused> {
+    fn lower(&self, observed: &[Observed]) -> Result<Lowered, Refused> {
         let mut observed = observed.to_vec();
         if self.observes_whole_values {
             observed.iter_mut().for_each(|class| class.selection = Selection::Whole);
@@ -145,8 +147,32 @@ impl<'a> Task<'a> {
         Refused::at(&self.reference, first.primary.span, first.message)
     }
 
+    /// The processes that observe some classes on a network, or why there are none.
+    pub(crate) fn observe(
+        &self,
+        observed: &[Observed],
+        network: Network,
+    ) -> Outcome<Result<Observable, Refused>> {
+        let observable = match self.lower(observed) {
+            Ok(lowered) => self.observable(&lowered, network),
+            Err(reason) => return Ok(Err(reason)),
+        };
+        match observable {
+            // Only an observed class has no initial state, or needs a constant without a value.
+            Err(VerifyError::DeploymentError(error))
+                if self.setup(network).system(None).is_ok() =>
+            {
+                Ok(Err(match error {
+                    DeploymentError::Process { fault, .. } => Refused::new(fault),
+                    error => Refused::new(error),
+                }))
+            }
+            observable => observable.map(Ok),
+        }
+    }
+
     /// The processes of a specification with observations on a network.
-    pub(crate) fn observable(
+    fn observable(
         &self,
         Lowered { system, observed }: &Lowered,
         network: Network,
@@ -166,6 +192,8 @@ impl<'a> Task<'a> {
             external,
             fair: fairness::actions(&self.reference),
             heard: BTreeSet::new(),
+            classifier: FaultClassifier::new(self.setup(network).installed()?).into(),
+            fault: None,
         };
         let pair = |remote| (remote, EnginePair::new(remote, &program, declared, false));
         let generated = self.generated.map(pair);
@@ -174,7 +202,9 @@ impl<'a> Task<'a> {
         let shadow = self.upgrade.map(|upgrade| Arc::new(shadow(upgrade)));
         let upgrade = self.upgrade.map(|upgrade| Upgrading { upgrade, shadow: shadow.as_ref() });
         let setup = Setup { program: &program, upgrade, ..self.setup(network) };
-        let (system, filter) = setup.recorded_system(generated.as_ref(), Some(&ledger))?;
+        let classifier = (!observed.is_empty()).then_some(&observations.classifier);
+        let (system, filter) =
+            setup.recorded_system(generated.as_ref(), Some(&ledger), classifier)?;
         let subjects = self.subjects(&program, observed, &system)?;
         self.recordings.add(Recording { ledger: Arc::clone(&ledger), subjects });
         let pair = generated.map(|(_, pair)| pair);
@@ -192,7 +222,7 @@ impl<'a> Task<'a> {
     /// The steps of a run, as the program without observations takes them.
     pub(crate) fn record(&self, network: Network, run: &[Choice<Message>]) -> Outcome<Recording> {
         let ledger = Ledger::new([]);
-        let (system, _) = self.setup(network).recorded_system(None, Some(&ledger))?;
+        let (system, _) = self.setup(network).recorded_system(None, Some(&ledger), None)?;
         let mut state = system.initial().clone();
         for choice in run {
             state = system.take(&state, choice).expect("the run was replayed").state;
@@ -333,19 +363,21 @@ impl<'a> Task<'a> {
 }
 
 impl Observable {
-    /// Whether the last of some choices faults, if those before it are possible.
-    pub(crate) fn faults(&mut self, choices: &[Choice<Message>]) -> bool {
-        let Some((last, others)) = choices.split_last() else { return false };
+    /// Whether a run of the system has an observed fault, so that the protocol need not have it.
+    pub(crate) fn has_observed_fault(&self, choices: &[Choice<Message>]) -> bool {
+        let mut observations = self.observations.clone();
         let mut state = self.system.initial().clone();
-        for choice in others {
+        let mut is_reported = false;
+        for choice in choices {
             let index = self.system.choices(&state).iter().position(|other| other == choice);
-            let Some(index) = index else { return false };
+            let index = index.expect("a search has found the run");
             state = self.system.take_coloured(&state, index, &mut |loc, msg, sends| {
-                self.observations.take(loc, msg, sends);
+                is_reported |= has_report(sends);
+                observations.take(loc, msg, sends);
                 0
             });
         }
-        self.system.take(&state, last).is_some_and(|taken| taken.fault.is_some())
+        is_reported
     }
 
     /// Checks that nothing went wrong while the processes were stepped.
@@ -371,6 +403,11 @@ pub(crate) struct Unobserving {
 impl Unobserving {
     pub(crate) fn new(observations: Option<Observations>) -> Self {
         Self { observations, rules: Monitor::default() }
+    }
+
+    /// The first observed fault, as [`Observations::obstacle`] returns it.
+    pub(crate) fn obstacle(&self) -> Option<Refused> {
+        self.observations.as_ref()?.obstacle()
     }
 }
 

@@ -116,7 +116,7 @@ fn arguments_have_all_values_that_occur_in_any_run() {
         invariant fine: violated
         Here `n` is 7 in event 1 at a and `x` is 7.
         So `x > 30` is false.
-        invariant share: not evaluated: a class that it observes faults for some arguments that occur
+        invariant share: not evaluated: spec.evml:12:29: division by zero
         invariant small: held
     "#]]
     .assert_eq(&judged("claims-arguments", &claims, &[3, 4, 0]));

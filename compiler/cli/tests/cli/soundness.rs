@@ -488,8 +488,8 @@ fn reductions_end_where_states_grow_without_bound() {
         consistency same on p and q in Last == p = q ;;
         main Null @ {a}";
     expect![[r#"
-        [] consistency same: held
-          0 verified: in every state, with messages delayed or lost
+        [] consistency same: vacuous: it applies to no event
+          3 vacuous: no property applies to any event, in every state, with messages delayed or lost
     "#]]
     .assert_eq(&Protocol::new("doubled", text, &["a order (1, 2)"]).with("").said);
 }

@@ -136,6 +136,7 @@ impl Judge<'_> {
         let Some((variable, others)) = variables.split_first() else {
             return self.truth(body, env);
         };
+        self.check_events_known(*variable)?;
         // The first value for which the body has this truth value decides.
         let decisive = quantifier == Quantifier::Exists;
         let range = self.range(*variable, others, body, decisive, env)?;

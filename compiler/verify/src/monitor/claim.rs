@@ -11,7 +11,7 @@ use super::residuals::{Goal, Residuals};
 use crate::error::Outcome;
 use crate::findings::Evidence;
 use crate::observations::Observations;
-use crate::task::Task;
+use crate::task::{Observable, Task};
 
 /// The maximum number of steps between residuals that are computed for a claim.
 const WORK_MAX: u64 = 20_000_000;
@@ -27,8 +27,10 @@ pub(crate) struct MonitoredClaim {
     /// The residuals of the statement that the claim applies to a run. Residuals are added only
     /// until the claim is known to apply.
     application: Residuals,
-    /// Whether the claim is known not to be vacuous.
+    /// Whether the claim applies to some sequence of the known steps, which no run needs to have.
     applies: bool,
+    /// Whether it is known to apply to a run.
+    pub(super) is_witnessed: bool,
     /// The classes that it observes.
     pub(crate) observed: Vec<Observed>,
     /// The index of its first class among the classes of all claims.
@@ -50,6 +52,14 @@ pub(crate) struct MonitoredClaim {
     pub(crate) obstacle: Option<Refused>,
 }
 
+/// The question whether a claim applies to some run.
+pub(crate) struct Application {
+    /// The claim with `false` as its conclusion: it is violated by the runs that are looked for.
+    pub(crate) claim: MonitoredClaim,
+    /// The processes that make its observations.
+    pub(crate) observable: Observable,
+}
+
 impl MonitoredClaim {
     /// A claim for a search with that goal, or why no search can judge it.
     pub(crate) fn new(task: &Task<'_>, claim: Claim, goal: Goal) -> Outcome<Result<Self, Refused>> {
@@ -65,6 +75,7 @@ impl MonitoredClaim {
                 observed: application.observed.to_vec(),
                 application: Residuals::new(application, Goal::Complete, APPLICATION_WORK_MAX),
                 applies: false,
+                is_witnessed: false,
                 first: 0,
                 headers: task.reference.observed_headers(claim),
                 known: BTreeMap::new(),
@@ -86,7 +97,7 @@ impl MonitoredClaim {
         Self { violation, ..self.clone() }
     }
 
-    /// Whether it is not vacuous.
+    /// Whether it may apply to a run. Otherwise it is vacuous.
     pub(crate) fn applies(&self) -> bool {
         self.applies
     }
@@ -151,12 +162,23 @@ impl MonitoredClaim {
             // If there are too many combinations, the claim is taken to apply to some of them.
             self.applies = self.application.add(applied, SightId::new(0)).is_err();
             self.check_application();
+            self.is_witnessed |= self.applies && self.application.is_satisfied_by(applied);
         }
         Ok([letter, applied])
     }
 
-    /// Records that the claim is not vacuous if some sequence of the known steps shows it.
+    /// The question whether it applies to a run of `observable`, if that is open.
+    pub(crate) fn application(&self, observable: &Observable) -> Option<Application> {
+        (self.applies && !self.is_witnessed).then(|| Application {
+            claim: Self { violation: self.application.clone(), ..self.clone() },
+            observable: observable.clone(),
+        })
+    }
+
+    /// Records that the claim may apply to a run if it applies to a sequence of the known steps.
     fn check_application(&mut self) {
+        let initial = self.application.first();
+        self.is_witnessed |= initial.iter().any(|residual| residual.at_end != Truth::False);
         self.applies |= self.application.all.iter().any(|residual| residual.at_end != Truth::False);
     }
 

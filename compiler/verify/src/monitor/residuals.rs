@@ -215,6 +215,19 @@ impl Residuals {
         is_changed
     }
 
+    /// Whether the statement is true of each run that ends in a step with this letter.
+    pub(crate) fn is_satisfied_by(&mut self, letter: Letter) -> bool {
+        let Self { automaton, all, first, .. } = self;
+        // The outputs of a step are in order, but need not be causes of each other.
+        !automaton.form.has_causes
+            && all[..*first].iter().any(|residual| {
+                automaton.is_lasting(residual.formula)
+                    && automaton.after(residual.formula, letter).iter().any(|after| {
+                        automaton.is_true_at_end(*after, &mut Samples::new()) != Truth::False
+                    })
+            })
+    }
+
     /// Whether some verdicts depend on which values occur.
     pub(crate) fn is_sampled(&self) -> bool {
         self.all.iter().any(|residual| residual.is_sampled)

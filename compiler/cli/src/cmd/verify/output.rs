@@ -10,7 +10,7 @@ use evc_check::{Coverage, Faults, Keeping, Limit};
 use evc_claims::Samples;
 use evc_deployment::Deployment;
 use evc_reference::judge::Violation;
-use evc_reference::{Claim, Reference, Run, Verdict};
+use evc_reference::{Claim, Reference};
 use evc_runtime::Loc;
 use evc_runtime::trace::Trace;
 use evc_verify::{
@@ -22,7 +22,7 @@ use super::upgrade::{self, Versions};
 use super::{emitted, reach};
 use crate::answer::Answer;
 use crate::chart_file::ChartFile;
-use crate::cmd::sim::verdicts::{facts, marked};
+use crate::cmd::sim::verdicts::{assuming, facts, marked};
 use crate::failure::{Outcome, write};
 use crate::output::{Output, print};
 use crate::terminal;
@@ -80,10 +80,11 @@ impl Printer<'_> {
                 Status::Violated => palette.bad,
                 _ => palette.unsure,
             };
-            text.push_str(&format!(
-                "{kind} {name}: {}\n",
-                Palette::led(style, &verdict_words(status))
-            ));
+            let mut words = verdict_words(status);
+            if matches!(status, Status::Held(_) | Status::Vacuous(_) | Status::Covered) {
+                words.push_str(&assuming(self.reference, *claim));
+            }
+            text.push_str(&format!("{kind} {name}: {}\n", Palette::led(style, &words)));
         }
         if claims.is_empty() && self.goal.is_none() {
             text.push_str(&self.unclaimed());
@@ -91,7 +92,7 @@ impl Printer<'_> {
         if let Some(Err(miscompilation)) = &findings.confirmation {
             text.push_str(&format!("\n{miscompilation}\n"));
         } else if let Some(found) = found {
-            text.push_str(&self.run(found, &findings.claims)?);
+            text.push_str(&self.run(found)?);
             if findings.is_contradicted {
                 text.push_str("The search missed this run, a random one: please report that.\n");
             }
@@ -200,7 +201,7 @@ impl Printer<'_> {
     }
 
     /// The counterexample, with an explanation.
-    fn run(&self, found: &Found, claims: &[Judgement]) -> Outcome<String> {
+    fn run(&self, found: &Found) -> Outcome<String> {
         let trace = &found.trace;
         let journal = &found.journal;
         let violated = found.claim.as_ref().map(|(claim, violation)| {
@@ -223,7 +224,7 @@ impl Printer<'_> {
                     let fault = record.fault.as_ref().or(record.offer_fault.as_ref())?;
                     Some(format!("event {} at {}: {fault}", record.event, record.loc))
                 });
-                let fault = fault.unwrap_or_else(|| self.without_value(&found.trace, claims));
+                let fault = fault.expect("a run that violates no claim has a fault");
                 let least = match found.length {
                     Length::Shortest => " No shorter run has a fault.",
                     Length::Needed => " All steps before it are needed for that.",
@@ -249,22 +250,6 @@ impl Printer<'_> {
             )?;
         }
         Ok(format!("\n{shown}\n{why}\n"))
-    }
-
-    /// The property that a run leaves without a value, and why.
-    fn without_value(&self, trace: &Trace, claims: &[Judgement]) -> String {
-        let run = Run::of(trace).expect("evc has made the trace");
-        let claims: Vec<Claim> = claims.iter().map(|judgement| judgement.claim).collect();
-        let verdicts = self.reference.judge(&run, &claims);
-        let found = claims.iter().zip(&verdicts).find_map(|(claim, verdict)| match verdict {
-            Verdict::NotEvaluated(why) => Some((self.reference.name(*claim), why)),
-            _ => None,
-        });
-        match found {
-            Some((name, why)) => format!("The property `{name}` has no value: {why}"),
-            // It does not depend on that class in this run.
-            None => "A property observes a class that faults there".to_owned(),
-        }
     }
 
     /// The last line of a search for a goal.

@@ -4,7 +4,7 @@
 //! class would have if each location had one more event, which the class does not observe.
 
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{Expr, Property};
+use evc_hir::{Expr, LocalId, Property};
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc, Value};
 
@@ -37,6 +37,16 @@ impl Judge<'_> {
             }
         }
         Ok(())
+    }
+
+    /// Refuses a variable that ranges over events if only the states of a run are known.
+    pub(in crate::judge) fn check_events_known(&self, variable: LocalId) -> Decided<()> {
+        let hir = &self.reference.program.hir;
+        let is_event = |view: View<'_>| matches!(view, View::Con(Con::Event, _));
+        match self.states.is_some() && hir.types.any(hir[variable].scheme.ty, &is_event) {
+            true => Err(Trouble::Unknown),
+            false => Ok(()),
+        }
     }
 
     /// Evaluates the body for the values at one or two locations.
