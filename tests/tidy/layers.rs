@@ -59,6 +59,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
     (
         "evc-liars",
         &[
+            "evc-hir",
             "evc-ir",
             "evc-lower",
             "evc-interp",

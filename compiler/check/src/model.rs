@@ -45,7 +45,8 @@ pub struct Network {
     pub drop: u32,
     /// The maximum number of additional deliveries; several can be of the same message. Messages on
     /// FIFO links are never duplicated. If the number is [`ANY`](Self::ANY), a delivery does not
-    /// remove its message: messages stay in flight for ever, and equal ones count once.
+    /// remove its message: messages stay in flight for ever, and equal ones count once, apart
+    /// from those that are [`due`](Self::due).
     pub duplicate: u32,
     /// The maximum number of crashes with a restart, of all nodes together. A crash cuts the links
     /// of its node. Permanent crashes need no budget: they have the same effect as messages that
@@ -57,6 +58,9 @@ pub struct Network {
     /// The maximum number of equal messages in flight to a node; further ones are not sent. Without
     /// this limit, a node that repeats a message until it is answered has infinitely many states.
     pub copies: u32,
+    /// The maximum number of equal messages that have to arrive, if they are expected to and stay
+    /// in flight after their delivery. Further ones may arrive, so a lower number allows more runs.
+    pub due: u32,
     /// The maximum number of [lies](crate::Lies) in a run. Some processes have infinitely many
     /// states if liars can send them any number of messages.
     pub lies: u32,
@@ -79,9 +83,20 @@ impl Network {
         crash: 0,
         recovery: Recovery::Fresh,
         copies: u32::MAX,
+        due: 1,
         lies: Self::ANY,
         expects: false,
     };
+
+    /// A network with fewer states on which the same steps can happen, if there are liars. With any
+    /// number of lies, they can send again what others have sent, in any order.
+    #[must_use]
+    pub fn with_liars(self) -> Self {
+        match self.lies {
+            Self::ANY => Self { links: Links::Unordered, duplicate: Self::ANY, copies: 1, ..self },
+            _ => self,
+        }
+    }
 
     /// Whether an undelivered message can block others, so that losing it makes a difference.
     pub fn waits(self) -> bool {
@@ -109,6 +124,9 @@ impl Network {
     /// The maximum number of equal messages of that kind in flight.
     pub(crate) fn copies_of(self, is_local: bool, turn: DeliveryConstraint) -> u32 {
         match turn {
+            DeliveryConstraint::Free if self.expects && self.keeps_such(is_local, turn) => {
+                self.due.min(self.copies)
+            }
             _ if self.keeps_such(is_local, turn) => 1,
             DeliveryConstraint::Request(_) => u32::MAX,
             _ => self.copies,

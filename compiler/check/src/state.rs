@@ -119,12 +119,15 @@ impl<M: Ord> InFlight<M> {
 }
 
 impl<M: Ord + Clone> InFlight<M> {
-    /// Changes the delivery constraint of the `index`-th distinct message, which stays in flight.
+    /// Delivers a copy of the `index`-th distinct message, which stays in flight. The last copy
+    /// gets another delivery constraint.
     pub(crate) fn stay(&mut self, index: usize, turn: DeliveryConstraint) {
-        let flight = Flight::clone(&self.0[index].0);
+        let (flight, count) = self.0[index].clone();
         if flight.turn != turn {
             self.remove(index);
-            self.add(Flight { turn, ..flight });
+            if count == 1 {
+                self.add(Flight { turn, ..Flight::clone(&flight) });
+            }
         }
     }
 
@@ -232,7 +235,7 @@ impl<P: Process> State<P> {
         for (flight, count) in again.into_iter().chain(due) {
             let flight = Flight { colours: renamed(flight.colours), ..Flight::clone(&flight) };
             match network.keeps(&flight) {
-                true => self.in_flight.send(flight, network),
+                true => (0..count).for_each(|_| self.in_flight.send(flight.clone(), network)),
                 false => (0..count).for_each(|_| self.in_flight.add(flight.clone())),
             }
         }

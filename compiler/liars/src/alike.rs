@@ -12,16 +12,17 @@ use evc_interp::Message;
 use evc_runtime::{Loc, Value};
 
 use super::listeners::Listeners;
-use super::signatures;
+use super::signed::signatures;
 
 /// The effects of a message on the nodes to which liars send it.
 type Effects = (Option<u32>, Vec<(Loc, usize)>);
 
 /// The messages that liars can send, each with the signed values of others that it needs. Of lies
-/// with the same effect on a node, only one is kept.
+/// with the same effect on a node, only one is kept. Liars have the `given` values from the start.
 pub(super) fn distinct(
     lies: &[Lie<Message>],
     liars: &[Loc],
+    given: &BTreeSet<Value>,
     listeners: Option<&Listeners<'_>>,
 ) -> Lies<Message> {
     let numbers = facts(lies, liars, listeners);
@@ -30,7 +31,8 @@ pub(super) fn distinct(
     let mut first: BTreeMap<_, Message> = BTreeMap::new();
     for lie in lies {
         let needs = signatures(&lie.msg.body, liars, false);
-        let needs: BTreeSet<Fact> = needs.iter().map(|value| numbers[value]).collect();
+        let needs = needs.iter().filter(|value| !given.contains(value));
+        let needs: BTreeSet<Fact> = needs.map(|value| numbers[value]).collect();
         if let Some(response) = listeners.and_then(|listeners| listeners.response(lie.to, &lie.msg))
         {
             let key = (lie.to, lie.msg.index, lie.msg.authentic, response, needs.clone());

@@ -3,7 +3,7 @@
 //! Most types have infinitely many values. Liars use those that occur, as claims do: a place of a
 //! lie, such as the second component of a vote, has the values that this place has in messages of
 //! honest runs. Only a message that never occurs in these runs takes the values of its types from
-//! all places.
+//! all places, or small ones (`small`).
 //!
 //! A signed value has the same domain wherever it is. Liars sign all values of that domain
 //! themselves, and pass on the values that others have signed. A digest that occurs stands for a
@@ -16,10 +16,10 @@ use evc_ir::{System, Ty, TypeKind};
 use evc_runtime::record::Fields;
 use evc_runtime::{Digest, Loc, Map, Signed, Tok, Value};
 
-mod effective;
+use crate::listing::{Gap, Listing};
 
-/// The depth to which a recursive type is unfolded.
-const DEPTH_MAX: usize = 6;
+mod effective;
+pub(crate) mod small;
 
 /// The values at one place of a message, by their forms.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -40,6 +40,40 @@ pub(crate) struct Domain {
     data: BTreeMap<Tok, Domain>,
     /// The type of what is signed.
     signed: Option<Ty>,
+    /// Whether it has values that liars cannot make, such as functions.
+    is_opaque: bool,
+}
+
+/// The signed values with contents of one type.
+#[derive(Default)]
+struct Signatures {
+    /// The contents; `None` while a value is added to them.
+    contents: Option<Domain>,
+    /// The contents that are still to be added, which were found inside others.
+    nested: Vec<Value>,
+    /// The values that occur, of honest nodes and of liars.
+    honest: Vec<Value>,
+    own: Vec<Value>,
+}
+
+impl Signatures {
+    fn contents(&self) -> &Domain {
+        self.contents.as_ref().expect("no value is being added")
+    }
+}
+
+/// The context in which values are made.
+#[derive(Clone, Copy)]
+struct Making<'a> {
+    common: &'a Common<'a>,
+    /// The maximum number of values.
+    most: usize,
+    /// Whether the values are made for their digests. They then contain only digests that occur,
+    /// because a value could contain the digest of a value of its own type.
+    is_digested: bool,
+    /// The types of the signed contents of which the values are parts. A part of such a type is one
+    /// that occurs, because there would be no end to chains of signatures.
+    signed: &'a [&'a Ty],
 }
 
 /// The data that the domains of all places share.
@@ -47,9 +81,9 @@ pub(crate) struct Common<'a> {
     pub(crate) system: &'a System,
     pub(crate) liars: &'a [Loc],
     /// The values without parts that occur anywhere, by their types.
-    atoms: Vec<(Ty, Vec<Value>)>,
-    /// For each type, what is signed, and the values that honest nodes have signed.
-    signed: Vec<(Ty, Domain, Vec<Value>)>,
+    atoms: BTreeMap<Ty, Vec<Value>>,
+    /// The signed values, by the types of their contents.
+    signed: BTreeMap<Ty, Signatures>,
     /// For the digest of each value that occurs, its type.
     digests: BTreeMap<Digest, Ty>,
     /// The values of each type that occur anywhere.
@@ -59,8 +93,8 @@ pub(crate) struct Common<'a> {
 impl<'a> Common<'a> {
     /// Nothing has occurred yet.
     pub(crate) fn new(system: &'a System, liars: &'a [Loc]) -> Self {
-        let atoms = Vec::new();
-        let signed = Vec::new();
+        let atoms = BTreeMap::new();
+        let signed = BTreeMap::new();
         let everywhere = Vec::new();
         Self { system, liars, atoms, signed, digests: BTreeMap::new(), everywhere }
     }
@@ -89,31 +123,27 @@ impl<'a> Common<'a> {
     }
 
     fn atom(&mut self, value: &Value, ty: &Ty) {
-        let place = self.atoms.iter().position(|(other, _)| other == ty).unwrap_or_else(|| {
-            self.atoms.push((ty.clone(), Vec::new()));
-            self.atoms.len() - 1
-        });
-        let known = &mut self.atoms[place].1;
-        if !known.contains(value) {
-            known.push(value.clone());
-        }
+        add_once(self.atoms.entry(ty.clone()).or_default(), value);
+    }
+
+    fn signatures(&mut self, ty: &Ty) -> &mut Signatures {
+        let none = || Signatures { contents: Some(Domain::default()), ..Signatures::default() };
+        self.signed.entry(ty.clone()).or_insert_with(none)
     }
 
     fn sign(&mut self, value: &Value, signed: &Signed<Value>, ty: &Ty) {
-        let place = self.signed.iter().position(|(other, ..)| other == ty).unwrap_or_else(|| {
-            self.signed.push((ty.clone(), Domain::default(), Vec::new()));
-            self.signed.len() - 1
-        });
-        let mut contents = std::mem::take(&mut self.signed[place].1);
-        contents.add(signed.content(), ty, self);
-        let (_, domain, honest) = &mut self.signed[place];
-        *domain = contents;
-        if !self.liars.contains(signed.signer()) && !honest.contains(value) {
-            honest.push(value.clone());
+        let is_own = self.liars.contains(signed.signer());
+        let signatures = self.signatures(ty);
+        add_once(if is_own { &mut signatures.own } else { &mut signatures.honest }, value);
+        signatures.nested.push(signed.content().clone());
+        let Some(mut contents) = signatures.contents.take() else { return };
+        while let Some(content) = self.signatures(ty).nested.pop() {
+            contents.add(&content, ty, self);
         }
+        self.signatures(ty).contents = Some(contents);
     }
 
-    /// The type of the argument of a data constructor.
+    /// The type of the argument of a data constructor; `None` if the type hides its constructors.
     fn argument(&self, ty: &Ty, constructor: &Tok) -> Option<Ty> {
         let Ty::Named(name) = ty else { return None };
         match &self.system.types.iter().find(|def| def.name == *name)?.kind {
@@ -168,9 +198,7 @@ impl Domain {
             (Value::Inr(inner), Ty::Sum(_, ty)) => {
                 self.right.get_or_insert_default().put(inner, ty, &mut *common, is_new);
             }
-            (Value::Data(name, inner), ty) => {
-                let argument =
-                    common.argument(ty, name).expect("the constructor is one of its type");
+            (Value::Data(name, inner), ty) if let Some(argument) = common.argument(ty, name) => {
                 self.data.entry(name.clone()).or_default().put(
                     inner,
                     &argument,
@@ -185,147 +213,100 @@ impl Domain {
             // A liar can always send both booleans.
             (Value::Bool(_), _) => self.atoms = [false, true].map(Value::Bool).into(),
             // Functions cannot be compared.
-            (Value::Function(_), _) => {}
+            (Value::Function(_), _) => self.is_opaque = true,
             (value, ty) => {
                 common.atom(value, ty);
-                if !self.atoms.contains(value) {
-                    self.atoms.push(value.clone());
-                }
+                add_once(&mut self.atoms, value);
+                self.is_opaque = false;
             }
         }
     }
 
-    /// The values that can be made for this place, at most `most`, and whether these are all.
-    /// Values whose parts occurred first come first.
-    pub(crate) fn values(&self, common: &Common<'_>, most: usize) -> (Vec<Value>, bool) {
-        self.made(common, most, true)
+    /// The values that can be made for this place, at most `most`. Values whose parts occurred
+    /// first come first.
+    pub(crate) fn values(&self, common: &Common<'_>, most: usize) -> Listing<Value> {
+        self.made(Making { common, most, is_digested: false, signed: &[] })
     }
 
-    /// The values that liars can make. `is_outer` is false inside a value that is made for its
-    /// digest. That ends the recursion, as a value could contain the digest of a value of its own
-    /// type.
-    fn made(&self, common: &Common<'_>, most: usize, is_outer: bool) -> (Vec<Value>, bool) {
-        let (mut values, mut is_all) = self.whole(common, most, is_outer);
-        let mut part = |domain: &Self| {
-            let (values, is_whole) = domain.made(common, most, is_outer);
-            is_all &= is_whole;
-            values
+    /// The values that liars can make.
+    fn made(&self, making: Making<'_>) -> Listing<Value> {
+        let most = making.most;
+        let rows = |places: &[Self]| {
+            let parts: Listing<Vec<Value>> = places.iter().map(|part| part.made(making)).collect();
+            parts.and_then(|parts| Listing::first(most, |more| combinations(&parts, more)))
         };
-        // One value beyond the limit shows that the list is incomplete.
-        let more = most.saturating_add(1);
+        let mut values = self.whole(making);
         for ((_, fields), places) in &self.tuples {
-            let parts: Vec<_> = places.iter().map(&mut part).collect();
-            let rows = combinations(&parts, more).into_iter();
-            values.extend(rows.map(|row| Value::product(fields.as_ref(), row)));
+            values.append(rows(places).map(|row| Value::product(fields.as_ref(), row)));
         }
         if let Some((domain, length)) = &self.lists {
-            values.extend(sequences(&part(domain), *length, more).into_iter().map(Value::list));
+            let lists = domain.made(making).and_then(|all| extended(&all, *length, most, |_| 0));
+            values.append(lists.map(Value::list));
         }
         if let Some((domain, length)) = &self.bags {
-            values.extend(multisets(&part(domain), *length, more).into_iter().map(Value::bag));
+            let bags = |all: Vec<Value>| extended(&all, *length, most, |last| last);
+            values.append(domain.made(making).and_then(bags).map(Value::bag));
         }
         if let Some((parts, length)) = &self.maps {
-            let entries = combinations(&[part(&parts[0]), part(&parts[1])], more);
-            let mut maps: Vec<Value> = Vec::new();
-            for entries in multisets(&entries, *length, more) {
-                let mut map = Map::EMPTY;
-                for entry in entries {
-                    let [key, value] = &entry[..] else { unreachable!("an entry has two parts") };
-                    map.insert(key.clone(), value.clone());
-                }
-                let map = Value::Map(map);
-                if !maps.contains(&map) {
-                    maps.push(map);
-                }
-            }
-            values.extend(maps);
+            values.append(rows(&parts[..]).and_then(|entries| maps(&entries, *length, most)));
         }
         for (inner, make) in [(&self.left, Value::Inl as fn(_) -> _), (&self.right, Value::Inr)] {
-            let inner = inner.iter().flat_map(|inner| part(inner));
-            values.extend(inner.map(|value| make(value.into())));
+            let Some(inner) = inner else { continue };
+            values.append(inner.made(making).map(|value| make(value.into())));
         }
         for (name, inner) in &self.data {
-            values.extend(
-                part(inner).into_iter().map(|value| Value::Data(name.clone(), value.into())),
-            );
+            values.append(inner.made(making).map(|value| Value::Data(name.clone(), value.into())));
         }
-        let signed = self
-            .signed
-            .as_ref()
-            .and_then(|ty| common.signed.iter().find(|(other, ..)| other == ty));
-        if let Some((_, contents, honest)) = signed {
-            for content in part(contents) {
-                let sign = |liar: &Loc| Value::Signed(Signed::new(*liar, content.clone()));
-                values.extend(common.liars.iter().map(sign));
-            }
-            values.extend(honest.iter().cloned());
+        if let Some(ty) = &self.signed {
+            values.append(signed_values(ty, making));
         }
-        is_all &= values.len() <= most;
-        values.truncate(most);
-        (values, is_all)
+        values.limited(most)
     }
 
     /// The values without parts, including the digests of other values that liars can make.
-    fn whole(&self, common: &Common<'_>, most: usize, is_outer: bool) -> (Vec<Value>, bool) {
-        let mut values = self.atoms.clone();
-        let mut is_all = true;
-        for atom in self.atoms.iter().filter(|_| is_outer) {
-            let Value::Digest(digest) = atom else { continue };
-            let Some(domain) = common.digested(digest) else { continue };
-            let (others, is_whole) = domain.made(common, most, false);
-            is_all &= is_whole;
-            for digest in others.iter().filter_map(Value::digest).map(Value::Digest) {
-                if !values.contains(&digest) {
-                    values.push(digest);
-                }
-            }
-        }
-        (values, is_all)
-    }
-
-    /// The domain of a type whose values occur nowhere: atoms are those of other places. `around`
-    /// are the types that contain it.
-    pub(crate) fn of_type(ty: &Ty, common: &Common<'_>, around: &[&Ty]) -> Self {
-        let mut domain = Self::default();
-        if around.len() > DEPTH_MAX && around.contains(&ty) {
-            return domain;
-        }
-        let around = [around, &[ty]].concat();
-        let inner = |ty: &Ty| Self::of_type(ty, common, &around);
-        let atoms = || {
-            let known = common.atoms.iter().find(|(other, _)| other == ty);
-            known.map(|(_, values)| values.clone()).unwrap_or_default()
+    fn whole(&self, making: Making<'_>) -> Listing<Value> {
+        let mut values = match self.is_opaque {
+            true => Listing::some(self.atoms.clone(), Gap::Type),
+            false => Listing::all(self.atoms.clone()),
         };
-        match ty {
-            Ty::Unit => domain.atoms = vec![Value::Unit],
-            Ty::Bool => domain.atoms = [false, true].map(Value::Bool).into(),
-            Ty::Int | Ty::Real | Ty::Str | Ty::Tok | Ty::Loc | Ty::Digest => domain.atoms = atoms(),
-            Ty::Tuple(parts) | Ty::Record(_, parts) => {
-                let form = (parts.len(), ty.fields().map(Fields::new));
-                domain.tuples.insert(form, parts.iter().map(inner).collect());
-            }
-            Ty::List(ty) => domain.lists = Some((inner(ty).into(), 1)),
-            Ty::Bag(ty) => domain.bags = Some((inner(ty).into(), 1)),
-            Ty::Map(key, value) => domain.maps = Some(([inner(key), inner(value)].into(), 1)),
-            Ty::Sum(left, right) => {
-                (domain.left, domain.right) = (Some(inner(left).into()), Some(inner(right).into()));
-            }
-            Ty::Signed(ty) => domain.signed = Some((**ty).clone()),
-            Ty::Named(name) => {
-                let def = common.system.types.iter().find(|def| def.name == *name);
-                match def.map(|def| &def.kind) {
-                    Some(TypeKind::Data(constructors)) => {
-                        for (name, ty) in constructors {
-                            domain.data.insert(Tok::new(name), inner(ty));
-                        }
-                    }
-                    Some(TypeKind::Abstract(ty)) => return inner(ty),
-                    Some(TypeKind::Parameter) | None => domain.atoms = atoms(),
-                }
-            }
-            Ty::Msg | Ty::Function(..) => {}
+        for atom in self.atoms.iter().filter(|_| !making.is_digested) {
+            let Value::Digest(digest) = atom else { continue };
+            let Some(domain) = making.common.digested(digest) else { continue };
+            let others = domain.made(Making { is_digested: true, signed: &[], ..making });
+            values = values.and_then(|mut values| {
+                others.and_then(|others| {
+                    let digests = others.iter().filter_map(Value::digest).map(Value::Digest);
+                    digests.for_each(|digest| add_once(&mut values, &digest));
+                    Listing::all(values)
+                })
+            });
         }
-        domain
+        values
+    }
+}
+
+/// The values with contents of a type that liars can sign, and those that they can pass on.
+fn signed_values(ty: &Ty, making: Making<'_>) -> Listing<Value> {
+    let signatures = &making.common.signed[ty];
+    let mut values = match making.signed.contains(&ty) {
+        true => Listing::all(signatures.own.clone()),
+        false => {
+            let signed = &[making.signed, &[ty]].concat();
+            signatures.contents().made(Making { signed, ..making }).and_then(|contents| {
+                Listing::all(contents.iter().flat_map(|content| {
+                    let sign = |liar: &Loc| Value::Signed(Signed::new(*liar, content.clone()));
+                    making.common.liars.iter().map(sign)
+                }))
+            })
+        }
+    };
+    values.append(Listing::all(signatures.honest.clone()));
+    values
+}
+
+fn add_once(values: &mut Vec<Value>, value: &Value) {
+    if !values.contains(value) {
+        values.push(value.clone());
     }
 }
 
@@ -369,42 +350,53 @@ fn choose(
     }
 }
 
-/// The sequences of up to `length` values, at most `most`. Short ones come first.
-fn sequences<T: Clone>(values: &[T], length: usize, most: usize) -> Vec<Vec<T>> {
-    extended(values, length, most, |_| 0)
-}
-
-/// The multisets of up to `length` values, each in one order, at most `most`. Short ones come
-/// first.
-fn multisets<T: Clone>(values: &[T], length: usize, most: usize) -> Vec<Vec<T>> {
-    extended(values, length, most, |last| last)
+/// The maps with up to `length` of some entries, at most `most`. Small ones come first.
+fn maps(entries: &[Vec<Value>], length: usize, most: usize) -> Listing<Value> {
+    let may_follow = |earlier: &[usize], next: usize| {
+        earlier.iter().all(|at| *at < next && entries[*at][0] != entries[next][0])
+    };
+    sequences(entries, length, most, may_follow).map(|entries| {
+        let mut map = Map::EMPTY;
+        for entry in entries {
+            map.insert(entry[0].clone(), entry[1].clone());
+        }
+        Value::Map(map)
+    })
 }
 
 /// The sequences of up to `length` values, at most `most`. `least` maps the index of a value to the
 /// least index that may follow it.
-fn extended<T: Clone>(
-    values: &[T],
+fn extended(
+    values: &[Value],
     length: usize,
     most: usize,
     least: fn(usize) -> usize,
-) -> Vec<Vec<T>> {
-    let mut all: Vec<Vec<usize>> = vec![Vec::new()];
-    let mut start = 0;
-    for _ in 0..length {
-        let end = all.len();
-        for at in start..end {
-            for next in all[at].last().map_or(0, |last| least(*last))..values.len() {
-                if all.len() == most {
-                    break;
-                }
-                let longer = all[at].iter().copied().chain([next]).collect();
-                all.push(longer);
-            }
+) -> Listing<Vec<Value>> {
+    let may_follow =
+        |earlier: &[usize], next| earlier.last().is_none_or(|last| least(*last) <= next);
+    sequences(values, length, most, may_follow)
+}
+
+/// The sequences of up to `length` values, at most `most`. Short ones come first. `may_follow` gets
+/// the indices of a sequence, and that of a value that would extend it.
+fn sequences<T: Clone>(
+    values: &[T],
+    length: usize,
+    most: usize,
+    may_follow: impl Fn(&[usize], usize) -> bool,
+) -> Listing<Vec<T>> {
+    let indices = Listing::first(most, |more| {
+        let mut all: Vec<Vec<usize>> = vec![Vec::new()];
+        let mut at = 0;
+        while let Some(begun) = all.get(at).filter(|begun| begun.len() < length).cloned() {
+            let following = (0..values.len()).filter(|next| may_follow(&begun, *next));
+            let room = more - all.len();
+            all.extend(following.take(room).map(|next| [&begun[..], &[next]].concat()));
+            at += 1;
         }
-        start = end;
-    }
-    let value = |at: usize| values[at].clone();
-    all.into_iter().map(|indices| indices.into_iter().map(value).collect()).collect()
+        all
+    });
+    indices.map(|indices| indices.into_iter().map(|at| values[at].clone()).collect())
 }
 
 #[cfg(test)]

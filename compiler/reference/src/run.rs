@@ -33,7 +33,7 @@ pub struct Run {
     /// Further messages whose values count as occurring.
     others: Vec<Msg>,
     /// The liars. Messages to them are no outputs, because claims are about honest locations.
-    liars: BTreeSet<Loc>,
+    liars: Vec<Loc>,
     /// In an upgrade, the classes that produce nothing at the events of the old version.
     changed: BTreeSet<DefId>,
     has_delays: bool,
@@ -68,7 +68,7 @@ pub(crate) struct Happened {
     pub loc: Loc,
     /// The index of the event that sent the message.
     cause: Option<u64>,
-    /// Whether a liar has sent the message, and whether the event sends one to a liar.
+    /// Whether a liar has sent the message, and whether the event tells liars something.
     is_lie: bool,
     tells_liars: bool,
     /// The part of the location's history in which its classes run, and the position in it.
@@ -126,7 +126,7 @@ impl Run {
     /// # Errors
     /// As for [`Run::of`].
     pub fn of_upgrade(trace: &Trace, upgrade: &Upgrade) -> Result<Self, OrderingError> {
-        let liars = trace.liars().iter().copied().collect();
+        let liars = trace.liars().to_vec();
         let mut run = Self { liars, changed: upgrade.changed.clone(), ..Self::default() };
         let mut present = Present::default();
         let mut incidents = trace.incidents().iter().peekable();
@@ -321,13 +321,14 @@ impl Run {
         let cause = record.cause.and_then(|cause| present.numbers.get(&cause.event).copied());
         let at = self.events.len();
         present.numbers.insert(event, at as u64);
+        let tells = |send: &SendRecord| ordering::tells_liars(&self.liars, send.to, &send.value);
         self.happen(Happened {
             event,
             step,
             loc,
             cause,
             is_lie: record.liar.is_some(),
-            tells_liars: record.sends.iter().any(|send| self.liars.contains(&send.to)),
+            tells_liars: record.sends.iter().any(tells),
             life,
             place,
             send: None,

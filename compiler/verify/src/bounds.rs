@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use evc_check::{Disk, Faults, Keeping, Lies, Network, Options, Stops, Strategy};
+use evc_check::{Disk, Faults, Keeping, Lies, Links, Network, Options, Stops, Strategy};
 use evc_interp::Message;
 
 /// The environment that a search explores, and its limits.
@@ -11,6 +11,8 @@ use evc_interp::Message;
 pub struct Bounds {
     /// The failures that the environment may cause.
     pub network: Network,
+    /// The failures that the user has asked for. `network` has more if liars can imitate them.
+    pub given: Network,
     /// The maximum number of visited states.
     pub states_max: Option<u64>,
     /// The same for a search that follows causes or forgets, and so has no reductions.
@@ -46,8 +48,15 @@ pub struct Bounds {
     pub instances_max: usize,
     /// The distance from the latest round beyond which a search that forgets counts rounds as old.
     pub lag: u32,
-    /// How often liars get new values after trials, and how often after whole searches.
+    /// How often liars get new values from each source: trials, whole searches, and runs without
+    /// liars. If there are more, the result is incomplete.
     pub new_lies_max: usize,
+    /// The maximum number of states, and of local transitions, in the search for the messages that
+    /// the nodes of liars send when they are honest. If it needs more, the result is incomplete.
+    pub honest_states_max: u64,
+    /// The greatest number of equal messages that have to arrive in a search, if duplicates or lies
+    /// make them pile up. A claim that depends on more is not evaluated.
+    pub due_max: u32,
     /// The maximum number of bodies that liars try for each header.
     pub bodies: usize,
     /// The messages that liars send, if there are any and this is known.
@@ -57,9 +66,27 @@ pub struct Bounds {
 impl Bounds {
     /// The network for runs that must fulfil liveness properties.
     pub fn lossy(&self) -> Network {
-        // Liars can make others send the same messages any number of times.
-        let copies = if self.lies.is_some() { 1 } else { self.network.copies };
-        Network { drop: self.drop, copies, expects: true, ..self.network }
+        // Liars can imitate duplicates. But they need not, and they keep no message from waiting
+        // for its turn on a link.
+        let is_imitated = self.keeping == Keeping::Always && self.given.links == Links::Unordered;
+        let network = if is_imitated { self.network } else { self.given };
+        Network {
+            drop: self.drop,
+            copies: self.given.copies,
+            due: u32::MAX,
+            expects: true,
+            ..network
+        }
+    }
+
+    /// A network with all runs of [`Self::lossy`], on which duplicates and lies do not make equal
+    /// messages pile up: at most `due` of them have to arrive, and duplicates or lies stand for the
+    /// others. It has further runs, so a counterexample has to be replayed on the lossy network.
+    pub(crate) fn merged(&self, due: u32) -> Network {
+        let lossy = self.lossy();
+        let is_free = self.lies.is_some() && lossy.lies == Network::ANY;
+        let copies = if is_free { lossy.copies.min(due) } else { lossy.copies };
+        Network { copies, due, ..lossy }
     }
 
     /// The options for `evc_check`.

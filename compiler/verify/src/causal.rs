@@ -13,11 +13,12 @@ use evc_check::{
 };
 use evc_claims::{Formula, Letter, NEW_COLOUR, Refused, Samples, Seen, Truth};
 use evc_interp::Message;
+use evc_runtime::ordering::tells_liars;
 use evc_runtime::{Loc, Send};
 use foldhash::fast::FixedState;
 use indexmap::{IndexMap, IndexSet};
 
-use crate::counterexample::Length;
+use crate::counterexample::{Length, Refuted};
 use crate::error::Outcome;
 use crate::findings::{Environment, Evidence, Role, Searched};
 use crate::monitor::{ClaimMonitor, Goal, MonitoredClaim};
@@ -78,7 +79,8 @@ struct Search<'a> {
 
 /// Takes the round.
 pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Searched> {
-    let network = Network { copies: task.bounds.network.copies, ..task.bounds.lossy() };
+    // A lie has other causes than the copy of a message for which it would stand.
+    let network = Network { due: round.due, ..task.bounds.lossy() };
     let (mut monitor, observable) =
         ClaimMonitor::new(task, &round.claims, Goal::Complete, network)?;
     let claim = monitor.claims.pop().expect("an earlier round has observed the claim");
@@ -207,8 +209,8 @@ impl<'a> Search<'a> {
         let mut see = |loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>| {
             is_reported = has_report(sends);
             let part = self.claim.part_of(&observations.take(loc, msg, sends));
-            let tells_liars =
-                sends.iter().any(|send| self.task.deployment.liars.contains(&send.to));
+            let liars = &self.task.deployment.liars;
+            let tells_liars = sends.iter().any(|send| tells_liars(liars, send.to, &send.msg.body));
             let places = part.outputs.iter().map(|output| output.to).chain([loc]).map(Some);
             for place in places.chain(tells_liars.then_some(None)) {
                 *colours.entry(place).or_default() |= painted;
@@ -346,6 +348,7 @@ impl<'a> Search<'a> {
             rules.due(0);
         }
         let mut found = None;
+        let mut needs_copies = false;
         let breach = match first {
             Some([true, _]) => Some(evc_check::Breach::before_any_step()),
             _ => self.runs.breach(&rules, bounds.keeping),
@@ -353,6 +356,7 @@ impl<'a> Search<'a> {
         if let Some(breach) = breach {
             match self.task.confirm_breach(claim, &breach, self.observable.system.network())? {
                 Ok(confirmed) => found = Some(confirmed),
+                Err(Refuted::Merged) => needs_copies = true,
                 Err(refuted) => explored = Err(refuted.into()),
             }
         }
@@ -361,6 +365,7 @@ impl<'a> Search<'a> {
         }
         let evidence = match explored.err().or(cut) {
             _ if found.is_some() => Evidence::Violated,
+            _ if needs_copies => Evidence::NeedsCopies,
             Some(reason) => Evidence::Unknown(reason),
             None if self.runs.repeats(&[RECURS].into(), bounds.stops.count > 0) => {
                 Evidence::Unknown(Refused::new(AGAIN_AND_AGAIN))

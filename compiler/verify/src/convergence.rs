@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use evc_check::{Limit, LivenessCheck, Progress, StateJudge};
+use evc_check::{Keeping, Limit, LivenessCheck, Progress, StateJudge};
 use evc_claims::{Observed, Refused, Samples};
 use evc_interp::Message;
 use evc_reference::judge::{Obstacle, Sample};
@@ -14,7 +14,7 @@ use evc_reference::{Claim, Reference, Verdict};
 use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Schema, Value};
 
-use crate::counterexample::{Found, Length};
+use crate::counterexample::{Found, Length, Refuted};
 use crate::error::Outcome;
 use crate::findings::{Ending, Environment, Evidence, Role, Searched};
 use crate::process::DifferentialProcess;
@@ -38,7 +38,12 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     }
     let claims = &round.claims;
     let observed: Vec<_> = claims.iter().map(|claim| class(task, *claim)).collect();
-    let observable = match task.observe(&observed, bounds.lossy())? {
+    let network = match bounds.keeping {
+        Keeping::Always => bounds.merged(round.due),
+        // A run that could settle only because messages are merged would hide a violation.
+        Keeping::Possible => bounds.lossy(),
+    };
+    let observable = match task.observe(&observed, network)? {
         Ok(observable) => observable,
         Err(_) if claims.len() > 1 => return Ok(Ending::Again(Reason::Apart)),
         Err(reason) => return Ok(Searched::refused(claims, &reason).into()),
@@ -79,12 +84,13 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
             states.obstacle = observer.obstacle().or(states.obstacle);
             breach = breach.filter(|breach| !observable.has_observed_fault(&breach.choices));
         }
-        let confirmed = breach.map(|breach| task.confirm_breach(claim, &breach, bounds.lossy()));
+        let confirmed = breach.map(|breach| task.confirm_breach(claim, &breach, network));
         let evidence = match (confirmed.transpose()?, states.obstacle) {
             (Some(Ok(found)), _) => {
                 searched.found = Found::shorter(searched.found, found);
                 Evidence::Violated
             }
+            (Some(Err(Refuted::Merged)), _) => Evidence::NeedsCopies,
             (_, Some(obstacle)) => Evidence::Unknown(obstacle),
             (Some(Err(refuted)), None) => Evidence::Unknown(refuted.into()),
             (None, None) => {

@@ -13,11 +13,15 @@ use evc_runtime::Loc;
 use evc_runtime::trace::{Happening, Incident, Summary, Trace};
 
 use crate::error::{Outcome, VerifyError, input};
-use crate::replay::Replayed;
+use crate::replay::{Replayed, is_needed};
 use crate::task::Task;
 
 /// The maximum number of ways that a replay tries to deliver equal messages with different causes.
 const VARIANTS_MAX: usize = 256;
+
+/// Why a claim has no verdict if all its counterexamples were due to merged messages.
+pub(crate) const MERGED: &str =
+    "it depends on the number of equal messages in flight, which has no bound: set `--copies`";
 
 /// How a violating run continues.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -92,6 +96,8 @@ pub(crate) enum Refuted {
     Judged(Refused),
     /// It is infinite, but no time passes in it although messages wait for a later time.
     Zeno,
+    /// It is complete only because the search has merged equal messages.
+    Merged,
 }
 
 impl From<Refuted> for Refused {
@@ -99,6 +105,7 @@ impl From<Refuted> for Refused {
         match refuted {
             Refuted::Judged(reason) => reason,
             Refuted::Zeno => Self::new("no time passes in the run that could violate it"),
+            Refuted::Merged => Self::new(MERGED),
         }
     }
 }
@@ -213,7 +220,8 @@ impl Task<'_> {
         self.confirm_lasso(claim, breach, cycle, network)
     }
 
-    /// Confirms a run whose cycle has the choices `again` when it is taken a second time.
+    /// Confirms a run on `network`, which may merge equal messages. Its cycle has the choices
+    /// `again` when it is taken a second time.
     pub(crate) fn confirm_lasso(
         &self,
         claim: Claim,
@@ -222,12 +230,17 @@ impl Task<'_> {
         network: Network,
     ) -> Outcome<Result<Found, Refuted>> {
         let Breach { choices, is_complete, repeated, could_keep, stopped } = breach;
-        let setup = self.setup(network);
+        let lossy = self.bounds.lossy();
+        let setup = self.setup(lossy);
         let twice = [choices, again].concat();
+        let merges = network.duplicate == Network::ANY || network.copies < lossy.copies;
+        if merges && !self.is_real(breach, &setup.try_replay(&twice, &[])?, again) {
+            return Ok(Err(Refuted::Merged));
+        }
         let mut copies = Vec::new();
         let mut first_reason = None;
         for _ in 0..VARIANTS_MAX {
-            let Replayed { trace, journal, waits, first_steps, .. } =
+            let Replayed { trace, journal, waits, first_steps, choices: made, .. } =
                 setup.replay_with(choices, &copies)?;
             let longer = setup.replay_with(&twice, &copies)?;
             let time = |trace: &Trace| trace.records().last().map(|record| record.time_ms);
@@ -248,8 +261,8 @@ impl Task<'_> {
                     let cycle = cycle.unwrap_or_else(|| steps(&trace));
                     let first = cycle + stopped.len() as u64;
                     return Ok(Ok(Found {
-                        network,
-                        choices: choices.clone(),
+                        network: lossy,
+                        choices: made,
                         trace: with_stops(&trace, stopped, cycle),
                         journal,
                         length: Length::Shortest,
@@ -268,6 +281,27 @@ impl Task<'_> {
             copies = next;
         }
         Ok(Err(Refuted::Judged(first_reason.expect("one way was tried"))))
+    }
+
+    /// Whether a run of a search that merges equal messages is possible without that, and as
+    /// complete. `replayed` has taken its choices, and then the `cycle` again.
+    fn is_real(
+        &self,
+        breach: &Breach<Message>,
+        replayed: &Replayed,
+        cycle: &[Choice<Message>],
+    ) -> bool {
+        let is_left = |choice: &Choice<Message>| match choice {
+            Choice::Deliver(flight) => {
+                self.is_due(choice)
+                    && !breach.stopped.contains(&flight.to)
+                    && !is_needed(flight, cycle)
+            }
+            _ => false,
+        };
+        let is_prefix = !breach.is_complete && cycle.is_empty();
+        replayed.choices.len() == breach.choices.len() + cycle.len()
+            && (is_prefix || !replayed.next.iter().any(is_left))
     }
 
     /// Judges a run whose last steps repeat, given the run that takes them a second time. An

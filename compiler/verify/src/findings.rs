@@ -5,12 +5,12 @@ use std::sync::Arc;
 use evc_check::{Coverage, Lies, Limit};
 use evc_claims::{Refused, Samples};
 use evc_interp::Message;
-use evc_liars::Lying;
+use evc_liars::{Gap, Lying};
 use evc_reference::Claim;
 use evc_runtime::Fault;
 
 use crate::confirmation::Confirmed;
-use crate::counterexample::Found;
+use crate::counterexample::{Found, MERGED};
 use crate::first_limit::FirstLimit;
 use crate::lockstep::Miscompilation;
 use crate::monitor::Application;
@@ -86,8 +86,8 @@ pub enum Conclusion {
     Cut(Limit, Coverage),
     /// A claim was not evaluated.
     Undecided,
-    /// Liars could send more than they have tried.
-    MoreLies,
+    /// Liars could send more than they have tried, for this reason.
+    MoreLies(Gap),
     /// All claims are vacuous.
     Vacuous,
     /// No claim is violated, or there is none.
@@ -165,6 +165,8 @@ pub(crate) enum Evidence {
     /// Only a search that follows causes and single residuals can show whether it holds. The reason
     /// is `None` if this search has merely found no violation.
     NeedsCauses(Option<Refused>),
+    /// Only a search that merges fewer equal messages can show whether it holds.
+    NeedsCopies,
     /// No search can show whether it holds.
     Unknown(Refused),
 }
@@ -239,6 +241,7 @@ impl Findings {
                 Evidence::Unviolated { applies: true, samples } => Status::Held(samples),
                 Evidence::Unviolated { applies: false, samples } => Status::Vacuous(samples),
                 Evidence::NeedsCompleteRuns => Status::Unasked,
+                Evidence::NeedsCopies => Status::NotEvaluated(MERGED.to_owned()),
                 Evidence::NeedsCauses(None) => Status::Covered,
                 Evidence::NeedsCauses(Some(reason)) | Evidence::Unknown(reason) => {
                     Status::NotEvaluated(reason.to_string())
@@ -315,10 +318,11 @@ impl Findings {
         self.confirmation = Some(Err(miscompilation));
     }
 
-    /// Records what liars have tried. A violation ends the rounds in which they get more values, so
-    /// no other claim is known to hold then.
+    /// Records what liars have tried. No claim is known to hold if they could send more. That is
+    /// also so after a violation, which ends the rounds in which they get more values.
     pub(crate) fn record_lies(&mut self, lying: Lying) {
-        for judgement in self.claims.iter_mut().filter(|_| self.found.is_some()) {
+        let is_open = self.found.is_some() || lying.gap().is_some();
+        for judgement in self.claims.iter_mut().filter(|_| is_open) {
             judgement.status = judgement.status.clone().max(Status::Covered);
         }
         self.lying = Some(lying);
@@ -368,11 +372,11 @@ impl Findings {
             _ if self.found.is_some() => Conclusion::Violated,
             (_, Some((limit, coverage))) => Conclusion::Cut(limit, coverage),
             (Some(Status::Violated), _) => panic!("a violated claim has a counterexample"),
+            _ if let Some(gap) = self.lying.as_ref().and_then(Lying::gap) => {
+                Conclusion::MoreLies(gap)
+            }
             (Some(Status::Covered | Status::Unasked | Status::NotEvaluated(_)), _) => {
                 Conclusion::Undecided
-            }
-            _ if self.lying.as_ref().is_some_and(|lying| !lying.is_complete()) => {
-                Conclusion::MoreLies
             }
             _ if self.confirmation.is_none() => panic!("a complete search is confirmed"),
             (Some(Status::Vacuous(_) | Status::Unsupposed(_)), _) => Conclusion::Vacuous,

@@ -121,17 +121,19 @@ pub(crate) fn round(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Ou
     } else {
         for (claim, (_, evidence)) in monitor.claims.iter_mut().zip(&mut claims) {
             let mut confirm = |claim, breach: &Breach<Message>| stepper.confirm(claim, breach);
-            *evidence =
-                match liveness::judge(task, claim, &mut graph.runs, &mut confirm, &mut found)? {
-                    Evidence::NeedsCauses(reason) => {
-                        Evidence::Unknown(reason.unwrap_or_else(|| {
-                            Refused::new(
-                                "it needs the causes of events, which `[verify.forget]` excludes",
-                            )
-                        }))
-                    }
-                    evidence => evidence,
-                };
+            *evidence = match liveness::judge(
+                task,
+                claim,
+                network,
+                &mut graph.runs,
+                &mut confirm,
+                &mut found,
+            )? {
+                Evidence::NeedsCauses(reason) => Evidence::Unknown(reason.unwrap_or_else(|| {
+                    Refused::new("it needs the causes of events, which `[verify.forget]` excludes")
+                })),
+                evidence => evidence,
+            };
         }
     }
     Ok(Searched {

@@ -52,7 +52,8 @@
 //! For a refinement, the other specification is explored first and kept as a minimal table; the
 //! search then visits pairs of a state of the system and one of that table. For `linearizable`, the
 //! states of the table are sets of linearizations, computed on demand. With liars, searches are
-//! repeated with all values that the liars have learned, and share `memory`.
+//! repeated with all values that the liars have learned, and share `memory`. `honest` finds
+//! the messages that their nodes send in runs without liars.
 //!
 //! Generated Rust is stepped over pipes. A search of millions of states needs only some thousand
 //! local transitions, so generated programs contain no checker.
@@ -77,6 +78,7 @@ mod first_limit;
 mod forgetting;
 mod growth;
 mod history;
+mod honest;
 mod instances;
 mod interpreted;
 mod ledger;
@@ -110,7 +112,7 @@ pub use built::{Exercised, confirm_built};
 pub use confirmation::Confirmed;
 pub use counterexample::{End, Found, Length};
 pub use error::{Conflict, Outcome, VerifyError};
-pub use evc_liars::Lying;
+pub use evc_liars::{Gap, Lying};
 pub use fairness::is_due;
 pub use findings::{Conclusion, Environment, Findings, Judgement, Status};
 pub use lockstep::{Difference, Miscompilation};

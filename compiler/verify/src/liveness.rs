@@ -4,7 +4,7 @@
 //! state graph is explored first. The observations there give the residuals of each claim, and then
 //! the search looks for a run that ends with a wrong residual, or keeps one for ever.
 
-use evc_check::{Breach, Keeping, Limit, LivenessCheck, Monitor, Progress, StateGraph};
+use evc_check::{Breach, Keeping, Limit, LivenessCheck, Monitor, Network, Progress, StateGraph};
 use evc_claims::{Reading, Refused, Truth};
 use evc_interp::Message;
 use evc_reference::Claim;
@@ -32,8 +32,9 @@ pub(crate) fn round(
     meter: &mut dyn Meter,
 ) -> Outcome<Ending> {
     let bounds = &task.bounds;
+    let network = bounds.merged(round.due);
     let (mut monitor, observable) =
-        ClaimMonitor::new(task, &round.claims, Goal::Complete, bounds.lossy())?;
+        ClaimMonitor::new(task, &round.claims, Goal::Complete, network)?;
     let system = &observable.system;
     let may_reduce = round.method == Method::Reduced && bounds.stops.count == 0;
     let local =
@@ -51,9 +52,8 @@ pub(crate) fn round(
     let mut found = None;
     for (claim, (_, evidence)) in monitor.claims.iter_mut().zip(&mut claims) {
         if meter.poll().is_continue() {
-            let mut confirm =
-                |claim, breach: &_| task.confirm_breach(claim, breach, bounds.lossy());
-            *evidence = judge(task, claim, &mut check.runs, &mut confirm, &mut found)?;
+            let mut confirm = |claim, breach: &_| task.confirm_breach(claim, breach, network);
+            *evidence = judge(task, claim, network, &mut check.runs, &mut confirm, &mut found)?;
         }
     }
     if check.runs.is_tired() {
@@ -90,11 +90,11 @@ type Confirm<'a> = dyn FnMut(Claim, &Breach<Message>) -> Outcome<Result<Found, R
 pub(crate) fn judge(
     task: &Task<'_>,
     claim: &mut MonitoredClaim,
+    network: Network,
     runs: &mut StateGraph<Message>,
     confirm: &mut Confirm<'_>,
     found: &mut Option<Found>,
 ) -> Outcome<Evidence> {
-    let network = task.bounds.lossy();
     claim.refine();
     if claim.obstacle.is_some() || claim.is_proved {
         return Ok(claim.evidence(network));
@@ -111,6 +111,7 @@ pub(crate) fn judge(
                 Evidence::Violated
             }
             Err(Refuted::Judged(reason)) => Evidence::NeedsCauses(Some(reason)),
+            Err(Refuted::Merged) => Evidence::NeedsCopies,
             Err(zeno) => Evidence::Unknown(zeno.into()),
         });
     }

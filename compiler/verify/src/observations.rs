@@ -3,7 +3,7 @@
 //! `evc_lower::observe` numbers these messages after the declared ones. An observer takes them out
 //! of what a step sends.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use evc_claims::{Refused, Seen};
@@ -33,6 +33,8 @@ pub(crate) struct Observations {
     pub(crate) classifier: Arc<FaultClassifier>,
     /// The first observed fault. If there is one, the search lacks the runs through it.
     pub(crate) fault: Option<ObservedFault>,
+    /// The liars, each with the messages that were sent to it.
+    pub(crate) to_liars: BTreeMap<Loc, BTreeSet<Message>>,
 }
 
 impl Observations {
@@ -49,6 +51,9 @@ impl Observations {
             values[class].push(send.msg.body);
         }
         self.heard.extend(sends.iter().map(|send| &send.msg).chain([msg]).cloned());
+        for (liar, messages) in &mut self.to_liars {
+            messages.extend(sends.iter().filter(|send| send.to == *liar).map(|it| it.msg.clone()));
+        }
         let outputs = sends.iter().filter(|send| self.external.contains(&send.to)).map(|send| {
             let msg = Msg {
                 authentic: self.schema.authentic(&send.msg),
@@ -72,7 +77,9 @@ impl Observations {
     /// The messages that have occurred.
     pub(crate) fn occurring(&self) -> Occurring {
         let messages = self.heard.iter().map(|msg| told(msg, &self.schema)).collect();
-        Occurring { messages, ..Occurring::default() }
+        let to_liars = self.to_liars.iter();
+        let to_liars = to_liars.flat_map(|(to, all)| all.iter().map(|msg| (*to, msg.clone())));
+        Occurring { messages, to_liars: to_liars.collect(), ..Occurring::default() }
     }
 }
 
@@ -81,6 +88,8 @@ impl Observations {
 pub(crate) struct Occurring {
     /// The messages that are handled or sent.
     pub(crate) messages: BTreeSet<Msg>,
+    /// The messages that are sent to liars.
+    pub(crate) to_liars: BTreeSet<(Loc, Message)>,
     /// The values of the classes of properties, each with the type of its class.
     pub(crate) produced: BTreeSet<(TyId, Value)>,
     /// Whether some come from the analysis of single processes, and so may never occur.
@@ -91,6 +100,7 @@ impl Occurring {
     /// Adds the values of other runs.
     pub(crate) fn extend(&mut self, other: &Self) {
         self.messages.extend(other.messages.iter().cloned());
+        self.to_liars.extend(other.to_liars.iter().cloned());
         self.produced.extend(other.produced.iter().cloned());
         self.is_guess |= other.is_guess;
     }

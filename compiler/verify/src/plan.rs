@@ -16,6 +16,7 @@ use crate::confirmation::{affordable_work, confirm};
 use crate::error::{Outcome, VerifyError};
 use crate::findings::{Conclusion, Ending, Evidence, Findings, Searched, Status};
 use crate::growth::{self, Probing};
+use crate::honest::HonestRuns;
 use crate::instances::Instances;
 use crate::monitor::Application;
 use crate::observations::Occurring;
@@ -63,8 +64,8 @@ pub fn verify(
         let obstacle = |claim| upgrade.and_then(|upgrade| upgrade.obstacle(reference, claim));
         let judged: Vec<Claim> =
             claims.iter().copied().filter(|it| obstacle(*it).is_none()).collect();
-        let liars =
-            (!deployment.liars.is_empty()).then(|| liars(&whole, deployment, &system, &judged));
+        let has_lies = !deployment.liars.is_empty() && whole.bounds.network.lies > 0;
+        let liars = has_lies.then(|| liars(&whole, deployment, &system, &judged));
         let mut plan = Plan::new(whole, liars.transpose()?, &judged)?;
         let mut meter = engines.supervisor.begin();
         while let Some(round) = plan.rounds.pop_front() {
@@ -121,8 +122,8 @@ struct Plan<'a> {
     /// The specification with instances for general claims, if there are any.
     instantiated: Option<Task<'a>>,
     liars: Option<Liars<'a>>,
-    /// How often the liars have got new values after whole searches, and after trials.
-    new_lies: [usize; 2],
+    new_lies: NewLies,
+    honest: HonestRuns,
     /// The values that have occurred since the plan began.
     occurring: Occurring,
     /// The parts that grow, if a search was large.
@@ -130,6 +131,15 @@ struct Plan<'a> {
     /// The claims that may apply to a run, although no search knows such a run.
     applications: BTreeMap<Claim, Application>,
     kept: Kept,
+}
+
+/// How often the liars have got new values from each source.
+#[derive(Default)]
+struct NewLies {
+    trials: usize,
+    /// Whole searches, since the last values from runs without liars.
+    searches: usize,
+    honest_runs: usize,
 }
 
 /// The data that the rounds for one question share.
@@ -155,7 +165,8 @@ impl<'a> Plan<'a> {
             whole,
             instantiated: None,
             liars,
-            new_lies: [0; 2],
+            new_lies: NewLies::default(),
+            honest: HonestRuns::default(),
             occurring: Occurring::default(),
             growth: None,
             applications: BTreeMap::new(),
@@ -211,7 +222,7 @@ impl<'a> Plan<'a> {
             _ => None,
         };
         let trial = trial.filter(|states| bounds.states_max.is_none_or(|max| max > *states));
-        Round { question, claims, reason: Reason::First, method, trial }
+        Round { question, claims, reason: Reason::First, method, trial, due: 1 }
     }
 
     /// Whether a round can still change the findings.
@@ -290,6 +301,12 @@ impl<'a> Plan<'a> {
             }
             self.kept.trial = Some(searched.coverage);
             self.repeat(Round { trial: None, ..round }, Reason::ManyStates);
+            return Ok(());
+        }
+        let needs_copies =
+            searched.claims.iter().any(|(_, it)| matches!(it, Evidence::NeedsCopies));
+        if needs_copies && searched.limit.is_none() && round.due < self.whole.bounds.due_max {
+            self.repeat(Round { due: 2 * round.due, ..round }, Reason::MoreCopies);
             return Ok(());
         }
         meter.end(&searched.coverage);
@@ -374,13 +391,13 @@ impl<'a> Plan<'a> {
     fn close(&mut self, meter: &mut dyn Meter) -> Outcome {
         let has_new_instances =
             self.instances.revise(&self.whole, &self.findings, &self.occurring)?;
-        if self.has_new_lies(false)? || has_new_instances {
+        if self.has_new_lies(false)? || has_new_instances || self.imitates_more(meter)? {
             return self.begin(Reason::NewValues);
         }
         self.decide_applications(meter)?;
         self.instances.gather(&self.whole, &mut self.findings)?;
         if let Some(liars) = &self.liars {
-            self.findings.record_lies(liars.lying.clone());
+            self.findings.record_lies(liars.lying());
         }
         self.findings.lies.clone_from(&self.whole.bounds.lies);
         Ok(())
@@ -444,14 +461,40 @@ impl<'a> Plan<'a> {
 
     /// Whether liars can send more with the values that have occurred, and another search is due.
     fn has_new_lies(&mut self, is_trial: bool) -> Outcome<bool> {
+        let is_over = self.is_over();
         let Some(liars) = &mut self.liars else { return Ok(false) };
-        let count = &mut self.new_lies[usize::from(is_trial)];
-        let is_over = self.findings.found.is_some()
-            || self.findings.limit.is_some()
-            || self.whole.supervisor.is_over();
-        let is_due = !is_over && *count < self.whole.bounds.new_lies_max;
-        let is_new = liars.hear(&self.occurring.messages, is_due)?;
-        *count += usize::from(is_new);
-        Ok(is_new)
+        liars.hear(&self.occurring.messages)?;
+        let NewLies { trials, searches, .. } = &mut self.new_lies;
+        let count = if is_trial { trials } else { searches };
+        Ok(!is_over && tries_more(liars, count, self.whole.bounds.new_lies_max))
     }
+
+    /// Whether the nodes of the liars can send more when they are honest than the liars have tried,
+    /// and another search is due.
+    fn imitates_more(&mut self, meter: &mut dyn Meter) -> Outcome<bool> {
+        let is_over = self.is_over();
+        let liars = self.liars.as_mut().filter(|liars| !is_over && !liars.have_more());
+        let Some(liars) = liars else { return Ok(false) };
+        liars.imitate(&self.honest.messages(&self.whole, &self.occurring.to_liars, meter)?)?;
+        self.new_lies.searches = 0;
+        Ok(tries_more(liars, &mut self.new_lies.honest_runs, self.whole.bounds.new_lies_max))
+    }
+
+    /// Whether another search would not improve the findings.
+    fn is_over(&self) -> bool {
+        self.findings.found.is_some()
+            || self.findings.limit.is_some()
+            || self.whole.supervisor.is_over()
+    }
+}
+
+/// Lets liars try the new lies that they have, unless they have done so too often. Returns whether
+/// they do.
+fn tries_more(liars: &mut Liars<'_>, count: &mut usize, count_max: usize) -> bool {
+    let is_due = liars.have_more() && *count < count_max;
+    if is_due {
+        liars.try_more();
+        *count += 1;
+    }
+    is_due
 }

@@ -39,7 +39,7 @@ const LIES: usize = 4;
 
 /// Replaces the verdict on a claim that a random run violates.
 pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
-    let lossy = Network { copies: task.bounds.network.copies, ..task.bounds.lossy() };
+    let lossy = task.bounds.lossy();
     let harsh = Network { duplicate: REPETITIONS, crash: 1, expects: true, ..Network::RELIABLE };
     let is_proved =
         findings.claims.iter().all(|judgement| judgement.environment == Environment::AnyNetwork);

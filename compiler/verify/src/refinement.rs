@@ -96,12 +96,12 @@ impl Refinement {
     /// Whether a search merges processes with the same future behaviour.
     pub(crate) fn merges(task: &Task<'_>) -> bool {
         // There are three exceptions. A single process is the whole system. A crash undoes what a
-        // process has done. If processes can hear every lie at any time, exploring them alone takes
-        // longer than a search in transactions.
+        // process has done. Processes that count as one can send different values, which liars
+        // could use.
         task.bounds.reductions.contains(&ReductionKind::Alike)
             && task.deployment.config.internal().nth(1).is_some()
             && task.bounds.network.crash == 0
-            && !task.has_transactions()
+            && task.bounds.lies.is_none()
     }
 
     /// Takes a round.

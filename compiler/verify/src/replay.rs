@@ -93,6 +93,7 @@ impl Setup<'_> {
         let mut made = Vec::new();
         let mut first_steps = Vec::new();
         for (at, choice) in choices.iter().enumerate() {
+            let choice = &stage.unmerged(choice);
             let Some(first) = stage.make(choice, &choices[at + 1..])? else { continue };
             made.push(choice.clone());
             first_steps.push(first as u64);
@@ -209,6 +210,26 @@ impl<'a> Stage<'a> {
         offer.map(|offer| offer.place)
     }
 
+    /// The choice that one of a search stands for. If the search has merged equal messages, it may
+    /// deliver or lose as a duplicate what is still due here.
+    fn unmerged(&self, choice: &Choice<Message>) -> Choice<Message> {
+        let due = |flight: &Flight<Message>| {
+            let due = Flight { turn: DeliveryConstraint::Free, ..flight.clone() };
+            let is_due = flight.turn == DeliveryConstraint::Again && self.count(&due) > 0;
+            if is_due { due } else { flight.clone() }
+        };
+        match choice {
+            Choice::Deliver(flight) => Choice::Deliver(due(flight)),
+            Choice::Lose(flight) => Choice::Lose(due(flight)),
+            other => other.clone(),
+        }
+    }
+
+    /// The number of copies of a message that are in flight in the system.
+    fn count(&self, flight: &Flight<Message>) -> u64 {
+        self.state.in_flight().filter(|(other, _)| *other == flight).map(|(_, count)| count).sum()
+    }
+
     /// Posts the message of a choice to the simulator, if it is a request of a client. A trace can
     /// be replayed if all its requests were posted before its first step.
     fn reserve(&mut self, choice: &Choice<Message>) {
@@ -310,7 +331,9 @@ impl<'a> Stage<'a> {
             }
             // In the simulator, a message that stays in flight is duplicated if it is needed again.
             Choice::Deliver(flight)
-                if self.system.network().keeps(flight) && is_needed(flight, later) =>
+                if self.system.network().keeps(flight)
+                    && self.count(flight) == 1
+                    && is_needed(flight, later) =>
             {
                 let message = self.find(flight);
                 vec![trace::Choice::Duplicate(message), trace::Choice::Deliver(message)]
@@ -485,7 +508,7 @@ impl<'a> Stage<'a> {
 }
 
 /// Whether one of the choices needs a copy of the same message.
-fn is_needed(flight: &Flight<Message>, later: &[Choice<Message>]) -> bool {
+pub(crate) fn is_needed(flight: &Flight<Message>, later: &[Choice<Message>]) -> bool {
     later.iter().any(|choice| match choice {
         Choice::Deliver(other) | Choice::Duplicate(other) | Choice::Lose(other) => {
             (other.to, other.local, &other.msg) == (flight.to, flight.local, &flight.msg)

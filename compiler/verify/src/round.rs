@@ -18,6 +18,9 @@ pub struct Round {
     /// The number of states after which it gives way to a round that suits large systems, if there
     /// is such a round.
     pub(crate) trial: Option<u64>,
+    /// The number of equal messages that have to arrive in a complete run, if duplicates or lies
+    /// can stand for further ones.
+    pub(crate) due: u32,
 }
 
 /// The question that a round answers.
@@ -52,6 +55,8 @@ pub(crate) enum Reason {
     NewValues,
     /// The last round had no marks for some violations.
     NewResiduals,
+    /// The last round has found a run that is complete only because it has merged equal messages.
+    MoreCopies,
     /// The last round was a trial, and reached its number of states.
     ManyStates,
     /// A reduction of the last round was wrong, and is corrected.
@@ -111,6 +116,7 @@ impl fmt::Display for Round {
             Reason::First => "",
             Reason::NewValues => "; again, with new values for liars or arguments",
             Reason::NewResiduals => "; again, for violations that the last round could not see",
+            Reason::MoreCopies => "; again, with more copies of equal messages",
             Reason::ManyStates => "; again, with the reductions for large systems",
             Reason::Misled => "; again, because a reduction was wrong",
             Reason::NoTransactions => "; again, in single steps",

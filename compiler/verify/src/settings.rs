@@ -18,8 +18,14 @@ use crate::scope::Scope;
 /// The number of bodies that liars try for each header.
 const BODIES: u32 = 1_000;
 
-/// How often liars get new values after trials, and how often after whole searches.
+/// How often liars get new values from each source.
 const NEW_LIES: usize = 3;
+
+/// The number of states of the search for the messages that liars have to imitate.
+const HONEST_STATES: u64 = 100_000;
+
+/// The number of equal messages that a search counts if they pile up.
+const DUE: u32 = 16;
 
 /// The number of instances of a claim.
 const INSTANCES: usize = 64;
@@ -98,7 +104,8 @@ impl Settings {
             None => vec![Vec::new()],
         };
         let has_liars = liars.iter().any(|set| !set.is_empty());
-        let network = settings.network(&deployment, has_liars);
+        let given = settings.network(&deployment);
+        let network = if has_liars { given.with_liars() } else { given };
         let Quota { count, nodes } = deployment.environment.stops.clone();
         if network.delays == Delays::Timed {
             if network.crash > 0 || count > 0 {
@@ -118,6 +125,7 @@ impl Settings {
             // If no message waits for another one, losing a message is the same as delaying it
             // forever, which the search includes anyway.
             network: Network { drop: if network.waits() { network.drop } else { 0 }, ..network },
+            given,
             drop: network.drop,
             stops: Stops { count, nodes },
             keeping: settings.keeping.unwrap_or(Keeping::Always),
@@ -125,6 +133,8 @@ impl Settings {
             lag: settings.lag.unwrap_or(LAG),
             bodies: settings.bodies.unwrap_or(BODIES) as usize,
             new_lies_max: NEW_LIES,
+            honest_states_max: states_max.unwrap_or(HONEST_STATES),
+            due_max: DUE,
             lies: None,
             instances_max: INSTANCES,
             states_max,
@@ -165,8 +175,8 @@ impl Settings {
         }
     }
 
-    /// The network that has all runs with the failures of a deployment, and with these lies.
-    fn network(&self, deployment: &Deployment, has_liars: bool) -> Network {
+    /// The network that has all runs with the failures of a deployment.
+    fn network(&self, deployment: &Deployment) -> Network {
         let failures = &deployment.environment;
         let links = if failures.is_ordered { Links::Fifo } else { Links::Unordered };
         let delays = self.delays.unwrap_or(Delays::Any);
@@ -176,8 +186,7 @@ impl Settings {
         // If neither the order nor the timing of messages matters, a node that crashes and keeps
         // its state is the same as a slow node.
         let is_slow = all_keep && (links, delays) == (Links::Unordered, Delays::Any);
-        let lies = self.lies.unwrap_or(Network::ANY);
-        let network = Network {
+        Network {
             links,
             delays,
             recovery: if all_keep { Recovery::Kept } else { Recovery::Fresh },
@@ -185,15 +194,9 @@ impl Settings {
             duplicate: failures.dup,
             crash: if is_slow { 0 } else { failures.crashes.count },
             copies: self.copies.filter(|copies| *copies > 0).unwrap_or(u32::MAX),
-            lies,
+            due: 1,
+            lies: self.lies.unwrap_or(Network::ANY),
             expects: false,
-        };
-        match has_liars && lies == Network::ANY {
-            // Liars can send again what others have sent, in any order.
-            true => {
-                Network { links: Links::Unordered, duplicate: Network::ANY, copies: 1, ..network }
-            }
-            false => network,
         }
     }
 }

@@ -194,6 +194,7 @@ impl<'a> Task<'a> {
             heard: BTreeSet::new(),
             classifier: FaultClassifier::new(self.setup(network).installed()?).into(),
             fault: None,
+            to_liars: self.deployment.liars.iter().map(|liar| (*liar, BTreeSet::new())).collect(),
         };
         let pair = |remote| (remote, EnginePair::new(remote, &program, declared, false));
         let generated = self.generated.map(pair);

@@ -6,14 +6,16 @@
 //! Mattern, "Virtual time and global states of distributed systems", 1989), so two events are
 //! compared in constant time, with one number stored for each event and location.
 //!
-//! Liars share the messages that they receive and pass them on. They may do so at any time, so each
-//! lie follows all earlier events that have sent a message to a liar.
+//! Liars share the messages that they receive, and see the signed values in all others. They may
+//! pass these on at any time, so each lie follows all earlier events that [tell them](tells_liars)
+//! something.
 
 use std::collections::BTreeMap;
 use std::fmt;
 
 use crate::loc::Loc;
 use crate::trace::{Record, Trace};
+use crate::value::Value;
 
 #[cfg(test)]
 mod tests;
@@ -55,8 +57,21 @@ pub struct Happened {
     pub cause: Option<u64>,
     /// Whether a liar has sent the message.
     pub is_lie: bool,
-    /// Whether it sends a message to a liar.
+    /// Whether it sends a message that [tells liars](tells_liars) something.
     pub tells_liars: bool,
+}
+
+/// Whether liars learn something from a message: it goes to one of them, or its body has a value
+/// that another location has signed.
+pub fn tells_liars(liars: &[Loc], to: Loc, body: &Value) -> bool {
+    !liars.is_empty() && (liars.contains(&to) || has_signature(body, liars))
+}
+
+/// Whether a value has a part that was signed, and not by a liar.
+fn has_signature(value: &Value, liars: &[Loc]) -> bool {
+    let mut found = matches!(value, Value::Signed(signed) if !liars.contains(signed.signer()));
+    value.each_inside(&mut |part| found = found || has_signature(part, liars));
+    found
 }
 
 /// Why the events of a trace cannot be ordered.
@@ -96,7 +111,10 @@ impl EventOrdering {
             loc: record.loc,
             cause: record.cause.map(|cause| cause.event),
             is_lie: record.liar.is_some(),
-            tells_liars: record.sends.iter().any(|send| trace.liars().contains(&send.to)),
+            tells_liars: record
+                .sends
+                .iter()
+                .any(|send| tells_liars(trace.liars(), send.to, &send.value)),
         };
         Self::new(trace.records().iter().map(happened))
     }

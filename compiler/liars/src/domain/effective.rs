@@ -12,11 +12,15 @@ use evc_interp::{Reaction, unknown};
 use evc_runtime::record::Fields;
 use evc_runtime::{Loc, Map, Signed, Tok, Value};
 
-use super::{Common, Domain, extended};
+use super::{Common, Domain, Making, extended};
 use crate::listeners::Listener;
+use crate::listing::{Gap, Listing};
 
 /// The maximum number of messages that are given to a process to see whether it reacts to them.
 const TRIES_MAX: usize = 1 << 16;
+
+/// The maximum number of parts that are chosen to complete a message that a process ignores.
+const FILLS_MAX: usize = 256;
 
 /// How many sets of keys a map can have.
 const KEYS_MAX: usize = 1 << 16;
@@ -45,8 +49,8 @@ enum Form {
     Signed(Loc),
 }
 
-/// All choices for an open part, and whether there are no others.
-type Choices<'d> = Rc<(Vec<Sketch<'d>>, bool)>;
+/// The choices for an open part.
+type Choices<'d> = Rc<Listing<Sketch<'d>>>;
 
 /// Chooses the parts of messages.
 struct Chooser<'d> {
@@ -55,18 +59,18 @@ struct Chooser<'d> {
 }
 
 impl Domain {
-    /// The values to which a process reacts in some state, plus one value that it ignores, and
-    /// whether the list is complete. At most `most` of them have different effects.
+    /// The values to which a process reacts in some state, plus one value that it ignores. At
+    /// most `most` of them have different effects.
     pub(crate) fn effective(
         &self,
         common: &Common<'_>,
         most: usize,
         listener: &dyn Listener,
-    ) -> (Vec<Value>, bool) {
+    ) -> Listing<Value> {
         let mut chooser = Chooser { common, known: BTreeMap::new() };
         let mut found = Vec::new();
         let mut ignored = None;
-        let mut is_all = true;
+        let mut gap = None;
         let mut responses = BTreeSet::new();
         let mut effects = 0;
         let mut left = vec![Sketch::of(self)];
@@ -97,12 +101,16 @@ impl Domain {
                 }
             };
             let choices = chooser.choices(sketch.open(&mut { next }).expect("a part is open"));
-            is_all &= choices.1;
-            let more = choices.0.iter().rev().map(|choice| sketch.with(&mut { next }, choice));
+            let (choices, own_gap) = choices.parts();
+            gap = gap.or(own_gap);
+            let more = choices.iter().rev().map(|choice| sketch.with(&mut { next }, choice));
             left.extend(more.filter(Sketch::is_ordered));
         }
         found.extend(ignored);
-        (found, is_all && left.is_empty())
+        match gap.or((!left.is_empty()).then_some(Gap::Bodies)) {
+            Some(gap) => Listing::some(found, gap),
+            None => Listing::all(found),
+        }
     }
 }
 
@@ -118,10 +126,11 @@ impl<'d> Chooser<'d> {
 
     /// The first value that a sketch can become, if it can become one.
     fn filled(&mut self, mut sketch: Sketch<'d>) -> Option<Value> {
-        while let Some(domain) = sketch.open(&mut 0) {
-            sketch = sketch.with(&mut 0, self.choices(domain).0.first()?);
+        for _ in 0..FILLS_MAX {
+            let Some(domain) = sketch.open(&mut 0) else { return sketch.value(&mut 0) };
+            sketch = sketch.with(&mut 0, self.choices(domain).parts().0.first()?);
         }
-        sketch.value(&mut 0)
+        None
     }
 }
 
@@ -130,10 +139,12 @@ impl Domain {
         self.atoms == [Value::Unit]
     }
 
-    fn choices<'d>(&'d self, common: &'d Common<'d>) -> (Vec<Sketch<'d>>, bool) {
-        let (whole, mut is_all) = self.whole(common, KEYS_MAX, true);
-        let mut choices: Vec<Sketch<'d>> = whole.into_iter().map(Sketch::Whole).collect();
-        let mut add = |form, parts| choices.push(Sketch::Parts(Rc::new(form), parts));
+    fn choices<'d>(&'d self, common: &'d Common<'d>) -> Listing<Sketch<'d>> {
+        let making = Making { common, most: KEYS_MAX, is_digested: false, signed: &[] };
+        let mut choices = self.whole(making).map(Sketch::Whole);
+        let sketch = |form, parts| Sketch::Parts(Rc::new(form), parts);
+        let mut maps = Listing::all([]);
+        let mut add = |form, parts| choices.append(Listing::all([sketch(form, parts)]));
         for ((_, fields), places) in &self.tuples {
             add(Form::Tuple(fields.clone()), places.iter().map(Sketch::of).collect());
         }
@@ -147,31 +158,31 @@ impl Domain {
         if let Some((parts, length)) = self.maps.as_ref().filter(|(parts, _)| parts[1].is_unit()) {
             (0..=*length).for_each(|count| add(Form::Set, many(&parts[0], count)));
         } else if let Some((parts, length)) = &self.maps {
-            let (keys, is_whole) = parts[0].made(common, KEYS_MAX, true);
-            let all = extended(&keys, *length, KEYS_MAX, |last| last + 1);
-            is_all &= is_whole && all.len() < KEYS_MAX;
-            all.into_iter().for_each(|keys| {
-                let count = keys.len();
-                add(Form::Map(keys), many(&parts[1], count));
+            let sets = |keys: Vec<Value>| extended(&keys, *length, KEYS_MAX, |last| last + 1);
+            maps = parts[0].made(making).and_then(sets).map(|keys| {
+                let values = many(&parts[1], keys.len());
+                sketch(Form::Map(keys), values)
             });
         }
         self.left.iter().for_each(|inner| add(Form::Inl, many(inner, 1)));
         self.right.iter().for_each(|inner| add(Form::Inr, many(inner, 1)));
         self.data.iter().for_each(|(name, inner)| add(Form::Data(name.clone()), many(inner, 1)));
-        let signed = self.signed.as_ref();
-        let signed = signed.and_then(|ty| common.signed.iter().find(|(other, ..)| other == ty));
-        if let Some((_, contents, honest)) = signed {
+        if let Some(signatures) = self.signed.as_ref().map(|ty| &common.signed[ty]) {
+            let contents = signatures.contents();
             common.liars.iter().for_each(|liar| add(Form::Signed(*liar), many(contents, 1)));
-            choices.extend(honest.iter().cloned().map(Sketch::Whole));
+            choices.append(Listing::all(signatures.honest.clone()).map(Sketch::Whole));
         }
-        (choices, is_all)
+        choices.append(maps);
+        choices
     }
 }
 
 impl<'d> Sketch<'d> {
     /// Any value of a domain. Tuples have no other form, and code takes them apart without looking.
     fn of(domain: &'d Domain) -> Self {
-        if let Some(((_, fields), parts)) = domain.tuples.first_key_value() {
+        if let Some(((_, fields), parts)) = domain.tuples.first_key_value()
+            && domain.atoms.is_empty()
+        {
             let form = Rc::new(Form::Tuple(fields.clone()));
             return Self::Parts(form, parts.iter().map(Self::of).collect());
         }

@@ -6,8 +6,16 @@ use evc_interp::{Reaction, unknown};
 use evc_ir::Ty;
 use evc_runtime::{Loc, Value};
 
+use super::small::Supply;
 use super::{Common, Domain};
 use crate::listeners::Listener;
+use crate::listing::Listing;
+
+/// The values of a list, and whether it is complete.
+fn opened(listing: &Listing<Value>) -> (Vec<Value>, bool) {
+    let (values, gap) = listing.parts();
+    (values.to_vec(), gap.is_none())
+}
 
 fn read(text: &str) -> Value {
     let names = |name: &str| match name {
@@ -26,7 +34,7 @@ fn made(ty: &Ty, occurring: &[&str], most: usize) -> (String, bool) {
     let mut common = Common::new(&system, &liars);
     let mut domain = Domain::default();
     occurring.iter().for_each(|text| domain.add(&read(text), ty, &mut common));
-    let (values, is_all) = domain.values(&common, most);
+    let (values, is_all) = opened(&domain.values(&common, most));
     let texts: Vec<_> = values.iter().map(|value| format!("{value:#}")).collect();
     (texts.join(" "), is_all)
 }
@@ -63,12 +71,28 @@ fn lists_are_no_longer_than_those_that_occur() {
     assert_eq!(made(&map, &["{1 -> 5}", "{2 -> 5}"], 9), (maps, true));
 }
 
+#[test]
+fn a_list_is_complete_only_if_the_limit_allows_all_values() {
+    let map = Ty::Map(Ty::Int.into(), Ty::Int.into());
+    let cases = [
+        (map, "{1 -> 5; 2 -> 6; 3 -> 7}", 64),
+        (Ty::Bag(Ty::Int.into()), "{1; 2}", 6),
+        (Ty::List(pair().into()), "[(1, 2); (3, 2)]", 7),
+        (Ty::Signed(Ty::Int.into()), "signed r1 5", 2),
+    ];
+    for (ty, occurring, count) in cases {
+        for most in 0..=count {
+            assert_eq!(made(&ty, &[occurring], most).1, most == count, "{occurring}: {most}");
+        }
+    }
+}
+
 /// How many values of a type liars make that occurs nowhere.
 fn count_of(ty: &Ty, types: &str) -> usize {
     let text = format!("system t from \"t.evml\"\n{types}machine main where false\n");
     let system = evc_ir_reader::parse(&text).expect("it is a system");
-    let common = Common::new(&system, &[]);
-    Domain::of_type(ty, &common, &[]).values(&common, 1000).0.len()
+    let mut common = Common::new(&system, &[]);
+    Domain::of_type(ty, &mut common, &Supply::default(), &[]).values(&common, 1000).count()
 }
 
 #[test]
@@ -99,7 +123,7 @@ fn liars_use_digests_of_what_they_can_make() {
     let mut common = Common::new(&system, &liars);
     let mut domain = Domain::default();
     domain.add(&Value::tuple(vec![digest("[1; 2]"), read("[1; 2]")]), &ty, &mut common);
-    let (values, is_all) = domain.values(&common, 100);
+    let (values, is_all) = opened(&domain.values(&common, 100));
     // Seven lists of at most two elements, with the digest of each of them.
     assert!(is_all && values.len() == 49, "{}", values.len());
     assert!(values.contains(&Value::tuple(vec![digest("[2; 1]"), read("[1]")])));
@@ -187,11 +211,11 @@ fn liars_find_all_that_a_process_heeds() {
     for text in ["(1, {| signed r1 (1, 5); signed r4 (2, 6) |})", "(2, {| |})"] {
         domain.add(&read(text), &ty, &mut common);
     }
-    let (all, is_all) = domain.values(&common, 1000);
+    let (all, is_all) = opened(&domain.values(&common, 1000));
     assert!(is_all && all.len() > 50, "{}", all.len());
     let mut effective = 0;
     for seed in 0..200 {
-        let (found, is_all) = domain.effective(&common, 1000, &Reactor(seed));
+        let (found, is_all) = opened(&domain.effective(&common, 1000, &Reactor(seed)));
         let mut found: BTreeSet<Value> = found.into_iter().collect();
         let count = found.len();
         found.retain(|value| reaction(seed, value) == Reaction::Perhaps);

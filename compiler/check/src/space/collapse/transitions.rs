@@ -130,6 +130,8 @@ impl CollapsedStates {
         for (at, flight) in next.iter().filter(|_| is_ready) {
             let left = match cache.delivered(*flight) {
                 Some(same) if same == *flight => row.to_vec(),
+                // Another copy is still due.
+                Some(_) if messages(row).nth(at + 1) == Some(*flight) => without(*at),
                 Some(again) => arrived(cache, without(*at), again),
                 None => match cache.turn(*flight) {
                     DeliveryConstraint::Request(Some(client)) => spent(cache, row, client),

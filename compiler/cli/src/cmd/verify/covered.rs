@@ -54,8 +54,7 @@ pub fn all_liars(answer: Answer, count: usize, open: &[Vec<Loc>]) -> String {
 
 /// Describes the failures that a search has covered.
 pub fn environment(network: Network) -> String {
-    let Network { links, delays, drop, duplicate, crash, copies, lies, recovery: _, expects: _ } =
-        network;
+    let Network { links, delays, drop, duplicate, crash, copies, lies, .. } = network;
     let mut parts = Vec::new();
     if links == Links::Fifo {
         parts.push("links in order".to_owned());
@@ -222,7 +221,7 @@ pub fn conditions(
         (is_any && links == Links::Fifo).then(|| "links keep the order of messages".to_owned());
     let timed =
         (is_any && delays == Delays::Timed).then(|| "delays are longer than deliveries".to_owned());
-    let few = (is_any && copies < u32::MAX && duplicate != Network::ANY).then(|| {
+    let few = (copies < u32::MAX && (is_any || duplicate == Network::ANY)).then(|| {
         format!("a node has at most {} in flight to it", counted(copies, "equal message"))
     });
     let lost = (is_any || !network.waits()).then(|| match cuts(deployment) {

@@ -179,7 +179,7 @@ impl Printer<'_> {
                 | Conclusion::Miscompiled
                 | Conclusion::Cut(..)
                 | Conclusion::Undecided
-                | Conclusion::MoreLies,
+                | Conclusion::MoreLies(_),
                 _,
             ) => Answer::Unknown,
         }
@@ -346,7 +346,7 @@ impl Printer<'_> {
     pub fn verdict(&self, findings: &Findings) -> String {
         let environment = environment(self.scope.bounds.network);
         let provisos = self.provisos(findings);
-        let incomplete_because = |why| {
+        let incomplete_because = |why: &str| {
             format!("incomplete: every state was visited, {environment}{provisos}, but {why}\n")
         };
         let verdict = match findings.conclusion() {
@@ -371,19 +371,7 @@ impl Printer<'_> {
             Conclusion::Undecided => {
                 return incomplete_because("some properties were not evaluated");
             }
-            Conclusion::MoreLies
-                if findings.lying.as_ref().is_some_and(|lying| lying.is_closed) =>
-            {
-                return incomplete_because(
-                    "liars could send more messages than they have tried: `--bodies` lets them",
-                );
-            }
-            Conclusion::MoreLies => {
-                return incomplete_because(
-                    "honest processes answer with values that liars have not tried: \
-                     `[verify.only]` can bound them",
-                );
-            }
+            Conclusion::MoreLies(gap) => return incomplete_because(&gap.to_string()),
             Conclusion::Vacuous => "vacuous: no property applies to any event,",
             Conclusion::Verified if !findings.claims.is_empty() => "verified:",
             Conclusion::Verified => match self.scope.bounds.faults {

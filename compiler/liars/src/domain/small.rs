@@ -1,0 +1,172 @@
+//! The domains of messages that never occur, which are made from their types.
+
+use evc_hir::Hir;
+use evc_hir::ty::{Con, TyId, View};
+use evc_ir::{Ty, TypeKind};
+use evc_runtime::record::Fields;
+use evc_runtime::value::Msg;
+use evc_runtime::{Header, Loc, Tok, Value};
+
+use super::{Common, Domain, Signatures};
+
+/// The depth to which a recursive type is unfolded.
+const DEPTH_MAX: usize = 6;
+
+/// The number of values that liars make of a type parameter. With two, they can contradict
+/// themselves.
+const OPAQUE_VALUES: usize = 2;
+
+/// The sources of values for a type that no message has.
+#[derive(Default)]
+pub(crate) struct Supply<'a> {
+    /// The locations of the configuration.
+    pub(crate) locations: Vec<Loc>,
+    /// The values of the parameters of the system, in order.
+    pub(crate) parameters: &'a [Value],
+    /// The type parameters by name, each with the type that the configuration gives it.
+    pub(crate) types: Vec<(&'a str, Ty)>,
+}
+
+impl Domain {
+    /// The domain of a type whose values occur nowhere. Atoms are those of other places, or else
+    /// small ones. `around` are the types that contain it.
+    pub(crate) fn of_type(
+        ty: &Ty,
+        common: &mut Common<'_>,
+        supply: &Supply<'_>,
+        around: &[&Ty],
+    ) -> Self {
+        let mut domain = Self::unfolded(ty, common, supply, around);
+        // Each further value would multiply the variants of the whole signed value.
+        if is_in_signed_collection(around) {
+            domain.atoms.truncate(1);
+        }
+        domain
+    }
+
+    /// The domain with every form of a type.
+    fn unfolded(ty: &Ty, common: &mut Common<'_>, supply: &Supply<'_>, around: &[&Ty]) -> Self {
+        let mut domain = Self::default();
+        if around.len() > DEPTH_MAX && around.contains(&ty) {
+            return domain;
+        }
+        let around = [around, &[ty]].concat();
+        let system = common.system;
+        let mut inner = |ty: &Ty| Self::of_type(ty, common, supply, &around);
+        match ty {
+            Ty::Unit => domain.atoms = vec![Value::Unit],
+            Ty::Bool => domain.atoms = [false, true].map(Value::Bool).into(),
+            Ty::Int => return common.atoms_or(ty, [0, 1].map(Value::Int)),
+            Ty::Real => {
+                return common.atoms_or(ty, ["0.0", "1.0"].map(|it| Value::Real(it.into())));
+            }
+            Ty::Str => return common.atoms_or(ty, ["", "a"].map(|it| Value::Str(it.into()))),
+            Ty::Tok => return common.atoms_or(ty, ["a", "b"].map(|it| Value::Tok(Tok::new(it)))),
+            Ty::Loc => {
+                return common.atoms_or(ty, supply.locations.iter().copied().map(Value::Loc));
+            }
+            Ty::Digest => {
+                let digests = [0, 1].into_iter().filter_map(|number| Value::Int(number).digest());
+                return common.atoms_or(ty, digests.map(Value::Digest));
+            }
+            Ty::Msg => {
+                let boot = Msg { header: Header::boot(), body: Value::Unit, authentic: false };
+                return common.atoms_or(ty, [Value::Msg(boot.into())]);
+            }
+            Ty::Tuple(parts) | Ty::Record(_, parts) => {
+                let form = (parts.len(), ty.fields().map(Fields::new));
+                domain.tuples.insert(form, parts.iter().map(inner).collect());
+            }
+            Ty::List(ty) => domain.lists = Some((inner(ty).into(), 1)),
+            Ty::Bag(ty) => domain.bags = Some((inner(ty).into(), 1)),
+            Ty::Map(key, value) => domain.maps = Some(([inner(key), inner(value)].into(), 1)),
+            Ty::Sum(left, right) => {
+                domain.left = Some(inner(left).into());
+                domain.right = Some(inner(right).into());
+            }
+            // Certificates of certificates would be too many, so a collection stays empty there.
+            Ty::Signed(_) if is_in_signed_collection(&around) => {}
+            Ty::Signed(ty) => {
+                domain.signed = Some((**ty).clone());
+                if !common.signed.contains_key(ty) {
+                    // The entry ends the recursion if the contents have such a signed part.
+                    common.signed.insert((**ty).clone(), Signatures::default());
+                    let contents = Self::of_type(ty, common, supply, &around);
+                    common.signatures(ty).contents = Some(contents);
+                }
+            }
+            Ty::Named(name) => {
+                let def = system.types.iter().find(|def| def.name == *name);
+                match &def.expect("a system declares its types").kind {
+                    TypeKind::Data(constructors) => {
+                        for (name, ty) in constructors {
+                            domain.data.insert(Tok::new(name), inner(ty));
+                        }
+                    }
+                    TypeKind::Abstract(ty) => return inner(ty),
+                    TypeKind::Parameter => {
+                        let values = supply.values_of(name, common);
+                        return common.atoms_or(ty, values);
+                    }
+                }
+            }
+            Ty::Function(..) => domain.is_opaque = true,
+        }
+        domain
+    }
+}
+
+/// Whether a value is in a collection that is part of a signed value. `around` are the types that
+/// contain it, outermost first.
+fn is_in_signed_collection(around: &[&Ty]) -> bool {
+    let mut inside = around.iter().skip_while(|ty| !matches!(ty, Ty::Signed(_)));
+    inside.any(|ty| matches!(ty, Ty::List(_) | Ty::Bag(_) | Ty::Map(..)))
+}
+
+impl Common<'_> {
+    /// The domain with the atoms of a type that occur, or else with `small` ones.
+    fn atoms_or(&self, ty: &Ty, small: impl IntoIterator<Item = Value>) -> Domain {
+        let atoms = self.atoms.get(ty).cloned().unwrap_or_else(|| small.into_iter().collect());
+        Domain { is_opaque: atoms.is_empty(), atoms, ..Domain::default() }
+    }
+}
+
+impl Supply<'_> {
+    /// Some values of a type parameter: those of parameters, or else small ones of its type.
+    fn values_of(&self, name: &str, common: &mut Common<'_>) -> Vec<Value> {
+        let parameters = common.system.params.iter().zip(self.parameters);
+        let own = parameters.filter(|(parameter, _)| parameter.ty == Ty::Named(name.into()));
+        let own: Vec<Value> = own.map(|(_, value)| value.clone()).collect();
+        match self.types.iter().find(|(other, _)| *other == name) {
+            Some((_, ty)) if own.is_empty() => {
+                let values = Domain::of_type(ty, common, self, &[]).values(common, OPAQUE_VALUES);
+                // Small values are a choice, so it does not matter that there are others.
+                let (values, _) = values.parts();
+                values.to_vec()
+            }
+            _ => own,
+        }
+    }
+}
+
+/// The form that a type of a configuration has in the IR, if it is made of predefined types.
+pub(crate) fn predefined(hir: &Hir, ty: TyId) -> Option<Ty> {
+    let View::Con(con, arguments) = hir.types.view(ty) else { return None };
+    let parts = arguments.iter().map(|argument| predefined(hir, *argument));
+    let parts: Vec<Ty> = parts.collect::<Option<_>>()?;
+    Some(match (con, &parts[..]) {
+        (Con::Unit, _) => Ty::Unit,
+        (Con::Bool, _) => Ty::Bool,
+        (Con::Int, _) => Ty::Int,
+        (Con::Real, _) => Ty::Real,
+        (Con::String, _) => Ty::Str,
+        (Con::Tok, _) => Ty::Tok,
+        (Con::Loc, _) => Ty::Loc,
+        (Con::List, [element]) => Ty::List(element.clone().into()),
+        (Con::Bag, [element]) => Ty::Bag(element.clone().into()),
+        (Con::Sum, [left, right]) => Ty::Sum(left.clone().into(), right.clone().into()),
+        (Con::Product, _) => Ty::product(parts),
+        (Con::Record(fields), _) => Ty::Record(fields.clone(), parts.into()),
+        _ => return None,
+    })
+}
