@@ -5,6 +5,7 @@
 
 mod configuration;
 mod fewer_passes;
+mod novelty;
 mod version;
 
 use evc_base::{Diagnostic, FileId, SourceMap, Span};
@@ -18,7 +19,7 @@ pub use configuration::{
     Client, Configuration, Forgotten, Initial, UNRECOGNISED, Value, key, string,
 };
 pub use fewer_passes::FewerPasses;
-pub use version::{Novelty, novelties};
+pub use novelty::{Novelty, novelties};
 
 /// An analysed source text that has not been lowered.
 #[derive(Clone, Debug)]

@@ -4,11 +4,10 @@
 //! version. Comments, layout, claims, `carry` and unused definitions do not count, and neither does
 //! the order of declarations where it cannot change their meaning.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use evc_base::{FileId, Span, digest};
-use evc_hir::ty::{Con, View};
-use evc_hir::{Def, DefId, Header, Hir};
+use evc_hir::{DefId, Expr, Header, Hir};
 use evc_syntax::ast::{Item, ItemKind, Program};
 
 use crate::Analysis;
@@ -31,63 +30,20 @@ pub fn version(analysis: &Analysis) -> u128 {
     digest([&main].into_iter().chain(&included).map(String::as_str))
 }
 
-/// How a class of the processes differs from the version before.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Novelty {
-    /// The old processes have no class of its name.
-    Added,
-    /// Its words have changed, or those of something that it uses.
-    Altered,
-}
-
-/// The classes of the processes of `new` that are missing or different in `old`.
-pub fn novelties(old: &Analysis, new: &Analysis) -> BTreeMap<DefId, Novelty> {
-    let name =
-        |hir: &Hir, def: &Def| (def.include.map(|id| hir[id].name.clone()), def.name.clone());
-    let defined = |analysis: &Analysis| -> BTreeMap<DefId, _> {
-        let hir = &analysis.hir;
-        let mut texts = BTreeMap::new();
-        let ids = running(hir).into_iter().filter(|id| id.0 as usize >= hir.library);
-        let definitions = ids.map(|id| {
-            let Def { span: head, body, .. } = &hir[id];
-            let span = if head.file == body.span.file { head.to(body.span) } else { body.span };
-            let words = texts.entry(span.file).or_insert_with(|| Words::of(analysis, span.file));
-            (id, (name(hir, &hir[id]), words.digest(span)))
-        });
-        definitions.collect()
-    };
-    let before: BTreeSet<_> = defined(old).into_values().collect();
-    let hir = &new.hir;
-    let after = defined(new);
-    let is_other =
-        |id: &DefId| after.get(id).is_some_and(|definition| !before.contains(definition));
-    let is_class = |view: View<'_>| matches!(view, View::Con(Con::Class, _));
-    let classes = after.iter().filter(|(id, _)| hir.types.any(hir[**id].body.ty, &is_class));
-    let changed = classes.filter(|(id, _)| {
-        is_other(id) || hir.definitions_in([&hir[**id].body]).iter().any(is_other)
-    });
-    let novelty =
-        |(id, (name, _)): (&DefId, &(_, _))| match before.iter().any(|known| known.0 == *name) {
-            true => (*id, Novelty::Altered),
-            false => (*id, Novelty::Added),
-        };
-    changed.map(novelty).collect()
-}
-
 /// The tokens of a text.
-struct Words<'a> {
+pub(crate) struct Words<'a> {
     analysis: &'a Analysis,
     tokens: Vec<(Span, &'static str)>,
 }
 
 impl<'a> Words<'a> {
-    fn of(analysis: &'a Analysis, file: FileId) -> Self {
+    pub(crate) fn of(analysis: &'a Analysis, file: FileId) -> Self {
         let (tokens, _) = evc_syntax::tokens(file, &analysis.sources.source(file).text);
         Self { analysis, tokens }
     }
 
     /// The digest of the words in a part of the text, without documentation.
-    fn digest(&self, span: Span) -> String {
+    pub(crate) fn digest(&self, span: Span) -> String {
         let first = self.tokens.partition_point(|(token, _)| token.start < span.start);
         let inside = self.tokens.iter().skip(first).take_while(|(token, _)| token.end <= span.end);
         let words = inside.map(|(token, _)| self.analysis.sources.text(*token));
@@ -97,12 +53,17 @@ impl<'a> Words<'a> {
 
 /// The definitions on which the processes of a specification depend.
 fn running(hir: &Hir) -> BTreeSet<DefId> {
+    hir.definitions_in(roots(hir))
+}
+
+/// The expressions outside definitions on which the processes of a specification depend.
+pub(crate) fn roots(hir: &Hir) -> Vec<&Expr> {
     let enables = hir.enables.iter().flat_map(|enable| enable.after.iter().chain([&enable.class]));
     let headers = hir.messages.iter().filter_map(|message| match &message.header {
         Header::Computed(header) => Some(&**header),
         Header::Literal(_) => None,
     });
-    hir.definitions_in(hir.main.iter().chain(enables).chain(headers))
+    hir.main.iter().chain(enables).chain(headers).collect()
 }
 
 /// The digest of one text. `used` are the places of the definitions that count.

@@ -430,8 +430,9 @@ struct Judge<'a> {
     seen: BTreeMap<(u32, usize), Arc<Seen>>,
     /// The classes of expressions.
     classes: BTreeMap<ClassKey, Part>,
-    /// The numbers of the classes that produce nothing at the events of an older version.
-    changed: BTreeSet<u32>,
+    /// The numbers of the classes that produce nothing at the events of an older version, each with
+    /// whether its boot event is an exception.
+    changed: BTreeMap<u32, bool>,
     /// The local variables in each class expression, by the expression's address.
     locals: BTreeMap<usize, Arc<[LocalId]>>,
     /// Indexes of events by common values.
@@ -470,7 +471,7 @@ impl<'a> Judge<'a> {
             pasts: run.lives().iter().map(past).collect(),
             seen: BTreeMap::new(),
             classes: BTreeMap::new(),
-            changed: BTreeSet::new(),
+            changed: BTreeMap::new(),
             locals: BTreeMap::new(),
             relations: Relations::default(),
             tries_all: false,
@@ -634,7 +635,8 @@ impl<'a> Judge<'a> {
         let class = self.reference.eval_class(expr, env)?;
         let changed = self.run.changed();
         if !changed.is_empty() && uses_any(self.reference.hir(), expr, env, changed) {
-            self.changed.insert(class.id);
+            self.changed
+                .insert(class.id, uses_any(self.reference.hir(), expr, env, &self.run.altered));
         }
         Ok(class)
     }
@@ -677,15 +679,19 @@ impl<'a> Judge<'a> {
             let order = past.order();
             let count = past.len();
             let first = match &past.takeover {
-                _ if past.is_outside || !self.changed.contains(&class.id) => 0,
+                _ if past.is_outside || !self.changed.contains_key(&class.id) => 0,
                 takeover => takeover.as_ref().map_or(count, |takeover| takeover.place),
             };
+            let mut received = self.run.lives().get(life).into_iter().flat_map(|it| &it.received);
+            let counts_boot = self.changed.get(&class.id) == Some(&true)
+                && received.next().is_some_and(|msg| msg.header == Header::boot());
+            let silent = usize::from(counts_boot)..first;
             let mut here = Here { reference: self.reference, past };
             for e in 0..count {
                 stack::spend(WORK_OF_CLASS);
                 match here.class(class, &order, e) {
                     _ if stack::is_spent() => return Err(Trouble::Spent),
-                    Ok(_) if e < first => seen.bags.push([].into()),
+                    Ok(_) if silent.contains(&e) => seen.bags.push([].into()),
                     Ok(bag) => seen.bags.push(bag),
                     Err(fault) => {
                         seen.fault = Some(fault);

@@ -36,6 +36,8 @@ pub struct Run {
     liars: Vec<Loc>,
     /// In an upgrade, the classes that produce nothing at the events of the old version.
     changed: BTreeSet<DefId>,
+    /// Those of them that produce at its boot event.
+    pub(crate) altered: BTreeSet<DefId>,
     has_delays: bool,
     order: OnceLock<EventOrdering>,
     end: End,
@@ -128,6 +130,7 @@ impl Run {
     pub fn of_upgrade(trace: &Trace, upgrade: &Upgrade) -> Result<Self, OrderingError> {
         let liars = trace.liars().to_vec();
         let mut run = Self { liars, changed: upgrade.changed.clone(), ..Self::default() };
+        run.altered.clone_from(&upgrade.altered);
         let mut present = Present::default();
         let mut incidents = trace.incidents().iter().peekable();
         for record in trace.records() {
@@ -261,6 +264,7 @@ impl Run {
         let mut run = Self { lives: self.lives.clone(), end: self.end.clone(), ..Self::default() };
         run.others.clone_from(&self.others);
         run.changed.clone_from(&self.changed);
+        run.altered.clone_from(&self.altered);
         run.outputs.clone_from(&self.outputs);
         // Maps the events of this run to the other one, with the lives of external locations.
         let mut places = Vec::new();

@@ -44,7 +44,7 @@ pub(crate) fn round(
     let mut check =
         LivenessCheck::new(system, &mut monitor, ample.as_mut(), &bounds.options(), &mut progress);
     observable.check()?;
-    if let Some(faulting) = monitor.faulting(task, bounds.lossy())? {
+    if let Some(faulting) = monitor.faulting(task, network)? {
         return Ok(Ending::Without(faulting));
     }
     monitor.refresh();

@@ -2,8 +2,10 @@
 //!
 //! `mixed` is the process of such a node. It takes over the old state as real nodes do, with
 //! [`evc_runtime::upgrade`]. Claims observe a third machine, the `shadow`, which has only the
-//! observed classes. [`evc_reference::upgrade`] defines the meaning of the shadow.
+//! observed classes. [`evc_reference::upgrade`] defines the meaning of the shadow. `claims` says
+//! which claims it can judge.
 
+mod claims;
 mod mixed;
 mod shadow;
 mod versions;
@@ -13,8 +15,6 @@ use std::sync::Arc;
 
 use evc_analysis::Novelty;
 use evc_claims::Refused;
-use evc_hir::ty::{Con, View};
-use evc_hir::{Expr, ExprKind, Hir, PropertyKind};
 use evc_interp::Program;
 use evc_reference::{Claim, Reference};
 use evc_runtime::sim::Recovery;
@@ -22,6 +22,7 @@ use evc_runtime::trace::{Happening, Trace};
 use evc_runtime::{Effects, Header, Loc, Schema};
 
 use crate::error::{Outcome, input};
+use claims::expressions;
 use mixed::Handled;
 
 pub(crate) use mixed::Mixed;
@@ -48,31 +49,9 @@ impl Upgrade {
         })
     }
 
-    /// Why a claim cannot be judged while some nodes are old, if so: it would miss the events of a
-    /// class that the old version has in another form.
+    /// Why a claim cannot be judged while some nodes are old, if so.
     pub(crate) fn obstacle(&self, reference: &Reference, claim: Claim) -> Option<Refused> {
-        let hir = reference.hir();
-        let exprs = expressions(reference, claim);
-        let used = hir.definitions_in(exprs.iter().copied());
-        let is_convergence = reference.is_convergence(claim);
-        let (id, _) = self.novelties.iter().find(|(id, novelty)| {
-            used.contains(id) && (**novelty == Novelty::Altered || is_convergence)
-        })?;
-        let is_about_one_event = match claim {
-            Claim::Property(id) => hir[id].kind == PropertyKind::Invariant,
-            Claim::Refinement(_) => false,
-            Claim::Guarantee(_) | Claim::Definition(_) => {
-                let bodies = used.iter().map(|id| &hir[*id].body);
-                exprs.iter().copied().chain(bodies).map(|expr| events(hir, expr)).sum::<usize>()
-                    == 1
-            }
-        };
-        let reason = format!(
-            "it relates events of `{}`, which is another class in the old version: state it about \
-             messages, which both versions have",
-            hir[*id].name
-        );
-        (!is_about_one_event).then(|| Refused::new(reason))
+        claims::obstacle(reference, &self.novelties, claim)
     }
 
     /// The classes that some claims observe only at the nodes with the new version.
@@ -90,7 +69,9 @@ impl Upgrade {
         trace: &Trace,
     ) -> Outcome<evc_reference::upgrade::Upgrade> {
         let changed = self.novelties.keys().copied().collect();
-        let mut found = evc_reference::upgrade::Upgrade { changed, ..Default::default() };
+        let altered = self.novelties.iter().filter(|(_, novelty)| **novelty == Novelty::Altered);
+        let altered = altered.map(|(id, _)| *id).collect();
+        let mut found = evc_reference::upgrade::Upgrade { changed, altered, ..Default::default() };
         let schema = self.schema();
         let mut nodes: BTreeMap<Loc, Mixed> = BTreeMap::new();
         let mut crashed = BTreeSet::new();
@@ -125,35 +106,4 @@ impl Upgrade {
         }
         Ok(found)
     }
-}
-
-/// The expressions of a claim.
-fn expressions(reference: &Reference, claim: Claim) -> Vec<&Expr> {
-    let hir = reference.hir();
-    match claim {
-        Claim::Property(id) => {
-            let property = &hir[id];
-            let with = property.with.iter().map(|with| &with.class);
-            let parts = [&property.class, &property.body].into_iter();
-            parts.chain(with).chain(&property.assumptions).collect()
-        }
-        Claim::Refinement(at) => {
-            hir.refinements[at as usize].steps.iter().map(|step| &step.class).collect()
-        }
-        Claim::Guarantee(_) | Claim::Definition(_) => {
-            reference.proposition(claim).into_iter().chain(reference.assumptions(claim)).collect()
-        }
-    }
-}
-
-/// The number of variables for events that an expression binds.
-fn events(hir: &Hir, expr: &Expr) -> usize {
-    let mut count = 0;
-    expr.each(&mut |part| {
-        if let ExprKind::Quantified(_, variables, _) = &part.kind {
-            let types = variables.iter().map(|id| hir.types.view(hir[*id].scheme.ty));
-            count += types.filter(|ty| matches!(ty, View::Con(Con::Event, _))).count();
-        }
-    });
-    count
 }

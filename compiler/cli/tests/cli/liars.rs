@@ -156,7 +156,11 @@ fn a_verdict_says_what_liars_have_tried() {
     assert!(ended.out.ends_with(last), "{ended:?}");
     // Any one node may lie.
     let ended = verify("liars any", "byzantine = 1\n", &[]);
-    assert_eq!((ended.status, ended.out.matches("verified: ").count()), (Some(0), 3), "{ended:?}");
+    assert_eq!(
+        (ended.status, ended.out.matches("verified: in every").count()),
+        (Some(0), 3),
+        "{ended:?}"
+    );
     let ended = verify("liars few", "", &["--byzantine", "c", "--bodies", "1"]);
     assert_eq!(ended.status, Some(3), "{ended:?}");
     assert!(ended.out.contains("1 of more `greatest tell`"), "{ended:?}");

@@ -141,6 +141,7 @@ impl Mixed {
             return Ok(());
         };
         let is_new = self.stage == Stage::New;
+        let is_boot = msg.index.is_none();
         let mut observations = Effects::new();
         match machine.step(msg, &mut observations) {
             Err(fault) if !is_new => {
@@ -149,7 +150,8 @@ impl Mixed {
             }
             stepped => stepped?,
         }
-        let counted = observations.drain().filter(|send| is_new || shadow.holds_for_old(&send.msg));
+        let counted =
+            observations.drain().filter(|send| is_new || shadow.holds_for_old(&send.msg, is_boot));
         counted.for_each(|Send { delay_ms, to, msg }| fx.send_after(delay_ms, to, msg));
         Ok(())
     }

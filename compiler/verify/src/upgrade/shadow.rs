@@ -2,7 +2,7 @@
 //!
 //! It handles the events of both versions, and at the takeover gets the values of the new process.
 
-use evc_analysis::Analysis;
+use evc_analysis::{Analysis, Novelty};
 use evc_claims::Observed;
 use evc_hir::{Expr, ExprKind};
 use evc_interp::{Machine, Message, Program};
@@ -16,8 +16,8 @@ pub(crate) struct Shadow {
     pub(super) program: Program,
     /// The number of the first observation among the messages.
     first: u32,
-    /// For each observed class, whether the old version lacks it or has it in another form.
-    is_changed: Vec<bool>,
+    /// For each observed class, how it differs from the old version.
+    novelties: Vec<Option<Novelty>>,
     /// The variables that the shadow shares with the new process: the id in the shadow, the id in
     /// the process, and whether the definition of the language can give the variable another value.
     shared: Vec<(VarId, VarId, bool)>,
@@ -43,10 +43,9 @@ impl Shadow {
         program: Program,
     ) -> Self {
         let hir = &analysis.hir;
-        let is_changed = observed.iter().map(|observed| {
-            hir.definitions_in([&*observed.class])
-                .iter()
-                .any(|id| upgrade.novelties.contains_key(id))
+        let novelties = observed.iter().map(|observed| {
+            let used = hir.definitions_in([&*observed.class]);
+            used.iter().filter_map(|id| upgrade.novelties.get(id).copied()).max()
         });
         let vars = &system[system.root].vars;
         let shared = vars.iter().zip(0..).filter_map(|(var, id)| {
@@ -59,14 +58,17 @@ impl Shadow {
             Some((VarId(id), variable.id, variable.is_placed && is_same))
         });
         let first = hir.messages.len() as u32;
-        let is_changed = is_changed.collect();
-        Self { program, first, is_changed, shared: shared.collect() }
+        Self { program, first, novelties: novelties.collect(), shared: shared.collect() }
     }
 
     /// Whether an observation counts at a node that runs the old version.
-    pub(super) fn holds_for_old(&self, observation: &Message) -> bool {
+    pub(super) fn holds_for_old(&self, observation: &Message, is_boot: bool) -> bool {
         let number = observation.index.and_then(|index| index.checked_sub(self.first));
-        !self.is_changed[number.expect("a shadow sends only observations") as usize]
+        match self.novelties[number.expect("a shadow sends only observations") as usize] {
+            None => true,
+            Some(Novelty::Altered) => is_boot,
+            Some(Novelty::Added) => false,
+        }
     }
 
     /// Gives a shadow the values that the new process has for some variables after its takeover.
@@ -78,7 +80,7 @@ impl Shadow {
         machine: &mut Machine,
         values: &[(&Variable, &Value)],
     ) -> Result<(), String> {
-        if machine.has_children() && self.is_changed.contains(&true) {
+        if machine.has_children() && self.novelties.iter().any(Option::is_some) {
             return Err(
                 "a claim observes sub-processes, and a class that the old version does not \
                         have in this form: check the claims about each with `--check`"

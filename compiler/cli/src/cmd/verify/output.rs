@@ -142,7 +142,13 @@ impl Printer<'_> {
         text.push_str(&clients(&self.scope.deployment));
         if let Some(upgrade) = &self.scope.upgrade {
             let versions = self.versions.expect("an upgrade has an old version");
-            text.push_str(&upgrade::words(versions, upgrade, self.reference, findings));
+            text.push_str(&upgrade::words(
+                versions,
+                upgrade,
+                self.scope.bounds.network,
+                self.reference,
+                findings,
+            ));
         }
         findings
             .lying

@@ -2,6 +2,7 @@
 
 use std::path::Path;
 
+use evc_check::Network;
 use evc_reference::Reference;
 use evc_runtime::Header;
 use evc_verify::{Findings, Scope, Upgrade};
@@ -41,6 +42,7 @@ pub struct Versions<'a> {
 pub fn words(
     Versions { old, held }: Versions<'_>,
     upgrade: &Upgrade,
+    network: Network,
     reference: &Reference,
     findings: &Findings,
 ) -> String {
@@ -48,6 +50,9 @@ pub fn words(
         format!("versions: each node begins with `{old}`, and may turn to this one at any time");
     if let Some(header) = held {
         text += &format!("; `{header}` is sent when all have");
+    }
+    if network.forgets() {
+        text += "; a node that restarts without its state is old again";
     }
     let claims: Vec<_> = findings.claims.iter().map(|judgement| judgement.claim).collect();
     let unobserved = upgrade.unobserved(reference, &claims);
