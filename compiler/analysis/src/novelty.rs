@@ -12,7 +12,7 @@ use crate::version::{Words, roots};
 /// How a class of the processes differs from the version before.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Novelty {
-    /// The old processes have no class of its name, and none that is gone, whose place it might take.
+    /// The old processes have no class of its name, and none of their classes is gone.
     Added,
     /// The old processes may have it in another form: its words or arguments have changed, or those
     /// of something that it uses, or it may have had another name.

@@ -6,7 +6,7 @@
 //! - A search of the system without liars finds exactly these messages.
 //! - The processes of the liars are explored alone, with all that a search with liars has sent to
 //!   them. If the liars can send every message that results, that search contains every run without
-//!   liars, by induction on its length. This way suits large systems, but not a process that counts.
+//!   liars, by induction on its length. This suits large systems, but not a process that counts.
 //!
 //! They take turns, with growing effort.
 

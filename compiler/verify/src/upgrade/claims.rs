@@ -1,7 +1,7 @@
 //! The claims that can be judged although changed classes are *silent* at old nodes: they produce
 //! nothing there.
 //!
-//! Silence must not violate a claim, so changed classes may only restrict the events that a claim is
+//! Silence must not violate a claim, so changed classes may only restrict the events that it is
 //! about. And if old nodes have a class in another form, the claim must be about single events:
 //! otherwise its verdict would seem to cover the two versions together. Any form of a claim that is
 //! not known to fulfil these conditions is refused.
