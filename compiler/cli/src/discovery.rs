@@ -94,6 +94,18 @@ pub fn usual(path: &Path, named: Option<&Path>) -> Outcome<Pair> {
     }
 }
 
+/// The [usual] configuration of a specification. Of several, it is the first with a section
+/// `[verify]`, or else the first.
+pub fn first(file: &Path) -> Option<PathBuf> {
+    let specifications = files(folder(file), "evml").unwrap_or_default();
+    let with = |table| {
+        let found = with_table(folder(file), table).ok()?;
+        found.into_iter().find(|config| may_belong(config, file, &specifications))
+    };
+    let usual = usual(file, None).ok().map(|pair| pair.configuration);
+    usual.or_else(|| with("verify")).or_else(|| with("locations"))
+}
+
 /// The TOML files beside a specification that may be its configurations, the one with its name
 /// first. There are none if the folder cannot be listed.
 pub fn beside(file: &Path) -> Vec<PathBuf> {

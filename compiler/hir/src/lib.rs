@@ -319,6 +319,8 @@ pub struct Message {
     /// Its direction in the whole system: a message that one specification sends and another
     /// receives is internal.
     pub direction: Direction,
+    /// The texts that declare it as an input. `None` is the specification itself.
+    pub input_of: Vec<Option<IncludeId>>,
     /// Its header.
     pub header: Header,
     /// Whether it is an action that eventually happens if it stays enabled.

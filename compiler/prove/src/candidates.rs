@@ -55,10 +55,14 @@ pub(crate) enum Origin {
     Claim(usize),
     /// It is that claim with other views of its events.
     View(usize),
+    /// It is that claim without its assumptions, in any views.
+    Stronger(usize),
     /// It is about the state of one process.
     States,
     /// It says which locations receive a message, occur in one, or have a state.
     Locations,
+    /// It says that a message is never sent, or never received. Only the search for vacuity has it.
+    Silence,
 }
 
 /// Makes the candidates of a theory.
@@ -112,24 +116,32 @@ impl Generator<'_, '_> {
         self.made.push(candidate);
     }
 
+    /// Adds a claim without its assumptions. It may help the claims that have fewer assumptions.
+    pub(crate) fn unconditional(&mut self, index: usize, claim: &Claim) {
+        let first = self.made.len();
+        self.claim(index, &claim.unconditional());
+        self.made[first..].iter_mut().for_each(|added| added.origin = Origin::Stronger(index));
+    }
+
     /// Adds a claim with each combination of the views of its events.
     pub(crate) fn claim(&mut self, index: usize, claim: &Claim) {
         let mut combinations = vec![BTreeMap::new()];
         for event in &claim.variables {
-            let Some(view) = self.other_view(*event, &claim.matrix) else { continue };
+            let Some(view) = self.other_view(*event, &claim.body) else { continue };
             let mut others = combinations.clone();
             others.iter_mut().for_each(|views| _ = views.insert(*event, view));
             combinations.extend(others);
             combinations.truncate(VIEWS_MAX);
         }
         let vocabulary = self.vocabulary;
+        let matrix = claim.matrix();
         for views in combinations.iter().rev() {
             let origin = if views.is_empty() { Origin::Claim(index) } else { Origin::View(index) };
             let named = vocabulary.variables(self.theory, &claim.variables, views);
             let variables: Vec<Variable> =
                 named.iter().map(|(_, variable)| variable.clone()).collect();
             self.add(origin, &variables, |theory, moment| {
-                Statement::new(theory, vocabulary, moment, views).open(&named, &claim.matrix)
+                Statement::new(theory, vocabulary, moment, views).open(&named, &matrix)
             });
             // A claim about one event can only hold if it also holds for the next event.
             let events = claim
@@ -165,9 +177,7 @@ impl Generator<'_, '_> {
         match self.vocabulary.translation.classes[class].base() {
             Some(message) => {
                 let id = MessageId(message.0);
-                let direction = self.theory.script.system[id].direction;
-                matches!(direction, Direction::Internal | Direction::Output)
-                    .then_some(View::InFlight(id))
+                (!self.theory.is_spontaneous(id)).then_some(View::InFlight(id))
             }
             None => self.runs.before.is_steady(class).then_some(View::Current),
         }
@@ -257,6 +267,25 @@ impl Generator<'_, '_> {
                     &theory.location(&event.name),
                     &body.name,
                 ))
+            });
+        }
+    }
+
+    /// Adds that no message is ever sent, and that none is ever received.
+    pub(crate) fn silence(&mut self) {
+        let system = self.theory.script.system;
+        let loc = self.theory.script.variable("loc", &Ty::Loc);
+        for id in self.theory.messages() {
+            let body = self.theory.script.variable("body", &system[id].ty);
+            let variables = [loc.clone(), body.clone()];
+            self.add(Origin::Silence, &variables, |_, moment| {
+                moment.sent(id, &loc.name, &body.name).not()
+            });
+            let classes = self.vocabulary.translation.classes.iter();
+            let mut bases = classes.map(|class| class.base().map(|base| MessageId(base.0)));
+            let Some(class) = bases.position(|base| base == Some(id)) else { continue };
+            self.add(Origin::Silence, &variables, |_, moment| {
+                Term::apply(&moment.observed[class], names(&variables)).not()
             });
         }
     }

@@ -15,11 +15,14 @@ use evc_lower::observe::Function;
 use smol_str::SmolStr;
 
 mod formula;
+mod hosts;
 mod property;
 mod readings;
+mod witness;
 
 pub(crate) use formula::{Atom, Claim, Formula};
 use formula::{join, locally_before};
+pub(crate) use hosts::Hosts;
 pub(crate) use readings::{InstanceAspect, Reading, Relation};
 
 /// The maximum number of parts that a claim has when its definitions are replaced.
@@ -42,6 +45,8 @@ pub(crate) struct Class {
     pub(crate) expr: Expr,
     /// Whether the claims use the value of a state before the event.
     pub(crate) before: bool,
+    /// Whether a claim needs it to have a value.
+    pub(crate) is_needed: bool,
 }
 
 impl Class {
@@ -97,19 +102,20 @@ impl Translation {
         }
     }
 
-    /// The claim that a proposition holds.
-    pub(crate) fn guarantee(&mut self, expr: &Expr) -> Built<Claim> {
-        self.claim(&[], |this| this.proposition(expr, true, &Scope::new()))
+    /// The claim that a proposition holds under some assumptions.
+    pub(crate) fn guarantee(&mut self, expr: &Expr, assumed: &[Expr]) -> Built<Claim> {
+        self.claim(assumed, |this| this.proposition(expr, true, &Scope::new()))
     }
 
     /// A claim with assumptions. Assumptions that cannot be stated are left out, which makes the
     /// claim stronger.
     fn claim(&mut self, assumed: &[Expr], body: impl FnOnce(&mut Self) -> Built) -> Built<Claim> {
-        let excuses = assumed.iter().filter_map(|expr| self.negation(expr).ok());
-        let excuse = Formula::Any(excuses.collect());
+        let stated = |expr: &Expr| Some((expr.clone(), self.negation(expr).ok()?));
+        let (assumed, excuses) = assumed.iter().filter_map(stated).unzip();
         self.parts = 0;
-        let matrix = Formula::Any(vec![excuse.clone(), body(self)?]);
-        Ok(Claim { variables: std::mem::take(&mut self.universals), matrix, excuse })
+        let body = body(self)?;
+        let variables = std::mem::take(&mut self.universals);
+        Ok(Claim { variables, body, excuse: Formula::Any(excuses), assumed })
     }
 
     /// A formula without free variables that implies that a proposition is false. Its events are
@@ -140,10 +146,7 @@ impl Translation {
             ExprKind::Holds(inner) => self.proposition(inner, truth, scope),
             ExprKind::Bool(value) => Ok(join(*value == truth, Vec::new())),
             ExprKind::Quantified(quantifier, variables, body) => {
-                let is_universal = truth == (*quantifier == Quantifier::Forall);
-                self.quantified(is_universal, variables, scope, &mut |this, scope| {
-                    this.proposition(body, truth, scope)
-                })
+                self.quantified(*quantifier, variables, body, truth, scope)
             }
             ExprKind::Observes(class, value, event) => {
                 let event = self.event(event, scope)?;
@@ -265,14 +268,16 @@ impl Translation {
         reduced(&self.hir, &expr, Vec::new(), scope)
     }
 
-    /// A quantifier over variables of the text. `body` translates its body in a scope with them.
+    /// A quantifier over variables of the text.
     fn quantified(
         &mut self,
-        is_universal: bool,
+        quantifier: Quantifier,
         variables: &[LocalId],
+        body: &Expr,
+        truth: bool,
         scope: &Scope,
-        body: &mut dyn FnMut(&mut Self, &Scope) -> Built,
     ) -> Built {
+        let is_universal = truth == (quantifier == Quantifier::Forall);
         let mut scope = scope.clone();
         let mut made = Vec::new();
         let mut guards = Vec::new();
@@ -288,8 +293,7 @@ impl Translation {
                 guards.push(Formula::Literal(Atom::Happened(event), !is_universal));
                 event
             } else {
-                // The sorts of other types have elements that are no values.
-                if !is_universal && !self.is_plain(ty) && !self.is_lemma {
+                if !is_universal && !self.has_witness(*id, quantifier, body) {
                     return refuse(span, "it needs a witness of this type: take it from an event");
                 }
                 self.new_value(ty, span, &mut made)?
@@ -299,7 +303,7 @@ impl Translation {
         }
         let is_nested = self.is_nested;
         self.is_nested |= !is_universal;
-        guards.push(body(self, &scope)?);
+        guards.push(self.proposition(body, truth, &scope)?);
         self.is_nested = is_nested;
         let body = join(!is_universal, guards);
         Ok(match (is_universal, is_nested) {
@@ -368,7 +372,7 @@ impl Translation {
             return refuse(expr.span, "it observes a class whose arguments are variables");
         }
         self.check_types(expr)?;
-        let class = Class { expr: expr.clone(), before };
+        let class = Class { expr: expr.clone(), before, is_needed: false };
         // The theory takes an output for a receipt, where other classes have more values.
         if truth && class.base().is_none() && !self.is_lemma {
             return refuse(
@@ -385,10 +389,12 @@ impl Translation {
                     _ => known.base().is_some() && known.base() == class.base(),
                 }
         };
-        Ok(self.classes.iter().position(is_it).unwrap_or_else(|| {
+        let index = self.classes.iter().position(is_it).unwrap_or_else(|| {
             self.classes.push(class);
             self.classes.len() - 1
-        }))
+        });
+        self.classes[index].is_needed |= truth;
+        Ok(index)
     }
 
     /// The index of a new function that computes a value from the variables of the formula.
@@ -439,14 +445,5 @@ impl Translation {
 
     fn is(&self, ty: TyId, con: &Con) -> bool {
         matches!(self.hir.types.view(ty), View::Con(head, _) if head == con)
-    }
-
-    /// Whether each element of the sort of a type is a value of it.
-    fn is_plain(&self, ty: TyId) -> bool {
-        use Con::{Bool, Int, Loc, Product, Record, Sum, Unit};
-        let is_other = |view: View<'_>| {
-            !matches!(view, View::Con(Int | Bool | Unit | Loc | Product | Record(_) | Sum, _))
-        };
-        !self.hir.types.any(ty, &is_other)
     }
 }

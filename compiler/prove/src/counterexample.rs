@@ -64,8 +64,13 @@ impl Induction<'_, '_> {
         failure: &Failure,
         names: &[Named],
     ) -> io::Result<Counterexample> {
-        let mut question =
-            self.question(failure.candidate, failure.condition, &failure.premises, attempts::MODEL);
+        let mut question = self.question(
+            failure.candidate,
+            failure.condition,
+            &failure.premises,
+            attempts::MODEL,
+            false,
+        );
         let unknown = self.theory.script.symbols.unexplained_in(&question.facts);
         let Condition::Step(index) = failure.condition else {
             return Ok(Counterexample { message: None, change: None, unknown });
@@ -108,7 +113,7 @@ impl Induction<'_, '_> {
             else {
                 continue;
             };
-            let mut model = Model::read(&self.theory.script, &values);
+            let mut model = Model::new(&self.theory.script, &values);
             let mut row = |asked: &Asked| Row {
                 name: asked.name.clone(),
                 values: asked.terms.iter().map(|_| model.next(&asked.ty)).collect(),

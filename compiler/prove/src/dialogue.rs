@@ -8,6 +8,7 @@ use std::fmt::Write;
 use std::io;
 
 use crate::process::{Program, Solver};
+use crate::reply::{Printed, Satisfiability};
 use crate::symbols::{Declared, Symbols};
 use crate::term::{Term, Variable};
 
@@ -30,7 +31,7 @@ pub(crate) enum Answer {
     Contradiction(BTreeSet<usize>),
     /// The solver has a model, with these values of the terms that were to be shown. Unless
     /// `is_certain`, the model may violate a fact with quantifiers.
-    Model { values: String, is_certain: bool },
+    Model { values: Vec<Printed>, is_certain: bool },
     /// The solver has given up.
     Unknown,
 }
@@ -56,8 +57,10 @@ impl Effort {
             Program::Z3 => format!(
                 "(set-option :smt.auto_config false)\n(set-option :pi.max_multi_patterns 1)\n(set-option :smt.mbqi {uses_models})\n"
             ),
+            // The empty map is a constant array, for which cvc5 needs `arrays-exp`.
             Program::Cvc5 => format!(
-                "(set-option :rlimit-per {})\n(set-option :enum-inst {uses_models})\n",
+                "(set-option :rlimit-per {})\n(set-option :enum-inst {uses_models})\n\
+                 (set-option :arrays-exp true)\n",
                 work / 10
             ),
         };
@@ -113,42 +116,32 @@ impl Question {
         }
         self.facts.iter().for_each(|fact| line(format!("(assert {fact})")));
         text += &effort.check(solver.program());
-        let answer = exchange(solver, &text)?;
-        match answer.trim() {
-            "unsat" => {
-                let core = exchange(solver, "(get-unsat-core)\n")?;
-                let names = core.split(|character: char| !character.is_alphanumeric());
-                let numbers = names.filter_map(|name| name.strip_prefix("premise")?.parse().ok());
-                Ok(Answer::Contradiction(numbers.map(|at: usize| self.premises[at].0).collect()))
+        let is_certain = match solver.solve(&text, effort.work)?.satisfiability()? {
+            Satisfiability::Unsat => {
+                let reply = solver.solve("(get-unsat-core)\n", effort.work)?;
+                let core = reply.core("premise", |at| at < self.premises.len())?;
+                return Ok(Answer::Contradiction(
+                    core.iter().map(|at| self.premises[*at].0).collect(),
+                ));
             }
-            "unknown" if self.shown.is_empty() => Ok(Answer::Unknown),
-            "sat" if self.shown.is_empty() => {
-                Ok(Answer::Model { values: String::new(), is_certain: true })
-            }
-            "sat" => {
-                Ok(Answer::Model { values: exchange(solver, &self.request())?, is_certain: true })
-            }
-            // A solver that has reached its limit has no model.
-            "unknown" => match solver.exchange(&self.request())? {
-                values if values.starts_with("(error") => Ok(Answer::Unknown),
-                values => Ok(Answer::Model { values, is_certain: false }),
-            },
-            other => Err(io::Error::other(format!("it answers `{other}`"))),
+            Satisfiability::Sat => true,
+            Satisfiability::Unknown => false,
+        };
+        if self.shown.is_empty() {
+            let model = Answer::Model { values: Vec::new(), is_certain };
+            return Ok(if is_certain { model } else { Answer::Unknown });
         }
+        let reply = solver.solve(&self.request(), effort.work)?;
+        // A solver that has reached its limit has no model.
+        if !is_certain && reply.is_error() {
+            return Ok(Answer::Unknown);
+        }
+        Ok(Answer::Model { values: reply.values(self.shown.len())?, is_certain })
     }
 
     /// The command that asks for the values.
     fn request(&self) -> String {
         let terms: Vec<&str> = self.shown.iter().map(Term::text).collect();
         format!("(get-value ({}))\n", terms.join(" "))
-    }
-}
-
-/// Sends commands that a solver has to accept.
-pub(crate) fn exchange(solver: &mut Solver, commands: &str) -> io::Result<String> {
-    let answer = solver.exchange(commands)?;
-    match answer.lines().find(|line| line.starts_with("(error")) {
-        Some(error) => Err(io::Error::other(error.to_owned())),
-        None => Ok(answer),
     }
 }

@@ -12,7 +12,7 @@ use evc_ir::Ty;
 
 use crate::attempts::{self, Attempt, Premises};
 use crate::candidates::{Candidate, Origin};
-use crate::dialogue::{Answer, Effort, Question};
+use crate::dialogue::{Answer, Question};
 use crate::moment::Runs;
 use crate::process::Solver;
 use crate::symbols::Costly;
@@ -42,6 +42,14 @@ pub(crate) struct Assumptions {
     pub(crate) after: Vec<Term>,
 }
 
+/// The proof of a condition.
+#[derive(Clone)]
+pub(crate) struct Shown {
+    pub(crate) attempt: Attempt,
+    /// The premises that it needs.
+    pub(crate) needed: BTreeSet<usize>,
+}
+
 /// A condition that was not shown.
 pub(crate) struct Failure {
     pub(crate) candidate: usize,
@@ -59,8 +67,8 @@ pub(crate) struct Induction<'i, 'a> {
     pub(crate) solver: &'i mut Solver,
     /// The candidates that hold in every run.
     pub(crate) invariants: BTreeSet<usize>,
-    /// The conditions that were shown, each with the premises that it needs.
-    pub(crate) shown: BTreeMap<(usize, Condition), BTreeSet<usize>>,
+    /// The conditions that were shown.
+    pub(crate) shown: BTreeMap<(usize, Condition), Shown>,
 }
 
 impl Induction<'_, '_> {
@@ -133,7 +141,7 @@ impl Induction<'_, '_> {
     }
 
     fn is_shown(&self, candidate: usize, condition: Condition, alive: &BTreeSet<usize>) -> bool {
-        self.shown.get(&(candidate, condition)).is_some_and(|needed| needed.is_subset(alive))
+        self.shown.get(&(candidate, condition)).is_some_and(|shown| shown.needed.is_subset(alive))
     }
 
     /// Tries to show a condition.
@@ -146,7 +154,7 @@ impl Induction<'_, '_> {
     ) -> io::Result<bool> {
         let mut asked = Vec::new();
         for attempt in attempts {
-            let question = self.question(candidate, condition, alive, *attempt);
+            let question = self.question(candidate, condition, alive, *attempt, false);
             let asking = (question.premises.clone(), question.facts.len(), attempt.effort);
             if asked.contains(&asking) {
                 continue;
@@ -154,7 +162,7 @@ impl Induction<'_, '_> {
             asked.push(asking);
             match question.ask(self.solver, &self.theory.script.symbols, attempt.effort)? {
                 Answer::Contradiction(needed) => {
-                    self.shown.insert((candidate, condition), needed);
+                    self.shown.insert((candidate, condition), Shown { attempt: *attempt, needed });
                     return Ok(true);
                 }
                 Answer::Model { is_certain: true, .. }
@@ -168,14 +176,16 @@ impl Induction<'_, '_> {
         Ok(false)
     }
 
-    /// The question whether a condition can be false.
+    /// The question whether the goal of a condition can have a truth value.
     pub(crate) fn question(
         &mut self,
         candidate: usize,
         condition: Condition,
         alive: &BTreeSet<usize>,
         attempt: Attempt,
+        truth: bool,
     ) -> Question {
+        let goal = |term: &Term| if truth { term.clone() } else { term.not() };
         let subject = &self.candidates[candidate];
         let mut question = Question { constants: subject.variables.clone(), ..Question::default() };
         question.facts = self.theory.script.symbols.costly_in(Costly::Equation, [&subject.before]);
@@ -202,11 +212,11 @@ impl Induction<'_, '_> {
         match condition {
             Condition::Start => {
                 premises.clear();
-                question.facts.extend([self.assumptions.start.clone(), subject.start.not()]);
+                question.facts.extend([self.assumptions.start.clone(), goal(&subject.start)]);
             }
             Condition::Consequence => {
                 premises.retain(|other| *other < candidate || self.invariants.contains(other));
-                question.facts.extend([self.assumptions.before.clone(), subject.before.not()]);
+                question.facts.extend([self.assumptions.before.clone(), goal(&subject.before)]);
                 if is_recursive {
                     self.assume_smaller(subject, &mut question);
                 }
@@ -218,7 +228,7 @@ impl Induction<'_, '_> {
                 question.facts.extend([
                     subject.before.clone(),
                     subject.hints[index].clone(),
-                    subject.after[index].not(),
+                    goal(&subject.after[index]),
                 ]);
                 let ty = step.message.map(|id| self.theory.script.system[id].ty.clone());
                 bodies.extend(ty.zip(step.body.clone()));
@@ -278,7 +288,7 @@ impl Induction<'_, '_> {
     }
 
     /// The facts of a step.
-    fn step(&self, index: usize) -> Vec<Term> {
+    pub(crate) fn step(&self, index: usize) -> Vec<Term> {
         let step = &self.runs.steps[index];
         let mut assumed =
             vec![self.assumptions.before.clone(), self.assumptions.after[index].clone()];
@@ -324,23 +334,5 @@ impl Induction<'_, '_> {
         }
         let open = candidate.open(chosen);
         tuples.iter().map(|tuple| open.with(chosen, tuple)).collect()
-    }
-
-    /// Whether a formula is false whatever the invariants say.
-    pub(crate) fn is_contradictory(&mut self, formula: Term, effort: Effort) -> io::Result<bool> {
-        let question = Question { facts: vec![formula], ..Question::default() };
-        let answer = question.ask(self.solver, &self.theory.script.symbols, effort)?;
-        Ok(matches!(answer, Answer::Contradiction(_)))
-    }
-
-    /// Whether the invariants exclude the step with an index.
-    pub(crate) fn is_impossible(&mut self, step: usize) -> io::Result<bool> {
-        let invariants = self.invariants.iter().map(|number| &self.candidates[*number]);
-        let invariants =
-            invariants.map(|invariant| Term::forall(&invariant.variables, &invariant.before));
-        self.is_contradictory(
-            Term::all(self.step(step).into_iter().chain(invariants)),
-            Effort::QUICK,
-        )
     }
 }

@@ -21,12 +21,13 @@
 //! | guess | a candidate that no claim needs to be true |
 //! | view | the reading of an event of a claim in a candidate: past, in flight, or current |
 //!
-//! Reading order: `problem`, `claim` and `mention` translate the text; `term`, `symbols`, `script`,
-//! `value` and `counting` are the vocabulary; `evaluation` and `execution` run the IR on unknown
-//! values, which gives `effects`; `theory` makes each `moment` and step, with `instances` and
-//! `reaction` for spawned machines; `statement` states a claim about a moment; `candidates`
-//! proposes invariants; `induction` keeps an inductive subset, with `attempts` and `dialogue`; and
-//! `proof` makes the verdicts, with `counterexample` and `model`.
+//! Reading order: `problem`, `claim` and `mention` translate the text, with `assumption`, `heard`
+//! and `clients`; `term`, `symbols`, `script`, `value` and `counting` are the vocabulary;
+//! `evaluation` and `execution` run the IR on unknown values, which gives `effects`; `theory` makes
+//! each `moment` and step, with `instances` and `reaction` for spawned machines; `statement` states
+//! a claim about a moment; `candidates` proposes invariants; `induction` keeps an inductive subset,
+//! with `attempts`, `dialogue` and `reply`; `vacuity` tries to prove `false`; and `proof` makes the
+//! verdicts, with `counterexample` and `model`.
 
 #![expect(
     clippy::indexing_slicing,
@@ -34,15 +35,18 @@
               a proof"
 )]
 
+mod assumption;
 mod attempts;
 mod candidates;
 mod claim;
+mod clients;
 mod counterexample;
 mod counting;
 mod dialogue;
 mod effects;
 mod evaluation;
 mod execution;
+mod heard;
 mod induction;
 mod instances;
 mod learn;
@@ -53,6 +57,7 @@ mod problem;
 mod process;
 mod proof;
 mod reaction;
+mod reply;
 mod same;
 mod script;
 #[cfg(test)]
@@ -61,8 +66,10 @@ mod statement;
 mod symbols;
 mod term;
 mod theory;
+mod vacuity;
 mod value;
 
+pub use assumption::Assumption;
 pub use claim::Refusal;
 pub use counterexample::{Change, Counterexample, Row};
 pub use learn::learn;

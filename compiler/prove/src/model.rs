@@ -4,17 +4,11 @@ use std::collections::{BTreeMap, VecDeque};
 
 use evc_ir::Ty;
 
+use crate::reply::Printed;
 use crate::script::{Script, entry};
 
 /// The text for a value that has none in evml, such as a map with infinitely many keys.
 const UNPRINTABLE: &str = "…";
-
-/// An expression that the solver has printed.
-#[derive(Clone)]
-enum Printed {
-    Atom(String),
-    List(Vec<Printed>),
-}
 
 /// The values of some terms, in order.
 pub(crate) struct Model<'m, 'a> {
@@ -25,24 +19,9 @@ pub(crate) struct Model<'m, 'a> {
 }
 
 impl<'m, 'a> Model<'m, 'a> {
-    /// Reads the answer to `get-value`: a list of pairs of a term and its value.
-    pub(crate) fn read(script: &'m Script<'a>, answer: &str) -> Self {
-        let spaced = answer.replace('(', " ( ").replace(')', " ) ");
-        let mut open = vec![Vec::new()];
-        for word in spaced.split_whitespace() {
-            let done = match word {
-                "(" => {
-                    open.push(Vec::new());
-                    continue;
-                }
-                ")" => Printed::List(open.pop().expect("the solver's brackets match")),
-                atom => Printed::Atom(atom.to_owned()),
-            };
-            open.last_mut().expect("the solver's brackets match").push(done);
-        }
-        let pairs = open[0].iter().flat_map(Printed::parts);
-        let values = pairs.filter_map(|pair| Some(pair.parts().last()?.expanded(&BTreeMap::new())));
-        Self { script, values: values.collect(), locations: Vec::new() }
+    pub(crate) fn new(script: &'m Script<'a>, values: &[Printed]) -> Self {
+        let values = values.iter().map(|value| expanded(value, &BTreeMap::new())).collect();
+        Self { script, values, locations: Vec::new() }
     }
 
     /// The next value, which has this type.
@@ -126,41 +105,21 @@ impl<'m, 'a> Model<'m, 'a> {
     }
 }
 
-impl Printed {
-    fn parts(&self) -> &[Self] {
-        match self {
-            Self::Atom(_) => &[],
-            Self::List(parts) => parts,
-        }
-    }
-
-    /// Its symbol and the arguments. The symbol is empty if the function is no symbol.
-    fn application(&self) -> Option<(&str, &[Self])> {
-        match self {
-            Self::Atom(symbol) => Some((symbol, &[])),
-            Self::List(parts) => match parts.split_first()? {
-                (Self::Atom(symbol), args) => Some((symbol, args)),
-                (Self::List(_), args) => Some(("", args)),
-            },
-        }
-    }
-
-    /// The expression without local definitions.
-    fn expanded(&self, names: &BTreeMap<String, Self>) -> Self {
-        match (self, self.application()) {
-            (Self::Atom(name), _) => names.get(name).unwrap_or(self).clone(),
-            (_, Some(("let", [definitions, body]))) => {
-                let mut inner = names.clone();
-                for definition in definitions.parts() {
-                    if let Some((name, [value])) = definition.application() {
-                        inner.insert(name.to_owned(), value.expanded(names));
-                    }
+/// An expression without local definitions.
+fn expanded(value: &Printed, names: &BTreeMap<String, Printed>) -> Printed {
+    match (value, value.application()) {
+        (Printed::Atom(name), _) => names.get(name).unwrap_or(value).clone(),
+        (_, Some(("let", [definitions, body]))) => {
+            let mut inner = names.clone();
+            for definition in definitions.parts() {
+                if let Some((name, [value])) = definition.application() {
+                    inner.insert(name.to_owned(), expanded(value, names));
                 }
-                body.expanded(&inner)
             }
-            (Self::List(parts), _) => {
-                Self::List(parts.iter().map(|part| part.expanded(names)).collect())
-            }
+            expanded(body, &inner)
+        }
+        (Printed::List(parts), _) => {
+            Printed::List(parts.iter().map(|part| expanded(part, names)).collect())
         }
     }
 }

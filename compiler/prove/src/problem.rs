@@ -1,15 +1,18 @@
 //! Collects the claims and assumptions of a specification and its proof, and lowers them.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::{Diagnostic, FileId, SourceMap, Span, codes};
-use evc_hir::{Expr, ExprKind, Hir, IncludeId, Selection};
-use evc_ir::{FunctionId, ParamId, System};
+use evc_hir::{Direction, Expr, ExprKind, Guarantee, Hir, IncludeId, Selection};
+use evc_ir::{FunctionId, MessageId, ParamId, System};
 use evc_lower::observe::{Observation, lower_with_functions};
 
-use crate::claim::{Built, Claim, Formula, Reading, Refusal, Translation, refuse};
+use crate::assumption::Assumption;
+use crate::claim::{Built, Claim, Formula, Hosts, Reading, Refusal, Translation, refuse};
+use crate::clients::{Comparison, Differences};
 use crate::mention::Mention;
 use crate::statement::Vocabulary;
+use crate::theory::Theory;
 
 /// A specification with the claims to be proved.
 #[derive(Clone, Copy)]
@@ -35,7 +38,16 @@ pub(crate) struct Goal {
     pub(crate) is_lemma: bool,
     /// Whether it is a short form, which speaks of one process.
     pub(crate) is_local: bool,
+    /// Whether it uses none of the words of proofs, so that it has a truth value on a run.
+    pub(crate) is_about_runs: bool,
     pub(crate) claim: Built<Claim>,
+}
+
+impl Goal {
+    /// The places of its own assumptions in their `assume`.
+    pub(crate) fn assumed(&self) -> BTreeSet<Span> {
+        self.claim.iter().flat_map(|claim| &claim.assumed).map(|expr| expr.span).collect()
+    }
 }
 
 /// The formulas of a task, and the system that they speak of.
@@ -50,8 +62,10 @@ pub(crate) struct Problem {
     pub(crate) goals: Vec<Goal>,
     /// The negation of the assumptions.
     pub(crate) excuse: Formula,
-    /// Their descriptions.
-    pub(crate) assumed: Vec<String>,
+    /// The assumptions of all claims.
+    pub(crate) assumed: Vec<Assumption>,
+    /// The locations that handle messages, if they can be stated.
+    pub(crate) hosts: Option<Hosts>,
 }
 
 impl Problem {
@@ -70,16 +84,18 @@ impl Problem {
         let mut excuses = Vec::new();
         let mut assumed = Vec::new();
         let constraints = hir.params.iter().filter_map(|param| {
-            Some((format!("the constraint of `{}`", param.name), param.constraint.as_ref()?))
+            let expr = param.constraint.as_ref()?;
+            let name = param.name.to_string();
+            Some((Assumption::Constraint { name, proposition: expr.clone() }, expr))
         });
         let assumptions = hir.assumptions.iter().filter(|expr| is_in_proof(expr.span));
-        for (description, expr) in
-            constraints.chain(assumptions.map(|expr| (format!("`{}`", name(hir, expr)), expr)))
+        for (assumption, expr) in
+            constraints.chain(assumptions.map(|expr| (declared(hir, expr), expr)))
         {
             match attempt(&mut translation, file, |translation| translation.negation(expr)) {
                 Ok(excuse) => {
                     excuses.push(excuse);
-                    assumed.push(description);
+                    assumed.push(assumption);
                 }
                 Err(refusal) if is_in_proof(expr.span) => return Err(unusable(refusal)),
                 // Without this assumption, the claims are stronger.
@@ -87,28 +103,36 @@ impl Problem {
             }
         }
 
+        // The assumptions of the proof hold for all claims.
+        let is_own = |expr: &&Expr| !is_in_proof(expr.span);
         let mut goals = Vec::new();
         for property in &hir.properties {
             translation.is_lemma = is_in_proof(property.span);
+            let own: Vec<Expr> = property.assumptions.iter().filter(is_own).cloned().collect();
             let goal = Goal {
                 kind: property.kind.keyword(),
                 name: qualified(hir, property.include, &property.name),
                 is_lemma: translation.is_lemma,
                 is_local: !translation.is_lemma,
-                claim: attempt(&mut translation, file, |translation| {
-                    translation.property(property)
+                is_about_runs: translation.is_about_runs(&property.body),
+                claim: restricted(&mut translation, file, &own, |translation, own| {
+                    translation.property(property, own)
                 }),
             };
             goals.push((property.span, goal));
         }
-        for expr in hir.guarantees.iter().map(|guarantee| &guarantee.proposition) {
+        for Guarantee { proposition: expr, assumptions } in &hir.guarantees {
             translation.is_lemma = is_in_proof(expr.span);
+            let own: Vec<Expr> = assumptions.iter().filter(is_own).cloned().collect();
             let goal = Goal {
                 kind: "guarantee",
                 name: name(hir, expr),
                 is_lemma: translation.is_lemma,
                 is_local: false,
-                claim: attempt(&mut translation, file, |translation| translation.guarantee(expr)),
+                is_about_runs: translation.is_about_runs(expr),
+                claim: restricted(&mut translation, file, &own, |translation, own| {
+                    translation.guarantee(expr, own)
+                }),
             };
             goals.push((expr.span, goal));
         }
@@ -118,15 +142,69 @@ impl Problem {
             let name = refinement.name.to_string();
             goals.push((
                 refinement.span,
-                Goal { kind: "refines", name, is_lemma: false, is_local: false, claim },
+                Goal {
+                    kind: "refines",
+                    name,
+                    is_lemma: false,
+                    is_local: false,
+                    is_about_runs: true,
+                    claim,
+                },
             ));
         }
         goals.sort_by_key(|(span, goal)| (!goal.is_lemma, goal.is_lemma.then_some(*span)));
         let goals = goals.into_iter().map(|(_, goal)| goal).collect();
+        let hosts =
+            |main| attempt(&mut translation, file, |translation| translation.hosts(main)).ok();
+        let hosts = hir.main.as_ref().and_then(hosts);
         let (system, functions) = lower(&translation, file)?;
         let mentions = mentions(&translation, &system)?;
         let excuse = Formula::Any(excuses);
-        Ok(Self { translation, system, functions, mentions, goals, excuse, assumed })
+        Ok(Self { translation, system, functions, mentions, goals, excuse, assumed, hosts })
+    }
+
+    /// The theory of the system, before it has any symbols.
+    pub(crate) fn theory(&self) -> Theory<'_> {
+        let hir = &self.translation.hir;
+        let mut theory = Theory::new(&self.system, hir.messages.len());
+        // An included text may send an input of the specification, but so may a client.
+        let messages = (0..).map(MessageId).zip(&hir.messages);
+        let inputs = messages.filter(|(_, message)| message.input_of.contains(&None));
+        theory.inputs.extend(inputs.map(|(id, _)| id));
+        theory.differences = self.differences(&[Direction::Output]);
+        theory
+    }
+
+    /// The assumptions that are built into a theory, once it has all its symbols.
+    pub(crate) fn implicit(&self, theory: &Theory<'_>) -> Vec<Assumption> {
+        let hir = &self.translation.hir;
+        let mut assumed = Vec::new();
+        for (param, id) in hir.params.iter().zip(0..) {
+            if let Some(Reading::Decider) = self.translation.readings.get(&param.name) {
+                let parameter = evc_hir::ParamId(id);
+                assumed.push(Assumption::Decider { name: param.name.to_string(), parameter });
+            }
+        }
+        for (id, message) in theory.messages().zip(&hir.messages) {
+            if !message.input_of.is_empty() && !theory.inputs.contains(&id) {
+                assumed.push(Assumption::Internal(message.name.to_string()));
+            }
+        }
+        let differences = self.differences(&[Direction::Output, Direction::Internal]);
+        if differences != theory.differences {
+            assumed.push(Assumption::InternalToNodes);
+        }
+        assumed.extend(theory.script.has_counted.then_some(Assumption::DistinctLocations));
+        assumed
+    }
+
+    /// The differences between clients and processes, if clients receive the messages of some
+    /// directions.
+    fn differences(&self, directions: &[Direction]) -> Differences {
+        let Translation { hir, classes, .. } = &self.translation;
+        let messages = (0..hir.messages.len() as u32).map(evc_hir::MessageId);
+        let messages = messages.filter(|id| directions.contains(&hir[*id].direction));
+        Comparison::new(hir, messages.collect()).differences(classes)
     }
 
     pub(crate) fn vocabulary(&self) -> Vocabulary<'_> {
@@ -160,7 +238,12 @@ fn unusable(Refusal { span, reason }: Refusal) -> Vec<Diagnostic> {
     vec![Diagnostic::error(codes::NOT_YET, span, format!("a proof cannot use this: {reason}"))]
 }
 
-fn name(hir: &Hir, proposition: &Expr) -> String {
+/// The assumption of an `assume`.
+pub(crate) fn declared(hir: &Hir, proposition: &Expr) -> Assumption {
+    Assumption::Declared { name: name(hir, proposition), proposition: proposition.clone() }
+}
+
+pub(crate) fn name(hir: &Hir, proposition: &Expr) -> String {
     match proposition.kind {
         ExprKind::Global(id, _) => qualified(hir, hir[id].include, &hir[id].name),
         ExprKind::Param(id) => hir[id].name.to_string(),
@@ -171,6 +254,24 @@ fn name(hir: &Hir, proposition: &Expr) -> String {
 
 fn qualified(hir: &Hir, include: Option<IncludeId>, name: &str) -> String {
     include.map_or_else(|| name.to_owned(), |id| format!("{}_{name}", hir[id].name))
+}
+
+/// Translates a claim under some assumptions. If they cannot be lowered together with it, those
+/// that cannot be lowered alone are left out, which makes the claim stronger.
+fn restricted(
+    translation: &mut Translation,
+    file: &str,
+    assumed: &[Expr],
+    translate: impl Fn(&mut Translation, &[Expr]) -> Built<Claim>,
+) -> Built<Claim> {
+    let claim = attempt(translation, file, |translation| translate(translation, assumed));
+    if claim.is_ok() || assumed.is_empty() {
+        return claim;
+    }
+    let is_usable =
+        |expr: &&Expr| attempt(&mut translation.clone(), file, |it| it.negation(expr)).is_ok();
+    let usable: Vec<Expr> = assumed.iter().filter(is_usable).cloned().collect();
+    attempt(translation, file, |translation| translate(translation, &usable))
 }
 
 /// Translates something, and keeps its classes and functions only if they can be lowered.

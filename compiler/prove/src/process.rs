@@ -2,9 +2,21 @@
 
 use std::io::{self, BufRead, BufReader, ErrorKind, Write};
 use std::process::{Child, ChildStdin, ChildStdout, Command, Stdio};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError, Sender};
+use std::thread;
+use std::time::{Duration, Instant};
+
+use crate::reply::Reply;
 
 /// The line that the solver prints after its answers.
 const END: &str = "end of answers";
+
+/// The time that any reply may take, unless there is a deadline. A solver does not count all its
+/// work, so it may go on for ever in spite of its limit.
+const PATIENCE: Duration = Duration::from_secs(30);
+
+/// The further time for each unit of work that a question allows. z3 needs about a thirtieth of it.
+const PATIENCE_PER_WORK: Duration = Duration::from_micros(10);
 
 /// The programs that can be the solver.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,12 +48,14 @@ impl Program {
     }
 }
 
-/// A running solver.
+/// A running solver. An error of the kind [`ErrorKind::TimedOut`] means that it was ended because
+/// it did not reply in time.
 pub struct Solver {
     program: Program,
     child: Child,
-    input: ChildStdin,
-    output: BufReader<ChildStdout>,
+    commands: Sender<String>,
+    replies: Receiver<io::Result<Reply>>,
+    deadline: Option<Instant>,
 }
 
 impl Solver {
@@ -50,19 +64,32 @@ impl Solver {
     /// # Errors
     /// If it is not there, or does not answer.
     pub fn start(program: Program) -> io::Result<Self> {
+        Self::start_until(program, None)
+    }
+
+    /// Like [`Self::start`]. With a deadline, a reply may take any time up to it.
+    ///
+    /// # Errors
+    /// As [`Self::start`].
+    pub fn start_until(program: Program, deadline: Option<Instant>) -> io::Result<Self> {
         let mut command = Command::new(program.name());
         command.args(program.options()).stdin(Stdio::piped()).stdout(Stdio::piped());
         let mut child = command.spawn()?;
         let input = child.stdin.take().expect("standard input is a pipe");
-        let output = BufReader::new(child.stdout.take().expect("standard output is a pipe"));
-        let mut solver = Self { program, child, input, output };
-        solver.exchange("")?;
+        let output = child.stdout.take().expect("standard output is a pipe");
+        let (commands, to_write) = mpsc::channel();
+        let (read, replies) = mpsc::channel();
+        let mut solver = Self { program, child, commands, replies, deadline };
+        // Each pipe has its thread: the solver may print while it reads, or stop doing either.
+        thread::Builder::new().spawn(move || write_commands(&to_write, input))?;
+        thread::Builder::new().spawn(move || read_replies(output, &read))?;
+        solver.exchange("")?.nothing()?;
         Ok(solver)
     }
 
     /// Replaces a solver that has ended by a new one.
     pub(crate) fn restart(&mut self) -> io::Result<()> {
-        *self = Self::start(self.program)?;
+        *self = Self::start_until(self.program, self.deadline)?;
         Ok(())
     }
 
@@ -71,30 +98,80 @@ impl Solver {
         self.program
     }
 
-    /// Sends commands, and returns all that the solver prints for them.
-    pub(crate) fn exchange(&mut self, commands: &str) -> io::Result<String> {
-        let Self { input, output, .. } = self;
-        // The solver may print while it reads, and a full pipe would stop both.
-        std::thread::scope(|scope| {
-            let writer = scope.spawn(move || writeln!(input, "{commands}(echo \"{END}\")"));
-            let mut answer = String::new();
-            for line in output.lines() {
-                let line = line?;
-                if line.trim_matches('"') == END {
-                    writer.join().expect("writing does not panic")?;
-                    return Ok(answer);
-                }
-                answer += &line;
-                answer.push('\n');
-            }
-            Err(io::Error::new(ErrorKind::UnexpectedEof, format!("it has ended {}", answer.trim())))
-        })
+    /// Sends commands that take little work, and returns all that the solver prints for them.
+    pub(crate) fn exchange(&mut self, commands: &str) -> io::Result<Reply> {
+        self.solve(commands, 0)
     }
+
+    /// Like [`Self::exchange`], for commands that may take so many units of work.
+    #[expect(clippy::disallowed_methods, reason = "a deadline is a time of the clock")]
+    pub(crate) fn solve(&mut self, commands: &str, work: u64) -> io::Result<Reply> {
+        let patience = match self.deadline {
+            Some(deadline) => deadline.saturating_duration_since(Instant::now()),
+            None => PATIENCE + PATIENCE_PER_WORK * u32::try_from(work).unwrap_or(u32::MAX),
+        };
+        let reply = match patience.is_zero() {
+            true => Err(RecvTimeoutError::Timeout),
+            false => {
+                // If the solver has ended, the thread that reads says so.
+                let _ = self.commands.send(format!("{commands}(echo \"{END}\")\n"));
+                self.replies.recv_timeout(patience)
+            }
+        };
+        match reply {
+            Ok(reply) => reply,
+            Err(RecvTimeoutError::Disconnected) => Err(ended("")),
+            Err(RecvTimeoutError::Timeout) => {
+                self.end();
+                let reason = format!("the solver has not answered in {} s", patience.as_secs());
+                Err(io::Error::new(ErrorKind::TimedOut, reason))
+            }
+        }
+    }
+
+    fn end(&mut self) {
+        // If it has already ended, there is nothing to clean up.
+        let _ = self.child.kill().and_then(|()| self.child.wait());
+    }
+}
+
+/// Passes commands to a solver until there are no more, or it has closed its input.
+fn write_commands(commands: &Receiver<String>, mut input: ChildStdin) {
+    while commands.recv().is_ok_and(|text| input.write_all(text.as_bytes()).is_ok()) {}
+}
+
+/// Passes on the replies of a solver, up to the first error.
+fn read_replies(output: ChildStdout, replies: &Sender<io::Result<Reply>>) {
+    let mut output = BufReader::new(output);
+    loop {
+        let reply = read_reply(&mut output);
+        let is_last = reply.is_err();
+        if replies.send(reply).is_err() || is_last {
+            return;
+        }
+    }
+}
+
+fn read_reply(output: &mut impl BufRead) -> io::Result<Reply> {
+    let mut text = String::new();
+    for line in output.lines() {
+        let line = line?;
+        if line.trim_matches('"') == END {
+            return Ok(Reply(text));
+        }
+        text += &line;
+        text.push('\n');
+    }
+    Err(ended(&text))
+}
+
+fn ended(last_words: &str) -> io::Error {
+    let reason = format!("it has ended {}", last_words.trim());
+    io::Error::new(ErrorKind::UnexpectedEof, reason.trim_end())
 }
 
 impl Drop for Solver {
     fn drop(&mut self) {
-        // If it has already ended, there is nothing to clean up.
-        let _ = self.child.kill().and_then(|()| self.child.wait());
+        self.end();
     }
 }

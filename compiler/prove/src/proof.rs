@@ -2,21 +2,23 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::io;
+use std::slice::from_ref;
 
 use evc_base::{Diagnostic, codes};
-use evc_ir::{Direction, Ty};
+use evc_ir::Ty;
 
+use crate::assumption::Assumption;
 use crate::candidates::{Candidate, Generator, Origin};
 use crate::claim::{Claim, Formula, Reading, Refusal, Relation};
 use crate::counterexample::{Counterexample, Named};
-use crate::dialogue::Effort;
 use crate::induction::{Assumptions, Condition, Failure, Induction};
-use crate::moment::{Moment, Runs};
-use crate::problem::{Goal, Problem, Task};
+use crate::moment::{Moment, Runs, Step};
+use crate::problem::{Goal, Problem, Task, declared, name};
 use crate::process::Solver;
 use crate::statement::{Statement, Vocabulary};
 use crate::term::Term;
 use crate::theory::Theory;
+use crate::vacuity::{Group, Remaining};
 
 /// The result for one claim.
 #[derive(Clone, Debug)]
@@ -30,6 +32,8 @@ pub enum Verdict {
     Dependent(String),
     /// Its assumptions contradict each other.
     Vacuous,
+    /// It holds only because no message can be received.
+    NoStep,
     /// It cannot be stated.
     NotEvaluated(Refusal),
 }
@@ -43,8 +47,14 @@ pub struct Judgement {
     pub name: String,
     /// Whether it belongs to the proof, not to the specification.
     pub is_lemma: bool,
+    /// Whether it uses none of the words of proofs, so that a search can check it.
+    pub is_about_runs: bool,
     /// The verdict.
     pub verdict: Verdict,
+    /// The name of each `assume` on which it rests, if it is proved or vacuous.
+    pub assumed: Vec<String>,
+    /// The messages and actions that only its own assumptions exclude.
+    pub impossible: Vec<String>,
 }
 
 /// The results for a specification.
@@ -52,10 +62,21 @@ pub struct Judgement {
 pub struct Findings {
     /// The invariants of the proof that were tried, then the selected claims.
     pub judgements: Vec<Judgement>,
-    /// Descriptions of what the proofs assume.
-    pub assumed: Vec<String>,
+    /// The assumptions of all claims that are proved or vacuous.
+    pub assumed: Vec<Assumption>,
     /// The messages and actions that no process can ever receive.
     pub impossible: Vec<String>,
+}
+
+impl Findings {
+    /// The assumptions of the judgement with an index.
+    pub fn assumed_by(&self, index: usize) -> Vec<Assumption> {
+        let is_used = |assumption: &&Assumption| match assumption {
+            Assumption::Declared { name, .. } => self.judgements[index].assumed.contains(name),
+            _ => true,
+        };
+        self.assumed.iter().filter(is_used).cloned().collect()
+    }
 }
 
 /// Why there are no verdicts.
@@ -70,7 +91,7 @@ pub enum ProveError {
         /// The names of all claims.
         known: Vec<String>,
     },
-    /// The solver has failed.
+    /// The solver has failed, or has not answered in time.
     Solver(io::Error),
 }
 
@@ -86,7 +107,7 @@ impl From<io::Error> for ProveError {
 /// If the specification cannot be lowered, has no such claim, or the solver fails.
 pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveError> {
     let problem = Problem::new(task).map_err(ProveError::NotLowered)?;
-    let Problem { translation, system, goals, .. } = &problem;
+    let goals = &problem.goals;
     if let Some(name) =
         task.selected.iter().find(|name| goals.iter().all(|goal| goal.name != **name))
     {
@@ -96,7 +117,7 @@ pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveErro
     let is_selected = |goal: &Goal| task.selected.is_empty() || task.selected.contains(&goal.name);
 
     let vocabulary = problem.vocabulary();
-    let theory = &mut Theory::new(system, translation.hir.messages.len());
+    let theory = &mut problem.theory();
     vocabulary.interpret(theory, None);
     let runs = &theory.runs();
     check_states(&problem, runs)?;
@@ -107,8 +128,17 @@ pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveErro
     generator.spawns();
     generator.receipts();
     for (index, goal) in goals.iter().enumerate() {
-        goal.claim.iter().for_each(|claim| generator.claim(index, claim));
+        let Ok(claim) = &goal.claim else { continue };
+        // A lemma stands below all assumptions, but a claim that needs it may not.
+        let has_fewer = |other: &Goal| {
+            is_selected(other) && other.claim.is_ok() && !goal.assumed().is_subset(&other.assumed())
+        };
+        if goal.is_lemma && goals.iter().any(has_fewer) {
+            generator.unconditional(index, claim);
+        }
+        generator.claim(index, claim);
     }
+    generator.silence();
     let candidates = &generator.made;
     let mut induction = Induction {
         theory,
@@ -121,7 +151,7 @@ pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveErro
     };
     let search = search(&mut induction, goals, &is_selected)?;
 
-    let mut findings = Findings { assumed: problem.assumed.clone(), ..Findings::default() };
+    let mut judgements = BTreeMap::new();
     for (index, goal) in goals.iter().enumerate() {
         if is_selected(goal) || goal.is_lemma && search.has_used_lemmas {
             let verdict = match &goal.claim {
@@ -130,27 +160,108 @@ pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveErro
                 }
                 Err(refusal) => Verdict::NotEvaluated(refusal.clone()),
             };
-            let Goal { kind, is_lemma, .. } = *goal;
-            findings.judgements.push(Judgement {
+            let Goal { kind, is_lemma, is_about_runs, .. } = *goal;
+            let name = goal.name.clone();
+            let judgement = Judgement {
                 kind,
-                name: goal.name.clone(),
+                name,
                 is_lemma,
+                is_about_runs,
                 verdict,
-            });
+                assumed: Vec::new(),
+                impossible: Vec::new(),
+            };
+            judgements.insert(index, judgement);
         }
     }
-    for (index, step) in runs.steps.iter().enumerate() {
-        if let Some(message) = step.message.map(|id| &system[id])
-            && message.direction != Direction::Output
-            && induction.is_impossible(index)?
-        {
-            findings.impossible.push(message.name.to_string());
+    confirmed(&mut induction, &problem, judgements)
+}
+
+/// Looks for vacuity in the claims that are inductive, and adds their assumptions. `judgements` has
+/// the indices of the goals.
+fn confirmed(
+    induction: &mut Induction<'_, '_>,
+    problem: &Problem,
+    mut judgements: BTreeMap<usize, Judgement>,
+) -> Result<Findings, ProveError> {
+    let Problem { goals, translation, .. } = problem;
+    let is_proved = |index: &usize| matches!(judgements[index].verdict, Verdict::Proved);
+    let proved: BTreeSet<usize> = judgements.keys().copied().filter(is_proved).collect();
+    let mut groups = BTreeMap::from([(BTreeSet::new(), Vec::new())]);
+    proved.iter().for_each(|index| groups.entry(goals[*index].assumed()).or_default().push(*index));
+
+    let mut findings = Findings { assumed: problem.assumed.clone(), ..Findings::default() };
+    let common = problem.assumed.iter().filter_map(|assumption| match assumption {
+        Assumption::Declared { name, .. } => Some(name.clone()),
+        _ => None,
+    });
+    let handled = &handled(induction, problem);
+    let mut own = BTreeMap::new();
+    // The group without assumptions of its own is the first.
+    for (places, members) in &groups {
+        let claim = members.first().and_then(|index| goals[*index].claim.as_ref().ok());
+        let excuse = claim.map_or(Formula::Any(Vec::new()), |claim| claim.excuse.clone());
+        let has = |candidate: &Candidate| match candidate.origin {
+            Origin::Claim(goal) | Origin::View(goal) => {
+                proved.contains(&goal) && goals[goal].assumed().is_subset(places)
+            }
+            Origin::Stronger(_) => true,
+            Origin::States | Origin::Locations | Origin::Silence => false,
+        };
+        let excuse = Formula::Any(vec![problem.excuse.clone(), excuse]);
+        let mut restricted = Induction {
+            assumptions: &assumptions(
+                induction.theory,
+                problem.vocabulary(),
+                induction.runs,
+                &excuse,
+            ),
+            theory: induction.theory,
+            solver: induction.solver,
+            invariants: induction.invariants.clone(),
+            shown: induction.shown.clone(),
+            ..*induction
+        };
+        let has_assumptions = !places.is_empty() || !problem.assumed.is_empty();
+        let (verdict, mut impossible) =
+            match restricted.remaining(&Group { has_assumptions, handled, has: &has })? {
+                Remaining::Nothing => (Verdict::Vacuous, Vec::new()),
+                Remaining::NoStep(impossible) => (Verdict::NoStep, impossible),
+                Remaining::Without(impossible) => (Verdict::Proved, impossible),
+            };
+        if places.is_empty() {
+            findings.impossible.clone_from(&impossible);
+        }
+        impossible.retain(|name| !findings.impossible.contains(name));
+        let assumed = claim.map_or(&[][..], |claim| &claim.assumed);
+        own.extend(assumed.iter().map(|expr| (expr.span, declared(&translation.hir, expr))));
+        let names = assumed.iter().map(|expr| name(&translation.hir, expr));
+        let names: Vec<String> = names.chain(common.clone()).collect();
+        for index in members {
+            let judgement = judgements.get_mut(index).expect("a member has a judgement");
+            judgement.verdict = verdict.clone();
+            judgement.assumed.clone_from(&names);
+            judgement.impossible.clone_from(&impossible);
         }
     }
-    if induction.theory.script.has_counted {
-        findings.assumed.push("that no parameter lists a location twice".to_owned());
-    }
+    findings.assumed.extend(own.into_values().chain(problem.implicit(induction.theory)));
+    findings.judgements = judgements.into_values().collect();
     Ok(findings)
+}
+
+/// For each step, the condition that the main class handles its message at its location. It is true
+/// for a message that the main class ignores.
+fn handled(induction: &mut Induction<'_, '_>, problem: &Problem) -> Vec<Term> {
+    let Induction { theory, runs, .. } = induction;
+    let condition = |step: &Step| {
+        let hosts = problem.hosts.as_ref()?;
+        let formula = hosts.formulas.get(&evc_hir::MessageId(step.message?.0))?;
+        let location = theory.script.variable("host", &Ty::Loc);
+        let is_host = Statement::new(theory, problem.vocabulary(), &runs.before, &BTreeMap::new())
+            .open(&[(hosts.location, location.clone())], formula);
+        Some(is_host.with(&[location], from_ref(&step.loc)))
+    };
+    runs.steps.iter().map(condition).map(|is_host| is_host.unwrap_or(Term::new(true))).collect()
 }
 
 /// Checks that `value-at` is only applied to states.
@@ -215,7 +326,7 @@ fn search(
     let local = those(&|origin| match origin {
         Origin::Claim(goal) | Origin::View(goal) => goals[goal].is_local,
         Origin::States => true,
-        Origin::Locations => false,
+        Origin::Locations | Origin::Stronger(_) | Origin::Silence => false,
     });
     induction.extend(&local, false)?;
     if wanted.is_subset(&induction.invariants) {
@@ -223,15 +334,15 @@ fn search(
     }
     induction.extend(&those(&|origin| origin == Origin::Locations), false)?;
     let rest = those(&|origin| match origin {
-        Origin::Claim(goal) | Origin::View(goal) => {
+        Origin::Claim(goal) | Origin::View(goal) | Origin::Stronger(goal) => {
             goals[goal].is_lemma || is_selected(&goals[goal])
         }
-        Origin::States | Origin::Locations => false,
+        Origin::States | Origin::Locations | Origin::Silence => false,
     });
     Ok(Search { failures: induction.extend(&rest, true)?, has_used_lemmas: true })
 }
 
-/// The verdict on the goal with an index.
+/// The verdict on the goal with an index, as far as the induction decides it.
 fn verdict(
     induction: &mut Induction<'_, '_>,
     vocabulary: Vocabulary<'_>,
@@ -249,12 +360,7 @@ fn verdict(
             induction.invariants.iter().any(is_it),
             "a claim that was not dropped is an invariant"
         );
-        let start = &induction.runs.start;
-        let excuse = Statement::new(induction.theory, vocabulary, start, &BTreeMap::new())
-            .formula(&claim.excuse);
-        let assumed = induction.assumptions.start.and(&excuse.not());
-        let is_vacuous = induction.is_contradictory(assumed, Effort::QUICK)?;
-        return Ok(if is_vacuous { Verdict::Vacuous } else { Verdict::Proved });
+        return Ok(Verdict::Proved);
     };
     for failure in &failures[..at] {
         if let Origin::Claim(goal) = origin(failure)

@@ -18,8 +18,8 @@ use expect_test::expect;
 
 use self::kit::{root, solver};
 use self::literals::Literals;
-use crate::dialogue::exchange;
 use crate::moment::Runs;
+use crate::reply::Satisfiability;
 use crate::symbols::Declared;
 use crate::term::Term;
 use crate::theory::Theory;
@@ -186,7 +186,7 @@ fn compare(path: &str, config: &str, count: usize, solver: &mut Solver) -> Strin
         theory.script.symbols.commands(terms.chain([&background]), &mut Declared::default());
     let options = "(set-option :smt.auto_config false) (set-option :smt.mbqi false)";
     let text = format!("(reset) {options}\n{declarations}(assert {background})\n");
-    exchange(solver, &text).expect("the solver reads the theory");
+    solver.exchange(&text).and_then(|reply| reply.nothing()).expect("the solver reads the theory");
     let mut undetermined = 0;
     for (Comparison { cause, effect, exactly }, receipt) in comparisons.iter().zip(&receipts) {
         let mut text = format!("(push) (assert {cause})\n");
@@ -194,8 +194,8 @@ fn compare(path: &str, config: &str, count: usize, solver: &mut Solver) -> Strin
             let check = "(set-option :rlimit 20000) (check-sat) (set-option :rlimit 0)";
             writeln!(text, "(push) (assert {formula}) {check} (pop)").expect("a string takes it");
         }
-        let answers = exchange(solver, &(text + "(pop)\n")).expect("the solver answers");
-        let refuted: Vec<bool> = answers.lines().map(|line| line == "unsat").collect();
+        let answers = solver.exchange(&(text + "(pop)\n")).expect("the solver answers").split();
+        let refuted = answers.map(|reply| reply.satisfiability().unwrap() == Satisfiability::Unsat);
         let Receipt { loc, message, before, .. } = receipt;
         assert!(!refuted[0], "{path} cannot receive {message:?} at {loc} in {before:?}");
         undetermined += usize::from(!refuted[1]);

@@ -5,12 +5,14 @@
 //! moment is arbitrary. The start and the moments after its steps are definitions, so a symbol that
 //! a step does not change stays the same.
 
+use std::collections::BTreeSet;
 use std::slice::from_ref;
 
 use evc_ir::{
     Action, Direction, Machine, MachineId, MessageId, StmtKind, System, Trigger, Ty, visit,
 };
 
+use crate::clients::{Difference, Differences};
 use crate::counting::proper_subsets;
 use crate::effects::{Effects, Yields};
 use crate::evaluation::{Evaluation, Process};
@@ -28,11 +30,27 @@ pub(crate) struct Theory<'a> {
     pub(crate) machine: &'a Machine,
     /// The number of declared messages. The observations of classes are numbered after them.
     declared: usize,
+    /// The messages that may come from outside.
+    pub(crate) inputs: BTreeSet<MessageId>,
+    /// The events at which an observed class may differ from one at a process.
+    pub(crate) differences: Differences,
 }
 
 impl<'a> Theory<'a> {
     pub(crate) fn new(system: &'a System, declared: usize) -> Self {
-        Self { script: Script::new(system), machine: &system[system.root], declared }
+        let messages = (0..declared as u32).map(MessageId);
+        Self {
+            script: Script::new(system),
+            machine: &system[system.root],
+            declared,
+            inputs: messages.filter(|id| system[*id].direction == Direction::Input).collect(),
+            differences: Differences::new(),
+        }
+    }
+
+    /// Whether a process can receive a message that no process has sent.
+    pub(crate) fn is_spontaneous(&self, id: MessageId) -> bool {
+        self.inputs.contains(&id) || self.script.system[id].direction == Direction::Action
     }
 
     pub(crate) fn scope(&mut self, bound: &[Variable]) -> Scope<'_, 'a> {
@@ -74,7 +92,7 @@ impl<'a> Theory<'a> {
     }
 
     fn any_moment(&mut self, start: &Moment) -> Moment {
-        let Self { script, machine, declared } = self;
+        let Self { script, machine, declared, .. } = self;
         let system = script.system;
         let variables = machine.vars.iter();
         let variables = variables
@@ -277,7 +295,19 @@ impl<'a> Theory<'a> {
         }
         for (class, ty) in self.classes().into_iter().enumerate() {
             let value = self.script.variable("value", ty);
-            let produces = sends.has(self.observation(class), &own, &value.name);
+            let mut produces = sends.has(self.observation(class), &own, &value.name);
+            match message.and_then(|id| self.differences.get(&(class, id))) {
+                None => {}
+                Some(Difference::Fewer) => {
+                    let symbol = self.script.skolem("kept", from_ref(&value), &Ty::Bool);
+                    produces = produces.and(&Term::apply(symbol, [&value.name]));
+                }
+                Some(Difference::Other(span)) => {
+                    let symbol = self.script.skolem("unknown", from_ref(&value), &Ty::Bool);
+                    self.script.symbols.unexplained(&symbol, *span);
+                    produces = Term::apply(symbol, [&value.name]);
+                }
+            }
             let observes = self.observes(class, &before.events, &value.name);
             event.push(Term::triggered(
                 from_ref(&value),
@@ -302,8 +332,10 @@ impl<'a> Theory<'a> {
     /// Whether a process can receive a message.
     fn guard(&mut self, id: MessageId, moment: &Moment, loc: &Term, body: &Term) -> Term {
         match self.script.system[id].direction {
-            Direction::Input => Term::new(true),
-            Direction::Internal | Direction::Output => moment.sent(id, loc, body),
+            _ if self.inputs.contains(&id) => Term::new(true),
+            Direction::Input | Direction::Internal | Direction::Output => {
+                moment.sent(id, loc, body)
+            }
             Direction::Action => {
                 let offer = self.machine.action(Trigger::Offer);
                 let offers = self.peek(moment, &[], loc, offer).sends;

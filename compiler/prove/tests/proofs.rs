@@ -93,10 +93,14 @@ impl Texts {
             let verdict = match own.verdict {
                 Verdict::Proved => "proved".to_owned(),
                 Verdict::Vacuous => "vacuous".to_owned(),
+                Verdict::NoStep => "no step".to_owned(),
                 Verdict::NotProved(_) | Verdict::Dependent(_) => "not proved".to_owned(),
                 Verdict::NotEvaluated(refusal) => refusal.reason,
             };
-            text += &format!("{}: {verdict}\n", own.name);
+            text += &format!("{}: {verdict}", own.name);
+            text.extend(own.assumed.iter().map(|name| format!(", assuming {name}")));
+            text.extend(own.impossible.iter().map(|name| format!(", never {name}")));
+            text.push('\n');
         }
         text.extend(assumed.iter().map(|own| format!("assumed: {own}\n")));
         text.extend(impossible.iter().map(|own| format!("never: {own}\n")));
@@ -319,13 +323,14 @@ fn each_form_of_claim_has_its_verdict() {
         wrongly: not proved
         bounded: not proved
         equal: it is about the end of a run
-        excused: vacuous
+        excused: vacuous, assuming absurd
         natural: proved
         positive: not proved
         at_nodes: proved
         answered: not proved
         caused: its conclusion needs the causal order: only `l-before` is known
         last: it says that something exists for all events
+        assumed: `absurd`
         never: never
     "#]]
     .assert_eq(&counter(claims, None).verdicts("", solver));
@@ -456,4 +461,136 @@ fn the_order_of_a_bag_is_no_difference() {
     ";
     let verdicts = counter("", Some(proof)).verdicts("", solver);
     assert!(verdicts.starts_with("undecided: not proved\nno_member: not proved\n"), "{verdicts}");
+}
+
+/// Each class lacks the value `false` at a process that receives `tell`. At a client, `Sum` has no
+/// value, so some of them have it there.
+#[test]
+fn a_state_has_no_value_at_a_client() {
+    let Some(solver) = &mut solver() else { return };
+    let mut text = String::new();
+    for class in [
+        "Both",
+        "Both || Told",
+        r"Told ? (\slf. {false})",
+        "Told ?? No",
+        r"State (\slf. false, \slf. \b. \s. true, Told)",
+        r"Both ? (\slf. {false})",
+        "Both ?? No",
+        r"(\slf. \told. \sums. {!(bag-null sums)}) O (tell'base, Sum)",
+        r"State (\slf. false, \slf. \b. \s. true, Both)",
+        "Guarded Both",
+        r"(Both ?? No) @ nodes",
+        r"OnLoc (\l. Both ?? No)",
+    ] {
+        let claims = format!(
+            r"import bag-null
+              class Told = (\slf. \n. {{true}}) o tell'base ;;
+              class No = (\slf. \n. {{false}}) o tell'base ;;
+              class Both = (\slf. \n. \s. {{true}}) o (tell'base, Sum) ;;
+              let Guarded X = X ?? No ;;
+              class Subject = {class} ;;
+              let holds = forall e : Event. forall n : Int.
+                tell'base observes n @ e => not (Subject observes false @ e) ;;
+              guarantee holds"
+        );
+        let internal = counter(&claims, None);
+        let is_proved = internal.with("internal tell", "output tell").is_proved("holds", solver);
+        let verdicts = internal.verdicts("", solver);
+        assert!(verdicts.starts_with("holds: proved"), "{class}: {verdicts}");
+        assert_eq!(verdicts.contains("internal messages go only to nodes"), !is_proved, "{class}");
+        writeln!(text, "{is_proved} {class}").unwrap();
+    }
+    expect![[r#"
+        true Both
+        true Both || Told
+        true Told ? (\slf. {false})
+        true Told ?? No
+        true State (\slf. false, \slf. \b. \s. true, Told)
+        false Both ? (\slf. {false})
+        false Both ?? No
+        false (\slf. \told. \sums. {!(bag-null sums)}) O (tell'base, Sum)
+        false State (\slf. false, \slf. \b. \s. true, Both)
+        false Guarded Both
+        false (Both ?? No) @ nodes
+        false OnLoc (\l. Both ?? No)
+    "#]]
+    .assert_eq(&text);
+}
+
+/// A false claim does not follow from a contradiction, whichever axioms or effort it takes, and
+/// whether the specification or the proof assumes it.
+#[test]
+fn a_contradiction_that_a_proof_finds_is_reported() {
+    let Some(solver) = &mut solver() else { return };
+    let claim = "let small = forall e : Event. forall n : Int. tell'base observes n @ e => n < 9 ;;
+                 guarantee small";
+    for absurdity in [
+        "forall n : Int. n >= 0",
+        "forall n : Int. forall m : Int. n + m <> limit",
+        "forall l : Loc. rank l < rank l + limit - limit",
+        "assert (bag-size {l | l in nodes, rank l > 0} > bag-size nodes)",
+        r"forall e : Event. forall n : Int. add'base observes n @ e /\ n > 0",
+        "forall e : Event. forall n : Int. add'base observes n @ e => n * 2 = 1",
+    ] {
+        let assumption =
+            format!("parameter rank : Loc -> Int let absurd = {absurdity} ;; assume absurd");
+        let in_specification = counter(&format!("{assumption} {claim}"), None);
+        for texts in [counter(claim, Some(&assumption)), in_specification] {
+            let verdict = &texts.prove("", solver).judgements[0].verdict;
+            assert!(
+                matches!(verdict, Verdict::Vacuous | Verdict::NoStep),
+                "{absurdity}: {verdict:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_step_that_an_assumption_excludes_is_named() {
+    let Some(solver) = &mut solver() else { return };
+    let claims = r"
+        input reset : Unit
+        invariant natural on s in Sum == s >= 0 ;;
+        let idle = forall e : Event. forall n : Int. add'base observes n @ e => n < n ;;
+        assume idle
+        invariant unchanged on s in Sum == s = 0 ;;
+    ";
+    expect![[r#"
+        natural: proved
+        unchanged: proved, assuming idle, never add, never tell
+        assumed: `idle`
+        never: never
+    "#]]
+    .assert_eq(&counter(claims, None).verdicts("", solver));
+}
+
+/// A lemma stands below every `assume`, and still helps the guarantees above them.
+#[test]
+fn an_assumption_restricts_only_the_guarantees_below_it() {
+    let Some(solver) = &mut solver() else { return };
+    let claims = r"
+        let told (is : Int -> Bool) =
+          forall e : Event. forall n : Int. tell'base observes n @ e => assert (is n) ;;
+        let not_one = told (\n. n <> 1) ;;
+        let early = told (\n. n = 0) ;;
+        guarantee not_one early
+        let idle = forall e : Event. forall n : Int. add'base observes n @ e => n <= 0 ;;
+        assume idle
+        let late = early ;;
+        guarantee late
+    ";
+    let proof = "let gap = forall l : Loc. assert (value-at Sum l = 0 or value-at Sum l > 1) ;;
+                 let zero = forall l : Loc. assert (value-at Sum l = 0) ;;
+                 guarantee gap zero";
+    expect![[r#"
+        gap: proved, assuming idle
+        zero: proved, assuming idle
+        not_one: proved
+        early: not proved
+        late: proved, assuming idle
+        assumed: `idle`
+        never: never
+    "#]]
+    .assert_eq(&counter(claims, Some(proof)).with("if n > 0", "if n > 1").verdicts("", solver));
 }

@@ -1,19 +1,27 @@
 //! `evc prove`: proves properties for any number of processes.
 
-use std::io::ErrorKind;
+use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
+use std::time::Instant;
 
 use evc_driver::{Analysis, Disk, Loader, Memory};
-use evc_prove::{Findings, Program, ProveError, Sameness, Solver, Task, Verdict};
+use evc_prove::{Assumption, Findings, Program, ProveError, Sameness, Solver, Task, Verdict};
 
 use super::verify;
+use crate::answer::Answer;
 use crate::deployment::{analyse, lower};
 use crate::discovery;
 use crate::failure::{Failure, Outcome, environment, input, write};
 use crate::output::{Output, print};
 
+mod breach;
 mod chart;
+mod deadline;
 mod report;
+mod trial;
+
+use deadline::Deadline;
+use trial::{Subject, Trial};
 
 /// The hint for a solver that is missing, or too old.
 const INSTALL: &str = "install a recent z3 with `pip install z3-solver`, and put it on the PATH";
@@ -30,71 +38,111 @@ pub struct Arguments {
     /// Only check that the compiled automaton does what the classes define
     #[arg(long, conflicts_with_all = ["check", "config"])]
     same: bool,
-    /// The configuration in which to look for a run that violates what is not proved [default: the
-    /// one beside the specification]
+    /// The configuration in which to look for a run that violates a claim, proved or not [default:
+    /// the one beside the specification]
     #[arg(long, short, value_name = "CONFIG")]
     config: Option<PathBuf>,
+    /// Give up after this many seconds [default: when the solver needs much too long for one
+    /// question]
+    #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
+    time: Option<u64>,
+}
+
+/// Why a proof has no verdicts.
+enum Stop {
+    /// The solver was ended, because it did not answer in time.
+    Late(io::Error),
+    Failed(Failure),
+}
+
+impl From<Failure> for Stop {
+    fn from(failure: Failure) -> Self {
+        Self::Failed(failure)
+    }
 }
 
 /// Compares the automaton with the classes, tries to prove the claims, and prints the verdicts.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
-    let Arguments { file, check, same, config } = arguments;
+    let deadline = arguments.time.map(Deadline::after).transpose()?;
+    let answer = answer(arguments, deadline.as_ref().and_then(|deadline| deadline.end), output);
+    let limit = deadline.map(|deadline| deadline.reason.clone());
+    let answer = match answer {
+        Ok(answer) => answer,
+        Err(Stop::Failed(failure)) => return Err(failure),
+        Err(Stop::Late(error)) => report::given_up(
+            &limit.unwrap_or_else(|| format!("{error}; `--time` gives it longer")),
+        )?,
+    };
+    answer.outcome()
+}
+
+fn answer(arguments: &Arguments, end: Option<Instant>, output: &Output) -> Result<Answer, Stop> {
+    let Arguments { file, check, same, config, .. } = arguments;
     let file = &discovery::specification(Path::new(file))?.display().to_string();
-    let analysis = analyse(file, output)?;
-    let system = lower(&analysis, output)?;
-    let solver = &mut start()?;
-    let sameness = evc_prove::same(&analysis.hir, &system, &system.file, solver)
-        .map_err(|error| failure(error, &analysis, output))?;
-    print(&report::sameness(&sameness, &analysis.sources))?;
-    match sameness {
-        Sameness::Differs(_) => return Err(Failure::Reported),
-        Sameness::Equal if *same => return Ok(()),
-        _ if *same => return Err(Failure::Incomplete),
-        _ => {}
+    let analysis = &analyse(file, output)?;
+    let system = lower(analysis, output)?;
+    let mut solver = start(end)?;
+    let sameness = evc_prove::same(&analysis.hir, &system, &system.file, &mut solver)
+        .map_err(|error| stop(error, analysis, output))?;
+    let compiled = report::sameness(&sameness, &analysis.sources)?;
+    if *same || compiled == Answer::No {
+        return Ok(compiled);
     }
 
     let path = Path::new(file).with_extension("proof").display().to_string();
     let mut proof = match Disk.load(&path) {
         Ok(text) => Some(with_proof(file, &path, &text, output)?),
         Err(error) if error.is_not_found() => None,
-        Err(error) => return Err(environment(error)),
+        Err(error) => return Err(environment(error).into()),
     };
-    let mut findings = prove(&analysis, proof.as_ref(), check, solver, output)?;
+    let mut findings = prove(analysis, proof.as_ref(), check, &mut solver, output)?;
     if proof.is_none()
-        && let Some(text) = learn(&analysis, file, &path, &findings, solver, output)?
+        && let Some(text) = learn(analysis, file, &path, &findings, &mut solver, output)?
     {
         write(Path::new(&path), &text)?;
         print(&format!("learned lemmas: written to `{path}`\n"))?;
         proof = Some(with_proof(file, &path, &text, output)?);
-        findings = prove(&analysis, proof.as_ref(), check, solver, output)?;
+        findings = prove(analysis, proof.as_ref(), check, &mut solver, output)?;
     }
-    print(&report::verdicts(&findings, &proof.as_ref().unwrap_or(&analysis).sources, &path))?;
+    drop(solver);
+    if !matches!(sameness, Sameness::Equal) {
+        findings.assumed.push(Assumption::CompiledAsDefined);
+    }
+
+    let subject = Subject { analysis, proof: proof.as_ref(), findings: &findings };
+    let trial = Trial::of(subject, Path::new(file), config.as_deref(), output)?;
+    let sources = &proof.as_ref().unwrap_or(analysis).sources;
+    print(&report::verdicts(&findings, &trial, sources, &path))?;
+    if let Trial::Searched(searched) = &trial
+        && searched.refutation.is_some()
+    {
+        return Ok(searched.brief.print(output)?.max(Answer::Unknown));
+    }
 
     let unproved = unproved(&findings);
-    if !unproved.is_empty() {
-        let found = discovery::usual(Path::new(file), config.as_deref());
-        // Without a configuration there is no run to look for.
-        if let Ok(pair) = found {
-            verify::look_for_violation(analysis.clone(), &pair.configuration, &unproved, output)?;
-        }
+    // Without a configuration there is no run to look for.
+    if !unproved.is_empty()
+        && let Ok(pair) = discovery::usual(Path::new(file), config.as_deref())
+    {
+        verify::look_for_violation(analysis.clone(), &pair.configuration, &unproved, output)?;
     }
-    report::conclusion(&findings)
+    Ok(report::conclusion(&findings)?)
 }
 
 /// The first solver on the PATH.
-fn start() -> Outcome<Solver> {
+fn start(end: Option<Instant>) -> Result<Solver, Stop> {
     for program in Program::ALL {
-        match Solver::start(program) {
+        match Solver::start_until(program, end) {
             Ok(solver) => return Ok(solver),
             Err(error) if error.kind() == ErrorKind::NotFound => {}
+            Err(error) if error.kind() == ErrorKind::TimedOut => return Err(Stop::Late(error)),
             Err(error) => {
-                return Err(
-                    environment(format!("cannot run `{}`: {error}", program.name())).help(INSTALL)
-                );
+                let reason = format!("cannot run `{}`: {error}", program.name());
+                return Err(environment(reason).help(INSTALL).into());
             }
         }
     }
-    Err(environment("no SMT solver is on the PATH: expected `z3` or `cvc5`").help(INSTALL))
+    Err(environment("no SMT solver is on the PATH: expected `z3` or `cvc5`").help(INSTALL).into())
 }
 
 /// Analyses a specification with the text of its proof, and prints the errors.
@@ -112,12 +160,12 @@ fn prove(
     selected: &[String],
     solver: &mut Solver,
     output: &Output,
-) -> Outcome<Findings> {
+) -> Result<Findings, Stop> {
     let analysis = with_proof.unwrap_or(plain);
     let Analysis { hir, sources, file, .. } = analysis;
     let proof = with_proof.and_then(|analysis| analysis.included.last().copied());
     let task = Task { hir, sources, file: *file, proof, selected };
-    evc_prove::prove(&task, solver).map_err(|error| failure(error, analysis, output))
+    evc_prove::prove(&task, solver).map_err(|error| stop(error, analysis, output))
 }
 
 /// Searches for the text of a proof for some of the claims that are not proved.
@@ -128,7 +176,7 @@ fn learn(
     findings: &Findings,
     solver: &mut Solver,
     output: &Output,
-) -> Outcome<Option<String>> {
+) -> Result<Option<String>, Stop> {
     let unproved = unproved(findings);
     if unproved.is_empty() {
         return Ok(None);
@@ -142,7 +190,7 @@ fn learn(
     let analyse = |text: &str| {
         evc_driver::analyse_with_proof(&texts, file, path, text).expect("the text is in memory")
     };
-    evc_prove::learn(&unproved, &analyse, solver).map_err(|error| failure(error, analysis, output))
+    evc_prove::learn(&unproved, &analyse, solver).map_err(|error| stop(error, analysis, output))
 }
 
 /// The names of the claims of the specification whose induction has failed.
@@ -153,8 +201,11 @@ fn unproved(findings: &Findings) -> Vec<String> {
     failed.map(|claim| claim.name.clone()).collect()
 }
 
-fn failure(error: ProveError, analysis: &Analysis, output: &Output) -> Failure {
-    match error {
+fn stop(error: ProveError, analysis: &Analysis, output: &Output) -> Stop {
+    Stop::Failed(match error {
+        ProveError::Solver(error) if error.kind() == ErrorKind::TimedOut => {
+            return Stop::Late(error);
+        }
         ProveError::NotLowered(found) => match output.report(&analysis.sources, &found) {
             Err(failure) => failure,
             Ok(()) => input("the specification cannot be lowered"),
@@ -169,5 +220,5 @@ fn failure(error: ProveError, analysis: &Analysis, output: &Output) -> Failure {
         ProveError::Solver(error) => {
             environment(format!("the solver has failed: {error}")).help(INSTALL)
         }
-    }
+    })
 }

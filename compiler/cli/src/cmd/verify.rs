@@ -22,6 +22,7 @@ use crate::overwrite::Inputs;
 use crate::part::Part;
 
 mod agreement;
+mod brief;
 mod claims;
 #[cfg(test)]
 mod comparison;
@@ -41,6 +42,7 @@ mod tally;
 mod tests;
 mod upgrade;
 
+pub use brief::Brief;
 use limits::Forced;
 use output::Files;
 use progress::Watch;
@@ -309,11 +311,16 @@ pub fn look_for_violation(
     let byzantine = Some(Byzantine::Any(0));
     let settings = Settings { states_max: Some(FEW_STATES), byzantine, ..Settings::default() };
     let scope = settings.resolve(deploy(analysis, config, output)?, resources(None, None))?;
-    claims::look_for_violation(&scope, names, output)
+    let brief =
+        Brief::search(scope, |reference, claim| names.contains(&reference.name(claim)), output)?;
+    match brief.findings.found.as_ref().is_some_and(|found| found.claim.is_some()) {
+        true => brief.print(output)?.outcome(),
+        false => Ok(()),
+    }
 }
 
 /// The resources of this machine. Without a number of threads, there is one for each core.
-fn resources(threads: Option<NonZeroUsize>, disk: Option<Arc<dyn Disk>>) -> Resources {
+pub fn resources(threads: Option<NonZeroUsize>, disk: Option<Arc<dyn Disk>>) -> Resources {
     let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
     Resources {
         threads: threads.unwrap_or_else(cores).get(),

@@ -13,6 +13,7 @@ use std::thread;
 use expect_test::expect_file;
 
 use crate::command::{Ended, end_of, evc, folder, root};
+use crate::solver::has_solver;
 
 const PROMPT: &str = "$ evc ";
 
@@ -50,6 +51,9 @@ fn replay(case: &Path) {
     }
     let path = case.join("session.txt");
     let expected = fs::read_to_string(&path).expect("a case has a session");
+    if expected.contains("$ evc prove ") && !has_solver() {
+        return;
+    }
     let mut session = String::new();
     for line in expected.lines() {
         if let Some(command) = line.strip_prefix(PROMPT) {

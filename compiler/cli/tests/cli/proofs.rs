@@ -10,6 +10,9 @@ use crate::solver::has_solver;
 
 #[path = "proofs/mistakes.rs"]
 mod mistakes;
+#[cfg(unix)]
+#[path = "proofs/solvers.rs"]
+mod solvers;
 
 /// A copy of a specification of the repository, with its configuration and its proof.
 struct Files {
@@ -74,7 +77,9 @@ fn a_proof_names_its_lemmas_and_assumptions() {
         guarantee election_safety: proved
         links: all may delay, reorder, lose and duplicate messages; only inputs come from outside
         nodes: each may stop; none lies, or restarts without its state
+        faults: not excluded; a step that faults, as by an overflow, has no effect
         assumed: that no parameter lists a location twice
+        search: a short one with `p.toml` finds no violation of a proved claim
         proved, for any number of processes
     "#]]
     .assert_eq(&files.text("prove p.evml --check election_safety", 0));
@@ -88,7 +93,9 @@ fn a_proof_names_its_lemmas_and_assumptions() {
         guarantee leaders_lead: not evaluated: p.evml:168:27: its conclusion needs the causal order: only `l-before` is known
         links: all may delay, reorder, lose and duplicate messages; only inputs come from outside
         nodes: each may stop; none lies, or restarts without its state
+        faults: not excluded; a step that faults, as by an overflow, has no effect
         assumed: that no parameter lists a location twice
+        search: a short one with `p.toml` finds no violation of a proved claim
         not proved: 1 of 2 claims
     "#]].assert_eq(&files.text("prove p.evml --check leaders_lead --check asked", 3));
 }

@@ -1,6 +1,6 @@
 //! The formulas that claims become.
 
-use evc_hir::LocalId;
+use evc_hir::{Expr, LocalId};
 
 /// A statement about the events so far.
 #[derive(Clone, Debug)]
@@ -39,9 +39,23 @@ pub(crate) enum Atom {
 #[derive(Clone, Debug)]
 pub(crate) struct Claim {
     pub(crate) variables: Vec<LocalId>,
-    pub(crate) matrix: Formula,
+    pub(crate) body: Formula,
     /// The negation of its assumptions.
     pub(crate) excuse: Formula,
+    /// Those of its assumptions that can be stated.
+    pub(crate) assumed: Vec<Expr>,
+}
+
+impl Claim {
+    /// The formula that an assumption is false, or the body holds.
+    pub(crate) fn matrix(&self) -> Formula {
+        Formula::Any(vec![self.excuse.clone(), self.body.clone()])
+    }
+
+    /// The same claim without assumptions.
+    pub(crate) fn unconditional(&self) -> Self {
+        Self { excuse: Formula::Any(Vec::new()), assumed: Vec::new(), ..self.clone() }
+    }
 }
 
 /// The conjunction or disjunction of some formulas.

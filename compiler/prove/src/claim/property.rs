@@ -19,12 +19,12 @@ struct Clause {
 }
 
 impl Translation {
-    /// The claim of a property.
-    pub(crate) fn property(&mut self, property: &Property) -> Built<Claim> {
+    /// The claim of a property under some assumptions.
+    pub(crate) fn property(&mut self, property: &Property, assumed: &[Expr]) -> Built<Claim> {
         if property.kind == PropertyKind::Convergence {
             return refuse(property.span, "it is about the end of a run");
         }
-        self.claim(&property.assumptions, |this| {
+        self.claim(assumed, |this| {
             let mut clause = this.hypotheses(property)?;
             this.universals.extend(clause.variables);
             clause.parts.push(this.proposition(&property.body, true, &clause.scope)?);

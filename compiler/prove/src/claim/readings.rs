@@ -3,6 +3,7 @@
 //! Each becomes a parameter that is a function, so that it is lowered like any other and may stand
 //! inside comprehensions and helper functions.
 
+use evc_hir::semantics::parameters;
 use evc_hir::ty::{Con, View};
 use evc_hir::{Expr, ExprKind, Param, ParamId};
 use smol_str::{SmolStr, format_smolstr};
@@ -108,6 +109,24 @@ impl Translation {
             return refuse(span, "`was-sent` needs the class of a message, such as `vote'base`");
         }
         Ok(Reading::Moment { relation, class, span })
+    }
+
+    /// Whether an expression uses none of the words of proofs, once they are replaced.
+    pub(crate) fn is_about_runs(&self, expr: &Expr) -> bool {
+        let reading = |id: &ParamId| self.readings.get(&self.hir[*id].name);
+        let used = parameters(&self.hir, [expr]);
+        used.iter().filter_map(reading).all(|reading| matches!(reading, Reading::Decider))
+    }
+
+    /// Whether a parameter stands for a word that holds only of values that have occurred.
+    pub(super) fn is_relation(&self, id: ParamId) -> bool {
+        match self.readings.get(&self.hir[id].name) {
+            Some(Reading::Moment { relation, .. }) => *relation != Relation::Value,
+            Some(Reading::Instance { aspect, .. }) => {
+                !matches!(aspect, InstanceAspect::Variable(_))
+            }
+            Some(Reading::Decider) | None => false,
+        }
     }
 
     /// Replaces an expression by a new parameter.

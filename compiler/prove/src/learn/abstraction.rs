@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io;
 use std::ops::Range;
 
-use evc_ir::{Direction, Ty};
+use evc_ir::Ty;
 
 use super::cube::{Cube, Literal};
 use super::predicates::{Kind, Predicate};
@@ -120,9 +120,9 @@ impl Abstraction {
         claims: &[String],
         solver: &mut Solver,
     ) -> io::Result<Option<Self>> {
-        let Problem { translation, system, goals, .. } = problem;
+        let Problem { system, goals, .. } = problem;
         let vocabulary = problem.vocabulary();
-        let theory = &mut Theory::new(system, translation.hir.messages.len());
+        let theory = &mut problem.theory();
         vocabulary.interpret(theory, None);
         let runs = &theory.runs();
         if check_states(problem, runs).is_err() {
@@ -148,7 +148,7 @@ impl Abstraction {
             // sooner.
             if let Ok(claim) = &goal.claim {
                 // The variables of a claim are numbered in the order of the text.
-                let mut claim = claim.clone();
+                let mut claim = claim.unconditional();
                 claim.variables.sort();
                 let candidate = stated(&mut generator, &claim);
                 this.add_predicate(generator.theory, predicate, candidate);
@@ -167,9 +167,7 @@ impl Abstraction {
             }
             this.transitions.push(Transition {
                 message: step.message.map(|id| id.index()),
-                is_spontaneous: step.message.is_none_or(|id| {
-                    matches!(system[id].direction, Direction::Input | Direction::Action)
-                }),
+                is_spontaneous: step.message.is_none_or(|id| theory.is_spontaneous(id)),
                 guard: step.guard.and(assumed),
                 event: step.event.clone(),
                 elements,

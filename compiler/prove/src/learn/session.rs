@@ -6,9 +6,9 @@
 use std::collections::BTreeSet;
 use std::io;
 
-use crate::dialogue::exchange;
 use crate::process::Solver;
-use crate::term::{Term, words};
+use crate::reply::{Printed, Satisfiability};
+use crate::term::Term;
 
 /// The maximum work for one question, in the units of z3.
 const QUESTION_WORK_MAX: u64 = 2_000_000;
@@ -56,8 +56,8 @@ impl<'s> Session<'s> {
         let maps = if is_extensional { WITH_EXTENSIONALITY } else { WITHOUT_EXTENSIONALITY };
         let commands =
             format!("{OPTIONS}{maps}(set-logic ALL)\n(push 1)\n{theory}(get-info :rlimit)\n");
-        let answer = exchange(solver, &commands)?;
-        Ok(Self { solver, counted: counted(&answer)?, work: 0 })
+        let counted = solver.exchange(&commands)?.work()?;
+        Ok(Self { solver, counted, work: 0 })
     }
 
     /// Leaves the solver as other questions expect it.
@@ -67,7 +67,7 @@ impl<'s> Session<'s> {
 
     /// Sends commands without an answer.
     pub(super) fn tell(&mut self, commands: &str) -> io::Result<()> {
-        exchange(self.solver, commands).map(drop)
+        self.solver.exchange(commands)?.nothing()
     }
 
     /// Asks whether the facts of some commands contradict the switches with some numbers. The
@@ -85,41 +85,40 @@ impl<'s> Session<'s> {
             text += &format!("(declare-const shown{at} Bool)(assert (= shown{at} {term}))\n");
             names += &format!(" shown{at}");
         }
-        let switches: String = switches.iter().map(|number| format!(" switch{number}")).collect();
+        let assumed: String = switches.iter().map(|number| format!(" switch{number}")).collect();
         text += &format!(
-            "(set-option :rlimit {QUESTION_WORK_MAX})\n(check-sat-assuming ({switches}))\n\
+            "(set-option :rlimit {QUESTION_WORK_MAX})\n(check-sat-assuming ({assumed}))\n\
              (set-option :rlimit 0)\n(get-info :rlimit)\n"
         );
-        let answer = exchange(self.solver, &text)?;
-        let spent = counted(&answer)? - self.counted;
+        let [result, work] = self.solver.solve(&text, QUESTION_WORK_MAX)?.split();
+        let result = result.satisfiability()?;
+        let spent = work.work()?.checked_sub(self.counted);
+        let spent = spent.ok_or_else(|| work.unexpected("a count that grows"))?;
         self.counted += spent;
         self.work += spent + QUESTION_WORK;
-        match answer.lines().next() {
-            Some("unsat") => {
-                let core = exchange(self.solver, "(get-unsat-core)\n(pop 1)\n")?.replace('\n', " ");
-                let numbers =
-                    words(&core).filter_map(|word| word.strip_prefix("switch")?.parse().ok());
-                Ok(Answer::Refuted(numbers.collect()))
-            }
-            Some("sat" | "unknown") if shown.is_empty() => {
-                self.tell("(pop 1)\n").map(|()| Answer::Model(Vec::new()))
-            }
-            Some("sat" | "unknown") => {
-                // A solver that has reached its limit has no model, and answers with an error.
-                let values = self
-                    .solver
-                    .exchange(&format!("(get-value ({names}))\n(pop 1)\n"))?
-                    .replace('\n', " ");
-                let truths: Vec<bool> =
-                    words(&values).filter_map(|word| word.parse().ok()).collect();
-                Ok(if truths.len() == shown.len() {
-                    Answer::Model(truths)
-                } else {
-                    Answer::Unknown
-                })
-            }
-            _ => Err(io::Error::other(format!("it answers `{answer}`"))),
+        if result == Satisfiability::Unsat {
+            let reply = self.solver.exchange("(get-unsat-core)\n(pop 1)\n")?;
+            return Ok(Answer::Refuted(reply.core("switch", |number| switches.contains(&number))?));
         }
+        if shown.is_empty() {
+            return self.tell("(pop 1)\n").map(|()| Answer::Model(Vec::new()));
+        }
+        let reply = self.solver.exchange(&format!("(get-value ({names}))\n(pop 1)\n"))?;
+        // A solver that has reached its limit has no model.
+        if result == Satisfiability::Unknown && reply.is_error() {
+            return Ok(Answer::Unknown);
+        }
+        let mut truths = Vec::new();
+        for value in reply.values(shown.len())? {
+            match value {
+                Printed::Atom(word) => {
+                    truths.push(word.parse().map_err(|_| reply.unexpected("truth values"))?);
+                }
+                // z3 answers with a formula if it cannot evaluate a quantifier.
+                Printed::List(_) => return Ok(Answer::Unknown),
+            }
+        }
+        Ok(Answer::Model(truths))
     }
 }
 
@@ -131,10 +130,4 @@ pub(super) fn assertion(formula: &Term) -> String {
 /// The commands for a switch: a formula that only holds for the questions that name its number.
 pub(super) fn switch(number: usize, formula: &Term) -> String {
     format!("(declare-const switch{number} Bool)(assert (=> switch{number} {formula}))\n")
-}
-
-/// The work that z3 has counted, from an answer that ends with it.
-fn counted(answer: &str) -> io::Result<u64> {
-    let number = words(answer.trim()).last().and_then(|word| word.parse().ok());
-    number.ok_or_else(|| io::Error::other(format!("it does not count its work: `{answer}`")))
 }

@@ -37,6 +37,11 @@ impl Infer {
             }
             None => self.add_message(item, direction, fair, name, header, ty),
         };
+        if let Some(message) = self.hir.messages.get_mut(id.0 as usize)
+            && direction == Direction::Input
+        {
+            message.input_of.push(self.unit.include);
+        }
         if let Some(first) = self.unit.message_place(&name.text)
             && sound == self.diagnostics.len()
         {
@@ -86,6 +91,7 @@ impl Infer {
         self.hir.messages.push(Message {
             name: name.text.clone(),
             direction,
+            input_of: Vec::new(),
             header,
             fair,
             ty,

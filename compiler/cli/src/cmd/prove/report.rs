@@ -2,89 +2,218 @@
 
 use evc_base::{SourceMap, Span, listed};
 use evc_chart::Palette;
-use evc_prove::{Counterexample, Findings, Judgement, Refusal, Sameness, Verdict};
+use evc_prove::{Assumption, Counterexample, Findings, Judgement, Refusal, Sameness, Verdict};
+use evc_verify::Status;
 
+use super::breach::Breach;
 use super::chart::chart;
-use crate::failure::{Failure, Outcome};
+use super::trial::{Refutation, Searched, Trial};
+use crate::answer::Answer;
+use crate::failure::Outcome;
 use crate::output::print;
 use crate::terminal;
 
 /// The maximum number of unknown values whose places are listed.
 const UNKNOWN_MAX: usize = 3;
 
-/// The line on whether the automaton does what the classes define.
-pub fn sameness(sameness: &Sameness, sources: &SourceMap) -> String {
-    let palette = terminal::output_palette();
-    let (style, text) = match sameness {
-        Sameness::Equal => (palette.good, "proved".to_owned()),
+/// The runs that every proof is about.
+const ENVIRONMENT: &str = "\
+    links: all may delay, reorder, lose and duplicate messages; only inputs come from outside\n\
+    nodes: each may stop; none lies, or restarts without its state\n\
+    faults: not excluded; a step that faults, as by an overflow, has no effect\n";
+
+/// Prints whether the automaton does what the classes define.
+pub fn sameness(sameness: &Sameness, sources: &SourceMap) -> Outcome<Answer> {
+    let (answer, text) = match sameness {
+        Sameness::Equal => (Answer::Yes, "proved".to_owned()),
         Sameness::Differs(mismatch) => {
             let place = place(mismatch.span, sources);
             (
-                palette.bad,
+                Answer::No,
                 format!("violated: {place}: they differ in {mismatch}; please report that"),
             )
         }
         Sameness::Undecided(mismatch) => {
             let place = place(mismatch.span, sources);
-            (palette.unsure, format!("not proved: {place}: the solver cannot compare {mismatch}"))
+            (Answer::Unknown, format!("not proved: {place}: the solver cannot compare {mismatch}"))
         }
-        Sameness::NotChecked(refusal) => (palette.unsure, refused(refusal, sources)),
+        Sameness::NotChecked(refusal) => (Answer::Unknown, refused(refusal, sources)),
     };
-    format!("compiled as defined: {}\n", Palette::led(style, &text))
+    print(&format!("compiled as defined: {}\n", styled(answer, &text)))?;
+    Ok(answer)
 }
 
 /// The verdicts, and the conditions under which they hold. `proof` is the file for invariants.
-pub fn verdicts(findings: &Findings, sources: &SourceMap, proof: &str) -> String {
+pub fn verdicts(findings: &Findings, trial: &Trial, sources: &SourceMap, proof: &str) -> String {
     let Findings { judgements, assumed, impossible } = findings;
-    let mut text: String =
-        judgements.iter().map(|judgement| verdict(judgement, sources, proof)).collect();
-    if !judgements.iter().any(is_proved) {
+    let mut text = String::new();
+    for (index, judgement) in judgements.iter().enumerate() {
+        let (answer, words) = withdrawn(judgements, index, trial)
+            .unwrap_or_else(|| (answer(&judgement.verdict), verdict(judgement, sources, proof)));
+        let kind = if judgement.is_lemma { "lemma" } else { judgement.kind };
+        text += &format!("{kind} {}: {}\n", judgement.name, styled(answer, &words));
+    }
+    let is_inductive = |judgement: &Judgement| {
+        matches!(judgement.verdict, Verdict::Proved | Verdict::Vacuous | Verdict::NoStep)
+    };
+    if !judgements.iter().any(is_inductive) {
         return text;
     }
-    text += "links: all may delay, reorder, lose and duplicate messages; only inputs come from outside\n\
-             nodes: each may stop; none lies, or restarts without its state\n";
+    text += ENVIRONMENT;
     if !assumed.is_empty() {
-        text += &format!("assumed: {}\n", assumed.join("; "));
+        text += &format!("assumed: {}\n", described(assumed));
     }
     if !impossible.is_empty() {
         text += &format!("never happens: {}\n", listed(impossible));
     }
+    for judgement in judgements.iter().filter(|judgement| !judgement.impossible.is_empty()) {
+        let line =
+            format!("never happens: {}{}\n", listed(&judgement.impossible), assuming(judgement));
+        if !text.contains(&line) {
+            text += &line;
+        }
+    }
+    if judgements.iter().any(|judgement| answer(&judgement.verdict) == Answer::Yes) {
+        text += &search(trial, judgements);
+    }
     text
 }
 
-/// Prints the last line, and returns the status.
-pub fn conclusion(findings: &Findings) -> Outcome {
-    let palette = terminal::output_palette();
-    let count = findings.judgements.len();
-    let open = findings.judgements.iter().filter(|judgement| !is_proved(judgement)).count();
-    let text = match (count, open) {
+/// Prints the last line, and returns the answer.
+pub fn conclusion(findings: &Findings) -> Outcome<Answer> {
+    let answers = findings.judgements.iter().map(|judgement| answer(&judgement.verdict));
+    let open = answers.clone().filter(|answer| *answer != Answer::Yes).count();
+    let text = match (answers.len(), open) {
         (0, _) => "not proved: the specification claims nothing; add a `guarantee`\n".to_owned(),
-        (_, 0) => {
-            return print(&Palette::led(palette.good, "proved, for any number of processes\n"));
-        }
+        (_, 0) => "proved, for any number of processes\n".to_owned(),
         (1, _) => "not proved\n".to_owned(),
-        _ => format!("not proved: {open} of {count} claims\n"),
+        (count, _) => format!("not proved: {open} of {count} claims\n"),
     };
-    print(&Palette::led(palette.unsure, &text))?;
-    Err(Failure::Incomplete)
+    let worst = answers.max().unwrap_or(Answer::Unknown);
+    print(&styled(worst, &text))?;
+    Ok(worst)
 }
 
-fn is_proved(judgement: &Judgement) -> bool {
-    matches!(judgement.verdict, Verdict::Proved)
+/// Prints the last line of a proof that has ended early, and returns the answer.
+pub fn given_up(reason: &str) -> Outcome<Answer> {
+    print(&styled(Answer::Unknown, &format!("not proved: {reason}\n")))?;
+    Ok(Answer::Unknown)
+}
+
+fn answer(verdict: &Verdict) -> Answer {
+    match verdict {
+        Verdict::Proved => Answer::Yes,
+        Verdict::NotProved(_)
+        | Verdict::Dependent(_)
+        | Verdict::Vacuous
+        | Verdict::NoStep
+        | Verdict::NotEvaluated(_) => Answer::Unknown,
+    }
+}
+
+fn styled(answer: Answer, text: &str) -> String {
+    Palette::led(answer.style(&terminal::output_palette()), text)
 }
 
 fn verdict(judgement: &Judgement, sources: &SourceMap, proof: &str) -> String {
-    let Judgement { kind, name, is_lemma, verdict } = judgement;
-    let palette = terminal::output_palette();
-    let text = match verdict {
-        Verdict::Proved => "proved".to_owned(),
-        Verdict::Vacuous => "vacuous: the assumptions contradict each other".to_owned(),
+    let assuming = assuming(judgement);
+    match &judgement.verdict {
+        Verdict::Proved => format!("proved{assuming}"),
+        Verdict::Vacuous if judgement.assumed.is_empty() => {
+            "vacuous: the assumptions contradict each other".to_owned()
+        }
+        Verdict::Vacuous => {
+            format!(
+                "vacuous: the assumptions contradict each other, with {}",
+                listed(&judgement.assumed)
+            )
+        }
+        Verdict::NoStep => format!("vacuous: no message can be received{assuming}"),
         Verdict::Dependent(lemma) => format!("not proved: it may need `{lemma}`"),
         Verdict::NotProved(reason) => format!("not proved: {}", failure(reason, sources, proof)),
         Verdict::NotEvaluated(refusal) => refused(refusal, sources),
+    }
+}
+
+/// The words that name each `assume` of a verdict.
+fn assuming(judgement: &Judgement) -> String {
+    match &judgement.assumed[..] {
+        [] => String::new(),
+        names => format!(", assuming {}", listed(names)),
+    }
+}
+
+fn described(assumptions: &[Assumption]) -> String {
+    assumptions.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
+}
+
+/// The verdict on the proved claim with an index, if a trial takes its proof back.
+fn withdrawn(judgements: &[Judgement], index: usize, trial: &Trial) -> Option<(Answer, String)> {
+    let (Verdict::Proved, Trial::Searched(searched)) = (&judgements.get(index)?.verdict, trial)
+    else {
+        return None;
     };
-    let style = if is_proved(judgement) { palette.good } else { palette.unsure };
-    format!("{} {name}: {}\n", if *is_lemma { "lemma" } else { kind }, Palette::led(style, &text))
+    let Refutation::Run { claim, breach } = searched.refutation.as_ref()? else {
+        return Some((Answer::Unknown, "not proved: the search finds a miscompilation".to_owned()));
+    };
+    match breach {
+        _ if index == *claim => Some((Answer::No, format!("violated: {}", explanation(breach)))),
+        _ if searched.statuses.get(&index) == Some(&Status::Violated) => {
+            Some((Answer::No, "violated".to_owned()))
+        }
+        Breach::Certain(_) => None,
+        Breach::Possible(_) | Breach::Absent => {
+            let violated = &judgements.get(*claim).expect("the trial has found it there").name;
+            Some((Answer::Unknown, format!("not proved: it shares its proof with `{violated}`")))
+        }
+    }
+}
+
+/// The reason why a run violates a claim that has a proof.
+fn explanation(breach: &Breach) -> String {
+    match breach {
+        Breach::Certain(broken) => {
+            format!("the run below breaks what the proof assumes: {}", described(broken))
+        }
+        Breach::Possible(unknown) => format!(
+            "the run below may break what the proof assumes: {}\n  \
+             note: evc cannot evaluate that on a run; if the run meets it, please report that",
+            described(unknown)
+        ),
+        Breach::Absent => {
+            "the run below meets all that the proof assumes, so evc is wrong: please report that"
+                .to_owned()
+        }
+    }
+}
+
+/// The line on the search of a trial.
+fn search(trial: &Trial, judgements: &[Judgement]) -> String {
+    let searched = match trial {
+        Trial::Skipped(reason) => return format!("search: none, because {reason}\n"),
+        Trial::Searched(searched) => searched,
+    };
+    let Searched { config, excluded, statuses, refutation, .. } = &**searched;
+    let result = match refutation {
+        None => "no violation of a proved claim",
+        Some(Refutation::Run { .. }) => "a violation",
+        Some(Refutation::Miscompiled) => "a miscompilation",
+    };
+    let mut text = format!("search: a short one with `{}` finds {result}", config.display());
+    if !excluded.is_empty() {
+        text += &format!("; like the proof, it leaves out {}", excluded.join(", "));
+    }
+    let mut add = |words: &str, is_wanted: fn(&Status) -> bool| {
+        let wanted = statuses.iter().filter(|(_, status)| is_wanted(status));
+        let names: Vec<&str> =
+            wanted.filter_map(|(index, _)| Some(&*judgements.get(*index)?.name)).collect();
+        if !names.is_empty() {
+            text += &format!("; {words}: {}", listed(&names));
+        }
+    };
+    add("not evaluated there", |status| matches!(status, Status::NotEvaluated(_)));
+    add("vacuous there", |status| matches!(status, Status::Vacuous(_) | Status::Unsupposed(_)));
+    text + "\n"
 }
 
 /// The step at which an induction fails, and what to try.

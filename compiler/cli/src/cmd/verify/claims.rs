@@ -9,7 +9,7 @@ use evc_verify::{Engines, Findings, Scope, Unhandled, VerifyError};
 
 use super::covered::all_liars;
 use super::explore::explore;
-use super::output::{Files, Printer};
+use super::output::Printer;
 use super::progress::Watch;
 use super::tally::Tally;
 use super::upgrade::Versions;
@@ -89,25 +89,6 @@ fn verify_case(
         explore(&printer, &program, &findings, port)?;
     }
     Ok(answer)
-}
-
-/// Searches for violations of the claims with some names if no node lies, and prints the results
-/// only if it finds one.
-pub fn look_for_violation(scope: &Scope, names: &[String], output: &Output) -> Outcome {
-    let reference = &reference(&scope.deployment)?;
-    let mut claims = reference.claims();
-    claims.retain(|claim| names.iter().any(|name| *name == reference.name(*claim)));
-    let watch = &Watch::new(&scope.bounds, false);
-    let (findings, _) = find(scope, reference, &claims, watch, Engine::Interp, output)?;
-    watch.limits.end();
-    if findings.found.as_ref().is_none_or(|found| found.claim.is_none()) {
-        return Ok(());
-    }
-    print("\n")?;
-    let files = Files::default();
-    Printer { scope, reference, goal: None, versions: None, files, output }
-        .print(&findings)?
-        .outcome()
 }
 
 /// The evaluator for the claims of a deployment.

@@ -147,11 +147,11 @@ pub fn proofs(case: &Case) -> Compared<Vec<String>> {
         let name = reference.name(*claim);
         let judgement = findings.judgements.iter().find(|own| own.name == name);
         let word = match (&judgement.expect("each claim has a verdict").verdict, witness.prefix) {
-            (Verdict::Proved | Verdict::Vacuous, Some(run)) => {
+            (Verdict::Proved | Verdict::Vacuous | Verdict::NoStep, Some(run)) => {
                 let run = run.to_json_lines();
                 return Err(format!("{name} is proved, and this run violates it:\n{run}"));
             }
-            (Verdict::Proved | Verdict::Vacuous, None) => {
+            (Verdict::Proved | Verdict::Vacuous | Verdict::NoStep, None) => {
                 if verdict(&verification.search(&[*claim])?) == VIOLATED {
                     return Err(format!("{name} is proved, and a search violates it"));
                 }

@@ -1,0 +1,54 @@
+//! The assumptions that depend on a specification. All proofs also assume a kind of environment.
+
+use std::fmt;
+
+use evc_hir::{Expr, ParamId};
+
+/// A statement on which a proof rests.
+#[derive(Clone, Debug)]
+pub enum Assumption {
+    /// The constraint of a parameter holds.
+    Constraint {
+        /// The name of the parameter.
+        name: String,
+        /// The constraint.
+        proposition: Expr,
+    },
+    /// The proposition of an `assume` holds at each moment.
+    Declared {
+        /// Its name.
+        name: String,
+        /// The proposition.
+        proposition: Expr,
+    },
+    /// A parameter decides equality.
+    Decider {
+        /// Its name.
+        name: String,
+        /// The parameter.
+        parameter: ParamId,
+    },
+    /// The message with this name, which an included text declares as an input, comes only from
+    /// processes.
+    Internal(String),
+    /// No internal message goes to an external location.
+    InternalToNodes,
+    /// No parameter lists a location twice.
+    DistinctLocations,
+    /// The automaton does what the classes define.
+    CompiledAsDefined,
+}
+
+impl fmt::Display for Assumption {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Constraint { name, .. } => write!(f, "the constraint of `{name}`"),
+            Self::Declared { name, .. } => write!(f, "`{name}`"),
+            Self::Decider { name, .. } => write!(f, "that `{name}` decides equality"),
+            Self::Internal(name) => write!(f, "that `{name}` is internal"),
+            Self::InternalToNodes => f.write_str("that internal messages go only to nodes"),
+            Self::DistinctLocations => f.write_str("that no parameter lists a location twice"),
+            Self::CompiledAsDefined => f.write_str("that the classes are compiled as defined"),
+        }
+    }
+}

@@ -1,0 +1,65 @@
+//! The locations at which the main class handles a message.
+//!
+//! In the theory, every location can receive every input. But if the locations that handle an input
+//! cannot receive it, then it never happens.
+
+use std::collections::BTreeMap;
+
+use evc_hir::scope::{Scope, name, reduced, resolved};
+use evc_hir::ty::Con;
+use evc_hir::{Expr, ExprKind, Hir, LocalId, MessageId};
+
+use super::{Atom, Built, Formula, Translation};
+use crate::heard::mentioned;
+
+/// For some messages, the formula that a location handles them.
+pub(crate) struct Hosts {
+    /// The variable for the location.
+    pub(crate) location: LocalId,
+    pub(crate) formulas: BTreeMap<MessageId, Formula>,
+}
+
+/// A part of the main class.
+struct Role {
+    class: Expr,
+    /// Its locations; `None` if it runs at all nodes.
+    locations: Option<Expr>,
+}
+
+impl Translation {
+    /// The hosts of the messages that a main class handles.
+    pub(crate) fn hosts(&mut self, main: &Expr) -> Built<Hosts> {
+        let ty = self.hir.types.atom(Con::Loc);
+        let location = self.new_value(ty, main.span, &mut Vec::new())?;
+        let mut cases: BTreeMap<MessageId, Vec<Formula>> = BTreeMap::new();
+        for Role { class, locations } in roles(&self.hir, main, &Scope::new()) {
+            let mut is_host = Formula::All(Vec::new());
+            if let Some(locations) = locations.filter(|it| it.free_variables().is_empty()) {
+                let value = self.function(&name(&self.hir, location))?;
+                let list = self.function(&locations)?;
+                is_host = Formula::Literal(Atom::Member { value, list }, true);
+            }
+            for message in mentioned(&self.hir, &class) {
+                cases.entry(message).or_default().push(is_host.clone());
+            }
+        }
+        let formulas = cases.into_iter().map(|(message, cases)| (message, Formula::Any(cases)));
+        Ok(Hosts { location, formulas: formulas.collect() })
+    }
+}
+
+fn roles(hir: &Hir, class: &Expr, scope: &Scope) -> Vec<Role> {
+    match &class.kind {
+        ExprKind::At(inner, locations) => {
+            let locations = Some(resolved(locations, scope));
+            vec![Role { class: resolved(inner, scope), locations }]
+        }
+        ExprKind::Parallel(one, other) => {
+            [one, other].into_iter().flat_map(|part| roles(hir, part, scope)).collect()
+        }
+        _ => match reduced(hir, class, Vec::new(), scope) {
+            Some((body, scope)) => roles(hir, &body, &scope),
+            None => vec![Role { class: resolved(class, scope), locations: None }],
+        },
+    }
+}

@@ -1,0 +1,105 @@
+//! The existential variables that a claim may have.
+//!
+//! The sort of a type may have elements that are no values of the type, such as the negative
+//! numbers for `Nat`. The solver must not take one of them as a witness.
+
+use std::collections::BTreeSet;
+
+use evc_hir::scope::{Scope, reduced, resolved};
+use evc_hir::ty::{Con, TyId, View};
+use evc_hir::{
+    Connective, Expr, ExprKind, LibraryType, LocalId, Quantifier, TypeDefId, TypeDefKind,
+};
+
+use super::Translation;
+
+impl Translation {
+    /// Whether each witness for a variable is a value of its type. `body` is that of its
+    /// quantifier.
+    pub(super) fn has_witness(&self, id: LocalId, quantifier: Quantifier, body: &Expr) -> bool {
+        let ty = self.hir[id].scheme.ty;
+        self.is_plain(ty)
+            || self.is_lemma
+                && (!self.has_strangers(ty, &BTreeSet::new()) || self.takes(id, quantifier, body))
+    }
+
+    /// Whether each element of the sort of a type is a value of it in every configuration.
+    fn is_plain(&self, ty: TyId) -> bool {
+        use Con::{Bool, Int, Loc, Product, Record, Sum, Unit};
+        let is_other = |view: View<'_>| {
+            !matches!(view, View::Con(Int | Bool | Unit | Loc | Product | Record(_) | Sum, _))
+        };
+        !self.hir.types.any(ty, &is_other)
+    }
+
+    /// Whether a formula can tell some element of the sort of a type from all its values. `open`
+    /// has the recursive types that contain it.
+    fn has_strangers(&self, ty: TyId, open: &BTreeSet<TypeDefId>) -> bool {
+        self.hir.types.any(ty, &|view| match view {
+            View::Con(Con::Nat, _) => true,
+            View::Con(Con::Named(id, _), args) if !open.contains(id) => {
+                let open = &(open | &BTreeSet::from([*id]));
+                match &self.hir[*id].kind {
+                    TypeDefKind::Data(constructors) => {
+                        constructors.iter().any(|constructor| self.has_strangers(constructor.ty, open))
+                    }
+                    TypeDefKind::Abstract(inner) => self.has_strangers(*inner, open),
+                    TypeDefKind::Constant { library: Some(LibraryType::Map), .. } => {
+                        !self.has_few_keys(args)
+                    }
+                    TypeDefKind::Set { implementation } | TypeDefKind::Map { implementation } => {
+                        !matches!(self.hir.types.view(implementation.ty), View::Con(_, args) if self.has_few_keys(args))
+                            || self.has_strangers(implementation.ty, open)
+                    }
+                    TypeDefKind::Constant { .. } | TypeDefKind::Parameter { .. } | TypeDefKind::Unread => false,
+                }
+            }
+            _ => false,
+        })
+    }
+
+    /// Whether the type of the keys of a map is finite, given the arguments of the map's type. The
+    /// sort of maps has elements with infinitely many keys.
+    fn has_few_keys(&self, args: &[TyId]) -> bool {
+        let is_number = |view: View<'_>| matches!(view, View::Con(Con::Int, _));
+        args.first().is_some_and(|key| self.is_plain(*key) && !self.hir.types.any(*key, &is_number))
+    }
+
+    /// Whether the body of a quantifier takes a variable from a collection, an event or a message.
+    fn takes(&self, id: LocalId, quantifier: Quantifier, body: &Expr) -> bool {
+        let holds = |part: &Expr| self.takes(id, Quantifier::Exists, part);
+        match (&body.kind, quantifier) {
+            (ExprKind::Quantified(inner, _, body), _) if *inner == quantifier => {
+                self.takes(id, quantifier, body)
+            }
+            (ExprKind::Logic(Connective::Implies, premise, rest), Quantifier::Forall) => {
+                holds(premise) || self.takes(id, quantifier, rest)
+            }
+            (_, Quantifier::Forall) => false,
+            (
+                ExprKind::Logic(Connective::And | Connective::Conj, a, b) | ExprKind::And(a, b),
+                _,
+            ) => holds(a) || holds(b),
+            (ExprKind::Holds(inner), _) => holds(inner),
+            (ExprKind::Member(value, _) | ExprKind::Observes(_, value, _), _) => is_part(id, value),
+            _ => match body.spine() {
+                (Expr { kind: ExprKind::Param(word), .. }, args) => {
+                    self.is_relation(*word) && args.iter().any(|arg| is_part(id, arg))
+                }
+                _ => reduced(&self.hir, body, Vec::new(), &Scope::new())
+                    .is_some_and(|(body, scope)| holds(&resolved(&body, &scope))),
+            },
+        }
+    }
+}
+
+/// Whether a value is a variable, or has it as a component.
+fn is_part(id: LocalId, value: &Expr) -> bool {
+    match &value.kind {
+        ExprKind::Local(other, _) => *other == id,
+        ExprKind::Tuple(parts) | ExprKind::Record(parts) => {
+            parts.iter().any(|part| is_part(id, part))
+        }
+        _ => false,
+    }
+}

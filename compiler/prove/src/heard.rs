@@ -1,0 +1,22 @@
+//! The messages that a class listens to.
+
+use std::collections::BTreeSet;
+
+use evc_hir::{Component, Expr, ExprKind, Hir, MessageId};
+
+/// The messages whose base classes an expression uses, also through definitions.
+pub(crate) fn mentioned(hir: &Hir, expr: &Expr) -> BTreeSet<MessageId> {
+    let mut messages = BTreeSet::new();
+    let mut visited = BTreeSet::new();
+    let mut left = vec![expr];
+    while let Some(expr) = left.pop() {
+        expr.each(&mut |part| match part.kind {
+            ExprKind::Component(id, Component::Base | Component::Verify) => {
+                messages.insert(id);
+            }
+            ExprKind::Global(id, _) if visited.insert(id) => left.push(&hir[id].body),
+            _ => {}
+        });
+    }
+    messages
+}

@@ -1,0 +1,169 @@
+//! The replies of a solver. Each has one form, and any other text is an error.
+
+use std::collections::BTreeSet;
+use std::io;
+
+#[cfg(test)]
+mod tests;
+
+/// The maximum number of characters of a reply that an error quotes.
+const QUOTED_MAX: usize = 200;
+
+/// The maximum nesting of brackets in a reply. The functions that read values are recursive.
+const DEPTH_MAX: usize = 2000;
+
+/// An expression that the solver has printed.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Printed {
+    Atom(String),
+    List(Vec<Printed>),
+}
+
+impl Printed {
+    pub(crate) fn parts(&self) -> &[Self] {
+        match self {
+            Self::Atom(_) => &[],
+            Self::List(parts) => parts,
+        }
+    }
+
+    /// Its symbol and the arguments. The symbol is empty if the function is no symbol.
+    pub(crate) fn application(&self) -> Option<(&str, &[Self])> {
+        match self {
+            Self::Atom(symbol) => Some((symbol, &[])),
+            Self::List(parts) => match parts.split_first()? {
+                (Self::Atom(symbol), args) => Some((symbol, args)),
+                (Self::List(_), args) => Some(("", args)),
+            },
+        }
+    }
+}
+
+/// The reply to `check-sat`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Satisfiability {
+    Sat,
+    Unsat,
+    Unknown,
+}
+
+/// All that a solver has printed for some commands.
+pub(crate) struct Reply(pub(crate) String);
+
+impl Reply {
+    /// Reads the reply to commands that have none.
+    pub(crate) fn nothing(&self) -> io::Result<()> {
+        if self.0.trim().is_empty() { Ok(()) } else { Err(self.unexpected("no answer")) }
+    }
+
+    /// Reads the reply to `check-sat`.
+    pub(crate) fn satisfiability(&self) -> io::Result<Satisfiability> {
+        match self.0.trim() {
+            "sat" => Ok(Satisfiability::Sat),
+            "unsat" => Ok(Satisfiability::Unsat),
+            "unknown" => Ok(Satisfiability::Unknown),
+            _ => Err(self.unexpected("`sat`, `unsat` or `unknown`")),
+        }
+    }
+
+    /// Reads the reply to `get-unsat-core`. Each name is the prefix with a number of the question.
+    pub(crate) fn core(
+        &self,
+        prefix: &str,
+        is_asked: impl Fn(usize) -> bool,
+    ) -> io::Result<BTreeSet<usize>> {
+        let number = |name: &Printed| match name {
+            Printed::Atom(name) => {
+                name.strip_prefix(prefix)?.parse().ok().filter(|number| is_asked(*number))
+            }
+            Printed::List(_) => None,
+        };
+        let numbers = self.list().and_then(|names| names.iter().map(number).collect());
+        numbers.ok_or_else(|| self.unexpected("a list of premises"))
+    }
+
+    /// Reads the reply to `get-value` for a number of terms.
+    pub(crate) fn values(&self, count: usize) -> io::Result<Vec<Printed>> {
+        let value = |pair: &Printed| match pair.parts() {
+            [_, value] => Some(value.clone()),
+            _ => None,
+        };
+        let pairs = self.list().filter(|pairs| pairs.len() == count);
+        let values = pairs.and_then(|pairs| pairs.iter().map(value).collect());
+        values.ok_or_else(|| self.unexpected("a value for each term"))
+    }
+
+    /// Reads the reply to `get-info :rlimit`: the work that z3 has counted.
+    pub(crate) fn work(&self) -> io::Result<u64> {
+        let work = match self.list().as_deref() {
+            Some([Printed::Atom(key), Printed::Atom(work)]) if key == ":rlimit" => {
+                work.parse().ok()
+            }
+            _ => None,
+        };
+        work.ok_or_else(|| self.unexpected("the count of its work"))
+    }
+
+    /// Whether it is one error and nothing else.
+    pub(crate) fn is_error(&self) -> bool {
+        matches!(self.list().as_deref(), Some([Printed::Atom(head), _]) if head == "error")
+    }
+
+    /// The first line and the rest, for two commands.
+    pub(crate) fn split(&self) -> [Self; 2] {
+        let (first, rest) = self.0.split_once('\n').unwrap_or((&self.0, ""));
+        [first, rest].map(|text| Self(text.to_owned()))
+    }
+
+    /// The error for a reply of another form.
+    pub(crate) fn unexpected(&self, expected: &str) -> io::Error {
+        let text = self.0.split_whitespace().collect::<Vec<_>>().join(" ");
+        let found = match text.char_indices().nth(QUOTED_MAX) {
+            _ if text.is_empty() => "no answer".to_owned(),
+            Some((end, _)) => format!("`{}…`", &text[..end]),
+            None => format!("`{text}`"),
+        };
+        io::Error::other(format!("expected {expected}, found {found}"))
+    }
+
+    /// Its parts, if it is exactly one list.
+    fn list(&self) -> Option<Vec<Printed>> {
+        let mut open = vec![Vec::new()];
+        let mut rest = self.0.trim_start();
+        while let Some(first) = rest.chars().next() {
+            let length = match first {
+                '(' | ')' => 1,
+                '"' => string_length(rest)?,
+                '|' => rest[1..].find('|')? + 2,
+                _ => {
+                    let ends = |next: char| next.is_whitespace() || "()\"|".contains(next);
+                    rest.find(ends).unwrap_or(rest.len())
+                }
+            };
+            let (word, after) = rest.split_at(length);
+            rest = after.trim_start();
+            let done = match word {
+                "(" if open.len() > DEPTH_MAX => return None,
+                "(" => {
+                    open.push(Vec::new());
+                    continue;
+                }
+                ")" => Printed::List(open.pop()?),
+                atom => Printed::Atom(atom.to_owned()),
+            };
+            open.last_mut()?.push(done);
+        }
+        let [outermost] = <[_; 1]>::try_from(open).ok()?;
+        let [Printed::List(parts)] = <[_; 1]>::try_from(outermost).ok()? else { return None };
+        Some(parts)
+    }
+}
+
+/// The length of the string with which a text begins. Two quotes inside it stand for one.
+fn string_length(text: &str) -> Option<usize> {
+    let mut length = 0;
+    while let Some(rest) = text[length..].strip_prefix('"') {
+        length += rest.find('"')? + 2;
+    }
+    Some(length)
+}
