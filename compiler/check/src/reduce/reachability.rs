@@ -222,7 +222,9 @@ impl<P: Process> LocalReachability<P> {
     ) -> Option<Counts> {
         let count = self.rows[node].all.len();
         let to = self.common[node].all.clone();
-        for at in 0..count {
+        // A process that counts gets one new row in each call, so the old ones must cost nothing.
+        let first_row = if to.len() == met.messages { met.rows } else { 0 };
+        for at in first_row..count {
             let row = self.rows[node].all[at].clone();
             let state = NodeState::of(&row);
             if state.boots() {
