@@ -49,6 +49,7 @@ use evc_runtime::{Fault, Header, Loc, Value};
 use crate::equality::structure;
 use crate::heard::{named_messages, uses_any};
 use crate::meaning::{Bag, Env, Meaning, Part};
+use crate::partial::Gap;
 use crate::past::{Here, Past};
 use crate::run::{Happened, Life, Run};
 use crate::{Program, Reference, stack};
@@ -365,12 +366,19 @@ enum Trouble {
     Functions,
     Unknown,
     Delayed,
+    Open(Gap),
     Unfinished(u64),
 }
 
 impl From<Fault> for Trouble {
     fn from(fault: Fault) -> Self {
         if stack::is_spent() { Self::Spent } else { Self::Fault(fault) }
+    }
+}
+
+impl From<Gap> for Trouble {
+    fn from(gap: Gap) -> Self {
+        Self::Open(gap)
     }
 }
 
@@ -383,6 +391,7 @@ impl From<Trouble> for Obstacle {
             Trouble::Functions => Self::Functions,
             Trouble::Unknown => Self::Unknown,
             Trouble::Delayed => Self::Delayed,
+            Trouble::Open(gap) => Self::Open(gap),
             Trouble::Unfinished(pending) => Self::Unfinished(pending),
         }
     }
@@ -552,7 +561,7 @@ impl<'a> Judge<'a> {
         let truth = self.truth(&bare, &Env::default());
         self.samples = samples;
         match truth {
-            Err(Trouble::Spent | Trouble::Type(_)) => Ok(false),
+            Err(Trouble::Spent | Trouble::Type(_) | Trouble::Open(_)) => Ok(false),
             truth => Ok(truth?.holds),
         }
     }
@@ -675,6 +684,11 @@ impl<'a> Judge<'a> {
         }
         let mut seen = Seen::default();
         if let Some(past) = self.pasts.get_mut(life) {
+            for header in self.run.unordered_outputs(past.loc).into_iter().flatten() {
+                if self.reference.remembers(class, past.loc, header)? {
+                    return Err(Gap::Time.into());
+                }
+            }
             past.forget();
             let order = past.order();
             let count = past.len();

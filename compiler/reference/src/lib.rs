@@ -50,6 +50,7 @@ pub mod observing;
 mod offers;
 mod operate;
 pub mod ordering;
+pub mod partial;
 mod past;
 mod pattern;
 pub mod process;

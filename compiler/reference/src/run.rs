@@ -10,7 +10,7 @@
 //! depend on these events.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::OnceLock;
+use std::sync::{Arc, OnceLock};
 
 use evc_hir::DefId;
 use evc_runtime::ordering::{self, EventOrdering, OrderingError};
@@ -19,6 +19,7 @@ use evc_runtime::trace::{Happening, Incident, Record, SendRecord, Trace};
 use evc_runtime::value::Msg;
 use evc_runtime::{Header, Loc};
 
+use crate::partial::{Gap, Partial, PartialOrder, Point};
 use crate::upgrade::{Takeover, Upgrade};
 
 /// The events of a finished run, in order, identified by index.
@@ -40,6 +41,8 @@ pub struct Run {
     pub(crate) altered: BTreeSet<DefId>,
     has_delays: bool,
     order: OnceLock<EventOrdering>,
+    /// For the run of a log, the part of the order that is known.
+    partial: Option<Partial>,
     end: End,
 }
 
@@ -180,6 +183,13 @@ impl Run {
         self
     }
 
+    /// The same run, of whose order only a part is known.
+    #[must_use]
+    pub fn partially_ordered(mut self, order: Arc<dyn PartialOrder>) -> Self {
+        self.partial = Some(Partial::new(order));
+        self
+    }
+
     /// Whether the run is only the beginning of complete runs.
     pub(crate) fn is_cut(&self) -> bool {
         self.end.is_cut
@@ -266,6 +276,7 @@ impl Run {
         run.changed.clone_from(&self.changed);
         run.altered.clone_from(&self.altered);
         run.outputs.clone_from(&self.outputs);
+        run.partial = self.partial.as_ref().map(|partial| Partial::new(partial.order.clone()));
         // Maps the events of this run to the other one, with the lives of external locations.
         let mut places = Vec::new();
         let mut outside = BTreeMap::new();
@@ -293,6 +304,8 @@ impl Run {
                     is_delayed: *is_delayed,
                     ..*event
                 });
+                let point = run.point(run.events.len() - 1);
+                run.partial.iter_mut().for_each(|partial| partial.add(*to, point, &msg.header));
             }
         }
         run
@@ -367,6 +380,44 @@ impl Run {
         let first = self.event(one.min(other));
         let second = self.event(one.max(other));
         first.is_delayed && second.send.is_some() && first.loc == second.loc && one != other
+    }
+
+    /// The node at which an event happens, or which sends an output.
+    pub(crate) fn node(&self, at: usize) -> Loc {
+        let event = self.event(at);
+        let sender = event.send.and(event.cause);
+        sender.map_or(event.loc, |sender| self.event(sender as usize).loc)
+    }
+
+    fn point(&self, at: usize) -> Point {
+        let Happened { event, loc, send, .. } = *self.event(at);
+        Point { event, node: self.node(at), output: send.map(|send| (loc, send)) }
+    }
+
+    /// Whether only a part of the order is known.
+    pub(crate) fn is_partially_ordered(&self) -> bool {
+        self.partial.is_some()
+    }
+
+    /// Whether one event certainly happened at an earlier time than another, delays apart.
+    pub(crate) fn is_earlier(&self, one: usize, other: usize) -> bool {
+        match &self.partial {
+            Some(partial) => partial.is_earlier(self.point(one), self.point(other)),
+            None => one < other,
+        }
+    }
+
+    /// Whether one event causally precedes another, delays apart.
+    pub(crate) fn is_before(&self, one: usize, other: usize) -> Result<bool, Gap> {
+        match &self.partial {
+            Some(partial) => partial.is_before(self.point(one), self.point(other)),
+            None => Ok(self.order().before(one as u64, other as u64)),
+        }
+    }
+
+    /// The headers of the outputs to a location, if a log leaves the order of these outputs open.
+    pub(crate) fn unordered_outputs(&self, to: Loc) -> Option<&BTreeSet<Header>> {
+        self.partial.as_ref()?.unordered_outputs(to)
     }
 
     /// The indexes of the events at each location, in order.

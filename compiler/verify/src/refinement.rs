@@ -146,6 +146,7 @@ impl Refinement {
             {
                 Evidence::Unknown(fault.clone())
             }
+            Verdict::Verified if let Some(doubt) = steps.doubt() => Evidence::Unknown(doubt),
             Verdict::Verified => {
                 Evidence::Unviolated { applies: steps.apply(), samples: Samples::new() }
             }
@@ -239,6 +240,14 @@ impl Steps {
             specification: None,
             rules: Monitor::default(),
             obstacle: None,
+        }
+    }
+
+    /// Why a run that the automaton has not refused may still violate the claim.
+    fn doubt(&self) -> Option<Refused> {
+        match &self.specification {
+            Some(Specification::Linearizable(calls)) => calls.doubt.clone(),
+            _ => None,
         }
     }
 

@@ -188,18 +188,19 @@ impl Track {
             if *is_local && run.event(*known).loc != loc {
                 return 0..0;
             }
-            // The events after a known one are a suffix of each location's list.
-            let known = *known as u64;
-            let order = run.order();
-            let before = |one: u64, other: u64| match is_local {
+            if [loc, run.event(*known).loc].iter().any(|at| run.unordered_outputs(*at).is_some()) {
+                continue;
+            }
+            // The events that may come after a known one are a suffix of each location's list.
+            let before = |one: usize, other: usize| match is_local {
                 true => one < other,
-                false => order.before(one, other),
+                false => run.is_before(one, other) != Ok(false),
             };
             if *is_later {
-                let first = self.events.partition_point(|event| !before(known, *event as u64));
+                let first = self.events.partition_point(|event| !before(*known, *event));
                 from = from.max(first);
             } else {
-                let end = self.events.partition_point(|event| before(*event as u64, known));
+                let end = self.events.partition_point(|event| before(*event, *known));
                 to = to.min(end);
             }
         }

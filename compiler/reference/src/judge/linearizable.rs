@@ -1,20 +1,29 @@
 //! Evaluates the library's `linearizable` on a run.
+//!
+//! The run may not tell whether an answer precedes a request: an output with a delay leaves at an
+//! unknown later time, and a log may leave the order of two nodes open. The more answers precede a
+//! request, the fewer linearizations there are. So the history is linearizable for certain if it is
+//! with each request as late as possible, and it certainly is not if it is not even with each
+//! request as early as possible.
 
 use std::collections::BTreeMap;
 
 use evc_base::Span;
-use evc_runtime::Value;
+use evc_runtime::{Loc, Value};
 
 use super::{Decided, Judge, Shown, Sighting, Trouble};
 use crate::datum::Datum;
 use crate::linearizability::{Conflict, History, Stop};
 use crate::meaning::Meaning;
+use crate::partial::Gap;
 
 /// A request or an answer.
 struct Entry {
     /// Its event, by index.
     at: usize,
     is_answer: bool,
+    /// Whether it is an output with a delay.
+    is_delayed: bool,
     call: Datum,
     /// The operation or the result.
     value: Datum,
@@ -23,6 +32,13 @@ struct Entry {
 /// The first entry that no linearization explains, by index.
 type Failed = (usize, Stop<Datum, Trouble>);
 
+/// The direction in which requests are moved.
+#[derive(Clone, Copy)]
+enum Bound {
+    Earliest,
+    Latest,
+}
+
 impl Judge<'_> {
     /// Whether the run is linearizable, for these arguments of `linearizable`.
     pub(super) fn is_linearizable(&mut self, args: &[Meaning], span: Span) -> Decided<bool> {
@@ -30,12 +46,18 @@ impl Judge<'_> {
             return Err(self.reference.ill_typed(span).into());
         };
         let mut entries = Vec::new();
-        for at in 0..self.run.events().len() {
+        for (at, event) in self.run.events().iter().enumerate() {
             for (class, is_answer) in [(requests, false), (answers, true)] {
                 for value in self.observed(class, at)?.iter() {
                     let pair = Datum::new(value.clone()).and_then(|value| value.pair());
                     let (call, value) = pair.ok_or(Trouble::Functions)?;
-                    entries.push(Entry { at, is_answer, call, value });
+                    entries.push(Entry {
+                        at,
+                        is_answer,
+                        is_delayed: event.is_delayed,
+                        call,
+                        value,
+                    });
                 }
             }
         }
@@ -44,7 +66,7 @@ impl Judge<'_> {
             answers.rev().map(|answer| (&answer.call, &answer.value)).collect();
         self.has_answers |= !results.is_empty();
         let first = Datum::new(first.clone()).ok_or(Trouble::Functions)?;
-        let follow = |results: &BTreeMap<&Datum, &Datum>| -> Result<(), Failed> {
+        let follow = |order: &[&Entry], results: &BTreeMap<&Datum, &Datum>| -> Result<(), Failed> {
             let mut history = History::new(first.clone());
             let mut object = |call: &Datum, operation: &Datum, state: &Datum| {
                 let effect = self.reference.effect(perform, operation, state, span)?;
@@ -52,7 +74,7 @@ impl Judge<'_> {
                 let is_right = results.get(call).is_none_or(|result| **result == effect.result);
                 Ok(is_right.then_some(effect))
             };
-            entries.iter().enumerate().try_for_each(
+            order.iter().enumerate().try_for_each(
                 |(index, Entry { call, value, is_answer, .. })| {
                     let added = match is_answer {
                         true => history.answer(call, value, &mut object),
@@ -64,30 +86,89 @@ impl Judge<'_> {
                 },
             )
         };
+        let open = match entries.iter().any(|entry| entry.is_delayed) {
+            true => Trouble::Delayed,
+            false => Trouble::Open(Gap::Time),
+        };
+        let own: Vec<&Entry> = entries.iter().collect();
+        let is_own = |order: &[&Entry]| order.iter().zip(&own).all(|(a, b)| std::ptr::eq(*a, *b));
         // The first pass knows the results that calls get later, which leaves few linearizations.
-        // After a conflict, a second pass runs without these results: its conflict is at the first
-        // wrong answer, and lists all results that were possible.
-        let (index, conflict) = match follow(&results) {
-            Ok(()) => return Ok(true),
+        let mut failed = match follow(&own, &results) {
+            Ok(()) => {
+                let latest = self.moved(&entries, Bound::Latest);
+                let holds = is_own(&latest) || follow(&latest, &results).is_ok();
+                return if holds { Ok(true) } else { Err(open) };
+            }
             Err((_, Stop::TooMany)) => return Err(Trouble::Spent),
             Err((_, Stop::Object(trouble))) => return Err(trouble),
-            Err((index, Stop::Conflict(conflict))) => match follow(&BTreeMap::new()) {
-                Err((index, Stop::Conflict(conflict))) => (index, conflict),
-                _ => (index, conflict),
-            },
+            Err((index, Stop::Conflict(conflict))) => (index, conflict),
         };
-        self.explain(entries.split_at(index + 1).0, conflict);
+        let earliest = self.moved(&entries, Bound::Earliest);
+        if !is_own(&earliest) {
+            let Err((index, Stop::Conflict(conflict))) = follow(&earliest, &results) else {
+                return Err(open);
+            };
+            failed = (index, conflict);
+        }
+        // A second pass runs without these results: its conflict is at the first wrong answer, and
+        // lists all results that were possible.
+        let (index, conflict) = match follow(&earliest, &BTreeMap::new()) {
+            Err((index, Stop::Conflict(conflict))) => (index, conflict),
+            _ => failed,
+        };
+        self.explain(earliest.split_at(index + 1).0, conflict);
         Ok(false)
     }
 
+    /// The entries of a history, with each request moved past all answers that it may have passed.
+    fn moved<'e>(&self, entries: &'e [Entry], bound: Bound) -> Vec<&'e Entry> {
+        let run = self.run;
+        let end = entries.len();
+        let is_last = |entry: &Entry| match bound {
+            Bound::Earliest => entry.is_delayed && entry.is_answer,
+            Bound::Latest => entry.is_delayed && !entry.is_answer,
+        };
+        let mut answers: BTreeMap<Loc, Vec<(usize, usize)>> = BTreeMap::new();
+        for (index, entry) in entries.iter().enumerate() {
+            if entry.is_answer && !is_last(entry) {
+                answers.entry(run.node(entry.at)).or_default().push((index, entry.at));
+            }
+        }
+        // Entries have the positions 1, 4, 7 and so on, which leaves room before and after each.
+        let position = |index: usize, entry: &Entry| {
+            let own = 3 * index + 1;
+            match bound {
+                _ if is_last(entry) => 3 * end,
+                _ if entry.is_answer => own,
+                Bound::Earliest => {
+                    let passed = answers.values().filter_map(|all| {
+                        all.get(all.partition_point(|(_, at)| run.is_earlier(*at, entry.at)))
+                    });
+                    passed.map(|(index, _)| 3 * index).fold(own, usize::min)
+                }
+                Bound::Latest => {
+                    let is_later = |at: usize| at == entry.at || run.is_earlier(entry.at, at);
+                    let passed = answers.values().filter_map(|all| {
+                        all.split_at(all.partition_point(|(_, at)| !is_later(*at))).0.last()
+                    });
+                    passed.map(|(index, _)| 3 * index + 2).fold(own, usize::max)
+                }
+            }
+        };
+        let mut placed: Vec<_> =
+            entries.iter().enumerate().map(|(index, it)| (position(index, it), it)).collect();
+        placed.sort_by_key(|(position, _)| *position);
+        placed.into_iter().map(|(_, entry)| entry).collect()
+    }
+
     /// Records the entries of the last call of a history, and the results that it could have had.
-    fn explain(&mut self, entries: &[Entry], conflict: Conflict<Datum>) {
+    fn explain(&mut self, entries: &[&Entry], conflict: Conflict<Datum>) {
         let (last, earlier) = entries.split_last().expect("an entry has the conflict");
         let first = |is_answer: bool| {
             earlier.iter().find(|entry| entry.call == last.call && entry.is_answer == is_answer)
         };
         let shown = [first(false), first(true).filter(|_| last.is_answer), Some(last)];
-        let sighting = |entry: &Entry| {
+        let sighting = |entry: &&Entry| {
             let name = if entry.is_answer { "answer" } else { "request" };
             let value =
                 Value::tuple([&entry.call, &entry.value].map(|datum| datum.structure().clone()));

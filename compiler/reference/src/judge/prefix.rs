@@ -319,7 +319,7 @@ const ANY_VALUE: Meaning = Meaning::Placeholder(Placeholder::Value);
 fn now(goal: Goal, evaluated: Decided) -> Decided<Prospect> {
     match evaluated {
         Ok(Truth { holds, certain: true }) => Ok(goal.given(holds)),
-        Err(Trouble::Spent) => Err(Trouble::Spent),
+        Err(trouble @ (Trouble::Spent | Trouble::Open(_))) => Err(trouble),
         Ok(Truth { certain: false, .. }) | Err(_) => Ok(Prospect::AsNow),
     }
 }

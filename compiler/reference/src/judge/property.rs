@@ -17,6 +17,7 @@ use super::proposition::Truth;
 use super::{Decided, Judge, Obstacle, Sighting, Trouble, Vacuity, Verdict, Violation};
 use crate::equality::structure;
 use crate::meaning::{Env, Meaning, Part};
+use crate::partial::Gap;
 
 mod convergence;
 
@@ -30,6 +31,15 @@ struct Tally {
     trouble: Option<Trouble>,
     /// The first violation, with its last event.
     violation: Option<(usize, Violation)>,
+}
+
+impl Tally {
+    /// Keeps the first trouble. That a run is unfinished must not hide another one.
+    fn add(&mut self, trouble: Trouble) {
+        if matches!(self.trouble, None | Some(Trouble::Unfinished(_))) {
+            self.trouble = Some(trouble);
+        }
+    }
 }
 
 /// A property whose class has arguments.
@@ -134,7 +144,7 @@ impl Judge<'_> {
             match outcome {
                 Err(Trouble::Spent) => return Err(Trouble::Spent),
                 // A fault at one location does not affect the others.
-                Err(trouble) => tally.trouble = tally.trouble.take().or(Some(trouble)),
+                Err(trouble) => tally.add(trouble),
                 Ok(()) => {}
             }
         }
@@ -171,6 +181,12 @@ impl Judge<'_> {
         let Applied { property, class, .. } = applied;
         if events.windows(2).any(|two| matches!(two, [a, b] if self.run.is_open(*a, *b))) {
             return Err(Trouble::Delayed);
+        }
+        if events
+            .first()
+            .is_some_and(|at| self.run.unordered_outputs(self.run.event(*at).loc).is_some())
+        {
+            return Err(Gap::Time.into());
         }
         let witnesses = self.witnesses(applied, events, tally)?;
         let mut witnesses = witnesses.iter().peekable();
@@ -343,7 +359,7 @@ impl Judge<'_> {
                 tally.truth.certain &= truth.certain;
             }
             Err(Trouble::Spent) => return Err(Trouble::Spent),
-            Err(trouble) => tally.trouble = tally.trouble.take().or(Some(trouble)),
+            Err(trouble) => tally.add(trouble),
         }
         Ok(false)
     }

@@ -80,10 +80,14 @@ impl Judge<'_> {
                     [Meaning::Event(a, _), Meaning::Event(b, _)],
                 ) if self.run.is_open(*a, *b) => Err(Trouble::Delayed),
                 (Builtin::Before, [Meaning::Event(a, _), Meaning::Event(b, _)]) => {
-                    Ok(Truth::certainly(self.run.order().before(*a as u64, *b as u64)))
+                    Ok(Truth::certainly(self.run.is_before(*a, *b)?))
                 }
                 (Builtin::LocallyBefore, [Meaning::Event(a, l), Meaning::Event(b, m)]) => {
-                    Ok(Truth::certainly(l == m && a < b))
+                    let holds = match self.run.unordered_outputs(*l) {
+                        Some(_) => l == m && self.run.is_before(*a, *b)?,
+                        None => l == m && a < b,
+                    };
+                    Ok(Truth::certainly(holds))
                 }
                 _ => Err(self.reference.ill_typed(span).into()),
             },
@@ -98,7 +102,10 @@ impl Judge<'_> {
     }
 
     fn logic(&mut self, connective: Connective, a: &Expr, b: &Expr, env: &Env) -> Decided {
-        let a = self.truth(a, env)?;
+        let a = match self.truth(a, env) {
+            Err(open @ Trouble::Open(_)) => return self.despite(open, connective, b, env),
+            a => a?,
+        };
         match connective {
             Connective::And | Connective::Conj => {
                 self.either(a.not(), b, env, Truth::not).map(Truth::not)
@@ -109,6 +116,20 @@ impl Judge<'_> {
                 let b = self.truth(b, env)?;
                 Ok(Truth { holds: a.holds == b.holds, certain: a.certain && b.certain })
             }
+        }
+    }
+
+    /// A connective whose first operand a log leaves open. As in Kleene's logic, the second operand
+    /// may decide alone.
+    fn despite(&mut self, open: Trouble, connective: Connective, b: &Expr, env: &Env) -> Decided {
+        let decisive = Truth::certainly(match connective {
+            Connective::And | Connective::Conj => false,
+            Connective::Or | Connective::Disj | Connective::Implies => true,
+            Connective::Iff => return Err(open),
+        });
+        match self.truth(b, env) {
+            Ok(truth) if truth == decisive => Ok(truth),
+            _ => Err(open),
         }
     }
 
@@ -141,10 +162,18 @@ impl Judge<'_> {
         let decisive = quantifier == Quantifier::Exists;
         let range = self.range(*variable, others, body, decisive, env)?;
         let mut outcome = Truth { holds: !decisive, certain: range.complete };
+        let mut open = None;
         for value in range.values.iter() {
             self.counterexample.clear();
             let inner = env.clone().with(*variable, value.clone());
-            let truth = self.quantified(quantifier, others, body, &inner)?;
+            let truth = match self.quantified(quantifier, others, body, &inner) {
+                // Another value may decide.
+                Err(Trouble::Open(gap)) => {
+                    open.get_or_insert(gap);
+                    continue;
+                }
+                truth => truth?,
+            };
             if truth == Truth::certainly(decisive) {
                 match quantifier {
                     Quantifier::Forall => {
@@ -161,7 +190,7 @@ impl Judge<'_> {
             }
         }
         self.counterexample.clear();
-        Ok(outcome)
+        open.map_or(Ok(outcome), |gap| Err(gap.into()))
     }
 
     /// `c observes v @ e`: `v ∈ c(e)`

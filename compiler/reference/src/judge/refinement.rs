@@ -4,7 +4,7 @@
 //! run. It runs as one process, which the definition evaluates like any other. If some steps are
 //! receipts of messages, it runs as one process at each location instead.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
 use evc_hir::{Direction, Hir, MessageId, Refinement};
@@ -13,6 +13,7 @@ use evc_runtime::{Fault, Loc};
 
 use super::{Decided, Judge, Obstacle, Shown, Trouble, Vacuity, Verdict, Violation};
 use crate::meaning::{Env, Meaning};
+use crate::partial::Gap;
 use crate::past::{Here, Past};
 use crate::{Reference, Unusable, stack};
 
@@ -24,6 +25,8 @@ struct Refined {
     nodes: BTreeMap<Loc, Node>,
     /// The messages that its processes have sent, each with its destination.
     sent: Vec<(Loc, Msg)>,
+    /// For each of these messages, the event whose step has sent it, by index.
+    senders: Vec<usize>,
 }
 
 /// A location of a refined specification.
@@ -44,14 +47,19 @@ impl Judge<'_> {
             Err(reason) => return Ok(Verdict::NotEvaluated(Obstacle::Refined(reason.to_string()))),
         };
         let mut steps = 0;
+        let unsettled = self.unsettled(refinement)?;
         for at in 0..self.run.events().len() {
             let loc = refined.place(self.run.event(at).loc)?;
             for step in &refinement.steps {
                 let class = self.class(&step.class, &Env::default())?;
                 for value in self.observed(&class, at)?.iter() {
                     steps += 1;
+                    if self.is_open(&refined, at, step.action, value, unsettled.contains(&at))? {
+                        return Err(Gap::Time.into());
+                    }
                     if refined.may(loc, step.action, value)? {
                         refined.take(loc, step.action, value)?;
+                        refined.senders.resize(refined.sent.len(), at);
                         continue;
                     }
                     let name = &refinement.spec[step.action].name;
@@ -70,11 +78,69 @@ impl Judge<'_> {
             Verdict::Held(Vec::new())
         })
     }
+
+    /// The events with steps, by index, that a later step of the run may in fact have preceded.
+    fn unsettled(&mut self, refinement: &Refinement) -> Decided<BTreeSet<usize>> {
+        let run = self.run;
+        let mut unsettled = BTreeSet::new();
+        if !run.is_partially_ordered() {
+            return Ok(unsettled);
+        }
+        // The next event with a step, for each node.
+        let mut next = BTreeMap::new();
+        for at in (0..run.events().len()).rev() {
+            let mut has_step = false;
+            for step in &refinement.steps {
+                let class = self.class(&step.class, &Env::default())?;
+                // A class without a value here is reported when the steps get this far.
+                has_step |= !self.observed(&class, at).is_ok_and(|values| values.is_empty());
+            }
+            if has_step {
+                if next.values().any(|later| !run.is_earlier(at, *later)) {
+                    unsettled.insert(at);
+                }
+                next.insert(run.node(at), at);
+            }
+        }
+        Ok(unsettled)
+    }
+
+    /// Whether it depends on an order that a log leaves open if a step is possible at an event.
+    fn is_open(
+        &self,
+        refined: &Refined,
+        at: usize,
+        step: MessageId,
+        value: &Meaning,
+        is_unsettled: bool,
+    ) -> Decided<bool> {
+        let run = self.run;
+        let loc = run.event(at).loc;
+        if !run.is_partially_ordered() || refined.only.is_some() {
+            return Ok(is_unsettled);
+        }
+        if run.unordered_outputs(loc).is_some() {
+            return Ok(true);
+        }
+        // A process at one location depends on the others only through their messages.
+        if refined.reference.program.hir[step].direction != Direction::Internal {
+            return Ok(false);
+        }
+        let msg = refined.message(step, value)?;
+        let sent = refined.sent.iter().zip(&refined.senders);
+        let mut sent = sent
+            .filter(|((to, it), _)| *to == loc && it.header == msg.header && it.body == msg.body)
+            .peekable();
+        Ok(match sent.peek() {
+            Some(_) => !sent.any(|(_, sender)| *sender == at || run.is_earlier(*sender, at)),
+            None => is_unsettled,
+        })
+    }
 }
 
 impl Refined {
     fn new(reference: Reference, only: Option<Loc>) -> Self {
-        Self { reference, only, nodes: BTreeMap::new(), sent: Vec::new() }
+        Self { reference, only, nodes: BTreeMap::new(), sent: Vec::new(), senders: Vec::new() }
     }
 
     /// The location whose process takes the steps of an event at a location.

@@ -4,6 +4,8 @@ use std::fmt;
 
 use evc_runtime::{Fault, Loc, Value};
 
+use crate::partial::Gap;
+
 /// The verdict on a claim for a finished run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Verdict {
@@ -114,6 +116,8 @@ pub enum Obstacle {
     Unknown,
     /// It depends on the order of two outputs, one of which has a delay.
     Delayed,
+    /// It depends on a part of the order that the log of the run leaves open.
+    Open(Gap),
     /// Its truth depends on later events, and the run has not ended; contains the number of
     /// messages in flight, as far as the trace knows them.
     Unfinished(u64),
@@ -229,6 +233,7 @@ impl fmt::Display for Obstacle {
             Self::Delayed => {
                 f.write_str("it depends on the order of outputs of which one is sent with a delay")
             }
+            Self::Open(gap) => write!(f, "it depends on {gap}, which the log leaves open"),
             Self::Unfinished(pending) => {
                 f.write_str("it is about the end of a run, and this one has not ended: ")?;
                 match pending {
