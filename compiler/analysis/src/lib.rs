@@ -6,6 +6,7 @@
 mod configuration;
 mod fewer_passes;
 mod novelty;
+mod silent;
 mod version;
 
 use evc_base::{Diagnostic, FileId, SourceMap, Span};
@@ -20,6 +21,7 @@ pub use configuration::{
 };
 pub use fewer_passes::FewerPasses;
 pub use novelty::{Novelty, novelties};
+pub use silent::Silent;
 
 /// An analysed source text that has not been lowered.
 #[derive(Clone, Debug)]

@@ -24,7 +24,9 @@ mod tests;
 pub use compile::{
     analyse, analyse_with_proof, analyse_with_whole_library, check, warnings_to_run,
 };
-pub use evc_analysis::{Analysis, FewerPasses, constructors, lower, lower_observed, runnable};
+pub use evc_analysis::{
+    Analysis, FewerPasses, Silent, constructors, lower, lower_observed, runnable,
+};
 pub use include::format;
 pub use library::{library_files, library_names};
 pub use loader::{Disk, LoadError, Loader, Memory};

@@ -37,6 +37,7 @@ mod memory;
 mod output;
 mod progress;
 mod reach;
+mod silent;
 mod tally;
 #[cfg(test)]
 mod tests;
@@ -362,6 +363,7 @@ impl Arguments {
         output: &Output,
     ) -> Outcome<(Scope, Option<Claim>)> {
         let mut deployment = deploy(analysis, config, output)?;
+        silent::keep(&mut deployment.analysis.hir, self);
         let goal = reach::goal(&mut deployment.analysis.hir, self.reach.as_deref())?;
         let resources = resources(self.threads, self.disk.as_deref().map(disk::open).transpose()?);
         let settings = self.settings(deployment.configuration.file);

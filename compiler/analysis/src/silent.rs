@@ -1,0 +1,87 @@
+//! Silent processes: those that have a state and send nothing.
+//!
+//! The class of such a process does not depend on its state, so nodes neither compute nor store
+//! that state. A command that compares states, or that looks for faults, needs it.
+
+use evc_hir::ty::{Con, Types, View};
+use evc_hir::{Builtin, DataFunction, DefId, DefKind, Expr, ExprKind, Hir, Pat, PatKind};
+
+/// The primitives of the library that have no value for some arguments.
+const PARTIAL: [&str; 3] = ["fault", "nth", "sign"];
+
+/// A selection of silent processes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Silent {
+    /// All of them.
+    All,
+    /// Those that use an operation without a value for some arguments, such as `/` or `fault`.
+    Partial,
+}
+
+impl Silent {
+    /// Makes the selected processes compute their states. The program is then not the one that
+    /// nodes run and store: its states have further parts, and these parts may fault.
+    pub fn keep(self, hir: &mut Hir) {
+        for index in 0..hir.defs.len() {
+            let process = &hir[DefId(index as u32)];
+            let (class, _) = process.body.under_lambdas();
+            let is_silent =
+                matches!(&class.kind, ExprKind::ComposeBags(_, inputs) if inputs.is_empty());
+            if process.kind != DefKind::Process || !is_silent {
+                continue;
+            }
+            let is_memory = |name: &str| name.strip_suffix("'memory") == Some(&process.name);
+            let memory = hir.defs.iter().take(index).rfind(|def| is_memory(&def.name));
+            let (memory, _) = memory.expect("a process follows its memory").body.under_lambdas();
+            if self == Self::All || is_partial(hir, memory) {
+                let memory = memory.clone();
+                let process = hir.defs.get_mut(index).expect("the index is in range");
+                read(&mut process.body, memory, &mut hir.types);
+            }
+        }
+    }
+}
+
+/// Whether an expression uses an operation without a value for some arguments.
+fn is_partial(hir: &Hir, expr: &Expr) -> bool {
+    let used = hir.definitions_in([expr]);
+    let mut found = false;
+    for expr in used.iter().map(|id| &hir[*id].body).chain([expr]) {
+        expr.each(&mut |part| {
+            found |= match &part.kind {
+                ExprKind::Builtin(Builtin::Divide) | ExprKind::Data(_, _, DataFunction::Get) => {
+                    true
+                }
+                ExprKind::Constant(id, _) => PARTIAL.contains(&hir[*id].name.as_str()),
+                // The configuration gives the function.
+                ExprKind::Param(_) => matches!(hir.types.view(part.ty), View::Con(Con::Arrow, _)),
+                _ => false,
+            };
+        });
+    }
+    found
+}
+
+/// Turns the class `X` of a silent process into `X || (\_. \_. {}) o memory`.
+fn read(class: &mut Expr, memory: Expr, types: &mut Types) {
+    if let ExprKind::Lambda(_, body) = &mut class.kind {
+        return read(body, memory, types);
+    }
+    let element = |class: &Expr| match types.view(class.ty) {
+        View::Con(Con::Class, [element]) => *element,
+        _ => panic!("a process and its memory are classes"),
+    };
+    let state = element(&memory);
+    let produced = element(class);
+    let span = class.span;
+    let nothing =
+        Expr { kind: ExprKind::Bag(Vec::new()), ty: types.con(Con::Bag, [produced]), span };
+    let function = [state, types.atom(Con::Loc)].into_iter().fold(nothing, |body, argument| {
+        let ty = types.arrow(argument, body.ty);
+        let pat = Pat { kind: PatKind::Wild, ty: argument, span };
+        Expr { kind: ExprKind::Lambda(pat.into(), body.into()), ty, span }
+    });
+    let kind = ExprKind::Compose(function.into(), vec![memory], None);
+    let reading = Expr { kind, ty: class.ty, span };
+    class.kind = ExprKind::Parallel(class.clone().into(), reading.into());
+}
