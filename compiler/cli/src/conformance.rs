@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use evc_chart::sequence::{Chart, Scene, Violated};
-use evc_conform::{Explanation, Model, Refusal, Setting};
+use evc_conform::{Certainty, Explanation, Model, Refusal, Setting};
 use evc_deployment::machines;
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Hir, LibraryType, TypeDefId, TypeDefKind};
@@ -11,6 +11,7 @@ use evc_ir::Ty;
 use evc_runtime::Loc;
 use evc_runtime::sim::Network;
 
+use crate::answer::Answer;
 use crate::chart_file::ChartFile;
 use crate::cmd::sim::Run;
 use crate::deployment::Session;
@@ -117,6 +118,14 @@ impl Files {
             (None, _) => chart,
         };
         write(path, &file.draw(&part))
+    }
+}
+
+/// Whether a program follows the specification, after a refusal.
+pub fn answer(refusal: &Refusal) -> Answer {
+    match refusal.certainty {
+        Certainty::Certain => Answer::No,
+        Certainty::Recent | Certainty::Limited | Certainty::Assumed(_) => Answer::Unknown,
     }
 }
 

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use evc_base::{Diagnostic, codes};
 use evc_deployment::{Deployment, Reading};
 use evc_driver::config::{self, Format};
-use evc_driver::{Analysis, Disk, Loader};
+use evc_driver::{Analysis, Disk, Loader, Silent};
 use evc_interp::Program;
 use evc_ir::{Direction, System};
 use evc_net::config::Tls;
@@ -102,7 +102,18 @@ pub struct Session {
 impl Session {
     /// Loads a specification and its configuration, checks both, and prints diagnostics.
     pub fn open(path: &str, config: &Path, output: &Output) -> Outcome<Self> {
-        let analysis = analyse(path, output)?;
+        Self::of(analyse(path, output)?, config, output)
+    }
+
+    /// Like [`Self::open`], for a comparison with another program: processes that send nothing
+    /// have their states, too.
+    pub fn open_to_compare(path: &str, config: &Path, output: &Output) -> Outcome<Self> {
+        let mut analysis = analyse(path, output)?;
+        Silent::All.keep(&mut analysis.hir);
+        Self::of(analysis, config, output)
+    }
+
+    fn of(analysis: Analysis, config: &Path, output: &Output) -> Outcome<Self> {
         let system = lower(&analysis, output)?;
         let deployment = deploy(analysis, config, output)?;
         let deployment = Self { deployment, system };

@@ -186,7 +186,9 @@ impl<'a> Driver<'a> {
         match question.filter(|_| node == self.node) {
             Some(question) => self.exchange(session, question, Some(statement)),
             None => {
-                session.search.add(Line::new(session.origin(), node, statement));
+                // A fault of a simulated node is not a mistake of the program.
+                let line = Line::new(session.origin(), node, statement);
+                session.search.add(Line { may_fault: true, ..line });
                 Ok(())
             }
         }

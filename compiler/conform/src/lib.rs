@@ -11,7 +11,8 @@
 //! extend a history. [`Search`] chooses among the ways: by backtracking if the log has all events,
 //! and by editing the past of a node if the log may omit some. The result is a [`Refusal`] or an
 //! [`Explanation`]. The simulator replays an explanation to make its trace, so a bug in the search
-//! cannot make evc accept an impossible run. [`drive`] produces the lines by asking a program.
+//! cannot make evc accept an impossible run. [`Precedence`] tells which part of the order of that
+//! run the log establishes. [`drive`] produces the lines by asking a program.
 //!
 //! # Terms
 //!
@@ -28,21 +29,28 @@ mod explanation;
 mod json;
 mod line;
 mod mapping;
+mod merge;
 mod model;
 mod native;
 mod pattern;
+mod precedence;
 mod reader;
 mod refusal;
 mod run;
 mod search;
+mod stamp;
 #[cfg(test)]
 mod tests;
+mod text;
 mod ways;
 
 pub use explanation::{Explanation, Inferred};
 pub use line::{Line, Origin};
 pub use mapping::Mapping;
+pub use merge::merge;
 pub use model::{Kind, Model, Setting};
+pub use precedence::Precedence;
 pub use reader::{Reader, Totals};
-pub use refusal::{Certainty, Refusal};
+pub use refusal::{Certainty, Refusal, Split};
 pub use search::{Options, Search};
+pub use text::Unreadable;

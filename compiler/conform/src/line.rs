@@ -6,6 +6,7 @@ use evc_runtime::trace::Recovery;
 
 use crate::model::{Kind, Model};
 use crate::pattern::Pattern;
+use crate::stamp::Stamp;
 
 /// The place of a line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -22,12 +23,16 @@ pub struct Origin {
 #[derive(Clone, Debug)]
 pub struct Line {
     pub(crate) origin: Origin,
+    /// Its place in time, if it has one.
+    pub(crate) stamp: Option<Stamp>,
     pub(crate) node: Loc,
     pub(crate) statement: Statement,
     /// Whether the statement may be false.
     pub(crate) is_optional: bool,
     /// Whether the node may have another event only after earlier lines have stated all its sends.
     pub(crate) is_strict: bool,
+    /// Whether its event may fault, and then has no effect.
+    pub(crate) may_fault: bool,
     /// The values of state variables, by their indices.
     pub(crate) state: Vec<(usize, Pattern)>,
 }
@@ -55,7 +60,16 @@ pub struct Described {
 
 impl Line {
     pub(crate) fn new(origin: Origin, node: Loc, statement: Statement) -> Self {
-        Self { origin, node, statement, is_optional: false, is_strict: false, state: Vec::new() }
+        Self {
+            origin,
+            stamp: None,
+            node,
+            statement,
+            is_optional: false,
+            is_strict: false,
+            may_fault: false,
+            state: Vec::new(),
+        }
     }
 }
 

@@ -7,22 +7,24 @@ mod fill;
 mod read;
 mod template;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::{Diagnostic, Span, codes};
 use evc_ir::{Direction, Ty};
 use evc_runtime::trace::Recovery;
 use serde_json::Value as Json;
 
-use crate::json::scalar;
+use crate::json::{mismatch, scalar};
 use crate::line::{Described, Statement};
 use crate::model::{Kind, Model};
+use crate::native;
 use crate::pattern::Pattern;
+use crate::stamp::Stamp;
 pub(crate) use fill::Usage;
 use fill::{Filler, Words, member, unknown};
 use template::Template;
 
-/// The description of a format of lines.
+/// The description of a format of lines. Without `name` and `[state]`, lines have evc's own form.
 #[derive(Default)]
 pub struct Mapping {
     /// The path of the part of a line that is read; empty for the whole line.
@@ -30,6 +32,7 @@ pub struct Mapping {
     /// The words of the name of a line.
     name: Vec<Template>,
     node: Option<Template>,
+    time: Option<Template>,
     from: Option<Template>,
     to: Option<Template>,
     /// The conditions for lines that say nothing: objects with paths and their values.
@@ -61,6 +64,7 @@ enum Verb {
 }
 
 /// The content of a line.
+#[derive(Default)]
 pub(crate) struct Meaning {
     /// The name of its node, if it gives one.
     pub node: Option<String>,
@@ -69,6 +73,10 @@ pub(crate) struct Meaning {
     pub state: Vec<(usize, Pattern)>,
     /// Its name, if the mapping has no entry for it.
     pub unlisted: Option<String>,
+    /// Whether the mapping has an entry for the line, or skips it.
+    pub is_known: bool,
+    /// Its time, if the mapping reads one.
+    pub stamp: Option<Stamp>,
 }
 
 impl Mapping {
@@ -77,22 +85,63 @@ impl Mapping {
         &self.omits
     }
 
-    /// The content of a line; `None` if it is skipped.
+    /// Whether lines have evc's own form.
+    pub fn is_native(&self) -> bool {
+        self.name.is_empty() && self.state.is_empty()
+    }
+
+    /// Whether lines have times.
+    pub fn has_time(&self) -> bool {
+        self.time.is_some()
+    }
+
+    /// The texts by which a line that says something can be recognised: the names of messages, or
+    /// the first member of the names of lines.
+    pub(crate) fn names(&self, model: &Model) -> BTreeSet<String> {
+        if self.is_native() {
+            return model.messages.iter().map(|message| message.name.clone()).collect();
+        }
+        let stating = self.lines.iter().filter(|(_, rules)| !rules.is_empty());
+        let first = |words: &Vec<String>| match self.name.len() {
+            1 => Some(words.join(" ")),
+            _ => words.first().cloned(),
+        };
+        stating.filter_map(|(words, _)| first(words)).filter(|name| !name.is_empty()).collect()
+    }
+
+    /// The content of a line.
     pub(crate) fn meaning(
         &self,
         model: &Model,
-        line: &Json,
+        whole: &Json,
         usage: &mut Usage,
-    ) -> Result<Option<Meaning>, String> {
-        let Some(line) = member(line, &self.event) else { return Ok(None) };
-        if self.skip.iter().any(|condition| meets(line, condition)) {
-            return Ok(None);
-        }
-        let mut filler = Filler { model, words: &self.words, line: Some(line), usage };
-        self.filled(&mut filler).map(Some).map_err(|error| match error.help {
+    ) -> Result<Meaning, String> {
+        let event = member(whole, &self.event);
+        let is_skipped = self.skip.iter().any(|it| meets(event.unwrap_or(whole), it));
+        let Some(line) = event.filter(|_| !is_skipped) else {
+            return Ok(Meaning { is_known: is_skipped, ..Meaning::default() });
+        };
+        let told = |error: Box<Diagnostic>| match error.help {
             Some(hint) => format!("{}: {hint}", error.message),
             None => error.message,
-        })
+        };
+        let mut filler = Filler { model, words: &self.words, line: Some(line), usage };
+        let mut meaning = match self.is_native() {
+            true => native_meaning(model, line)?,
+            false => self.filled(&mut filler).map_err(told)?,
+        };
+        if let Some(node) = &self.node {
+            meaning.node = filler.text(node).map_err(told)?;
+        }
+        if let Some(time) = self.time.as_ref().filter(|_| meaning.says_something()) {
+            meaning.stamp = filler.stamp(time).map_err(told)?;
+            if meaning.stamp.is_none() {
+                // Loggers put the time beside the member that `event` names.
+                filler.line = Some(whole);
+                meaning.stamp = filler.stamp(time).map_err(told)?;
+            }
+        }
+        Ok(meaning)
     }
 
     fn filled(&self, filler: &mut Filler<'_>) -> Result<Meaning, Box<Diagnostic>> {
@@ -111,9 +160,8 @@ impl Mapping {
             state.push((*index, filler.pattern(template, ty)?));
         }
         state.retain(|(_, pattern)| pattern.says_something());
-        let node = self.node.as_ref().map(|node| filler.text(node)).transpose()?.flatten();
         let unlisted = (rules.is_none() && !name.is_empty()).then(|| name.join(" "));
-        Ok(Meaning { node, statements, state, unlisted })
+        Ok(Meaning { statements, state, unlisted, is_known: rules.is_some(), ..Meaning::default() })
     }
 
     fn statement(
@@ -147,6 +195,27 @@ impl Mapping {
             Verb::Restarts(recovery) => Statement::Restarts(recovery),
         })
     }
+}
+
+impl Meaning {
+    /// Whether the line states an event, a send or a state.
+    pub fn says_something(&self) -> bool {
+        !self.statements.is_empty() || !self.state.is_empty()
+    }
+}
+
+/// The content of a line in evc's own form.
+fn native_meaning(model: &Model, line: &Json) -> Result<Meaning, String> {
+    let name = |it| scalar(it).ok_or_else(|| mismatch("the name of a node", it));
+    let node = line.get("node").map(name).transpose()?;
+    let statements = native::statements(model, line)?.into_iter();
+    Ok(Meaning {
+        node,
+        statements: statements.map(|statement| (statement, false)).collect(),
+        state: native::state(model, line)?,
+        is_known: line.get("sends").is_some(),
+        ..Meaning::default()
+    })
 }
 
 /// Whether a value meets a condition of `skip`, in which all scalars are strings.

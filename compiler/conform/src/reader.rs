@@ -1,15 +1,14 @@
 //! Reads the text of a log, line by line.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::Diagnostic;
-use serde_json::Value as Json;
 
-use crate::json::{mismatch, scalar};
 use crate::line::{Line, Origin, Statement};
-use crate::mapping::{Mapping, Usage};
+use crate::mapping::{Mapping, Meaning, Usage};
 use crate::model::Model;
-use crate::native;
+use crate::stamp::{Clock, Stamp};
+use crate::text::{self, Parts, Unreadable};
 
 /// The greatest number of names to keep for lines that have no entry in the mapping.
 const UNLISTED_MAX: usize = 100;
@@ -21,23 +20,31 @@ pub struct Totals {
     pub stating: u64,
     /// Lines that say nothing about the specification.
     pub skipped: u64,
+    /// The first skipped line that the mapping neither lists nor skips.
+    pub first_unknown: Option<Origin>,
 }
 
 /// A reader of the files of one log.
 pub struct Reader<'m> {
     model: &'m Model,
-    mapping: Option<&'m Mapping>,
+    mapping: &'m Mapping,
+    /// The texts by which a line that says something can be recognised.
+    names: BTreeSet<String>,
+    /// For each file with content, whether one of its lines was understood.
+    files: BTreeMap<usize, bool>,
     usage: Usage,
     totals: Totals,
     unlisted: BTreeSet<String>,
 }
 
 impl<'m> Reader<'m> {
-    /// A reader of lines in the format of `mapping`, or in evc's own form if there is no mapping.
-    pub fn new(model: &'m Model, mapping: Option<&'m Mapping>) -> Self {
+    /// A reader of lines in the format of a mapping. The default mapping is evc's own form.
+    pub fn new(model: &'m Model, mapping: &'m Mapping) -> Self {
         Self {
             model,
             mapping,
+            names: mapping.names(model),
+            files: BTreeMap::new(),
             usage: Usage::default(),
             totals: Totals::default(),
             unlisted: BTreeSet::new(),
@@ -59,6 +66,11 @@ impl<'m> Reader<'m> {
         self.unlisted.iter().collect()
     }
 
+    /// The indexes of the files that have content, and no line that was understood.
+    pub fn unread_files(&self) -> impl Iterator<Item = usize> {
+        self.files.iter().filter(|(_, is_understood)| !**is_understood).map(|(file, _)| *file)
+    }
+
     /// The warnings for members that the mapping reads, and that no line has had.
     pub fn warnings(&self) -> Vec<Diagnostic> {
         self.usage.warnings()
@@ -75,62 +87,89 @@ impl<'m> Reader<'m> {
         stem: &str,
         number: usize,
         text: &str,
-    ) -> Result<Vec<Line>, String> {
-        let text = text.trim_start_matches('\u{feff}').trim();
-        if text.is_empty() {
+    ) -> Result<Vec<Line>, Unreadable> {
+        let plain = text::plain(text);
+        if text.trim_matches(|c: char| c.is_whitespace() || "\0\u{feff}".contains(c)).is_empty() {
             return Ok(Vec::new());
         }
         let origin = Origin { file, number, order: self.count() };
-        // Programs also print banners and stack traces.
-        let lines =
-            if text.starts_with('{') { self.object(origin, stem, text)? } else { Vec::new() };
+        self.files.entry(file).or_default();
+        let Parts { objects, rest } = text::parts(&plain)?;
+        // An escape sequence that does not end hides the text after it.
+        let rest = if objects.is_empty() { text } else { &rest };
+        let mut lines = Vec::new();
+        let mut is_known = false;
+        let mut name = None;
+        for object in &objects {
+            let mut meaning = self.mapping.meaning(self.model, object, &mut self.usage)?;
+            is_known |= meaning.is_known || meaning.says_something();
+            if let Some(unlisted) = meaning.unlisted.take() {
+                name = Some(unlisted.clone());
+                self.unlisted.extend((self.unlisted.len() < UNLISTED_MAX).then_some(unlisted));
+            }
+            lines.extend(self.statements(origin, stem, meaning)?);
+        }
+        if text::has_member(rest) {
+            return Err("this line has members of a JSON object outside an object"
+                .to_owned()
+                .into());
+        }
+        if !is_known {
+            // A line with a name of its own may mention another name.
+            self.check_skipped(text, name.as_deref().unwrap_or(&plain))?;
+            self.totals.first_unknown.get_or_insert(origin);
+        }
+        self.files.extend(is_known.then_some((file, true)));
         let total =
             if lines.is_empty() { &mut self.totals.skipped } else { &mut self.totals.stating };
         *total += 1;
         Ok(lines)
     }
 
-    fn object(&mut self, origin: Origin, stem: &str, text: &str) -> Result<Vec<Line>, String> {
-        let json: Json = serde_json::from_str(text).map_err(|error| match error.is_eof() {
-            true => "this line ends within its JSON object".to_owned(),
-            false => format!("this line is not JSON at column {}", error.column()),
-        })?;
-        let model = self.model;
-        let node_or_stem = |name: Option<String>| match name {
-            Some(name) => model.node(&name),
-            None => model.node(stem).map_err(|_| {
-                "this line does not say its node, and its file is not named like one".to_owned()
-            }),
-        };
-        let (node, statements, state) = match self.mapping {
-            Some(mapping) => {
-                let Some(meaning) = mapping.meaning(model, &json, &mut self.usage)? else {
-                    return Ok(Vec::new());
-                };
-                if self.unlisted.len() < UNLISTED_MAX {
-                    self.unlisted.extend(meaning.unlisted);
-                }
-                (meaning.node, meaning.statements, meaning.state)
-            }
-            None => {
-                let name = |it| scalar(it).ok_or_else(|| mismatch("the name of a node", it));
-                let node = json.get("node").map(name).transpose()?;
-                let statements = native::statements(model, &json)?.into_iter();
-                let statements = statements.map(|statement| (statement, false)).collect();
-                (node, statements, native::state(model, &json)?)
-            }
-        };
-        if statements.is_empty() && state.is_empty() {
+    /// Fails if a line that was not understood looks like data. `part` is searched for names.
+    fn check_skipped(&self, text: &str, part: &str) -> Result<(), String> {
+        if text::is_binary(text) {
+            return Err("this line is binary data, not text".to_owned());
+        }
+        match self.names.iter().find(|name| text::has_value(part, name)) {
+            Some(name) => Err(format!(
+                "this line has `{name}` as a value, but not in a member that is read: convert the \
+                 line, or leave it out"
+            )),
+            None => Ok(()),
+        }
+    }
+
+    /// The statements of an object.
+    fn statements(
+        &self,
+        origin: Origin,
+        stem: &str,
+        meaning: Meaning,
+    ) -> Result<Vec<Line>, String> {
+        if !meaning.says_something() {
             return Ok(Vec::new());
         }
-        let node = node_or_stem(node)?;
-        let line =
-            |(statement, is_optional)| Line { is_optional, ..Line::new(origin, node, statement) };
-        let mut lines: Vec<Line> = statements.into_iter().map(line).collect();
+        let node = match meaning.node {
+            Some(name) => self.model.node(&name)?,
+            None => self.model.node(stem).map_err(|_| {
+                "this line does not say its node, and its file is not named like one".to_owned()
+            })?,
+        };
+        let stamp = match self.mapping.has_time() {
+            true => meaning.stamp,
+            false => Some(Stamp { clock: Clock::File(origin.file), time: origin.number as i128 }),
+        };
+        let line = |(statement, is_optional)| Line {
+            is_optional,
+            stamp,
+            ..Line::new(origin, node, statement)
+        };
+        let mut lines: Vec<Line> = meaning.statements.into_iter().map(line).collect();
         if lines.is_empty() {
-            lines.push(Line::new(origin, node, Statement::Nothing));
+            lines.push(line((Statement::Nothing, false)));
         }
-        lines.last_mut().expect("there is a statement").state = state;
+        lines.last_mut().expect("there is a statement").state = meaning.state;
         Ok(lines)
     }
 }

@@ -30,6 +30,19 @@ pub enum Certainty {
     Recent,
     /// The search has reached a limit.
     Limited,
+    /// No run explains the log with the lines of a node in the order that evc has assumed.
+    Assumed(Split),
+}
+
+/// Two lines of a node that are in different files, and that no times order.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Split {
+    /// The node.
+    pub node: Loc,
+    /// The line that the search takes first.
+    pub first: Origin,
+    /// The other line.
+    pub second: Origin,
 }
 
 /// A line that the search cannot explain.
@@ -145,6 +158,7 @@ fn contrast(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Con
     let ways = whatever_the_state(run, line, &|_| true);
     let closest = ways
         .iter()
+        .filter(|way| way.fault().is_none())
         .map(|way| differences(run.model, line, way))
         .min_by_key(|contrast| contrast.stated.len());
     if let Some(mut contrast) = closest.filter(|contrast| !contrast.stated.is_empty()) {
@@ -163,6 +177,9 @@ fn contrast(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Con
     };
     let mut help = None;
     let mut possible = match &line.statement {
+        _ if let Some(fault) = ways.iter().find_map(Entry::fault) => {
+            vec![format!("this event faults: {fault}")]
+        }
         _ if line.is_strict && !state.unstated.is_empty() => {
             state.unstated.iter().map(|sent| sends(sent)).collect()
         }

@@ -159,9 +159,10 @@ impl<'m> Run<'m> {
         };
         let mut effects = Effects::new();
         let mut faulted = Vec::new();
-        if let Some((process, message)) = machine.as_mut().filter(|it| !it.halted()).zip(message)
-            && process.step(message, &mut effects).is_err()
-        {
+        let handled = machine.as_mut().filter(|it| !it.halted()).zip(message);
+        let fault =
+            handled.and_then(|(process, message)| process.step(message, &mut effects).err());
+        if fault.is_some() {
             // As in the simulator, an event that faults has no effect.
             effects.clear();
             match &trigger {
@@ -179,7 +180,7 @@ impl<'m> Run<'m> {
         let after =
             if machine == before.machine { Rc::clone(&before) } else { Snapshot::new(machine) };
         let state = NodeState { before, after, unstated: sent.clone(), life, faulted };
-        Entry { line: None, event: Some(Event { trigger, sent }), state }
+        Entry { line: None, event: Some(Event { trigger, sent, fault: fault.map(Rc::new) }), state }
     }
 
     /// Like [`Self::event`], for an inferred event. If the event stutters, later lines may still

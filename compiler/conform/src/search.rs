@@ -18,11 +18,12 @@ use evc_interp::Message;
 use evc_runtime::Loc;
 
 use crate::explanation::Explanation;
-use crate::line::{Line, Statement};
+use crate::line::{Line, Origin, Statement};
 use crate::model::{Kind, Model};
-use crate::refusal::{Certainty, Refusal};
+use crate::refusal::{Certainty, Refusal, Split};
 use crate::run::Run;
 use crate::run::entry::Envelope;
+use crate::stamp::Stamp;
 use crate::ways::ways;
 use backtrack::Trail;
 
@@ -70,6 +71,9 @@ pub struct Search<'m> {
     added: usize,
     /// Whether all lines come from one file. If so, they are probably in the order of the events.
     is_one_file: bool,
+    /// The latest line that was added for each node.
+    latest: BTreeMap<Loc, (Origin, Option<Stamp>)>,
+    split: Option<Split>,
     /// The number of steps at which inference ends.
     deadline: u64,
     /// The replacements of inputs so far: the line that needed it, the event, and the new input.
@@ -93,6 +97,8 @@ impl<'m> Search<'m> {
             trail: Trail::default(),
             added: 0,
             is_one_file: true,
+            latest: BTreeMap::new(),
+            split: None,
             deadline: 0,
             revisions: BTreeSet::new(),
             options,
@@ -103,7 +109,18 @@ impl<'m> Search<'m> {
     pub fn add(&mut self, line: Line) {
         self.added += 1;
         self.is_one_file &= line.origin.file == 0;
+        if let Some((first, stamp)) = self.latest.insert(line.node, (line.origin, line.stamp))
+            && first.file != line.origin.file
+            && !stamp.zip(line.stamp).is_some_and(|(first, second)| first.is_earlier(second))
+        {
+            self.split.get_or_insert(Split { node: line.node, first, second: line.origin });
+        }
         self.queue(line.node).lines.push_back(Rc::new(line));
+    }
+
+    /// The first two lines of a node whose order is only assumed, if there are any.
+    pub fn split(&self) -> Option<Split> {
+        self.split
     }
 
     /// Explains all lines whose [order](crate::Origin::order) is below `due`, and as many later
@@ -113,6 +130,13 @@ impl<'m> Search<'m> {
     /// # Errors
     /// The farthest line that no way explains. The search cannot be continued.
     pub fn explain(&mut self, due: u64) -> Result<(), Box<Refusal>> {
+        self.explain_in_order(due).map_err(|mut refusal| {
+            refusal.certainty = self.split.map_or(refusal.certainty, Certainty::Assumed);
+            refusal
+        })
+    }
+
+    fn explain_in_order(&mut self, due: u64) -> Result<(), Box<Refusal>> {
         self.trail.begin();
         let lines = (self.added - self.explained()) as u64;
         let steps = self.options.steps_max.saturating_mul(INFERENCE_FACTOR);

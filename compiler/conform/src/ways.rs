@@ -17,12 +17,12 @@ use crate::run::entry::{Entry, Envelope, NodeState, Trigger};
 /// `allows` accepts.
 pub fn ways(run: &Run<'_>, line: &Rc<Line>, allows: &dyn Fn(&Envelope) -> bool) -> Vec<Entry> {
     let mut ways = whatever_the_state(run, line, allows);
-    ways.retain(|way| fits_state(line, &way.state));
+    ways.retain(|way| (line.may_fault || way.fault().is_none()) && fits_state(line, &way.state));
     ways.iter_mut().for_each(|way| way.line = Some(Rc::clone(line)));
     ways
 }
 
-/// The entries that explain the statement of a line.
+/// The entries that have the statement of a line, including those that fault.
 pub fn whatever_the_state(
     run: &Run<'_>,
     line: &Line,

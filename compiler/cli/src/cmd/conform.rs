@@ -1,16 +1,24 @@
 //! `evc conform`: looks for a run that explains the log of a program.
 
+mod claims;
 mod follow;
 mod log;
+#[cfg(test)]
+mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
 use evc_base::{SourceMap, counted, listed};
-use evc_conform::{Certainty, Inferred, Mapping, Model, Options, Reader, Refusal, Search, Totals};
+use evc_conform::{Certainty, Inferred, Mapping, Model, Options, Precedence, Reader, Refusal};
+use evc_conform::{Search, Split, Totals};
+use evc_reference::judge::Obstacle;
+use evc_reference::partial::Gap;
+use evc_runtime::Record;
 
 use super::sim::Run;
 use super::sim::verdicts::{Claims, Verdicts};
+use crate::answer::Answer;
 use crate::conformance::{self, Files};
 use crate::deployment::Session;
 use crate::discovery::{self, Pair};
@@ -18,6 +26,7 @@ use crate::failure::{Failure, Outcome, environment, input};
 use crate::output::{Output, print};
 use crate::overwrite::Inputs;
 use crate::terminal;
+use follow::Ending;
 use log::Log;
 
 /// The number of inferred events that are listed, unless all are asked for.
@@ -66,75 +75,117 @@ pub struct Arguments {
     files: Files,
 }
 
+/// The result for a log.
+struct Report {
+    /// The lines about the run, or about the refusal.
+    text: String,
+    verdicts: Option<Verdicts>,
+    /// The lines with fixes for claims that were not evaluated.
+    help: String,
+    answer: Answer,
+}
+
+impl Report {
+    /// A report without verdicts on claims.
+    fn plain(text: String, answer: Answer) -> Self {
+        Self { text, verdicts: None, help: String::new(), answer }
+    }
+}
+
 /// Explains a log, and prints the result.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let Pair { specification, configuration } =
         discovery::usual(Path::new(&arguments.file), arguments.config.as_deref())?;
-    let session = Session::open(&specification, &configuration, output)?;
+    let session = Session::open_to_compare(&specification, &configuration, output)?;
     let inputs = Inputs::of(&session.analysis).and([&configuration]);
     arguments.files.check(&inputs.and(&arguments.logs).and(&arguments.map))?;
-    let claims = Claims::of(&session, &arguments.check, arguments.no_claims)?;
-    let model = conformance::model(&session)?;
+    let Report { text, verdicts, help, answer } = examine(arguments, &session, output)?;
+    print(&text)?;
+    if let Some(verdicts) = verdicts {
+        print(&verdicts.text(&terminal::output_palette()))?;
+    }
+    print(&help)?;
+    answer.outcome()
+}
+
+/// Explains a log, judges the claims on its run, and writes the files of that run.
+fn examine(arguments: &Arguments, session: &Session, output: &Output) -> Outcome<Report> {
+    let claims = Claims::of(session, &arguments.check, arguments.no_claims)?;
+    let model = conformance::model(session)?;
     let mut sources = SourceMap::new();
-    let mapping = arguments
-        .map
-        .as_ref()
-        .map(|path| mapping(path, &model, &mut sources, output))
-        .transpose()?;
+    let mapping = match &arguments.map {
+        Some(path) => mapping(path, &model, &mut sources, output)?,
+        None => Mapping::default(),
+    };
+    let has_duplicates = arguments.dup || session.environment.dup > 0;
     let options = Options {
-        omits: omits(arguments, &model, mapping.as_ref())?,
-        has_duplicates: arguments.dup || session.environment.dup > 0,
+        omits: omits(arguments, &model, &mapping)?,
+        has_duplicates,
         steps_max: arguments.steps,
     };
     let is_inferring = !options.omits.is_empty();
-    let mut log = Log { paths: &arguments.logs, reader: Reader::new(&model, mapping.as_ref()) };
+    let mut log = Log { paths: &arguments.logs, reader: Reader::new(&model, &mapping) };
     let mut search = Search::new(&model, options);
-    let result = match arguments.follow {
+    // With `--follow`, only the beginning of the run is replayed: its boot events.
+    let start =
+        arguments.follow.then(|| arguments.files.run(session, &model, &search.explanation()));
+    if let Some(text) = start.map(|run| faults(&run)).filter(|text| !text.is_empty()) {
+        return Ok(Report::plain(text, Answer::No));
+    }
+    let ending = match arguments.follow {
         true => follow::follow(&mut log, &mut search, arguments.patience)?,
-        false => log.read(&mut search).map(|()| search.explain(u64::MAX))?,
+        false => {
+            log.read(&mut search)?;
+            Ending::Read
+        }
     };
     output.report(&sources, &log.reader.warnings())?;
     let name = session.name();
-    if let Err(refusal) = result {
-        print(&refused(&refusal, &name, &model, &log, is_inferring))?;
-        if arguments.files.are_wanted() {
-            let run = arguments.files.run(&session, &model, &refusal.explanation());
-            let mark = conformance::mark(&run, &refusal, &log.place(refusal.origin()));
-            arguments.files.write(&session, &run, Some(&mark))?;
+    let result = match ending {
+        Ending::Read => {
+            log.check_understood(&mapping)?;
+            search.explain(u64::MAX)
         }
-        return Err(if refusal.certainty == Certainty::Limited {
-            Failure::Incomplete
-        } else {
-            Failure::Reported
-        });
-    }
-    if log.reader.totals().stating == 0 {
-        return Err(nothing_stated(&log.reader, mapping.is_some()));
+        Ending::Refused(refusal) => Err(refusal),
+        Ending::Interrupted(waiting) => {
+            let text = format!("interrupted while {waiting} statements were not explained yet\n");
+            return Ok(Report::plain(text, Answer::Unknown));
+        }
+    };
+    if let Err(refusal) = result {
+        if arguments.files.are_wanted() {
+            let run = arguments.files.run(session, &model, &refusal.explanation());
+            let mark = conformance::mark(&run, &refusal, &log.place(refusal.origin()));
+            arguments.files.write(session, &run, Some(&mark))?;
+        }
+        let text = refused(&refusal, &name, &model, &log, is_inferring);
+        return Ok(Report::plain(text, conformance::answer(&refusal)));
     }
     if arguments.follow {
-        return print(&format!("{name}: {}\n", lines(&log.reader, "")));
+        return Ok(Report::plain(format!("{name}: {}\n", lines(&log, "")), Answer::Yes));
     }
     let explanation = search.explanation();
-    let run = arguments.files.run(&session, &model, &explanation);
-    let verdicts = claims.map(|claims| claims.judge(&run)).transpose()?;
-    arguments.files.write(
-        &session,
-        &run,
-        verdicts.as_ref().and_then(Verdicts::violated).as_ref(),
-    )?;
+    let run = arguments.files.run(session, &model, &explanation);
+    let judge = |claims: Claims| match search.split() {
+        Some(split) => Ok(claims.refuse(Obstacle::Open(Gap::Node(split.node)))),
+        None => {
+            let precedence = Precedence::new(&explanation, &model, &run.trace, has_duplicates);
+            claims.judge_in(&run, claims::order(precedence))
+        }
+    };
+    let verdicts = claims.map(judge).transpose()?;
+    let violated = verdicts.as_ref().and_then(Verdicts::violated);
+    arguments.files.write(session, &run, violated.as_ref())?;
     let inferred = explanation.inferred(&model);
-    print(&explained(&name, &log.reader, &run, &inferred))?;
-    let shown = if arguments.inferred { inferred.len() } else { LISTED_MAX };
-    for event in inferred.iter().take(shown) {
-        let before = event.before.map(|origin| format!("before {}", log.place(origin)));
-        print(&format!("  {}: {}\n", before.as_deref().unwrap_or("at the end"), event.text))?;
-    }
-    if inferred.len() > shown {
-        print(&format!("  and {} more, which `--inferred` lists\n", inferred.len() - shown))?;
-    }
-    let Some(verdicts) = verdicts else { return Ok(()) };
-    print(&verdicts.text(&terminal::output_palette()))?;
-    verdicts.outcome()
+    let mut text = explained(&name, &log, &run, &inferred);
+    text.push_str(&listed_inferred(&inferred, &log, arguments.inferred));
+    text.extend(search.split().map(|split| assumed(split, &log) + "\n"));
+    let all = verdicts.as_ref().map_or(&[][..], Verdicts::all);
+    let help = claims::help(all, mapping.has_time());
+    // No line states a boot event or an offer, so their faults are in the run.
+    let of_run = if faults(&run).is_empty() { Answer::Yes } else { Answer::No };
+    let answer = all.iter().map(claims::answer).fold(of_run, Answer::max);
+    Ok(Report { text, verdicts, help, answer })
 }
 
 fn mapping(
@@ -154,29 +205,14 @@ fn mapping(
 fn omits(
     arguments: &Arguments,
     model: &Model,
-    mapping: Option<&Mapping>,
+    mapping: &Mapping,
 ) -> Outcome<BTreeSet<evc_conform::Kind>> {
-    let mut all: BTreeSet<_> = mapping.into_iter().flat_map(Mapping::omits).copied().collect();
+    let mut all: BTreeSet<_> = mapping.omits().iter().copied().collect();
     for name in &arguments.omits {
         let unknown = |hint| input(format!("there is no message `{name}`")).help(hint);
         all.extend(model.omitted(name).map_err(unknown)?);
     }
     Ok(all)
-}
-
-/// The failure for a log that any specification would explain.
-fn nothing_stated(reader: &Reader<'_>, has_mapping: bool) -> Failure {
-    let help = match (has_mapping, &reader.unlisted()[..]) {
-        (false, _) => {
-            let line = r#"{"node":"a","receives":"ask","value":1}"#;
-            format!("a line is like {line}; describe other lines with `--map`")
-        }
-        (true, []) => "compare `event`, `name` and `skip` of the mapping with the lines".to_owned(),
-        (true, names) => {
-            format!("the lines are named {}: list them under `[lines]`", listed(names))
-        }
-    };
-    input("no line of the log says anything about the specification").help(help)
 }
 
 fn refused(
@@ -188,23 +224,23 @@ fn refused(
 ) -> String {
     let bad = terminal::output_palette().bad;
     let origin = refusal.origin();
-    let (verdict, note) = match refusal.certainty {
-        Certainty::Certain => (format!("no run of `{name}` explains this line"), ""),
-        Certainty::Recent => (
-            format!("found no run of `{name}` that explains this line"),
-            "  `--follow` has forgotten old choices or messages; without it, all are kept\n",
+    let limited = |limit| format!("{limit}, so there may be one; `--steps` allows more");
+    let doubt = match refusal.certainty {
+        Certainty::Certain => None,
+        Certainty::Recent => Some(
+            "`--follow` has forgotten old choices or messages; without it, all are kept".into(),
         ),
-        Certainty::Limited => (
-            format!("found no run of `{name}` that explains this line"),
-            match is_inferring {
-                true => {
-                    "  the search for missing events is limited, so there may be one; `--steps` allows more\n"
-                }
-                false => {
-                    "  the search reached its limit, so there may be one; `--steps` allows more\n"
-                }
-            },
-        ),
+        Certainty::Limited if is_inferring => {
+            Some(limited("the search for missing events is limited"))
+        }
+        Certainty::Limited => Some(limited("the search reached its limit")),
+        Certainty::Assumed(split) => Some(assumed(split, log)),
+    };
+    let (verdict, note) = match doubt {
+        None => (format!("no run of `{name}` explains this line"), String::new()),
+        Some(doubt) => {
+            (format!("found no run of `{name}` that explains this line"), format!("  {doubt}\n"))
+        }
     };
     let place = |other: evc_conform::Origin| match other.file == origin.file {
         true => format!("line {}", other.number),
@@ -217,14 +253,55 @@ fn refused(
     )
 }
 
+/// The sentence about two lines of a node that nothing orders.
+fn assumed(Split { node, first, second }: Split, log: &Log<'_>) -> String {
+    format!(
+        "evc assumes that {node} wrote {} before {}: join its files, or order them with `time` in \
+         a mapping",
+        log.place(first),
+        log.place(second)
+    )
+}
+
 /// The numbers of explained and of skipped lines.
-fn lines(reader: &Reader<'_>, by: &str) -> String {
-    let Totals { stating, skipped } = reader.totals();
-    let skipped = if skipped == 0 { String::new() } else { format!("; {skipped} skipped") };
+fn lines(log: &Log<'_>, by: &str) -> String {
+    let Totals { stating, skipped, first_unknown } = log.reader.totals();
+    let first = first_unknown.map(|it| format!(", such as {}", log.place(it))).unwrap_or_default();
+    let skipped = if skipped == 0 { String::new() } else { format!("; {skipped} skipped{first}") };
     format!("{} explained{by}{skipped}", counted(stating, "line"))
 }
 
-fn explained(name: &str, reader: &Reader<'_>, run: &Run, inferred: &[Inferred]) -> String {
+/// A line for each fault of an event, or of the offers after it.
+fn faults(run: &Run) -> String {
+    let line = |record: &Record| {
+        let fault = record.fault.as_ref().or(record.offer_fault.as_ref())?;
+        Some(format!("fault at {} in event {}: {fault}\n", record.loc, record.event))
+    };
+    run.trace.records().iter().filter_map(line).collect()
+}
+
+/// A line for each of the first inferred events, or for all of them.
+fn listed_inferred(inferred: &[Inferred], log: &Log<'_>, lists_all: bool) -> String {
+    let shown = if lists_all { inferred.len() } else { LISTED_MAX };
+    let mut text = String::new();
+    for event in inferred.iter().take(shown) {
+        let before = event.before.map(|origin| format!("before {}", log.place(origin)));
+        text.push_str(&format!(
+            "  {}: {}\n",
+            before.as_deref().unwrap_or("at the end"),
+            event.text
+        ));
+    }
+    if inferred.len() > shown {
+        text.push_str(&format!(
+            "  and {} more, which `--inferred` lists\n",
+            inferred.len() - shown
+        ));
+    }
+    text
+}
+
+fn explained(name: &str, log: &Log<'_>, run: &Run, inferred: &[Inferred]) -> String {
     let summary = run.trace.summary();
     let nodes: BTreeSet<_> = run.trace.records().iter().map(|record| record.loc).collect();
     let by = format!(
@@ -232,15 +309,11 @@ fn explained(name: &str, reader: &Reader<'_>, run: &Run, inferred: &[Inferred]) 
         counted(summary.events, "event"),
         counted(nodes.len() as u64, "node")
     );
-    let mut text = format!("{name}: {}\n", lines(reader, &by));
-    if let names @ [_, ..] = &reader.unlisted()[..] {
+    let mut text = format!("{name}: {}\n", lines(log, &by));
+    if let names @ [_, ..] = &log.reader.unlisted()[..] {
         text.push_str(&format!("the mapping has no entry for {}\n", listed(names)));
     }
-    for record in run.trace.records() {
-        if let Some(fault) = record.fault.as_ref().or(record.offer_fault.as_ref()) {
-            text.push_str(&format!("fault at {} in event {}: {fault}\n", record.loc, record.event));
-        }
-    }
+    text.push_str(&faults(run));
     let mut counts: BTreeMap<&str, u64> = BTreeMap::new();
     inferred.iter().for_each(|event| *counts.entry(&event.name).or_default() += 1);
     let counts: Vec<_> = counts.iter().map(|(name, count)| format!("{count} `{name}`")).collect();

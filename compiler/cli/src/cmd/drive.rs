@@ -10,9 +10,10 @@ use evc_base::counted;
 use evc_chart::sequence;
 use evc_config::{Failures, Recoveries, Selection};
 use evc_conform::drive::{self, Broken, Difference, Driver, Environment, Exchange};
-use evc_conform::{Certainty, Model, Origin};
+use evc_conform::{Model, Origin};
 use evc_runtime::rng::Probability;
 
+use crate::answer::Answer;
 use crate::conformance::{self, Files};
 use crate::deployment::Session;
 use crate::discovery::{self, Pair};
@@ -76,7 +77,7 @@ pub struct Arguments {
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let Pair { specification, configuration } =
         discovery::usual(Path::new(&arguments.file), arguments.config.as_deref())?;
-    let mut session = Session::open(&specification, &configuration, output)?;
+    let mut session = Session::open_to_compare(&specification, &configuration, output)?;
     arguments.files.check(&Inputs::of(&session.analysis).and([&configuration]))?;
     let Arguments { crashes, recovery, .. } = arguments;
     session.allow(Failures {
@@ -101,7 +102,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             drive::Outcome::Followed(count) => answers += count as u64 - 1,
             drive::Outcome::Differed(difference) => {
                 let difference = driver.shorten(difference).map_err(|it| broken(it, seed))?;
-                return show(arguments, &session, &model, &difference, seed);
+                show(arguments, &session, &model, &difference, seed)?;
+                return conformance::answer(&difference.refusal).outcome();
             }
         }
     }
@@ -115,7 +117,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         "{}: the program follows it as {node} in {runs}, with {}\n",
         session.name(),
         counted(answers, "answer")
-    ))
+    ))?;
+    Answer::Yes.outcome()
 }
 
 fn surroundings(arguments: &Arguments, session: &Session) -> Outcome<Environment> {
@@ -177,14 +180,12 @@ fn show(
     }
     let bad = palette.bad;
     let name = session.name();
-    let is_limited = refusal.certainty == Certainty::Limited;
-    let verdict = if is_limited {
+    let verdict = if conformance::answer(refusal) == Answer::Unknown {
         format!("found no run of `{name}` that")
     } else {
         format!("no run of `{name}`")
     };
     print(&format!("\n{}: {bad}{verdict} explains it{bad:#}\n", place(refusal.origin())))?;
     print(&refusal.report(model, "the program", &place))?;
-    print(&format!("no step of this run can be left out; `--seed {seed} --runs 1` repeats it\n"))?;
-    Err(if is_limited { Failure::Incomplete } else { Failure::Reported })
+    print(&format!("no step of this run can be left out; `--seed {seed} --runs 1` repeats it\n"))
 }

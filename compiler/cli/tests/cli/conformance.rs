@@ -92,7 +92,7 @@ fn files_may_be_named_like_their_nodes_and_saved_anyhow() {
     assert_eq!(ended.status, Some(0));
     expect![[r#"
         note: b.log:4: this line ends within its JSON object; it is the last one, and is ignored
-        s: 2 lines explained by 2 events of 2 nodes; 1 skipped
+        s: 2 lines explained by 2 events of 2 nodes; 1 skipped, such as b.log:1
         0 messages never arrived; no event inferred
         invariant small: held
     "#]]
@@ -331,6 +331,32 @@ fn a_log_that_says_nothing_is_no_success() {
 }
 
 #[test]
+fn bytes_that_are_not_text_hide_no_line() {
+    let sketch = relay("bytes", "a receives add 3");
+    let wrong = lines("b receives pass 4");
+    let wide: Vec<u8> = wrong.bytes().flat_map(|byte| [0, byte]).collect();
+    let compressed = b"\x1f\x8b\x08\0\xab\x56\x4a\xcc\n";
+    let right = lines("c receives add 1");
+    let cases: [(&[&[u8]], &str); 6] = [
+        (&[b"\0\0\0", wrong.as_bytes()], "b.log:1: no run"),
+        (&[b"\xfe\xff", &wide], "b.log:1: no run"),
+        (&[compressed], "`b.log` is compressed with gzip"),
+        (&[right.as_bytes(), compressed], "b.log:2: this line is binary"),
+        (&[br#"{"node":"b","rece"#], "no line of `b.log` says anything"),
+        // Only a line that ends within its object may be the remains of a killed program.
+        (&[br#"{"node":"b","receives":"pass","value":true} ok"#], "b.log:1: the value of"),
+    ];
+    for (parts, expected) in cases {
+        fs::write(sketch.folder.join("b.log"), parts.concat()).unwrap();
+        let ended = sketch.run("conform log b.log");
+        let text = ended.err + &ended.out;
+        assert!(ended.status == Some(1) && text.contains(expected), "{expected}: {text}");
+    }
+    fs::write(sketch.folder.join("b.log"), compressed).unwrap();
+    assert!(sketch.run("conform log b.log --follow").err.contains("compressed with gzip"));
+}
+
+#[test]
 fn the_log_is_not_overwritten() {
     assert_eq!(
         relay("overwrite", "a receives add 3").run("conform log --trace log").status,
@@ -382,6 +408,7 @@ fn a_refusal_says_that_its_message_may_be_forgotten() {
     let sketch = relay("forgotten", "a receives add 3");
     let followed = end_of(&mut sketch.command("conform - --follow"), log.as_bytes());
     assert!(followed.out.starts_with("-:8002: found no run"), "{}", followed.out);
+    assert_eq!(followed.status, Some(3));
     assert!(followed.out.contains("has forgotten"), "{}", followed.out);
     let whole = end_of(&mut sketch.command("conform - --no-claims"), log.as_bytes());
     assert_eq!(whole.status, Some(0));

@@ -57,6 +57,22 @@ fn a_difference_is_shown_in_a_short_run() {
     .assert_eq(&ended.out);
 }
 
+/// `b` sends nothing, and divides by what it gets.
+#[test]
+fn only_a_fault_at_the_driven_node_is_a_difference() {
+    let text = "input add : Int internal pass : Int
+        process Share = \\slf. 12 on pass slf n s = s / n ;;
+        main ((\\slf. \\n. {pass'send b n}) o add'base) @ {a} || Share @ {b}";
+    let sketch = Sketch::new("drive-fault", text, &first("a", "add", "0"));
+    let drive = |node: &str| {
+        let mut command = sketch.command(&format!("drive --node {node} --runs 3 --"));
+        end_of(command.args(["sh", "-c", &passing(0)]), b"")
+    };
+    assert_eq!(drive("a").status, Some(0));
+    let ended = drive("b");
+    assert!(ended.status == Some(1) && ended.out.contains("this event faults"), "{}", ended.out);
+}
+
 #[test]
 fn a_program_that_breaks_the_protocol_is_reported() {
     let scripts = [

@@ -13,6 +13,7 @@ use super::template::{Form, Template};
 use crate::json::{self, mismatch, scalar};
 use crate::model::{Model, Named};
 use crate::pattern::{Collection, Pattern, Tag};
+use crate::stamp::Stamp;
 
 /// For the path of a member, the template that replaces each value; `*` matches any other value.
 pub type Words = BTreeMap<String, BTreeMap<String, Template>>;
@@ -169,6 +170,21 @@ impl<'a> Filler<'a> {
             _ => {
                 let found = Diagnostic::error(codes::SYNTAX, template.span, "this is not a name");
                 Err(found.help("write a member, such as `$id`, or `n$id` with a prefix").into())
+            }
+        }
+    }
+
+    /// The time that a hole gives; `None` if the line lacks the member.
+    pub fn stamp(&mut self, template: &Template) -> Filled<Option<Stamp>> {
+        let span = template.span;
+        match &template.form {
+            Form::Hole { prefix, path } if prefix.is_empty() => {
+                let stamp = self.member(path, span).map(Stamp::of_time);
+                stamp.transpose().map_err(|error| bad(path, span, error))
+            }
+            _ => {
+                let found = Diagnostic::error(codes::SYNTAX, span, "this is not a member");
+                Err(found.help("write the member that has the time, such as `$ts`").into())
             }
         }
     }

@@ -15,8 +15,8 @@ use super::{Mapping, Rule, Verb};
 use crate::model::Model;
 use crate::native;
 
-const KEYS: [&str; 10] =
-    ["event", "name", "node", "from", "to", "skip", "omits", "words", "state", "lines"];
+const KEYS: [&str; 11] =
+    ["event", "name", "node", "time", "from", "to", "skip", "omits", "words", "state", "lines"];
 
 type Item<'t> = Spanned<DeValue<'t>>;
 
@@ -72,6 +72,7 @@ impl Reader<'_> {
             }
             "name" => self.mapping.name = Parser::whole(&self.string(item)?, Parser::atoms)?,
             "node" => self.mapping.node = Some(self.template(item)?),
+            "time" => self.mapping.time = Some(self.template(item)?),
             "from" => self.mapping.from = Some(self.template(item)?),
             "to" => self.mapping.to = Some(self.template(item)?),
             "skip" => {
@@ -169,6 +170,7 @@ impl Reader<'_> {
         let mut report = |error: Option<Box<Diagnostic>>| found.extend(error.map(|error| *error));
         let names = [&mapping.node, &mapping.from, &mapping.to].into_iter().flatten();
         names.chain(&mapping.name).for_each(|name| report(filler.text(name).err()));
+        mapping.time.iter().for_each(|time| report(filler.stamp(time).err()));
         for (_, ty, template) in &mapping.state {
             report(filler.pattern(template, ty).err());
         }

@@ -5,8 +5,8 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use std::rc::Rc;
 
 use evc_interp::{Machine, Message};
-use evc_runtime::Loc;
 use evc_runtime::trace::Recovery;
+use evc_runtime::{Fault, Loc};
 
 use crate::line::Line;
 
@@ -82,6 +82,8 @@ impl Trigger {
 pub struct Event {
     pub trigger: Trigger,
     pub sent: Vec<Rc<Envelope>>,
+    /// Its fault, if it has one. It has no effect then.
+    pub fault: Option<Rc<Fault>>,
 }
 
 /// A process in one state. Entries share it as long as their events stutter.
@@ -151,6 +153,11 @@ impl Entry {
             Trigger::Receipt(envelope) => Some(envelope),
             _ => None,
         }
+    }
+
+    /// The fault of its event, if that handles a message or an action.
+    pub fn fault(&self) -> Option<&Fault> {
+        self.event.as_ref().filter(|event| event.trigger.message().is_some())?.fault.as_deref()
     }
 
     /// The cause of its event, if that is inferred.

@@ -197,6 +197,9 @@ impl<'a, 'm> Repair<'a, 'm> {
 
     /// Whether the history can be completed after an entry.
     fn continues(&mut self, entry: Entry, place: Place, distance: u32) -> bool {
+        if entry.fault().is_some() {
+            return false;
+        }
         let stated = entry.received().filter(|envelope| self.is_stated(envelope));
         let received = self.received;
         self.received = received.wrapping_add(stated.map_or(0, |envelope| envelope.fingerprint()));

@@ -146,7 +146,8 @@ fn repeat<'p>(
         } else {
             run.inferred(*node, state, trigger)
         };
-        if entry.line.as_ref().is_some_and(|line| !fits_state(line, &new.state)) {
+        let is_contradicted = entry.line.as_ref().is_some_and(|line| !fits_state(line, &new.state));
+        if is_contradicted || new.fault().is_some() {
             return None;
         }
         let changed = event.sent.iter().zip(new.sent()).filter(|(old, new)| !old.is_like(new));

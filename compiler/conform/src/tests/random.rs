@@ -13,7 +13,7 @@ use serde_json::{Value as Json, json};
 
 use super::compile;
 use crate::pattern::written;
-use crate::{Certainty, Model, Reader, Search, Setting};
+use crate::{Certainty, Mapping, Model, Reader, Search, Setting};
 
 const STEPS_MAX: usize = 24;
 
@@ -81,7 +81,8 @@ impl Subject {
         let options =
             crate::Options { omits, has_duplicates: self.has_duplicates, steps_max: 20_000 };
         let mut search = Search::new(model, options);
-        let mut reader = Reader::new(model, None);
+        let mapping = Mapping::default();
+        let mut reader = Reader::new(model, &mapping);
         for (file, lines) in files.iter().enumerate() {
             for (line, number) in lines.iter().zip(1..) {
                 let statements = reader.line(file, "", number, &line.to_string());
@@ -122,7 +123,8 @@ fn name(header: &Header) -> Vec<&str> {
 /// The line for a step, if a node takes part in it.
 fn line(step: &Step) -> Option<Json> {
     match step {
-        Step::Event(record) => Some(event(record)),
+        // An event that faults has no effect, and no line can state it.
+        Step::Event(record) => record.fault.is_none().then(|| event(record)),
         Step::Incident(incident) => {
             let Happening::Recovered(node, recovery) = incident.happening else { return None };
             let state = if recovery == Recovery::Kept { "kept" } else { "fresh" };

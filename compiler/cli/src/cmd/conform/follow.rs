@@ -2,17 +2,16 @@
 
 use std::collections::VecDeque;
 use std::fs::File;
-use std::io::{self, BufRead, BufReader, Seek};
+use std::io::{self, BufRead, BufReader, Read, Seek};
 use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, SyncSender, TryRecvError, sync_channel};
 use std::time::{Duration, Instant};
 
 use evc_conform::{Refusal, Search};
 
-use super::log::{Log, is_standard, unreadable};
-use crate::failure::{Failure, Outcome, environment, input};
+use super::log::{Log, check_plain, is_standard, unreadable};
+use crate::failure::{Outcome, environment, input};
 use crate::interruption;
-use crate::output::print;
 
 /// The number of lines that are read from a file at once.
 const BATCH: usize = 1_000;
@@ -26,16 +25,25 @@ const REMEMBERED: usize = 5_000;
 /// The time between two looks at files that have not grown.
 const PAUSE: Duration = Duration::from_millis(20);
 
+/// The number of first bytes of a file that tell whether it is compressed.
+const START_BYTES: u64 = 16;
+
 /// A line with its number.
 type Numbered = io::Result<(usize, String)>;
 
+/// The reason why no more lines are read.
+pub enum Ending {
+    /// All inputs have ended, or a signal has come while all lines were explained.
+    Read,
+    /// A line does not fit.
+    Refused(Box<Refusal>),
+    /// A signal has come while this number of statements was neither explained nor refused.
+    Interrupted(usize),
+}
+
 /// Explains lines until one does not fit, all inputs have ended, or a signal comes.
 #[expect(clippy::disallowed_methods, reason = "files grow in real time")]
-pub fn follow(
-    log: &mut Log<'_>,
-    search: &mut Search<'_>,
-    patience_ms: u64,
-) -> Outcome<Result<(), Box<Refusal>>> {
+pub fn follow(log: &mut Log<'_>, search: &mut Search<'_>, patience_ms: u64) -> Outcome<Ending> {
     interruption::listen();
     let files = log.paths.iter().map(|path| spawn(path)).collect::<Outcome<Vec<_>>>()?;
     let patience = Duration::from_millis(patience_ms);
@@ -57,12 +65,14 @@ pub fn follow(
                     }
                 };
                 let (number, text) = line.map_err(|error| environment(unreadable(path, &error)))?;
-                log.add(search, file, number, &text).map_err(input)?;
+                let lines = log.line(file, number, &text);
+                let lines = lines.map_err(|error| input(log.told(file, number, &error)))?;
+                lines.into_iter().for_each(|line| search.add(line));
             }
             open += usize::from(is_open);
         }
         if open == 0 {
-            return Ok(search.explain(u64::MAX));
+            return Ok(Ending::Read);
         }
         let is_idle = log.reader.count() == count;
         if is_idle {
@@ -72,20 +82,15 @@ pub fn follow(
             due = count;
         }
         if let Err(refusal) = search.explain(due) {
-            return Ok(Err(refusal));
+            return Ok(Ending::Refused(refusal));
         }
         search.forget(REMEMBERED);
         if is_idle {
             std::thread::sleep(PAUSE);
         }
     }
-    // Lines that still wait are neither explained nor refused.
     let waiting: usize = (0..files.len()).map(|file| search.backlog(file)).sum();
-    if waiting > 0 {
-        print(&format!("interrupted while {waiting} statements were not explained yet\n"))?;
-        return Err(Failure::Incomplete);
-    }
-    Ok(Ok(()))
+    Ok(if waiting > 0 { Ending::Interrupted(waiting) } else { Ending::Read })
 }
 
 /// Starts a thread that reads the lines of a file.
@@ -93,6 +98,12 @@ fn spawn(path: &Path) -> Outcome<Receiver<Numbered>> {
     let (sender, receiver) = sync_channel(BATCH);
     let file = (!is_standard(path)).then(|| File::open(path)).transpose();
     let file = file.map_err(|error| environment(unreadable(path, &error)))?;
+    if file.is_some() && path.is_file() {
+        let mut start = Vec::new();
+        let read = File::open(path).and_then(|file| file.take(START_BYTES).read_to_end(&mut start));
+        read.map_err(|error| environment(unreadable(path, &error)))?;
+        check_plain(path, &start)?;
+    }
     let path = path.to_owned();
     std::thread::spawn(move || {
         let read = match file {

@@ -3,12 +3,23 @@
 use std::io::{Read, Write};
 use std::path::{Path, PathBuf};
 
-use evc_conform::{Origin, Reader, Search};
+use evc_base::listed;
+use evc_conform::{Line, Mapping, Origin, Reader, Search, Unreadable, merge};
 
 use crate::failure::{Outcome, environment, input};
 
 /// The number of lines with errors that are reported.
 const ERRORS_MAX: usize = 10;
+
+/// The first bytes of compressed files, each with the program that makes them.
+const COMPRESSIONS: [(&[u8], &str); 6] = [
+    (b"\x1f\x8b", "gzip"),
+    (b"\x28\xb5\x2f\xfd", "zstd"),
+    (b"\xfd7zXZ\0", "xz"),
+    (b"BZh", "bzip2"),
+    (b"\x04\x22\x4d\x18", "lz4"),
+    (b"PK\x03\x04", "zip"),
+];
 
 /// The files of a log, with their reader.
 pub struct Log<'a> {
@@ -26,6 +37,17 @@ pub fn unreadable(path: &Path, error: &std::io::Error) -> String {
     format!("cannot read `{}`: {error}", path.display())
 }
 
+/// Fails if a file that begins with some bytes is compressed.
+pub fn check_plain(path: &Path, start: &[u8]) -> Outcome {
+    match COMPRESSIONS.iter().find(|(magic, _)| start.starts_with(magic)) {
+        Some((_, program)) => {
+            let error = input(format!("`{}` is compressed with {program}", path.display()));
+            Err(error.help("decompress it: a log is text"))
+        }
+        None => Ok(()),
+    }
+}
+
 impl Log<'_> {
     fn path(&self, file: usize) -> &Path {
         self.paths.get(file).expect("a line comes from one of the files")
@@ -36,25 +58,42 @@ impl Log<'_> {
         format!("{}:{}", self.path(origin.file).display(), origin.number)
     }
 
-    /// Gives a line of text to a search.
-    ///
-    /// # Errors
-    /// The place of the line, followed by the reason why the line has no meaning.
-    pub fn add(
+    /// The statements of a line of text.
+    pub fn line(
         &mut self,
-        search: &mut Search<'_>,
         file: usize,
         number: usize,
         text: &str,
-    ) -> Result<(), String> {
+    ) -> Result<Vec<Line>, Unreadable> {
         let stem = self.path(file).file_stem().map(|stem| stem.to_string_lossy().into_owned());
-        let lines = self.reader.line(file, stem.as_deref().unwrap_or_default(), number, text);
-        let placed = |error| format!("{}:{number}: {error}", self.path(file).display());
-        lines.map_err(placed)?.into_iter().for_each(|line| search.add(line));
-        Ok(())
+        self.reader.line(file, stem.as_deref().unwrap_or_default(), number, text)
     }
 
-    /// Gives all lines to a search. Files are interleaved so that they end together.
+    /// The place of a line, followed by the reason why it cannot be read.
+    pub fn told(&self, file: usize, number: usize, error: &Unreadable) -> String {
+        format!("{}:{number}: {error}", self.path(file).display())
+    }
+
+    /// Fails if any specification would explain the log, or one of its files.
+    pub fn check_understood(&self, mapping: &Mapping) -> Outcome {
+        let subject = match self.reader.unread_files().next() {
+            _ if self.reader.totals().stating == 0 => "the log".to_owned(),
+            Some(file) => format!("`{}`", self.path(file).display()),
+            None => return Ok(()),
+        };
+        let help = match &self.reader.unlisted()[..] {
+            _ if mapping.is_native() => {
+                let line = r#"{"node":"a","receives":"ask","value":1}"#;
+                format!("a line is like {line}; describe other lines with `--map`")
+            }
+            [] => "compare `event`, `name` and `skip` of the mapping with the lines".to_owned(),
+            names => format!("the lines are named {}: list them under `[lines]`", listed(names)),
+        };
+        Err(input(format!("no line of {subject} says anything about the specification")).help(help))
+    }
+
+    /// Gives all lines to a search. Unless [`merge`] has a better order, files are interleaved so
+    /// that they end together.
     pub fn read(&mut self, search: &mut Search<'_>) -> Outcome {
         let texts = self.paths.iter().map(|path| text(path)).collect::<Outcome<Vec<_>>>()?;
         let mut lines = Vec::new();
@@ -67,22 +106,25 @@ impl Log<'_> {
             );
         }
         lines.sort_unstable();
+        let mut statements = Vec::new();
         let mut errors = Vec::new();
         for (_, file, number, line) in lines {
-            match self.add(search, file, number, line) {
+            match self.line(file, number, line) {
                 // A program that is killed may leave half a line.
-                Err(error) if !line.ends_with('\n') && !line.trim_end().ends_with('}') => {
+                Err(error @ Unreadable::Cut) if !line.ends_with('\n') => {
+                    let error = self.told(file, number, &error);
                     // If standard error is closed, the note is lost, but the result is still valid.
                     let _ = writeln!(
                         std::io::stderr(),
                         "note: {error}; it is the last one, and is ignored"
                     );
                 }
-                Err(error) => errors.push(error),
-                Ok(()) => {}
+                Err(error) => errors.push(self.told(file, number, &error)),
+                Ok(lines) => statements.extend(lines),
             }
         }
         if errors.is_empty() {
+            merge(statements).into_iter().for_each(|line| search.add(line));
             return Ok(());
         }
         let more = errors.len().saturating_sub(ERRORS_MAX);
@@ -100,6 +142,7 @@ fn text(path: &Path) -> Outcome<String> {
         false => std::fs::File::open(path).and_then(|mut file| file.read_to_end(&mut bytes)),
     };
     read.map_err(|error| environment(unreadable(path, &error)))?;
+    check_plain(path, &bytes)?;
     // The byte order mark of UTF-16, which PowerShell writes.
     if bytes.starts_with(&[0xff, 0xfe]) && !is_standard(path) {
         return evc_driver::loader::read(path).map_err(environment);

@@ -1,9 +1,12 @@
 //! Checks the properties of a specification on a finished run.
 
+use std::sync::Arc;
+
 use evc_chart::Palette;
 use evc_chart::sequence::Violated;
 use evc_deployment::Deployment;
-use evc_reference::judge::{Place, Sample, Shown, Sighting, Violation};
+use evc_reference::judge::{Obstacle, Place, Sample, Shown, Sighting, Violation};
+use evc_reference::partial::PartialOrder;
 use evc_reference::{Claim, NoClaim, Reference, Run, Vacuity, Verdict};
 use evc_runtime::Loc;
 use evc_runtime::json::{write_array, write_number, write_str, write_value};
@@ -54,8 +57,31 @@ impl Claims {
 
     /// The verdict on each claim.
     pub fn verdicts(&self, run: &simulation::Run) -> Outcome<Vec<Verdict>> {
+        Ok(self.reference.judge(&self.events(run)?, &self.claims))
+    }
+
+    /// Checks the claims on a run of whose order only a part is known.
+    pub fn judge_in(
+        self,
+        run: &simulation::Run,
+        order: Arc<dyn PartialOrder>,
+    ) -> Outcome<Verdicts> {
+        let events = self.events(run)?.partially_ordered(order);
+        let verdicts = self.reference.judge(&events, &self.claims);
+        Ok(Verdicts { claims: self, verdicts })
+    }
+
+    /// Leaves all claims unevaluated, for one reason.
+    pub fn refuse(self, obstacle: Obstacle) -> Verdicts {
+        Verdicts {
+            verdicts: vec![Verdict::NotEvaluated(obstacle); self.claims.len()],
+            claims: self,
+        }
+    }
+
+    fn events(&self, run: &simulation::Run) -> Outcome<Run> {
         let events = Run::of(&run.trace).map_err(input)?.among(self.nodes.iter().copied());
-        Ok(self.reference.judge(&events.with_cut(run.trace.is_cut()), &self.claims))
+        Ok(events.with_cut(run.trace.is_cut()))
     }
 
     /// The words that name the assumptions of each claim, as [`assuming`] returns them.
@@ -108,6 +134,11 @@ impl Verdicts {
         let named = |claim: &Claim| (reference.kind(*claim), reference.name(*claim));
         let all = claims.iter().map(named).zip(&self.verdicts);
         all.map(|((kind, name), verdict)| (kind, name, verdict))
+    }
+
+    /// The verdicts, in the order of the claims.
+    pub fn all(&self) -> &[Verdict] {
+        &self.verdicts
     }
 
     /// The first violated claim, and the events that show it.
