@@ -17,6 +17,7 @@ use crate::decision::{Samples, Truth};
 use crate::form::Form;
 use crate::formula::{Events, Formula, Formulas, Node};
 use crate::normal::Translation;
+use crate::range::Moment;
 use crate::refused::Refused;
 use crate::residual::{Known, Step};
 use crate::selection::Idle;
@@ -229,12 +230,12 @@ impl Automaton {
 
     /// Whether the statement is true of a run that leads to a state, whatever follows.
     pub fn is_true_now(&mut self, state: Formula, samples: &mut Samples) -> Truth {
-        self.formulas.decide(state, false, samples)
+        self.formulas.decide(state, Moment::Now, samples)
     }
 
     /// Whether the statement is true of a run that leads to a state, if nothing more happens.
     pub fn is_true_at_end(&mut self, state: Formula, samples: &mut Samples) -> Truth {
-        self.formulas.decide(state, true, samples)
+        self.formulas.decide(state, Moment::End, samples)
     }
 
     /// Whether a state requires an event infinitely often, so that an infinite run can satisfy the

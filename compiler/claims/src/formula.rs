@@ -11,9 +11,10 @@ use evc_base::Span;
 use evc_hir::LocalId;
 use evc_hir::ty::TyId;
 use evc_reference::Reference;
+use evc_reference::constructor::Constructor;
 use evc_reference::datum::Universe;
 
-use crate::refused::Refused;
+use crate::refused::{BOUND_IT, Refused};
 use crate::term::{Constant, Table, Term, Values};
 
 /// A formula, by its number in an automaton. Equal formulas have equal numbers.
@@ -123,8 +124,9 @@ pub(crate) enum Range {
     /// All values, listed.
     Few(Vec<Constant>),
     /// The values of the type `ty`. The text introduces the variable at `span`. After `exists`, the
-    /// definition of the language also tries a value that does not occur in the run.
-    Many { ty: TyId, span: Span, is_existential: bool },
+    /// definition of the language also tries a value that does not occur in the run. A leading
+    /// quantifier comes before all those over events.
+    Many { ty: TyId, span: Span, is_existential: bool, is_leading: bool },
 }
 
 /// A table of formulas.
@@ -365,21 +367,18 @@ impl Formulas {
             (Term::Record(_, these), Term::Record(_, those)) => {
                 self.equations(&these, &those, truth)
             }
-            (Term::Injected(is_left, inner), Term::Constant(known)) => {
-                match self.values.datum(known).injected() {
-                    Some((side, known)) if side == is_left => {
-                        let known = Term::Constant(self.values.constant(known));
-                        self.equation(*inner, known, truth)
-                    }
-                    _ => Self::is(!truth),
+            (Term::Built(constructor, args), Term::Constant(known)) => {
+                match self.values.arguments(constructor, known) {
+                    Some(known) => self.equations(&args, &known, truth),
+                    None => Self::is(!truth),
                 }
             }
-            (Term::Injected(a, this), Term::Injected(b, that)) => {
-                if a == b {
-                    self.equation(*this, *that, truth)
-                } else {
-                    Self::is(!truth)
-                }
+            (Term::Built(a, these), Term::Built(b, those)) if a == b => {
+                self.equations(&these, &those, truth)
+            }
+            // Two declarations of messages can have one header.
+            (Term::Built(a, _), Term::Built(..)) if !matches!(a, Constructor::Message { .. }) => {
+                Self::is(!truth)
             }
             (a, b) => {
                 // A constant stands on the right.
@@ -465,7 +464,7 @@ impl Formulas {
         new.retain(|value| !others.contains(value));
         new.sort_unstable();
         new.dedup();
-        declared.met.extend(&new);
+        declared.met.extend(new.iter().filter(|value| !self.values.datum(**value).is_fresh()));
         declared.met.sort_unstable();
         declared.met.dedup();
         let mut parts = vec![self.remainder(is_some, variable, [others, &new].concat(), body)];
@@ -535,6 +534,9 @@ impl Formulas {
     ) -> Formula {
         match self.variables[&variable].range {
             Range::Many { ty, span, .. } if others.len() >= self.reference.size(ty) => {
+                if self.reference.is_listable(ty) {
+                    return Self::is(!is_some);
+                }
                 let unknown = self.unknown(self.all_values_matter(ty, span));
                 self.join(is_some, [unknown, body])
             }
@@ -545,7 +547,7 @@ impl Formulas {
     /// The reason for which a quantifier at a place is not decided.
     pub(crate) fn all_values_matter(&self, ty: TyId, span: Span) -> Refused {
         let ty = self.reference.hir().types.show(ty);
-        let reason = format!("it depends on all values of the type `{ty}`: take them from events");
+        let reason = format!("it depends on all values of the type `{ty}`: {BOUND_IT}");
         Refused::at(&self.reference, span, reason)
     }
 
@@ -677,7 +679,7 @@ impl Formulas {
 
 impl Atom {
     /// Adds the variables for events and values.
-    fn variables(&self, values: &Values, found: &mut Vec<LocalId>) {
+    pub(crate) fn variables(&self, values: &Values, found: &mut Vec<LocalId>) {
         match self {
             Self::Observes { value, event, .. } => {
                 value.variables(values, found);

@@ -4,16 +4,18 @@
 //! arguments is checked as one claim for each value, with [parameters](evc_hir::Param) for these
 //! variables.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
+use evc_hir::semantics::without_conclusion;
 use evc_hir::ty::{Con, View};
-use evc_hir::{Expr, ExprKind, Guarantee, Hir, LocalId, ParamId, PropertyId, Quantifier};
-use evc_reference::datum::Universe;
+use evc_hir::{Expr, ExprKind, Guarantee, Hir, LocalId, ParamId, Property, PropertyId, Quantifier};
+use evc_reference::datum::{Datum, Universe};
 use evc_reference::{Claim, Reference};
 use evc_runtime::Value;
 
 use crate::decision::Samples;
 use crate::formula::Formulas;
+use crate::keys::is_key;
 use crate::normal::Translation;
 use crate::refused::Refused;
 use crate::statement::Statement;
@@ -25,6 +27,21 @@ pub struct Arguments {
     pub general: Vec<LocalId>,
     /// Whether there are others. They can stand for a location that is the value of a parameter.
     pub has_others: bool,
+    /// The values that matter for each general variable.
+    relevant: Vec<Relevant>,
+}
+
+/// The values of a general variable that can violate its claim.
+#[derive(Clone, Debug)]
+enum Relevant {
+    /// These, which the text lists.
+    Listed(BTreeSet<Datum>),
+    /// These, and some of those that occur.
+    Occurring(BTreeSet<Datum>),
+    /// Any, but the variable is a key.
+    Keys,
+    /// Any.
+    Any,
 }
 
 /// The values that are tried for some variables.
@@ -32,8 +49,13 @@ pub struct Arguments {
 pub struct Candidates {
     /// The values of each variable.
     pub values: Vec<Vec<Value>>,
+    /// For each variable, if it is a key, values that occur nowhere and stand for all such values.
+    pub unused: Vec<Vec<Value>>,
     /// The types of which only the values that occur are included.
     pub samples: Samples,
+    /// Whether one of these types is that of a variable that is more than a key, so that other
+    /// values could matter.
+    pub is_open: bool,
 }
 
 impl Arguments {
@@ -48,6 +70,7 @@ impl Arguments {
             general.extend(variables);
             body = Some(inner);
         }
+        let leading = general.clone();
         let mut formulas = Formulas::new(reference, Universe::new(reference, &[]));
         let mut translation = Translation::new(hir, &mut formulas);
         translation.arguments = Some(Vec::new());
@@ -59,10 +82,17 @@ impl Arguments {
             general.clone_from(&hir[id].variables);
         }
         let has_others = used.iter().any(|origin| origin.is_none_or(|id| !general.contains(&id)));
-        Self { general, has_others }
+        let relevant = |variable: &LocalId| match (claim, body) {
+            (Claim::Property(id), _) => Relevant::in_property(reference, &hir[id], *variable),
+            (_, body) => {
+                let body = body.expect("only a proposition has a `forall`");
+                Relevant::in_proposition(reference, *variable, &leading, body)
+            }
+        };
+        Self { relevant: general.iter().map(relevant).collect(), general, has_others }
     }
 
-    /// The values of the general variables: all values if the type has few, otherwise those that
+    /// The values of the general variables: all that matter if they are known, otherwise those that
     /// occur.
     ///
     /// # Errors
@@ -73,18 +103,40 @@ impl Arguments {
         universe: &Universe,
     ) -> Result<Candidates, Refused> {
         let hir = reference.hir();
-        let mut candidates = Candidates { values: Vec::new(), samples: Samples::new() };
-        for variable in &self.general {
+        let mut candidates = Candidates {
+            values: Vec::new(),
+            unused: Vec::new(),
+            samples: Samples::new(),
+            is_open: false,
+        };
+        for (variable, relevant) in self.general.iter().zip(&self.relevant) {
             let span = hir[*variable].span;
             let ty = hir[*variable].scheme.ty;
             let all = match hir.types.view(ty) {
                 View::Con(Con::Loc, _) => reference.locations(),
                 _ => reference.all_values(ty),
             };
-            let values = all.or_else(|| {
-                let values = universe.values(reference, ty)?;
-                candidates.samples.insert(hir.types.show(ty), values.len());
-                Some(values)
+            let is_key = all.is_none() && matches!(relevant, Relevant::Keys);
+            // Each earlier key may have the same unused value, or another one.
+            let keys = candidates.unused.iter().filter(|unused| !unused.is_empty()).count();
+            let unused = (0..=keys).filter(|_| is_key).filter_map(|number| {
+                reference.exported(&universe.unused(reference, ty, number)?, ty, span)
+            });
+            candidates.unused.push(unused.collect());
+            let values = all.or_else(|| match relevant {
+                Relevant::Listed(values) => Some(values.iter().cloned().collect()),
+                Relevant::Occurring(listed) => {
+                    let mut values = listed.clone();
+                    values.extend(universe.values(reference, ty).into_iter().flatten());
+                    // Only an instance observes classes, so there has to be one.
+                    (!values.is_empty()).then(|| values.into_iter().collect())
+                }
+                Relevant::Keys | Relevant::Any => {
+                    let values = universe.values(reference, ty)?;
+                    candidates.samples.insert(hir.types.show(ty), values.len());
+                    candidates.is_open |= matches!(relevant, Relevant::Any);
+                    Some(values)
+                }
             });
             let values = values.and_then(|values| {
                 values.iter().map(|value| reference.exported(value, ty, span)).collect()
@@ -94,6 +146,45 @@ impl Arguments {
             candidates.values.push(values.ok_or_else(|| Refused::at(reference, span, reason()))?);
         }
         Ok(candidates)
+    }
+}
+
+impl Relevant {
+    fn in_property(reference: &Reference, property: &Property, variable: LocalId) -> Self {
+        let others: Vec<LocalId> = property.body.free_variables().into_iter().collect();
+        if let Some(values) = reference.listed_exceptions(variable, &others, &property.body) {
+            return Self::Occurring(values);
+        }
+        let mut exprs = vec![&property.class, &property.body];
+        if let Some(with) = &property.with {
+            exprs.push(&with.class);
+            exprs.extend(with.condition.iter().map(|(_, condition)| condition));
+        }
+        if is_key(reference.hir(), variable, &property.variables, &exprs) {
+            Self::Keys
+        } else {
+            Self::Any
+        }
+    }
+
+    /// For one of the `leading` variables of `forall` before a body.
+    fn in_proposition(
+        reference: &Reference,
+        variable: LocalId,
+        leading: &[LocalId],
+        body: &Expr,
+    ) -> Self {
+        // Whether the claim is vacuous depends on all values that satisfy its hypotheses.
+        let hypotheses = reference.adopt(without_conclusion(reference.hir(), body));
+        if let Some(values) = reference.listed_exceptions(variable, leading, &hypotheses) {
+            return Self::Listed(values);
+        }
+        let listed = reference.listed_exceptions(variable, leading, body);
+        match listed.or_else(|| reference.unobserved_exceptions(variable, leading, body)) {
+            Some(values) => Self::Occurring(values),
+            None if is_key(reference.hir(), variable, leading, &[body]) => Self::Keys,
+            None => Self::Any,
+        }
     }
 }
 

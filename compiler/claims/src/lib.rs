@@ -3,7 +3,7 @@
 //! A claim is a statement of first-order logic about the events of a run. `statement` and `normal`
 //! translate its negation to a formula, whose normal form `formula` defines. A search observes
 //! single steps: `residual` says what is left to be true after one, and `decision` whether the run
-//! violates the claim. [`Automaton`] puts these together.
+//! violates the claim, with the values that `range` finds. [`Automaton`] puts these together.
 //!
 //! | term | is |
 //! |---|---|
@@ -13,6 +13,7 @@
 //! | residual | a formula that the rest of a run has to satisfy to violate the claim |
 //! | colour | a mark that messages and locations pass on from an event to its effects |
 //! | instance | a claim with given values for the arguments of its classes |
+//! | key | an argument of a class that is only compared for equality |
 //!
 //! This crate knows nothing of searches, and evaluates expressions on values only by the definition
 //! of the language ([`evc_reference`]).
@@ -30,8 +31,10 @@ mod decision;
 mod form;
 mod formula;
 mod instance;
+mod keys;
 mod linearizable;
 mod normal;
+mod range;
 mod refused;
 mod residual;
 mod selection;
@@ -48,6 +51,6 @@ pub use form::{Form, Reading};
 pub use formula::Formula;
 pub use instance::{Arguments, Candidates, instantiate};
 pub use linearizable::Linearizable;
-pub use refused::Refused;
+pub use refused::{BOUND_IT, Refused};
 pub use statement::Statement;
 pub use step::{Observed, Seen};

@@ -10,6 +10,7 @@ use evc_hir::scope::{Scope, bound, name, reduced, resolved};
 use evc_hir::semantics::{depends_on_events, is_linearizable};
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Builtin, Connective, Expr, ExprKind, Hir, LocalId, Pat, PatKind, Quantifier};
+use evc_reference::judge::Containment;
 
 use crate::formula::{Atom, Formula, Formulas};
 use crate::refused::Refused;
@@ -208,6 +209,10 @@ impl<'a> Translation<'a> {
                 let second = self.event(b, scope)?;
                 let here = (*order == Builtin::LocallyBefore).then(|| self.location(second));
                 return Ok(self.formulas.literal(Atom::Before { first, second, here }, truth));
+            }
+            // The name of the relation tells which values of a variable matter.
+            _ if Containment::of(self.hir, expr).is_some() => {
+                return self.holds(&resolved(expr, scope), truth);
             }
             _ if is_linearizable(self.hir, head) => {
                 args.iter().for_each(|arg| self.note_arguments(&resolved(arg, scope)));

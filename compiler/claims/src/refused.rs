@@ -5,6 +5,9 @@ use std::fmt::Display;
 use evc_base::Span;
 use evc_reference::Reference;
 
+/// The fix for a variable that has too many values.
+pub const BOUND_IT: &str = "take the variable from an observation, or bound it on both sides";
+
 /// Why a search cannot judge a claim, with the place in its text if there is one.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]

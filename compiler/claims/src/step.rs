@@ -35,6 +35,14 @@ impl Observed {
         *ty
     }
 
+    /// The values of the class at some outputs. Where they are unknown, the claim is refused.
+    pub fn sent(&self, reference: &Reference, outputs: &[Output]) -> Vec<Value> {
+        let values = outputs.iter().flat_map(|output| reference.produced_at(&self.class, output));
+        let exported =
+            |value: Datum| reference.exported(&value, self.ty(reference), self.class.span);
+        values.flatten().filter_map(exported).collect()
+    }
+
     /// Adds the selected parts of a value of the class to the values that occur.
     pub(crate) fn add_to(&self, universe: &mut Universe, reference: &Reference, value: &Datum) {
         let mut left = vec![(&self.selection, self.ty(reference), value.clone())];

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use evc_hir::{Expr, LocalId};
 use evc_reference::Reference;
+use evc_reference::constructor::Constructor;
 use evc_reference::datum::{Datum, NoDatum};
 use evc_runtime::Value;
 use evc_runtime::record::Fields;
@@ -27,8 +28,8 @@ pub(crate) enum Term {
     Tuple(Box<[Term]>),
     /// A record.
     Record(Fields, Box<[Term]>),
-    /// A left or right injection; `true` stands for a left one.
-    Injected(bool, Box<Term>),
+    /// A constructor with its arguments.
+    Built(Constructor, Box<[Term]>),
     /// An expression, with values of some of its variables.
     Computed(Code, Box<[(LocalId, Constant)]>),
 }
@@ -75,6 +76,11 @@ impl Values {
         Code(self.codes.len() as u32 - 1)
     }
 
+    /// The expression with that number.
+    pub(crate) fn expression(&self, code: Code) -> &Expr {
+        &self.codes[code.0 as usize].0
+    }
+
     /// The variables of an expression.
     pub(crate) fn variables_of(&self, code: Code) -> &[LocalId] {
         &self.codes[code.0 as usize].1
@@ -87,10 +93,9 @@ impl Term {
         match self {
             Self::Constant(_) => {}
             Self::Variable(variable) => found.push(*variable),
-            Self::Tuple(parts) | Self::Record(_, parts) => {
+            Self::Tuple(parts) | Self::Record(_, parts) | Self::Built(_, parts) => {
                 parts.iter().for_each(|part| part.variables(values, found));
             }
-            Self::Injected(_, inner) => inner.variables(values, found),
             Self::Computed(code, known) => {
                 let is_known =
                     |variable: &&LocalId| known.iter().any(|(known, _)| known == *variable);
@@ -105,10 +110,9 @@ impl Term {
     pub(crate) fn computes_with(&self, values: &Values, variable: LocalId) -> bool {
         match self {
             Self::Constant(_) | Self::Variable(_) => false,
-            Self::Tuple(parts) | Self::Record(_, parts) => {
+            Self::Tuple(parts) | Self::Record(_, parts) | Self::Built(_, parts) => {
                 parts.iter().any(|part| part.computes_with(values, variable))
             }
-            Self::Injected(_, inner) => inner.computes_with(values, variable),
             Self::Computed(code, known) => {
                 values.variables_of(*code).contains(&variable)
                     && !known.iter().any(|(known, _)| *known == variable)
@@ -141,9 +145,10 @@ impl Values {
                 let parts: Vec<Term> = parts.collect::<Result<_, _>>()?;
                 self.record(fields.clone(), parts)
             }
-            Term::Injected(is_left, inner) => {
-                let inner = self.with_value(inner, variable, value)?;
-                self.injected(*is_left, inner)
+            Term::Built(constructor, args) => {
+                let args = args.iter().map(|arg| self.with_value(arg, variable, value));
+                let args: Vec<Term> = args.collect::<Result<_, _>>()?;
+                self.built(*constructor, args)
             }
             Term::Computed(code, known) => {
                 if !term.computes_with(self, variable) {
@@ -210,14 +215,21 @@ impl Values {
         Some(parts.into_iter().map(|part| Term::Constant(self.constant(part))).collect())
     }
 
-    /// An injection.
-    pub(crate) fn injected(&mut self, is_left: bool, inner: Term) -> Term {
-        match inner {
-            Term::Constant(constant) => {
-                let datum = self.datum(constant).clone().inject(is_left);
-                Term::Constant(self.constant(datum))
-            }
-            inner => Term::Injected(is_left, inner.into()),
+    /// The result of a constructor.
+    pub(crate) fn built(&mut self, constructor: Constructor, args: Vec<Term>) -> Term {
+        match self.known(&args).and_then(|known| self.reference.construct(constructor, &known)) {
+            Some(datum) => Term::Constant(self.constant(datum)),
+            None => Term::Built(constructor, args.into()),
         }
+    }
+
+    /// The arguments from which a constructor makes a known value, if there are any.
+    pub(crate) fn arguments(
+        &mut self,
+        constructor: Constructor,
+        whole: Constant,
+    ) -> Option<Vec<Term>> {
+        let args = self.reference.deconstruct(constructor, self.datum(whole))?;
+        Some(args.into_iter().map(|arg| Term::Constant(self.constant(arg))).collect())
     }
 }

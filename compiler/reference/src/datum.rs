@@ -3,29 +3,24 @@
 //! The analysis of claims evaluates expressions on values that classes have produced, and needs to
 //! know which of these values are equal.
 
-use std::cmp::Ordering;
 use std::sync::{Arc, PoisonError};
 
 use evc_base::Span;
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{Expr, LocalId};
-use evc_runtime::record::Fields;
 use evc_runtime::value::Msg;
-use evc_runtime::{Fault, Loc, Value};
+use evc_runtime::{Fault, Tok, Value};
 
+pub use crate::comparable::Datum;
 use crate::judge::{self, Occurring, WORK_MAX};
 use crate::linearizability::Effect;
 use crate::meaning::{Env, Meaning};
 use crate::past::{Here, Past};
 use crate::run::{Output, Run};
-use crate::{Reference, boundary, equality, stack};
+use crate::{Reference, boundary, stack};
 
-/// A value of a specification. Equal values have equal structures.
-#[derive(Clone, Debug)]
-pub struct Datum {
-    pub(crate) meaning: Meaning,
-    structure: Value,
-}
+/// The least number that stands for unused ones. It is far from those that protocols count to.
+const UNUSED_MIN: i64 = 1_000_000;
 
 /// Why an expression has no value that can be compared.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -53,125 +48,6 @@ pub enum Unseen {
     /// They contain functions.
     #[error("it compares functions")]
     Function,
-}
-
-impl Datum {
-    pub(crate) fn new(meaning: Meaning) -> Option<Self> {
-        let structure = equality::structure(&meaning)?;
-        Some(Self { meaning, structure })
-    }
-
-    /// A boolean.
-    pub fn bool(value: bool) -> Self {
-        Self { meaning: Meaning::bool(value), structure: Value::Bool(value) }
-    }
-
-    /// The value of `()`.
-    pub fn unit() -> Self {
-        Self { meaning: Meaning::UNIT, structure: Value::Unit }
-    }
-
-    /// A location.
-    pub fn loc(loc: Loc) -> Self {
-        Self { meaning: Meaning::loc(loc), structure: Value::Loc(loc) }
-    }
-
-    /// A value that is different from all that occur; the number distinguishes several.
-    pub fn fresh(number: usize) -> Self {
-        let value = equality::fresh(number);
-        Self { meaning: Meaning::Atom(value.clone()), structure: value }
-    }
-
-    /// Whether it is [fresh](Self::fresh), so that it may only be compared.
-    pub fn is_fresh(&self) -> bool {
-        equality::is_fresh(&self.structure)
-    }
-
-    /// A tuple of two components or more.
-    pub fn tuple(parts: impl IntoIterator<Item = Self>) -> Self {
-        let parts = parts.into_iter().map(|part| part.meaning).collect();
-        Self::new(Meaning::tuple(parts)).expect("the parts can be compared")
-    }
-
-    /// A record with these values.
-    pub fn record(fields: Fields, values: impl IntoIterator<Item = Self>) -> Self {
-        let values = values.into_iter().map(|value| value.meaning).collect();
-        Self::new(Meaning::Record(fields, values)).expect("the values can be compared")
-    }
-
-    /// The values of the fields of a record, or the elements of a list.
-    pub fn parts(&self) -> Option<Vec<Self>> {
-        let parts = match &self.meaning {
-            Meaning::Record(_, values) => values,
-            Meaning::List(list) => list.elements(),
-            _ => return None,
-        };
-        parts.iter().cloned().map(Self::new).collect()
-    }
-
-    /// The left or right injection of it.
-    #[must_use]
-    pub fn inject(self, is_left: bool) -> Self {
-        let meaning = Arc::new(self.meaning);
-        let structure = Arc::new(self.structure);
-        match is_left {
-            true => Self { meaning: Meaning::Inl(meaning), structure: Value::Inl(structure) },
-            false => Self { meaning: Meaning::Inr(meaning), structure: Value::Inr(structure) },
-        }
-    }
-
-    /// The structure that identifies it.
-    pub fn structure(&self) -> &Value {
-        &self.structure
-    }
-
-    /// Its truth value, if it is a boolean.
-    pub fn as_bool(&self) -> Option<bool> {
-        self.meaning.as_bool()
-    }
-
-    /// Splits a tuple into `count` components, the last of which holds the rest of the tuple.
-    pub fn components(&self, count: usize) -> Option<Vec<Self>> {
-        let Meaning::Tuple(parts) = &self.meaning else { return None };
-        let (firsts, rest) = parts.split_at_checked(count.checked_sub(1)?)?;
-        let rest = (!rest.is_empty()).then(|| Meaning::rest(rest))?;
-        firsts.iter().cloned().chain([rest]).map(Self::new).collect()
-    }
-
-    /// The first component of a tuple, and all remaining ones.
-    pub fn pair(&self) -> Option<(Self, Self)> {
-        let (first, rest) = self.meaning.as_pair()?;
-        Self::new(first).zip(Self::new(rest))
-    }
-
-    /// The content of a left or right injection, and whether it is a left one.
-    pub fn injected(&self) -> Option<(bool, Self)> {
-        match &self.meaning {
-            Meaning::Inl(inner) => Some((true, Self::new((**inner).clone())?)),
-            Meaning::Inr(inner) => Some((false, Self::new((**inner).clone())?)),
-            _ => None,
-        }
-    }
-}
-
-impl PartialEq for Datum {
-    fn eq(&self, other: &Self) -> bool {
-        self.structure == other.structure
-    }
-}
-
-impl Eq for Datum {}
-
-impl Ord for Datum {
-    fn cmp(&self, other: &Self) -> Ordering {
-        self.structure.cmp(&other.structure)
-    }
-}
-
-impl PartialOrd for Datum {
-    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
-        Some(self.cmp(other))
-    }
 }
 
 impl Reference {
@@ -298,6 +174,11 @@ impl Reference {
     pub fn all_values(&self, ty: TyId) -> Option<Vec<Datum>> {
         self.few(ty)?.into_iter().map(Datum::new).collect()
     }
+
+    /// All values of a type, if they [can be listed](Self::is_listable).
+    pub fn listed_values(&self, ty: TyId) -> Option<Vec<Datum>> {
+        self.every_value(ty)?.into_iter().map(Datum::new).collect()
+    }
 }
 
 /// The values that occur in some runs, by their types.
@@ -330,6 +211,28 @@ impl Universe {
     /// Adds the body of a message.
     pub fn add_message(&mut self, reference: &Reference, msg: &Msg) {
         self.occurring.message(reference, msg);
+    }
+
+    /// A value of a type that does not occur, and neither do its parts unless they are of small
+    /// types. The number distinguishes several. `None` if no such value is known.
+    pub fn unused(&self, reference: &Reference, ty: TyId, number: usize) -> Option<Datum> {
+        let View::Con(con, args) = reference.program.hir.types.view(ty) else { return None };
+        let part = |ty: &TyId| match reference.all_values(*ty) {
+            Some(all) => all.into_iter().next(),
+            None => self.unused(reference, *ty, number),
+        };
+        let parts = || args.iter().map(part).collect::<Option<Vec<_>>>();
+        let atom: fn(i64) -> Value = match con {
+            Con::Int | Con::Nat => Value::Int,
+            Con::String => |index| Value::Str(format!("other {index}").as_str().into()),
+            Con::Tok => |index| Value::Tok(Tok::new(&format!("other{index}"))),
+            Con::Product => return Some(Datum::tuple(parts()?)),
+            Con::Record(_) => return Some(Datum::record(reference.fields(ty), parts()?)),
+            _ => return None,
+        };
+        let occurring = self.values(reference, ty).unwrap_or_default();
+        let atoms = (UNUSED_MIN..).filter_map(|index| Datum::new(Meaning::Atom(atom(index))));
+        atoms.filter(|atom| !occurring.contains(atom)).nth(number)
     }
 
     /// The values of a type; `None` if none occurs, or they cannot be compared.

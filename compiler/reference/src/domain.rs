@@ -1,14 +1,21 @@
 //! The domains of types: how many values a type has, and which.
 
+use std::sync::Arc;
+
 use evc_hir::ty::{Con, TyId, View};
 use evc_hir::{LibraryType, TypeDefId, TypeDefKind};
 use evc_runtime::Tok;
 
 use crate::Reference;
+use crate::equality::structure;
+use crate::extent::{Extent, Interval};
 use crate::meaning::Meaning;
 
 /// The maximum size of a type whose values are all tried.
 const FEW_MAX: usize = 64;
+
+/// The maximum number of sets, maps or bags that are tried if nothing else bounds a variable.
+pub(crate) const LISTED_MAX: usize = 4096;
 
 /// The size of an infinite domain.
 const INFINITE: usize = usize::MAX;
@@ -52,12 +59,32 @@ impl Reference {
         }
     }
 
-    /// All values of a type, if there are few.
+    /// All values of a type, if there are few and they contain no maps.
     pub(crate) fn few(&self, ty: TyId) -> Option<Vec<Meaning>> {
+        (self.size(ty) <= FEW_MAX).then(|| self.values(ty, false))?
+    }
+
+    /// All values of a type, if they can be listed.
+    pub(crate) fn every_value(&self, ty: TyId) -> Option<Vec<Meaning>> {
+        (self.size(ty) <= LISTED_MAX).then(|| self.values(ty, true))?
+    }
+
+    /// Whether all values of a type can be listed.
+    pub fn is_listable(&self, ty: TyId) -> bool {
+        self.every_value(ty).is_some()
+    }
+
+    /// The values of a type, as far as an extent can tell them from others.
+    pub fn extent_of(&self, ty: TyId) -> Extent {
+        if self.is_nat(ty) { Extent::Between(Interval::NATURAL) } else { Extent::ALL }
+    }
+
+    /// All values of a small type.
+    fn values(&self, ty: TyId, with_maps: bool) -> Option<Vec<Meaning>> {
         let View::Con(con, args) = self.program.hir.types.view(ty) else { return None };
-        if self.size(ty) > FEW_MAX {
-            return None;
-        }
+        let values = |ty: &TyId| self.values(*ty, with_maps);
+        let rows =
+            |types: &[TyId]| Some(rows(&types.iter().map(values).collect::<Option<Vec<_>>>()?));
         Some(match (con, args) {
             (Con::Unit, _) => vec![Meaning::UNIT],
             (Con::Bool, _) => [false, true].map(Meaning::bool).into(),
@@ -65,41 +92,34 @@ impl Reference {
                 self.program.locations.get()?.iter().map(|loc| Meaning::loc(*loc)).collect()
             }
             (Con::Sum, [a, b]) => {
-                let left = self.few(*a)?.into_iter().map(|value| Meaning::Inl(value.into()));
-                let right = self.few(*b)?.into_iter().map(|value| Meaning::Inr(value.into()));
+                let left = values(a)?.into_iter().map(|value| Meaning::Inl(value.into()));
+                let right = values(b)?.into_iter().map(|value| Meaning::Inr(value.into()));
                 left.chain(right).collect()
             }
-            (Con::Product, types) => self.rows(types)?.into_iter().map(Meaning::tuple).collect(),
+            (Con::Product, types) => rows(types)?.into_iter().map(Meaning::tuple).collect(),
             (Con::Record(_), types) => {
-                let rows = self.rows(types)?.into_iter();
+                let rows = rows(types)?.into_iter();
                 rows.map(|row| Meaning::Record(self.fields(ty), row.into())).collect()
             }
-            (Con::Named(id, _), [])
-                if let TypeDefKind::Data(constructors) = &self.program.hir[*id].kind =>
-            {
-                let mut values = Vec::new();
-                for constructor in constructors {
-                    let name = Tok::new(&constructor.name);
-                    let parts = self.few(constructor.ty)?.into_iter();
-                    values.extend(parts.map(|part| Meaning::Data(name.clone(), part.into())));
+            (Con::Named(id, _), args) => match (&self.program.hir[*id].kind, args) {
+                (TypeDefKind::Data(constructors), []) => {
+                    let mut all = Vec::new();
+                    for constructor in constructors {
+                        let name = Tok::new(&constructor.name);
+                        let parts = values(&constructor.ty)?.into_iter();
+                        all.extend(parts.map(|part| Meaning::Data(name.clone(), part.into())));
+                    }
+                    all
                 }
-                values
-            }
+                (TypeDefKind::Constant { library: Some(LibraryType::Map), .. }, [key, item])
+                    if with_maps =>
+                {
+                    maps(&values(key)?, &values(item)?)?
+                }
+                _ => return None,
+            },
             _ => return None,
         })
-    }
-
-    /// All combinations of a value of each type, if each has few.
-    fn rows(&self, types: &[TyId]) -> Option<Vec<Vec<Meaning>>> {
-        let mut rows = vec![Vec::new()];
-        for ty in types {
-            let values = self.few(*ty)?;
-            let longer = |row: &Vec<Meaning>| -> Vec<Vec<Meaning>> {
-                values.iter().map(|value| [row, std::slice::from_ref(value)].concat()).collect()
-            };
-            rows = rows.iter().flat_map(longer).collect();
-        }
-        Some(rows)
     }
 
     /// Whether `ty` contains `value`, with which a variable of that type is compared. A `Nat` can
@@ -111,6 +131,28 @@ impl Reference {
     pub(crate) fn is_nat(&self, ty: TyId) -> bool {
         matches!(self.program.hir.types.view(ty), View::Con(Con::Nat, _))
     }
+}
+
+/// All combinations of a value from each column.
+fn rows<T: Clone>(columns: &[Vec<T>]) -> Vec<Vec<T>> {
+    columns.iter().fold(vec![Vec::new()], |rows, values| {
+        let longer = |row: &Vec<T>| -> Vec<Vec<T>> {
+            values.iter().map(|value| [row, std::slice::from_ref(value)].concat()).collect()
+        };
+        rows.iter().flat_map(longer).collect()
+    })
+}
+
+/// All maps from some keys to some items.
+fn maps(keys: &[Meaning], items: &[Meaning]) -> Option<Vec<Meaning>> {
+    let mut columns = Vec::new();
+    for key in keys {
+        let place = structure(key)?;
+        let entries = items.iter().map(|item| Some((place.clone(), (key.clone(), item.clone()))));
+        columns.push([None].into_iter().chain(entries).collect());
+    }
+    let map = |row: Vec<Option<_>>| Meaning::Map(Arc::new(row.into_iter().flatten().collect()));
+    Some(rows(&columns).into_iter().map(map).collect())
 }
 
 /// The size of a type of the library, from those of its arguments.

@@ -10,27 +10,33 @@
 //!   proposition of that name.
 //! - `prefix` decides whether a violation in a cut run is final. Only a final violation counts.
 //! - `range` determines the values over which a quantifier ranges. If the proposition itself bounds
-//!   a variable, as `X observes n @ e => …` does, its values are those that are observed there.
+//!   a variable, as `X observes n @ e => …` and `0 <= n /\ n < 9 => …` do, `candidates` finds its
+//!   values, with `query`, `conditions` and `path`; `unknown` does so for a search.
 //!   Otherwise the variable ranges over all events of the run, or over all values of a small type.
 //!   For other types, only the values that occur in the run are tried, and the verdict says so.
 //!   `related` finds the events that have values in common with known events, so that not all pairs
 //!   are tried. `compared` finds the values of a variable that is only compared, and `call` lets
-//!   `range` and `compared` look into the bodies of helpers.
+//!   `candidates` and `compared` look into the bodies of helpers.
 //!
 //! The work for each property is limited. A property that exceeds the limit is not evaluated.
 
 mod call;
+mod candidates;
 mod compared;
+mod conditions;
 mod conflict;
 mod index;
 mod linearizable;
+mod path;
 mod prefix;
 mod property;
 mod proposition;
+mod query;
 mod range;
 mod refinement;
 mod related;
 mod supposition;
+mod unknown;
 mod verdict;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -54,9 +60,11 @@ use crate::past::{Here, Past};
 use crate::run::{Happened, Life, Run};
 use crate::{Program, Reference, stack};
 
+pub use conditions::Containment;
 use proposition::Truth;
 pub(crate) use range::Occurring;
 use related::Relations;
+pub use unknown::{Demand, Unknown};
 pub use verdict::{
     Obstacle, Place, Sample, Shown, Sighting, Supposition, Vacuity, Verdict, Violation,
 };
@@ -448,6 +456,8 @@ struct Judge<'a> {
     relations: Relations,
     /// Whether all events are tried, without using the indexes.
     tries_all: bool,
+    /// The proposition of the current claim; for a property, its body.
+    current: Option<&'a Expr>,
     /// The values that occur in the run, computed on first use.
     occurring: Option<Arc<Occurring>>,
     /// The types for which this claim was checked only for values that occur in the run.
@@ -484,6 +494,7 @@ impl<'a> Judge<'a> {
             locals: BTreeMap::new(),
             relations: Relations::default(),
             tries_all: false,
+            current: None,
             occurring: None,
             samples: BTreeMap::new(),
             counterexample: Vec::new(),
@@ -500,6 +511,11 @@ impl<'a> Judge<'a> {
         self.conflict = Violation::default();
         self.has_answers = false;
         let hir = &self.reference.program.hir;
+        self.occurring = None;
+        self.current = match claim {
+            Claim::Property(id) => Some(&hir[id].body),
+            _ => self.reference.proposition(claim),
+        };
         let verdict = match claim {
             Claim::Property(id) => self.property(&hir[id]),
             Claim::Guarantee(_) | Claim::Definition(_) => {
@@ -621,7 +637,7 @@ impl<'a> Judge<'a> {
     /// The class of an expression: the same one for equal values of its variables.
     fn class(&mut self, expr: &Expr, env: &Env) -> Decided<Part> {
         let address = from_ref(expr).addr();
-        let locals = self.locals.entry(address).or_insert_with(|| range::locals(expr)).clone();
+        let locals = self.locals.entry(address).or_insert_with(|| path::locals(expr)).clone();
         let mut values = Vec::new();
         for id in &*locals {
             let value = env.get(*id);

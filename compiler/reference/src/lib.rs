@@ -35,10 +35,13 @@
 
 mod boundary;
 mod class;
+mod comparable;
+pub mod constructor;
 pub mod datum;
 mod domain;
 mod equality;
 mod eval;
+pub mod extent;
 mod generators;
 mod halting;
 mod heard;

@@ -11,7 +11,7 @@ use evc_check::{
     BadTransition, Choice, Coverage, Flight, Limit, Monitor, MonitorState, Network, Progress,
     SightId, State, StateGraph,
 };
-use evc_claims::{Formula, Letter, NEW_COLOUR, Refused, Samples, Seen, Truth};
+use evc_claims::{BOUND_IT, Formula, Letter, NEW_COLOUR, Refused, Samples, Seen, Truth};
 use evc_interp::Message;
 use evc_runtime::ordering::tells_liars;
 use evc_runtime::{Loc, Send};
@@ -285,9 +285,9 @@ impl<'a> Search<'a> {
         for (residual, verdict) in self.verdicts.clone() {
             self.verdicts.remove(&residual);
             if self.verdict(residual)? != verdict {
-                return Err(Refused::new(
-                    "it depends on values that occur late: take them from events",
-                ));
+                return Err(Refused::new(format!(
+                    "it depends on values that occur late: {BOUND_IT}"
+                )));
             }
         }
         Ok(())

@@ -5,12 +5,12 @@
 
 use std::collections::BTreeMap;
 
-use evc_claims::{Arguments, Candidates, Refused, instantiate};
+use evc_claims::{Arguments, BOUND_IT, Candidates, Refused, Samples, instantiate};
 use evc_deployment::Deployment;
 use evc_hir::ty::{Con, TyId};
 use evc_hir::{LocalId, Param, ParamId};
 use evc_reference::Claim;
-use evc_reference::judge::Shown;
+use evc_reference::judge::{Sample, Shown};
 use evc_runtime::Value;
 
 use crate::bounds::ReductionKind;
@@ -26,6 +26,8 @@ pub(crate) struct Instances {
     instances: Vec<Instance>,
     /// The values that are tried for each general claim, or why it has no instances.
     tried: BTreeMap<Claim, Result<Candidates, Refused>>,
+    /// The general claims that fail for a key that occurs nowhere.
+    open: Vec<Claim>,
     /// The values that may occur, and those that certainly do.
     occurring: Occurring,
     certain: Occurring,
@@ -53,6 +55,7 @@ impl Instances {
                 .collect(),
             instances: Vec::new(),
             tried: BTreeMap::new(),
+            open: Vec::new(),
             occurring: Occurring::default(),
             certain: Occurring::default(),
             needs_states: false,
@@ -89,8 +92,12 @@ impl Instances {
             datum.iter().for_each(|datum| universe.add(reference, *class, datum));
         }
         let most = whole.bounds.instances_max;
-        let candidates = |(_, arguments): &(Claim, Arguments)| {
-            let candidates = arguments.candidates(reference, &universe)?;
+        let candidates = |(claim, arguments): &(Claim, Arguments)| {
+            let mut candidates = arguments.candidates(reference, &universe)?;
+            if self.open.contains(claim) {
+                candidates.is_open = true;
+                candidates.unused.iter_mut().for_each(Vec::clear);
+            }
             match candidates
                 .values
                 .iter()
@@ -125,10 +132,13 @@ impl Instances {
         for (of, arguments) in &self.claims {
             let Some(Ok(candidates)) = self.tried.get(of) else { continue };
             let mut choices = vec![BTreeMap::new()];
-            for (variable, values) in arguments.general.iter().zip(&candidates.values) {
+            let values = candidates.values.iter().zip(&candidates.unused);
+            for (variable, (values, unused)) in arguments.general.iter().zip(values) {
                 let ty = deployment.analysis.hir[*variable].scheme.ty;
-                let params =
-                    values.iter().map(|value| add_parameter(&mut deployment, ty, value.clone()));
+                let params = values
+                    .iter()
+                    .chain(unused)
+                    .map(|value| add_parameter(&mut deployment, ty, value.clone()));
                 let with = |param| {
                     choices.iter().map(move |choice| {
                         choice.clone().into_iter().chain([(*variable, param)]).collect()
@@ -167,6 +177,16 @@ impl Instances {
     ) -> Outcome<bool> {
         if self.tried.is_empty() {
             return Ok(false);
+        }
+        // The definition of the language tries no key that occurs nowhere, so such a key shows no
+        // violation. It only shows that other values matter.
+        if let Some((claim, _)) = findings.found.as_ref().and_then(|found| found.claim.as_ref())
+            && let Instance { of, values, .. } = self.instance(*claim)
+            && let Some(Ok(tried)) = self.tried.get(of)
+            && values.iter().any(|(_, value)| tried.unused.iter().flatten().any(|it| it == value))
+        {
+            self.open.push(*of);
+            return Ok(true);
         }
         self.is_closed |= findings.found.is_none() && findings.limit.is_none();
         self.occurring.extend(occurring);
@@ -235,12 +255,17 @@ impl Instances {
                 (None, _) => Status::Vacuous(BTreeMap::new()),
             };
             // The verdict covers only the values that each instance has tried, and only these
-            // instances.
+            // instances. That is enough only for keys.
             if let Status::Held(samples) | Status::Vacuous(samples) = &mut status {
                 samples
                     .extend(parts.filter_map(|part| part.status.samples()).flat_map(Clone::clone));
+                let mut is_open = !samples.is_empty();
                 if let Some(Ok(tried)) = self.tried.get(claim) {
                     samples.extend(tried.samples.clone());
+                    is_open |= tried.is_open;
+                }
+                if is_open {
+                    status = Status::NotEvaluated(other_values_matter(samples));
                 }
             }
             Judgement {
@@ -274,6 +299,14 @@ impl Instances {
         *claim = instance.of;
         Ok(())
     }
+}
+
+/// Why a claim that no run violates for some values is not decided.
+fn other_values_matter(samples: &Samples) -> String {
+    let tried = samples.iter().map(|(ty, values)| Sample { ty: ty.clone(), values: *values });
+    let tried: Vec<String> = tried.map(|sample| sample.to_string()).collect();
+    let occur = if samples.values().sum::<usize>() == 1 { "occurs" } else { "occur" };
+    format!("it depends on more than {} that {occur}: {BOUND_IT}", tried.join(" and "))
 }
 
 /// Adds a parameter with a value.

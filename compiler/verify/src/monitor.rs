@@ -6,7 +6,7 @@
 //! alarm.
 
 use evc_check::{BadTransition, Monitor, Network, Observer, SightId, Stops, Visibility};
-use evc_claims::Refused;
+use evc_claims::{Refused, Seen};
 use evc_interp::Message;
 use evc_reference::Claim;
 use evc_runtime::{Loc, Send};
@@ -178,13 +178,16 @@ impl ClaimMonitor {
     /// The messages and class values that were observed.
     pub(crate) fn occurring(&self, task: &Task<'_>) -> Occurring {
         let mut occurring = self.observations.occurring();
-        for claim in self.claims.iter().filter(|claim| task.counts_values(claim.claim)) {
-            for (observed, values) in
-                claim.known.keys().flat_map(|seen| claim.observed.iter().zip(&seen.values))
-            {
-                occurring
-                    .produced
-                    .extend(values.iter().map(|value| (observed.class.ty, value.clone())));
+        for seen in self.observations.seen.iter().flatten() {
+            for claim in &self.claims {
+                let Seen { values, outputs, .. } = claim.part_of(seen);
+                let classes = claim.observed.iter().zip(values);
+                for (observed, mut values) in
+                    classes.filter(|(it, _)| task.counts_values(&it.class))
+                {
+                    values.extend(observed.sent(&task.reference, &outputs));
+                    occurring.produced.extend(values.into_iter().map(|it| (observed.class.ty, it)));
+                }
             }
         }
         occurring

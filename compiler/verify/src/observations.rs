@@ -35,6 +35,8 @@ pub(crate) struct Observations {
     pub(crate) fault: Option<ObservedFault>,
     /// The liars, each with the messages that were sent to it.
     pub(crate) to_liars: BTreeMap<Loc, BTreeSet<Message>>,
+    /// The steps that were observed, if their values can be arguments of classes.
+    pub(crate) seen: Option<BTreeSet<Seen>>,
 }
 
 impl Observations {
@@ -61,7 +63,11 @@ impl Observations {
             };
             Output { to: send.to, msg, is_delayed: send.delay_ms > 0 }
         });
-        Seen { loc, values, outputs: outputs.collect() }
+        let seen = Seen { loc, values, outputs: outputs.collect() };
+        if let Some(all) = self.seen.as_mut().filter(|all| !all.contains(&seen)) {
+            all.insert(seen.clone());
+        }
+        seen
     }
 
     /// Why a claim is not evaluated that reads all observed classes, if one of them has faulted.
@@ -90,7 +96,7 @@ pub(crate) struct Occurring {
     pub(crate) messages: BTreeSet<Msg>,
     /// The messages that are sent to liars.
     pub(crate) to_liars: BTreeSet<(Loc, Message)>,
-    /// The values of the classes of properties, each with the type of its class.
+    /// The values of the observed classes, each with the type of its class.
     pub(crate) produced: BTreeSet<(TyId, Value)>,
     /// Whether some come from the analysis of single processes, and so may never occur.
     pub(crate) is_guess: bool,

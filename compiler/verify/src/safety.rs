@@ -341,9 +341,11 @@ impl Safety {
             evidence => evidence,
         });
         let mut occurring = self.monitor.occurring(task);
-        // Processes that count as one can send different values, which liars could use.
-        let hides_lies = self.quotient.is_some() && task.bounds.lies.is_some();
-        if let Some(local) = self.local.as_ref().filter(|_| is_proved || hides_lies) {
+        // Processes that count as one can send different values, which liars or instances of
+        // claims could use.
+        let hides_values =
+            self.quotient.is_some() && (task.bounds.lies.is_some() || task.observes_whole_values);
+        if let Some(local) = self.local.as_ref().filter(|_| is_proved || hides_values) {
             // The search has not visited everything that can happen.
             occurring.extend(&local.monitor.occurring(task));
             occurring.is_guess = true;

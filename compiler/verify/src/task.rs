@@ -8,12 +8,12 @@ use evc_base::Diagnostic;
 use evc_check::{Choice, Lies, Limit, Monitor, Network, Observer, Progress, SightId, System};
 use evc_claims::{Observed, Refused};
 use evc_deployment::{Deployment, DeploymentError, MessageFilter};
-use evc_hir::{Hir, Refinement, Selection};
+use evc_hir::{Expr, ExprKind, Hir, Refinement, Selection};
 use evc_interp::{Message, Program};
 use evc_lower::observe::Observation;
 use evc_net::remote::Remote;
+use evc_reference::Reference;
 use evc_reference::datum::Universe;
-use evc_reference::{Claim, Reference};
 use evc_runtime::rng::Rng;
 use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Send};
@@ -58,8 +58,8 @@ pub(crate) struct Task<'a> {
     generated: Option<&'a Remote>,
     unhandled: Unhandled,
     pub(crate) upgrade: Option<&'a Arc<Upgrade>>,
-    /// The number of properties in the text; others are instances.
-    properties: usize,
+    /// The number of parameters in the text; others belong to instances of claims.
+    parameters: usize,
     /// Whether searches also observe the fields that no claim reads. Their values can be arguments
     /// of classes.
     pub(crate) observes_whole_values: bool,
@@ -98,7 +98,7 @@ impl<'a> Task<'a> {
         Ok(Self {
             plain: deployment.program(system)?,
             memory: (!deployment.liars.is_empty()).then(Memory::default),
-            properties: deployment.analysis.hir.properties.len(),
+            parameters: deployment.analysis.hir.params.len(),
             observes_whole_values: false,
             recordings: Arc::default(),
             deployment: deployment.clone(),
@@ -195,6 +195,7 @@ impl<'a> Task<'a> {
             classifier: FaultClassifier::new(self.setup(network).installed()?).into(),
             fault: None,
             to_liars: self.deployment.liars.iter().map(|liar| (*liar, BTreeSet::new())).collect(),
+            seen: self.observes_whole_values.then(BTreeSet::new),
         };
         let pair = |remote| (remote, EnginePair::new(remote, &program, declared, false));
         let generated = self.generated.map(pair);
@@ -310,10 +311,15 @@ impl<'a> Task<'a> {
         Ok(Universe::new(&self.reference, &self.messages()?))
     }
 
-    /// Whether the values of a claim's observed classes count as values that occur. They do if the
-    /// claim is a property of the text, not an instance of one.
-    pub(crate) fn counts_values(&self, claim: Claim) -> bool {
-        matches!(claim, Claim::Property(id) if (id.0 as usize) < self.properties)
+    /// Whether the values of an observed class count as values that occur. They do unless the class
+    /// has the arguments of an instance: then each value could lead to a new one.
+    pub(crate) fn counts_values(&self, class: &Expr) -> bool {
+        let mut has_arguments = false;
+        class.each(&mut |part| {
+            has_arguments |=
+                matches!(part.kind, ExprKind::Param(id) if id.0 as usize >= self.parameters);
+        });
+        !has_arguments
     }
 
     /// Whether searches forget a part of each state.

@@ -5,6 +5,7 @@
 //! by side: as evml text and as a Rust function.
 
 mod domain;
+mod guards;
 mod term;
 
 use std::fmt::Write;
@@ -22,12 +23,15 @@ const CLAIMS: usize = 12;
 const EVENTS_MAX: usize = 2;
 
 /// The declarations that all claims can use.
-const HELPERS: &str = r"import set-has
+const HELPERS: &str = r"import set-has set-size bag-size bag-member sub-bag l_member deq-member
+import length nth map-find map-put
 parameter a : Loc
 parameter b : Loc
 input go : Int
 class Go = go'base ;;
 class Only k = (\slf. \n. if n = k then {n} else {}) o Go ;;
+class Above k = (\slf. \n. if n > k then {n} else {}) o Go ;;
+let yes n = Yes n ;;
 let some p = exists v : 'a. p v ;;
 let every p = forall v : 'a. p v ;;
 let seen C v = exists e : Event. C observes v @ e ;;
@@ -51,7 +55,8 @@ type Table = [Vec<Value>; INPUTS.len()];
 
 /// A protocol with random claims, and whether each holds in all complete runs.
 pub fn formulas(rng: &mut Rng) -> Protocol {
-    let text = format!("{DECLARATIONS}{HELPERS}let is_77 n = n = {UNOBSERVED} ;;\n");
+    let guards = guards::DECLARATIONS;
+    let text = format!("{DECLARATIONS}{HELPERS}{guards}let is_77 n = n = {UNOBSERVED} ;;\n");
     let mut writer = Generator { rng, text, names: 0, main_ty: Ty::Int, classes: Vec::new() };
     Ty::OF_CLASSES.into_iter().for_each(|ty| writer.declare_class(ty));
     let mut configuration = String::from(CONFIGURATION);
@@ -144,12 +149,19 @@ impl Generator<'_> {
             (Ty::Int, 1) => self.term(ty, scope).map("(Only $1)", |key| {
                 INPUTS.map(|(_, n)| if key.int() == n { vec![key] } else { Vec::new() })
             }),
+            (Ty::Int, 2) if self.once_in(2) => self.term(ty, scope).map("(Above $1)", |least| {
+                INPUTS.map(|(_, n)| if n > least.int() { vec![Value::Int(n)] } else { Vec::new() })
+            }),
             _ => self.classes.iter().find(|(of, _)| *of == ty).expect("it has one").1.clone(),
         }
     }
 
     fn atom(&mut self, scope: &[Variable]) -> Formula {
         let ty = self.ty();
+        if ty == Ty::Int && self.once_in(4) {
+            let number = self.annotated(ty, scope);
+            return self.guard(number, scope);
+        }
         let event = self.variable(Ty::Event, scope);
         let other = self.variable(Ty::Event, scope);
         match (self.rng.below(10), event, other) {
@@ -183,7 +195,7 @@ impl Generator<'_> {
             let depth = if this.once_in(2) { 0 } else { below };
             this.formula(depth, scope)
         };
-        match self.rng.below(22) {
+        match self.rng.below(23) {
             0..3 => part(self).zip(part(self), "($1 /\\ $2)", |one, other| one && other),
             3 | 4 => part(self).zip(part(self), "($1 \\/ $2)", |one, other| one || other),
             5..8 => part(self).zip(part(self), "($1 => $2)", |one, other| !one || other),
@@ -203,6 +215,7 @@ impl Generator<'_> {
             13 => self.predicate(below, scope),
             14 => self.bounded(below, scope),
             15 => self.matched(below, scope),
+            16 => self.quorum(below, scope),
             _ => self.quantified(depth, scope),
         }
     }
@@ -226,10 +239,18 @@ impl Generator<'_> {
         let is_universal = self.once_in(2);
         let mut body = self.formula(depth - 1, &inner);
         // A typical guard, from which evc takes the values of the variable.
-        if self.once_in(3) {
+        let guard = match ty.widened() {
+            Ty::Int if self.once_in(3) => {
+                let at = scope.len();
+                let text = if ty == Ty::Nat { format!("({name} : Int)") } else { name.clone() };
+                Some(self.guard(Term::new(text, move |env| env.values[at]), scope))
+            }
+            _ => self.once_in(3).then(|| self.atom(&inner)),
+        };
+        if let Some(guard) = guard {
             body = match is_universal {
-                true => self.atom(&inner).zip(body, "($1 => $2)", |guard, body| !guard || body),
-                false => self.atom(&inner).zip(body, "($1 /\\ $2)", |guard, body| guard && body),
+                true => guard.zip(body, "($1 => $2)", |guard, body| !guard || body),
+                false => guard.zip(body, "($1 /\\ $2)", |guard, body| guard && body),
             };
         }
         let (quantifier, helper) =

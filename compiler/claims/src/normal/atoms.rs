@@ -1,8 +1,9 @@
 //! Translates values, equations and observations.
 
-use evc_hir::scope::{Scope, resolved};
+use evc_hir::scope::{Scope, reduced, resolved};
 use evc_hir::ty::{Con, View};
 use evc_hir::{Builtin, Expr, ExprKind, Hir, LocalId, ParamId, Selection};
+use evc_reference::constructor::{Constructor, Instruction};
 use evc_reference::datum::{Datum, NoDatum};
 
 use super::{ARGUMENTS, Built, Translation};
@@ -152,12 +153,20 @@ impl Translation<'_> {
                 let parts = parts.iter().map(|part| self.value(part)).collect::<Result<_, _>>()?;
                 self.formulas.values.record(self.formulas.reference.fields(expr.ty), parts)
             }
-            ExprKind::Apply(function, inner)
-                if let ExprKind::Builtin(side @ (Builtin::Inl | Builtin::Inr)) = function.kind =>
-            {
-                let inner = self.value(inner)?;
-                self.formulas.values.injected(side == Builtin::Inl, inner)
+            ExprKind::List(parts) if !self.free(expr).is_empty() => {
+                let mut list = Term::Constant(self.formulas.values.constant(Datum::nil()));
+                for part in parts.iter().rev() {
+                    let args = vec![self.value(part)?, list];
+                    list = self.formulas.values.built(Constructor::Cons, args);
+                }
+                list
             }
+            _ if let Some((constructor, args)) = Constructor::of(expr) => {
+                let args = args.iter().map(|arg| self.value(arg)).collect::<Result<_, _>>()?;
+                self.formulas.values.built(constructor, args)
+            }
+            _ if let Some(instruction) = Instruction::of(expr) => self.instruction(&instruction)?,
+            _ if let Some(built) = constructed(self.hir, expr) => self.value(&built)?,
             _ => {
                 let variables = self.free(expr).into_iter().collect();
                 let expr = self.formulas.reference.adopt(expr.clone());
@@ -165,6 +174,18 @@ impl Translation<'_> {
                 self.formulas.values.computed(code, [].into())?
             }
         })
+    }
+
+    /// The tuple of a delay, a receiver and a message.
+    fn instruction(&mut self, instruction: &Instruction) -> Result<Term, NoDatum> {
+        let delay = match instruction.delay {
+            Some(delay) => self.value(delay)?,
+            None => Term::Constant(self.formulas.values.constant(Datum::int(0))),
+        };
+        let to = self.value(instruction.to)?;
+        let body = self.value(instruction.body)?;
+        let message = self.formulas.values.built(instruction.message, vec![body]);
+        Ok(self.formulas.values.tuple(vec![delay, to, message]))
     }
 
     /// An expression with variables for the locations of its events, if it uses nothing of the
@@ -199,6 +220,25 @@ impl Translation<'_> {
         });
         expr
     }
+}
+
+/// The body of a helper such as `some` with its arguments, if it applies a constructor to them.
+fn constructed(hir: &Hir, call: &Expr) -> Option<Expr> {
+    let (head, args) = call.spine();
+    if args.is_empty() || !matches!(head.kind, ExprKind::Global(..)) {
+        return None;
+    }
+    let (body, scope) = reduced(hir, call, Vec::new(), &Scope::new())?;
+    let body = resolved(&body, &scope);
+    if body.free_variables() != call.free_variables() {
+        // The argument that is left out might fault.
+        return None;
+    }
+    let is_built =
+        matches!(body.kind, ExprKind::Tuple(_) | ExprKind::Record(_) | ExprKind::List(_))
+            || Constructor::of(&body).is_some()
+            || Instruction::of(&body).is_some();
+    if is_built { Some(body) } else { constructed(hir, &body) }
 }
 
 /// Replaces each access to a field of a record of variables by the value of that field, so that an

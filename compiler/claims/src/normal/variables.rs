@@ -69,7 +69,10 @@ impl Translation<'_> {
                 let span = self.own_place(like.span);
                 let range = match self.formulas.reference.all_values(like.ty) {
                     Some(all) => self.few(all),
-                    None => Range::Many { ty: like.ty, span, is_existential },
+                    None => {
+                        let is_leading = self.events.is_empty();
+                        Range::Many { ty: like.ty, span, is_existential, is_leading }
+                    }
                 };
                 let origin = if let ExprKind::Local(id, _) = like.kind { Some(id) } else { None };
                 made.push(self.new_value(range, origin));

@@ -72,8 +72,8 @@ impl Formulas {
             Term::Tuple(parts) | Term::Record(_, parts) => {
                 format!("({})", all(parts.iter().map(|own| self.term(own)).collect()))
             }
-            Term::Injected(is_left, inner) => {
-                format!("in{} {}", if *is_left { "l" } else { "r" }, self.term(inner))
+            Term::Built(constructor, args) => {
+                format!("{constructor:?}({})", all(args.iter().map(|own| self.term(own)).collect()))
             }
             Term::Computed(_, known) => {
                 format!(

@@ -89,7 +89,7 @@ fn what_has_to_happen_is_missed_where_nothing_does() {
         So `x < 3` is false.
         guarantee wrong: violated
         So `1 = 2 \/ 2 = 3` is false.
-        guarantee twice: held for the 2 values of type `Int` that occur
+        guarantee twice: held
     "#]]
     .assert_eq(&judged("claims-nothing", &claims, &[3]));
 }

@@ -65,8 +65,8 @@ main Copy @ nodes"
     expect![[r#"
         convergence same: held
         convergence two: held
-        convergence none: held for the 2 values of type `Int` that occur
-        verified: in every state, with messages delayed or lost; liveness properties hold if no message is lost and no node stops; quantifiers range over the values that occur
+        convergence none: not evaluated: it depends on more than the 2 values of type `Int` that occur: take the variable from an observation, or bound it on both sides
+        incomplete: every state was visited, with messages delayed or lost; liveness properties hold if no message is lost and no node stops, but some properties were not evaluated
     "#]].assert_eq(&said(&out));
     let out = verify(&folder, &claims, &[("a", 1), ("b", 2)], &["--drop", "1"]);
     expect![[r#"
@@ -83,7 +83,7 @@ main Copy @ nodes"
     expect![[r#"
         convergence same: held
         convergence two: violated
-        convergence none: held for the 2 values of type `Int` that occur
+        convergence none: not evaluated: it depends on more than the 2 values of type `Int` that occur: take the variable from an observation, or bound it on both sides
         This run violates the convergence `two`; no run with fewer than 1 step does.
         Here `x` is 1 in event 0 at a.
         violated

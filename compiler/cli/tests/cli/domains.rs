@@ -25,7 +25,7 @@ let has_key C rest = exists v : Int. forall e : Event. forall n : Int.
 class Keys = (\slf. \n. {(n + 50, true)}) o Go ;;
 class Numbers = (\slf. \n. {n + 50}) o Go ;;
 let same (m : Int) n = m = n /\ true ;;
-let is_77 n = n = 77 ;;
+let is_77 n = 2 * n = 154 ;;
 let covers C D = forall v : 'a. seen D v => seen C v ;;
 ";
 
@@ -84,12 +84,12 @@ fn all_values_of_a_small_data_type_are_tried() {
 
 #[test]
 fn a_value_that_does_not_occur_is_a_witness_only_if_the_type_has_one() {
-    let open = [
+    let violated = [
         "exists v : Bool Set. forall e : Event. not (Sets observes v @ e)",
         r"exists e : Event. Go observes (~1) @ e
             /\ (exists v : Bool Set. not (Sets observes v @ e))",
     ];
-    all_are("not evaluated", "domains-finite", &open);
+    all_are("violated", "domains-finite", &violated);
     let held = [
         "exists v : Bool Set. forall e : Event. not (Flags observes v @ e)",
         "exists v : Tree. forall e : Event. not (Leaves observes v @ e)",
@@ -114,9 +114,9 @@ fn a_generic_helper_quantifies_over_the_type_of_its_use() {
 #[test]
 fn a_claim_that_applies_to_no_value_that_occurs_says_so() {
     let sketch = sketch("domains-vacuous", "forall v : Int. is_77 v => seen Go v");
-    for command in ["sim", "verify"] {
+    for (command, verdict) in [("sim", "vacuous"), ("verify", "not evaluated")] {
         let line = lines(&sketch.run(command).out, "guarantee claim");
-        assert!(line.contains("vacuous") && line.contains("of type `Int`"), "{command}: {line}");
+        assert!(line.contains(verdict) && line.contains("of type `Int`"), "{command}: {line}");
     }
     assert!(sketch.run("sim --json").out.contains(r#""tried":[{"type":"Int""#));
 }
@@ -127,7 +127,7 @@ fn a_claim_is_restricted_like_each_of_its_instances() {
     let claim = r"forall b : Bool. forall v : Int. forall e : Event.
         ((\slf. \n. {b}) o Go) observes b @ e /\ (b \/ is_77 v) => b";
     let line = lines(&sketch("domains-instances", claim).run("verify").out, "guarantee claim");
-    assert!(line.contains("held for the") && line.contains("of type `Int`"), "{line}");
+    assert!(line.contains("depends on more than the") && line.contains("of type `Int`"), "{line}");
 }
 
 /// Each claim depends on a number that occurs in no message.
@@ -142,13 +142,22 @@ fn a_value_that_stands_for_all_others_is_only_compared() {
         "exists v : Int. forall w : Int. seen Numbers w => w = v",
         r"exists v : Int. (forall w in [49] : w = v /\ seen Go (~1))",
         "has_key Keys true",
+        "exists v : Int. forall w : Int. seen Keys (w, true) => w = v",
         "exists v : Int. forall w : Int. seen Numbers w => same w v",
     ];
     all_are("held", "domains-compared", &held);
     let sampled = sketch("domains-sampled", "forall v w : Int. w = v => !(is_77 w)");
-    assert!(sampled.run("verify").out.contains("claim: held for the"));
-    for computed in ["seen Numbers w => same (w + 1) v", "seen Keys (w, true) => w = v"] {
-        let sketch = sketch("domains-next", &format!("exists v : Int. forall w : Int. {computed}"));
-        assert!(sketch.ends(0, "sim").contains("claim: not evaluated"), "{computed}");
+    assert!(sampled.run("verify").out.contains("claim: not evaluated"));
+    let computed = "exists v : Int. forall w : Int. seen Numbers w => same (w + 1) v";
+    assert!(sketch("domains-next", computed).ends(0, "sim").contains("claim: not evaluated"));
+}
+
+/// The witness occurs in no message, and a value that stands for all others would miss it.
+#[test]
+fn a_value_that_stands_for_all_others_does_not_stand_for_a_bounded_one() {
+    let claim = r"exists v : Int. forall w : Int. 4 < w /\ w < 6 => w = v";
+    for command in ["sim", "verify"] {
+        let line = lines(&sketch("domains-between", claim).run(command).out, "guarantee claim");
+        assert!(line.contains("held") || line.contains("not evaluated"), "{command}: {line}");
     }
 }

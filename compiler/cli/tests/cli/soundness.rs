@@ -232,7 +232,7 @@ fn assumptions_and_bodies_can_speak_of_other_events() {
 #[test]
 fn what_cannot_be_evaluated_says_why_and_where() {
     let text = r"input put : Int
-        let impossible = exists n : Int. n > 2 /\ n < 2 ;;
+        let impossible = exists n : Int. n * n = 2 ;;
         let pairs = forall p : Event * Int. put'base observes (snd p) @ (fst p) => snd p > 1 ;;
         let faults = forall e : Event. forall n : Int. put'base observes n @ e => n / 0 = 1 ;;
         letrec chain n e = if n = 0 then e = e /\ true else exists f : Event. chain (n - 1) f ;;
@@ -241,7 +241,7 @@ fn what_cannot_be_evaluated_says_why_and_where() {
     let protocol = Protocol::new("refused", text, &["a put 1", "a put 2"]);
     let protocol = protocol.check("impossible pairs faults long", "").with("--check faults");
     expect![[r#"
-        let impossible: not evaluated: t.evml:7:33: it depends on all values of the type `Int`: take them from events
+        let impossible: not evaluated: t.evml:7:33: it depends on all values of the type `Int`: take the variable from an observation, or bound it on both sides; instead of a final value, compare the values at any two events
         let pairs: not evaluated: t.evml:8:73: it computes an event: name it with `exists` or `forall`
         let faults: not evaluated: t.evml:9:83: division by zero
         let long: not evaluated: t.evml:11:38: it computes a proposition about events, with recursion or a fold: write it with `forall` and `exists`
@@ -580,7 +580,8 @@ fn processes_count_as_one_only_if_a_claim_applies_to_the_same_steps_of_them() {
 #[test]
 fn the_last_line_says_that_only_some_values_were_tried() {
     let text = r"input go : Int
-        let every : Prop = forall n : Int. exists e : Event. go'base observes n @ e ;;
+        class Only k = (\slf. \n. {n | n = k}) o go'base ;;
+        let every : Prop = forall k n : Int. forall e : Event. (Only k) observes n @ e => n = k ;;
         main ((\slf. \n. {}) o go'base) @ {a}";
     let (_, verdicts, last) = Protocol::new("samples", text, &["a go 1"]).verify("--check every");
     assert_eq!(verdicts, ["let every: held for the only value of type `Int` that occurs"]);

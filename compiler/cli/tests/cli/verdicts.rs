@@ -17,7 +17,7 @@ let advance slf n now = now + n ;;
 class Time = State (\\slf. 0, advance, tick'base) ;;
 class Rest = rest'base ;;
 let fair = forall e : Event. forall n : Int. tick'base observes n @ e => n > 0 ;;
-let slow = forall n : Int. n < 9 ;;
+let slow = forall n : Int. n * n < 81 ;;
 invariant not_negative on now in Time == now >= 0 ;;
 ordering forward on now then later in Time == now <= later ;;
 invariant rested on () in Rest == false ;;

@@ -78,7 +78,7 @@ guarantee heard apart";
         ordering up: held
         consistency near: held
         progress rises: held
-        progress first: held
+        progress first: vacuous: it applies to no event
         memory keeps: held
         invariant none: vacuous: it applies to no event
         guarantee heard: held
@@ -137,8 +137,8 @@ guarantee none",
 
         progress counts: vacuous: it applies to no event
 
-        invariant more: held for the 2 values of type `Int` that occur
-        verified: in every state, with messages delayed or lost; quantifiers range over the values that occur
+        invariant more: not evaluated: it depends on more than the 2 values of type `Int` that occur: take the variable from an observation, or bound it on both sides
+        incomplete: every state was visited, with messages delayed or lost, but some properties were not evaluated
 
         guarantee known: held
         verified: in every state, with messages delayed or lost

@@ -9,8 +9,10 @@ use evc_hir::{Builtin, Expr, ExprKind, LocalId, Quantifier};
 
 use super::Judge;
 use super::call::Call;
+use super::path::{Step, locals, occurs};
 use super::proposition::Truth;
-use super::range::{Occurring, Range, form, leads, locals};
+use super::range::{Occurring, Range, form};
+use crate::constructor::Constructor;
 use crate::datum::Datum;
 use crate::meaning::Env;
 use crate::stack;
@@ -38,7 +40,7 @@ impl Judge<'_> {
         let hir = &self.reference.program.hir;
         let ty = hir[variable].scheme.ty;
         if matches!(hir.types.view(ty), View::Con(Con::Event, _))
-            || self.reference.few(ty).is_some()
+            || self.reference.is_listable(ty)
             || form(self.reference, ty).is_none()
         {
             return None;
@@ -90,9 +92,13 @@ impl Judge<'_> {
             }
             ExprKind::Holds(body) => self.collect(body, found),
             ExprKind::Observes(class, value, _) => {
+                let path = |id: &LocalId| self.reference.path(value, *id);
                 let is_part = found.count(value) == 0
-                    || found.count(value) == 1 && leads(value, found.variable, &mut Vec::new());
-                (is_part && found.is_known(class) && form(self.reference, value.ty).is_some())
+                    || found.count(value) == 1
+                        && path(&found.variable).is_some_and(|steps| steps.iter().all(holds_fresh));
+                let all_occur = found.unbound.iter().filter_map(path).all(|steps| occurs(&steps));
+                let is_known = found.is_known(class) && form(self.reference, value.ty).is_some();
+                (is_part && all_occur && is_known)
                     .then(|| self.produced(class, found.env, &mut found.values))
             }
             ExprKind::Member(..) if found.count(expr) > 0 => None,
@@ -170,6 +176,16 @@ impl Judge<'_> {
         // The other variables take their values from observations and equations, too.
         (matches!(side.kind, ExprKind::Local(..)) || reference.few(side.ty).is_some()).then_some(())
     }
+}
+
+/// Whether a fresh value can stand for the part that a step selects.
+fn holds_fresh(step: &Step) -> bool {
+    !matches!(
+        step,
+        Step::Minus(_)
+            | Step::Argument(Constructor::Cons, 1)
+            | Step::Argument(Constructor::Message { .. }, _)
+    )
 }
 
 impl Comparisons<'_> {

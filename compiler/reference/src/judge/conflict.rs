@@ -13,7 +13,7 @@ use evc_hir::{Builtin, Connective, Expr, ExprKind};
 use evc_runtime::Value;
 
 use super::index::Comparison;
-use super::range::locals;
+use super::path::locals;
 use crate::Reference;
 use crate::equality::structure;
 use crate::meaning::Env;

@@ -10,8 +10,8 @@ use evc_base::Span;
 use evc_hir::ty::{Con, View};
 use evc_hir::{Builtin, Connective, Expr, ExprKind, LocalId, Pat, Quantifier};
 
+use super::path::locals;
 use super::proposition::Truth;
-use super::range::locals;
 use super::{Decided, Judge, Trouble, Violation};
 use crate::meaning::{Env, Meaning, Operator, Placeholder, Primitive};
 use crate::stack::{self, Level};

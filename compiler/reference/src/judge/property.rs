@@ -108,7 +108,7 @@ impl Judge<'_> {
         let Some((variable, others)) = variables.split_first() else {
             return self.applied(property, env, tally);
         };
-        let range = self.all(self.reference.program.hir[*variable].scheme.ty)?;
+        let range = self.range_of_argument(*variable, &property.body)?;
         tally.truth.certain &= range.complete;
         for value in range.values.iter() {
             let env = env.clone().with(*variable, value.clone());

@@ -1,17 +1,20 @@
 //! Determines the values over which a quantifier ranges.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use evc_hir::ty::{Con, TyId, View};
-use evc_hir::{Builtin, Connective, Expr, ExprKind, LocalId, Quantifier, TypeDefKind};
+use evc_hir::{DefId, Expr, ExprKind, Hir, LocalId, TypeDefKind};
 use evc_runtime::value::Msg;
 use evc_runtime::{Loc, Value};
 
-use super::call::Call;
+use super::candidates::Goal;
+use super::path::locals;
+use super::query::{Basis, Query};
 use super::{Decided, Judge, Trouble};
 use crate::Reference;
 use crate::boundary::enter;
+use crate::comparable::Datum;
 use crate::equality::{is_fresh, structure};
 use crate::meaning::{Env, Meaning};
 use crate::run::Run;
@@ -34,18 +37,6 @@ pub(crate) struct Occurring {
     of: BTreeMap<Form, BTreeMap<Value, Meaning>>,
 }
 
-/// A selector: a part of an expression that only takes a value apart.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Step {
-    /// A component of a tuple, and whether it is the last one, which contains all remaining
-    /// components.
-    Component(usize, bool),
-    /// A field of a record, by its place.
-    Field(usize),
-    Left,
-    Right,
-}
-
 impl Judge<'_> {
     /// The values of a quantified variable, including all that can give the body the deciding truth
     /// value. The `others` have no values yet.
@@ -58,36 +49,75 @@ impl Judge<'_> {
         env: &Env,
     ) -> Decided<Range> {
         let ty = self.reference.program.hir[variable].scheme.ty;
-        let mut unbound = [&[variable], others].concat();
-        if let Some(values) = self.related(&unbound, body, decisive, env) {
+        if let Some(values) = self.related(&[&[variable], others].concat(), body, decisive, env) {
             return Ok(Range { values, complete: true });
         }
-        match self.candidates(body, &mut unbound, decisive, env) {
+        let goal = Goal { expr: body, truth: decisive };
+        let direct = self.solutions(others, goal, &Query::new(variable, Basis::Direct), env);
+        if let Some(values) = direct.listed() {
             // An equation passes on a fresh value, with which the body must not compute either.
-            Some(values)
-                if values.keys().any(is_fresh)
-                    && self.comparisons(variable, others, body, env).is_none() =>
+            if values.iter().any(Datum::is_fresh)
+                && self.comparisons(variable, others, body, env).is_none()
             {
-                self.all(ty)
+                return self.all(ty);
             }
-            Some(values) => {
-                let values = values.into_values();
-                let values = values.filter(|value| self.reference.contains(ty, value)).collect();
-                Ok(Range { values, complete: true })
-            }
-            None if decisive && let Some(range) = self.compared(variable, others, body, env) => {
-                Ok(range)
-            }
-            None => self.all(ty),
+            return Ok(self.listed(ty, values));
         }
+        if self.is_event(variable) || self.reference.few(ty).is_some() {
+            return self.all(ty);
+        }
+        if decisive && let Some(range) = self.compared(variable, others, body, env) {
+            return Ok(range);
+        }
+        // A fresh value stands for those that do not occur, so none of them may be tried beside it.
+        if has_fresh(body, env) {
+            return self.all(ty);
+        }
+        let extent = self.solutions(others, goal, &Query::new(variable, Basis::Run), env);
+        let extent = extent.meet(self.reference.extent_of(ty));
+        let ends: Vec<Datum> = extent.hull().ends().collect();
+        if let Some(values) = extent.listed() {
+            stack::spend(values.len() as u64);
+            return Ok(self.listed(ty, values));
+        }
+        let Range { values, complete } = self.all(ty)?;
+        let ends = ends.into_iter().map(|end| end.meaning);
+        Ok(Range { values: values.iter().cloned().chain(ends).collect(), complete })
     }
 
-    /// The values of a type: all if there are few, otherwise those that occur in the run.
+    /// The values of an argument of the class of a property: those of its type, and the others for
+    /// which the body can be false, if it bounds them.
+    pub(super) fn range_of_argument(&mut self, variable: LocalId, body: &Expr) -> Decided<Range> {
+        let ty = self.reference.program.hir[variable].scheme.ty;
+        let all = self.all(ty)?;
+        if all.complete {
+            return Ok(all);
+        }
+        let others: Vec<LocalId> = body.free_variables().into_iter().collect();
+        let goal = Goal { expr: body, truth: false };
+        let query = Query::new(variable, Basis::Text);
+        let extent = self.solutions(&others, goal, &query, &Env::default());
+        let Some(mut values) = extent.meet(self.reference.extent_of(ty)).listed() else {
+            return Ok(all);
+        };
+        values.extend(all.values.iter().cloned().filter_map(Datum::new));
+        Ok(self.listed(ty, values))
+    }
+
+    /// The complete range with those of some values that belong to a type.
+    fn listed(&self, ty: TyId, values: BTreeSet<Datum>) -> Range {
+        let values = values.into_iter().map(|value| value.meaning);
+        let values = values.filter(|value| self.reference.contains(ty, value)).collect();
+        Range { values, complete: true }
+    }
+
+    /// The values of a type: all if they can be listed, otherwise those that occur in the run.
     pub(super) fn all(&mut self, ty: TyId) -> Decided<Range> {
         if let View::Con(Con::Event, _) = self.reference.program.hir.types.view(ty) {
             return Ok(Range { values: self.events.clone(), complete: true });
         }
-        if let Some(values) = self.reference.few(ty) {
+        if let Some(values) = self.reference.every_value(ty) {
+            stack::spend(values.len() as u64);
             return Ok(Range { values: values.into(), complete: true });
         }
         let shown = self.reference.program.hir.types.show(ty);
@@ -98,186 +128,8 @@ impl Judge<'_> {
         Ok(Range { values, complete: false })
     }
 
-    /// The values that the first variable of `unbound` can have if `expr` has the value `truth`, by
-    /// structure; `None` if `expr` does not determine them.
-    fn candidates(
-        &mut self,
-        expr: &Expr,
-        unbound: &mut Vec<LocalId>,
-        truth: bool,
-        env: &Env,
-    ) -> Option<BTreeMap<Value, Meaning>> {
-        match &expr.kind {
-            ExprKind::Observes(class, value, event) if truth => {
-                self.observable(class, value, event, unbound, env)
-            }
-            ExprKind::Holds(equation) if truth => self.equated(equation, unbound, env),
-            ExprKind::Logic(connective, a, b) => {
-                // The required truth values of the parts, and whether both are required.
-                let (of_a, of_b, both) = match (connective, truth) {
-                    (Connective::And | Connective::Conj, _) => (truth, truth, truth),
-                    (Connective::Or | Connective::Disj, _) => (truth, truth, !truth),
-                    (Connective::Implies, _) => (!truth, truth, !truth),
-                    (Connective::Iff, _) => return None,
-                };
-                let found = self.candidates(a, unbound, of_a, env);
-                if both {
-                    return found.or_else(|| self.candidates(b, unbound, of_b, env));
-                }
-                let mut found = found?;
-                found.extend(self.candidates(b, unbound, of_b, env)?);
-                Some(found)
-            }
-            ExprKind::Quantified(quantifier, variables, body)
-                if truth == (*quantifier == Quantifier::Exists) =>
-            {
-                let count = unbound.len();
-                unbound.extend(variables);
-                let found = self.candidates(body, unbound, truth, env);
-                unbound.truncate(count);
-                found
-            }
-            ExprKind::Apply(function, operand) => match function.kind {
-                ExprKind::Builtin(Builtin::Negation) => {
-                    self.candidates(operand, unbound, !truth, env)
-                }
-                _ => self.in_call(expr, unbound, env, |judge, call| {
-                    judge.candidates_of_call(&call, *unbound.first()?, truth)
-                })?,
-            },
-            _ => None,
-        }
-    }
-
-    /// The candidates for an argument of a helper: those for its parameter in the helper's body.
-    fn candidates_of_call(
-        &mut self,
-        call: &Call<'_>,
-        variable: LocalId,
-        truth: bool,
-    ) -> Option<BTreeMap<Value, Meaning>> {
-        let mut steps = Vec::new();
-        let (param, _) = call.open.iter().find(|(_, arg)| leads(arg, variable, &mut steps))?;
-        let mut unbound = vec![*param];
-        unbound.extend(call.open.iter().map(|(local, _)| local));
-        let values = self.candidates(call.body, &mut unbound, truth, &call.env)?;
-        let ty = self.reference.program.hir[*param].scheme.ty;
-        let values = values.values().filter(|value| self.reference.contains(ty, value));
-        let parts = values.filter_map(|value| taken(value, &steps));
-        parts.map(|part| Some((structure(&part)?, part))).collect()
-    }
-
-    /// The values for which `c observes v @ e` is true.
-    fn observable(
-        &mut self,
-        class: &Expr,
-        value: &Expr,
-        event: &Expr,
-        unbound: &[LocalId],
-        env: &Env,
-    ) -> Option<BTreeMap<Value, Meaning>> {
-        let variable = *unbound.first()?;
-        let mut steps = Vec::new();
-        let is_in = |expr: &Expr| locals(expr).iter().any(|local| unbound.contains(local));
-        if is_in(class) {
-            return None;
-        }
-        if matches!(event.kind, ExprKind::Local(id, _) if id == variable) {
-            return self.recognised(class, env);
-        }
-        if !leads(value, variable, &mut steps) {
-            return None;
-        }
-        let class = self.class(class, env).ok()?;
-        let events = match is_in(event) {
-            true => 0..self.run.events().len(),
-            false => {
-                let at = self.event(event, env).ok()?;
-                at..at + 1
-            }
-        };
-        let mut found = BTreeMap::new();
-        for at in events {
-            for seen in self.observed(&class, at).ok()?.iter() {
-                if let Some(part) = taken(seen, &steps) {
-                    found.insert(structure(&part)?, part);
-                }
-            }
-        }
-        Some(found)
-    }
-
-    /// The candidates that make an expression of type `Bool` true, if it is an equation and one
-    /// side has no unbound variables.
-    fn equated(
-        &mut self,
-        expr: &Expr,
-        unbound: &[LocalId],
-        env: &Env,
-    ) -> Option<BTreeMap<Value, Meaning>> {
-        if let ExprKind::And(a, b) = &expr.kind {
-            let found = self.equated(a, unbound, env);
-            return found.or_else(|| self.equated(b, unbound, env));
-        }
-        if let ExprKind::Member(value, list) = &expr.kind {
-            return self.members(value, list, unbound, env);
-        }
-        let ExprKind::Apply(function, b) = &expr.kind else { return None };
-        let ExprKind::Apply(function, a) = &function.kind else { return None };
-        let types = &self.reference.program.hir.types;
-        // The equality of a declared type may differ from that of structures.
-        let declared = |view: View<'_>| matches!(view, View::Con(Con::Named(..), _));
-        if !matches!(function.kind, ExprKind::Builtin(Builtin::Equal)) || types.any(a.ty, &declared)
-        {
-            return None;
-        }
-        let variable = *unbound.first()?;
-        for (known, value) in [(a, b), (b, a)] {
-            let mut steps = Vec::new();
-            let is_known = !locals(known).iter().any(|local| unbound.contains(local));
-            if is_known && leads(value, variable, &mut steps) {
-                let known = self.reference.eval(known, env).ok()?;
-                let part = taken(&known, &steps);
-                return part.map_or(Some(BTreeMap::new()), |part| {
-                    Some(BTreeMap::from([(structure(&part)?, part)]))
-                });
-            }
-        }
-        None
-    }
-
-    /// The candidates that make `value` an element of `list`, if `list` has no unbound variables.
-    fn members(
-        &mut self,
-        value: &Expr,
-        list: &Expr,
-        unbound: &[LocalId],
-        env: &Env,
-    ) -> Option<BTreeMap<Value, Meaning>> {
-        let mut steps = Vec::new();
-        let is_known = !locals(list).iter().any(|local| unbound.contains(local));
-        if !is_known || !leads(value, *unbound.first()?, &mut steps) {
-            return None;
-        }
-        let Meaning::List(list) = self.reference.eval(list, env).ok()? else { return None };
-        let parts = list.elements().iter().filter_map(|element| taken(element, &steps));
-        parts.map(|part| Some((structure(&part)?, part))).collect()
-    }
-
-    /// The events at which a class produces anything.
-    fn recognised(&mut self, class: &Expr, env: &Env) -> Option<BTreeMap<Value, Meaning>> {
-        let class = self.class(class, env).ok()?;
-        let mut found = BTreeMap::new();
-        for (at, event) in self.events.clone().iter().enumerate() {
-            if !self.observed(&class, at).ok()?.is_empty() {
-                found.insert(structure(event)?, event.clone());
-            }
-        }
-        Some(found)
-    }
-
     /// The values that occur in the run: in received messages and outputs, as locations, as
-    /// parameters, and as values of the classes in properties.
+    /// parameters, and as values of the classes in properties and in the current claim.
     pub(super) fn occurring(&mut self) -> Arc<Occurring> {
         if let Some(occurring) = &self.occurring {
             return occurring.clone();
@@ -290,6 +142,13 @@ impl Judge<'_> {
                     self.produced(class, &Env::default(), &mut occurring);
                 }
             }
+        }
+        let mut classes = Vec::new();
+        if let Some(claim) = self.current {
+            add_classes(self.reference.hir(), claim, &mut BTreeSet::new(), &mut classes);
+        }
+        for class in classes {
+            self.produced(class, &Env::default(), &mut occurring);
         }
         let occurring = Arc::new(occurring);
         // When the work limit is reached, values may be missing.
@@ -436,63 +295,27 @@ pub(super) fn form(reference: &Reference, ty: TyId) -> Option<Form> {
     Some(form)
 }
 
-/// The local variables in an expression, each once.
-pub(super) fn locals(expr: &Expr) -> Arc<[LocalId]> {
-    let mut found = Vec::new();
-    expr.each(&mut |part| {
-        if let ExprKind::Local(id, _) = &part.kind
-            && !found.contains(id)
-        {
-            found.push(*id);
-        }
-    });
-    found.into()
+/// Whether a variable of an expression has a fresh value.
+fn has_fresh(expr: &Expr, env: &Env) -> bool {
+    let is_fresh = |id: &LocalId| matches!(env.get(*id), Some(Meaning::Atom(it)) if is_fresh(&it));
+    locals(expr).iter().any(is_fresh)
 }
 
-/// Whether an expression that only combines values contains `variable`. Appends the path to the
-/// variable to `steps`.
-pub(super) fn leads(expr: &Expr, variable: LocalId, steps: &mut Vec<Step>) -> bool {
-    let mut into = |part: &Expr, step: Step| {
-        steps.push(step);
-        let found = leads(part, variable, steps);
-        if !found {
-            steps.pop();
+/// Adds the classes without variables that a proposition names, also in helpers that are not
+/// `visited` yet.
+fn add_classes<'h>(
+    hir: &'h Hir,
+    expr: &'h Expr,
+    visited: &mut BTreeSet<DefId>,
+    found: &mut Vec<&'h Expr>,
+) {
+    match (&expr.kind, hir.types.view(expr.ty)) {
+        (_, View::Con(Con::Class, _)) => {
+            found.extend(expr.free_variables().is_empty().then_some(expr));
         }
-        found
-    };
-    match &expr.kind {
-        ExprKind::Local(id, _) => *id == variable,
-        ExprKind::Tuple(parts) => {
-            let last = parts.len() - 1;
-            let mut parts = parts.iter().enumerate();
-            parts.any(|(at, part)| into(part, Step::Component(at, at == last)))
+        (ExprKind::Global(id, _), _) if visited.insert(*id) => {
+            add_classes(hir, &hir[*id].body, visited, found);
         }
-        ExprKind::Record(parts) => {
-            parts.iter().enumerate().any(|(at, part)| into(part, Step::Field(at)))
-        }
-        ExprKind::Apply(function, part) => match function.kind {
-            ExprKind::Builtin(Builtin::Inl) => into(part, Step::Left),
-            ExprKind::Builtin(Builtin::Inr) => into(part, Step::Right),
-            _ => false,
-        },
-        ExprKind::ToInt(part) => leads(part, variable, steps),
-        _ => false,
+        _ => expr.each_child(&mut |child| add_classes(hir, child, visited, found)),
     }
-}
-
-/// The part of a value at a path; `None` if it has another form.
-pub(super) fn taken(value: &Meaning, steps: &[Step]) -> Option<Meaning> {
-    let mut value = value.clone();
-    for step in steps {
-        value = match (step, &value) {
-            (Step::Component(at, true), Meaning::Tuple(parts)) => Meaning::rest(parts.get(*at..)?),
-            (Step::Component(at, false), Meaning::Tuple(parts))
-            | (Step::Field(at), Meaning::Record(_, parts)) => parts.get(*at)?.clone(),
-            (Step::Left, Meaning::Inl(part)) | (Step::Right, Meaning::Inr(part)) => {
-                (**part).clone()
-            }
-            _ => return None,
-        };
-    }
-    Some(value)
 }

@@ -19,8 +19,10 @@ use evc_hir::{Builtin, Connective, Expr, ExprKind, LocalId, Quantifier};
 use evc_runtime::Value;
 
 use super::index::{Comparison, Index, Moment};
-use super::range::{Step, locals, taken};
+use super::path::{Step, locals};
 use super::{Judge, Trouble};
+use crate::Reference;
+use crate::constructor::Constructor;
 use crate::equality::structure;
 use crate::meaning::{Env, Meaning, Part};
 
@@ -149,10 +151,10 @@ impl Observed {
 
 impl Source<'_> {
     /// Its value, given the observation at the known event; `None` if that has another shape.
-    fn value(&self, seen: &Meaning) -> Option<Value> {
+    fn value(&self, reference: &Reference, seen: &Meaning) -> Option<Value> {
         match self {
             Self::Known(value) => Some((*value).clone()),
-            Self::Seen(steps) => structure(&taken(seen, steps)?),
+            Self::Seen(steps) => structure(&reference.taken(seen, steps)?),
         }
     }
 }
@@ -196,11 +198,11 @@ impl Judge<'_> {
         let moments = premises.moments(variable, env);
         let mut found: BTreeSet<usize> = BTreeSet::new();
         for seen in seen.iter() {
-            let key = shared.iter().map(|(_, source)| source.value(seen));
+            let key = shared.iter().map(|(_, source)| source.value(self.reference, seen));
             // A value of another form does not match the other observation.
             let Some(key) = key.collect::<Option<Vec<_>>>() else { continue };
             let known = match &compared {
-                Some((_, comparison, source)) => match source.value(seen) {
+                Some((_, comparison, source)) => match source.value(self.reference, seen) {
                     Some(value) => Some((*comparison, value)),
                     None => continue,
                 },
@@ -342,11 +344,12 @@ impl Judge<'_> {
                 let mut parts = parts.iter().enumerate();
                 return parts.try_for_each(|(at, field)| into(field, Step::Field(at)));
             }
-            ExprKind::Apply(function, part) => match function.kind {
-                ExprKind::Builtin(Builtin::Inl) => return into(part, Step::Left),
-                ExprKind::Builtin(Builtin::Inr) => return into(part, Step::Right),
-                _ => {}
-            },
+            ExprKind::Apply(..)
+                if let Some((constructor, args)) = Constructor::of(value)
+                    && let [arg] = args[..] =>
+            {
+                return into(arg, Step::Argument(constructor, 0));
+            }
             ExprKind::ToInt(part) => return self.parts(part, env, unbound, steps, found),
             _ => {}
         }
@@ -482,7 +485,7 @@ impl Judge<'_> {
                 None => None,
             };
             for value in self.observed(class, at).ok()?.iter() {
-                let part = |steps: &Vec<Step>| structure(&taken(value, steps)?);
+                let part = |steps: &Vec<Step>| structure(&self.reference.taken(value, steps)?);
                 let key = sought.parts.iter().map(part).collect::<Option<Vec<_>>>();
                 let compared = sought.compared.as_ref().map(part);
                 // Values of another shape do not match.

@@ -442,12 +442,13 @@ fn propositions_speak_of_all_events() {
         let sent: held
         let there: violated
           where e1 = event 0 at a, e2 = event 1 at a
-        let greater: not evaluated: it depends on more than the 2 values of type `Int` that occur in the run
+        let greater: held for the 2 values of type `Int` that occur in the run
         let even: held for the 2 values of type `Int` that occur in the run
         let wrong: not evaluated: test.evml:9:40: division by zero
         let both: held
         let few: held
-    "#]].assert_eq(&verdicts(&reference, &trace(right), &all));
+    "#]]
+    .assert_eq(&verdicts(&reference, &trace(right), &all));
     let other = [&[receipt("c", "send", int(4))], &start[..], &[caused(0)]].concat();
     expect![[r#"
         let sent: violated
@@ -636,7 +637,8 @@ fn variables_have_the_values_that_matter() {
         let right: violated
           where n = 4, e = event 2 at b, b = true
         let colours: held for the 1 value of type `Colour` that occurs in the run
-        let numbers: held for the 5 values of type `Int` that occur in the run
+        let numbers: violated
+          where n = 9
         let greatest: held
         let choices: held
         let texts: not evaluated: it quantifies over all values of the type `String`

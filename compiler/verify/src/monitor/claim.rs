@@ -38,7 +38,7 @@ pub(crate) struct MonitoredClaim {
     /// The headers of the messages that it observes.
     headers: BTreeSet<Header>,
     /// The sights of the steps.
-    pub(super) known: BTreeMap<Seen, Option<SightId>>,
+    known: BTreeMap<Seen, Option<SightId>>,
     /// The sights by the letters of both automata.
     sights: BTreeMap<[Option<Letter>; 2], SightId>,
     /// Whether the analysis of single processes has proved it, so that a search only has to find

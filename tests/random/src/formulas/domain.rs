@@ -8,6 +8,9 @@ pub(super) const RANK_MAX: usize = 3;
 /// The numbers that formulas and classes mention.
 pub(super) const CONSTANTS: [i64; 4] = [-1, 0, 1, 2];
 
+/// The numbers above them that only comparisons and equations lead to.
+pub(super) const BETWEEN: [i64; 2] = [3, 4];
+
 /// The number that only the function `is_77` mentions.
 pub(super) const UNOBSERVED: i64 = 77;
 
@@ -68,12 +71,14 @@ impl Ty {
 
     /// Values over which a quantifier has the same result as over the whole type.
     ///
-    /// Formulas test numbers only for equality and sign, and a value holds at most one number. So
-    /// unmentioned numbers of equal sign are interchangeable, and each nested quantifier needs one
-    /// per sign (the Ehrenfeucht-Fraïssé argument).
+    /// Formulas test numbers only for equality and for their order with mentioned ones, which have
+    /// no gaps, and a value holds at most one number. So unmentioned numbers of equal sign are
+    /// interchangeable, and each nested quantifier needs one per sign (the Ehrenfeucht-Fraïssé
+    /// argument).
     pub fn domain(self) -> Vec<Value> {
         let others = (10..).take(RANK_MAX).flat_map(|number| [number, -number]);
-        self.values(&CONSTANTS.into_iter().chain([UNOBSERVED]).chain(others).collect::<Vec<_>>())
+        let mentioned = CONSTANTS.into_iter().chain(BETWEEN).chain([UNOBSERVED]);
+        self.values(&mentioned.chain(others).collect::<Vec<_>>())
     }
 
     /// The values that formulas may name.

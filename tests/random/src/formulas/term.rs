@@ -108,8 +108,9 @@ impl Generator<'_> {
             (Ty::Colour, _) => self
                 .term(Ty::Bool, scope)
                 .map("(Green $1)", |value| Value::Colour(Some(value.bool()))),
-            (Ty::Reply, _) => {
-                self.term(Ty::Int, scope).map("(Yes $1)", |value| Value::Reply(Some(value.int())))
+            (Ty::Reply, is_direct) => {
+                let text = if is_direct { "(Yes $1)" } else { "(yes $1)" };
+                self.term(Ty::Int, scope).map(text, |value| Value::Reply(Some(value.int())))
             }
             (Ty::Option, _) => self
                 .annotated(Ty::Int, scope)
@@ -135,7 +136,7 @@ impl Generator<'_> {
     pub(super) fn condition(&mut self, ty: Ty, scope: &[Variable]) -> Term<bool> {
         let term = self.annotated(ty, scope);
         match (ty, self.rng.below(8)) {
-            (Ty::Int, 0) => term.map("($1 < 0)", |value| value.int() < 0),
+            (Ty::Int, 0) => self.comparison(term),
             (Ty::Int, 1) => term.map("(is_77 $1)", |value| value.int() == UNOBSERVED),
             (Ty::Bool, 0..3) => term.map("$1", Value::bool),
             (Ty::Colour, _) => term.map("(is_Red $1)", |value| value == Value::Colour(None)),

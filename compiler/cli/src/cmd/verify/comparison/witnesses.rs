@@ -97,7 +97,10 @@ pub fn truths(case: &Case) -> Compared<Vec<String>> {
             let findings = verification.search(&[*claim])?;
             let status = &findings.claims[0].status;
             let verdict = if status.is_sampled() { SAMPLED } else { word(status) };
-            if matches!((holds, verdict), (true, "violated") | (false, "held" | "vacuous")) {
+            if matches!(
+                (holds, verdict),
+                (true, "violated") | (false, "held" | "vacuous" | SAMPLED)
+            ) {
                 return wrong(&format!("{verdict}; with reductions: {is_reduced}"));
             }
             words.extend(is_reduced.then(|| verdict.to_owned()));

@@ -1,0 +1,261 @@
+//! Decides whether an argument of a class is a key: a value that only selects an instance.
+//!
+//! A key is passed on and compared for equality with data, as `n` is in
+//! `class Votes n = (\slf. \(m, v). if m = n then {v} else {}) o vote'base`. So the instances for
+//! the values that occur react to something, and one more instance stands for all others. An
+//! argument with which the text computes, or which it stores, can make a difference for any value.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ptr::from_ref;
+
+use evc_hir::ty::{Con, View};
+use evc_hir::{Builtin, DefId, Expr, ExprKind, Hir, LocalId, Pat, PatKind};
+use evc_reference::constructor::{Constructor, Instruction};
+
+/// The primitives of the library that only compare their first argument.
+const LOOKUPS: [&str; 2] = ["map-find", "map-remove"];
+
+/// The primitives of the library that only take a value apart.
+const SELECTORS: [&str; 4] = ["content", "signer", "map-find", "nth"];
+
+/// The flow of a key through the text.
+struct Flow<'h> {
+    hir: &'h Hir,
+    /// The variables whose values contain the key, or a part of it.
+    carriers: BTreeSet<LocalId>,
+    /// The variables of quantifiers and of predicates. An equation passes the key on to them.
+    quantified: BTreeSet<LocalId>,
+    /// The variables whose values are literals or computed.
+    computed: BTreeSet<LocalId>,
+    /// The values of the variables that `let` binds.
+    definitions: BTreeMap<LocalId, &'h Expr>,
+    /// The addresses of the functions whose bodies this pass has visited.
+    followed: BTreeSet<usize>,
+}
+
+/// Whether some expressions use a variable only as a key. They are in the scope of a quantifier
+/// for the `quantified` variables.
+pub(crate) fn is_key<'h>(
+    hir: &'h Hir,
+    variable: LocalId,
+    quantified: &[LocalId],
+    exprs: &[&'h Expr],
+) -> bool {
+    let mut flow = Flow {
+        hir,
+        carriers: [variable].into(),
+        quantified: quantified.iter().copied().collect(),
+        computed: BTreeSet::new(),
+        definitions: BTreeMap::new(),
+        followed: BTreeSet::new(),
+    };
+    // What one pass learns of a variable may concern a use that it has left behind.
+    loop {
+        let known = flow.size();
+        flow.followed.clear();
+        if !exprs.iter().all(|expr| flow.only_compares(expr)) {
+            return false;
+        }
+        if flow.size() == known {
+            return true;
+        }
+    }
+}
+
+impl<'h> Flow<'h> {
+    /// How much is known of the variables.
+    fn size(&self) -> usize {
+        self.carriers.len() + self.quantified.len() + self.computed.len()
+    }
+
+    /// Whether an expression does nothing with the key but to compare it.
+    fn only_compares(&mut self, expr: &'h Expr) -> bool {
+        match &expr.kind {
+            ExprKind::Local(id, _) => !self.carriers.contains(id),
+            ExprKind::Observes(class, value, _) => {
+                self.only_compares(class) && self.only_carries(value)
+            }
+            ExprKind::Member(value, list) => self.equation(value, list),
+            ExprKind::Quantified(_, variables, body) => {
+                self.quantified.extend(variables);
+                self.only_compares(body)
+            }
+            ExprKind::Lambda(pat, body) => {
+                if let View::Con(Con::Prop, _) = self.hir.types.view(body.ty) {
+                    pat.each_variable(&mut |id| self.quantified.extend([id]));
+                }
+                self.only_compares(body)
+            }
+            ExprKind::Let(pat, value, body) => {
+                if let PatKind::Var(id) = pat.kind {
+                    self.definitions.insert(id, value);
+                }
+                self.binds(pat, value) && self.only_compares(body)
+            }
+            ExprKind::LetRec(id, function, body) => {
+                self.definitions.insert(*id, function);
+                self.only_compares(function) && self.only_compares(body)
+            }
+            ExprKind::Case(value, arms) => {
+                arms.iter().all(|(pat, arm)| self.binds(pat, value) && self.only_compares(arm))
+            }
+            ExprKind::Apply(..) => self.application(expr),
+            _ => children(expr).into_iter().all(|child| self.only_compares(child)),
+        }
+    }
+
+    fn application(&mut self, expr: &'h Expr) -> bool {
+        let (head, args) = expr.spine();
+        match (&head.kind, &args[..]) {
+            (ExprKind::Builtin(Builtin::Equal | Builtin::Unequal | Builtin::Decider), &[a, b]) => {
+                self.equation(a, b)
+            }
+            (ExprKind::Builtin(Builtin::EqualBy), &[decider, a, b]) => {
+                self.only_compares(decider) && self.equation(a, b)
+            }
+            (_, &[a, b]) if self.primitive(head) == Some("identical") => self.equation(a, b),
+            (_, &[key, map]) if self.primitive(head).is_some_and(|it| LOOKUPS.contains(&it)) => {
+                self.only_carries(key) && self.only_compares(map)
+            }
+            _ => self.call(head, &args),
+        }
+    }
+
+    /// Whether the application of a function only compares the key.
+    fn call(&mut self, head: &'h Expr, args: &[&'h Expr]) -> bool {
+        let is_passed = args.iter().any(|arg| self.carries(arg));
+        let function = match &head.kind {
+            ExprKind::Global(id, _) if is_passed => &self.hir[*id].body,
+            ExprKind::Local(id, _) if let Some(function) = self.definitions.get(id) => function,
+            _ => head,
+        };
+        let mut body = function;
+        for (at, arg) in args.iter().enumerate() {
+            let pat = match &body.kind {
+                ExprKind::Lambda(pat, inner) => {
+                    body = inner;
+                    pat
+                }
+                ExprKind::ClassRec(pat, ..) if at + 1 == args.len() => pat,
+                _ if self.only_compares(arg) => continue,
+                _ => return false,
+            };
+            if !self.binds(pat, arg) {
+                return false;
+            }
+        }
+        !self.followed.insert(from_ref(function).addr()) || self.only_compares(function)
+    }
+
+    /// Whether an equation compares the key with data, or passes it on.
+    fn equation(&mut self, a: &'h Expr, b: &'h Expr) -> bool {
+        for (side, other) in [(a, b), (b, a)] {
+            if self.carries(side) {
+                if !self.is_data(other, &mut BTreeSet::new()) {
+                    return false;
+                }
+                self.carriers.extend(other.free_variables().intersection(&self.quantified));
+            }
+        }
+        self.only_carries(a) && self.only_carries(b)
+    }
+
+    /// Passes the key from a value to the variables of a pattern. Returns whether that is all that
+    /// happens to it.
+    fn binds(&mut self, pat: &Pat, value: &'h Expr) -> bool {
+        if let (PatKind::Tuple(pats), ExprKind::Tuple(parts)) = (&pat.kind, &value.kind)
+            && pats.len() == parts.len()
+        {
+            return pats.iter().zip(parts).all(|(pat, part)| self.binds(pat, part));
+        }
+        if !self.is_data(value, &mut BTreeSet::new()) {
+            pat.each_variable(&mut |id| self.computed.extend([id]));
+        }
+        if !self.carries(value) {
+            return self.only_compares(value);
+        }
+        pat.each_variable(&mut |id| self.carriers.extend([id]));
+        is_irrefutable(pat) && self.only_carries(value)
+    }
+
+    /// Whether the value of an expression contains the key, or a part of it.
+    fn carries(&self, expr: &Expr) -> bool {
+        match &expr.kind {
+            ExprKind::Local(id, _) => self.carriers.contains(id),
+            _ => components(expr).is_some_and(|parts| parts.iter().any(|part| self.carries(part))),
+        }
+    }
+
+    /// Whether an expression carries the key or compares it, and does nothing else with it.
+    fn only_carries(&mut self, expr: &'h Expr) -> bool {
+        match components(expr) {
+            Some(parts) => parts.into_iter().all(|part| self.only_carries(part)),
+            None => matches!(expr.kind, ExprKind::Local(..)) || self.only_compares(expr),
+        }
+    }
+
+    /// Whether an expression only takes values apart and combines them, also in helpers that are
+    /// not `visited` yet. A literal or a sum may be a value that occurs nowhere.
+    fn is_data(&self, expr: &Expr, visited: &mut BTreeSet<DefId>) -> bool {
+        match &expr.kind {
+            ExprKind::Int(_) | ExprKind::Real(_) | ExprKind::Str(_) | ExprKind::Tok(_) => false,
+            ExprKind::Builtin(builtin) => !matches!(
+                builtin,
+                Builtin::Add
+                    | Builtin::Subtract
+                    | Builtin::Multiply
+                    | Builtin::Divide
+                    | Builtin::Negate
+                    | Builtin::Append
+            ),
+            ExprKind::Constant(..) => {
+                self.primitive(expr).is_some_and(|it| SELECTORS.contains(&it))
+            }
+            ExprKind::Global(id, _) => {
+                !visited.insert(*id) || self.is_data(&self.hir[*id].body, visited)
+            }
+            ExprKind::Local(id, _) => !self.computed.contains(id),
+            _ => children(expr).into_iter().all(|child| self.is_data(child, visited)),
+        }
+    }
+
+    /// The name of a primitive of the library.
+    fn primitive(&self, expr: &Expr) -> Option<&'h str> {
+        let ExprKind::Constant(id, _) = expr.kind else { return None };
+        let constant = &self.hir[id];
+        constant.library.then(|| constant.name.as_str())
+    }
+}
+
+/// The operands of an expression that only combines values, or selects a part of one.
+fn components(expr: &Expr) -> Option<Vec<&Expr>> {
+    match &expr.kind {
+        ExprKind::Tuple(parts) | ExprKind::Record(parts) => Some(parts.iter().collect()),
+        ExprKind::Access(whole, _) | ExprKind::ToInt(whole) => Some(vec![whole]),
+        ExprKind::Apply(function, pair)
+            if let ExprKind::Builtin(Builtin::First | Builtin::Second) = function.kind =>
+        {
+            Some(vec![pair])
+        }
+        _ if let Some(Instruction { delay: None, to, body, .. }) = Instruction::of(expr) => {
+            Some(vec![to, body])
+        }
+        _ => Constructor::of(expr).map(|(_, args)| args),
+    }
+}
+
+fn children(expr: &Expr) -> Vec<&Expr> {
+    let mut found = Vec::new();
+    expr.each_child(&mut |child| found.push(child));
+    found
+}
+
+/// Whether a pattern matches every value of its type.
+fn is_irrefutable(pat: &Pat) -> bool {
+    match &pat.kind {
+        PatKind::Wild | PatKind::Var(_) | PatKind::Unit => true,
+        PatKind::Tuple(pats) => pats.iter().all(is_irrefutable),
+        PatKind::Record(fields) => fields.iter().all(|(_, pat)| is_irrefutable(pat)),
+        _ => false,
+    }
+}
