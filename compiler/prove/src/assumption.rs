@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use evc_hir::{Expr, ParamId};
+use evc_hir::Expr;
 
 /// A statement on which a proof rests.
 #[derive(Clone, Debug)]
@@ -21,13 +21,8 @@ pub enum Assumption {
         /// The proposition.
         proposition: Expr,
     },
-    /// A parameter decides equality.
-    Decider {
-        /// Its name.
-        name: String,
-        /// The parameter.
-        parameter: ParamId,
-    },
+    /// The parameter with this name decides equality.
+    Decider(String),
     /// The message with this name, which an included text declares as an input, comes only from
     /// processes.
     Internal(String),
@@ -44,7 +39,7 @@ impl fmt::Display for Assumption {
         match self {
             Self::Constraint { name, .. } => write!(f, "the constraint of `{name}`"),
             Self::Declared { name, .. } => write!(f, "`{name}`"),
-            Self::Decider { name, .. } => write!(f, "that `{name}` decides equality"),
+            Self::Decider(name) => write!(f, "that `{name}` decides equality"),
             Self::Internal(name) => write!(f, "that `{name}` is internal"),
             Self::InternalToNodes => f.write_str("that internal messages go only to nodes"),
             Self::DistinctLocations => f.write_str("that no parameter lists a location twice"),

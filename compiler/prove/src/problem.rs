@@ -179,10 +179,9 @@ impl Problem {
     pub(crate) fn implicit(&self, theory: &Theory<'_>) -> Vec<Assumption> {
         let hir = &self.translation.hir;
         let mut assumed = Vec::new();
-        for (param, id) in hir.params.iter().zip(0..) {
+        for param in &hir.params {
             if let Some(Reading::Decider) = self.translation.readings.get(&param.name) {
-                let parameter = evc_hir::ParamId(id);
-                assumed.push(Assumption::Decider { name: param.name.to_string(), parameter });
+                assumed.push(Assumption::Decider(param.name.to_string()));
             }
         }
         for (id, message) in theory.messages().zip(&hir.messages) {

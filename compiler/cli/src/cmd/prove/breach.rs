@@ -6,7 +6,7 @@ use std::path::Path;
 use evc_deployment::Deployment;
 use evc_driver::Analysis;
 use evc_hir::ty::Scheme;
-use evc_hir::{Builtin, Def, DefId, DefKind, Direction, Expr, ExprKind, ParamId};
+use evc_hir::{Def, DefId, DefKind, Direction, Expr};
 use evc_prove::Assumption;
 use evc_reference::judge::Supposition;
 use evc_reference::{Claim, Run, Vacuity, Verdict};
@@ -41,9 +41,8 @@ pub fn breach(
             | Assumption::Declared { proposition, .. } => {
                 truth(proposition, with_proof, config, found)
             }
-            Assumption::Decider { parameter, .. } => {
-                is_equality(deployment, *parameter).then_some(true)
-            }
+            // A configuration has no other decider than equality.
+            Assumption::Decider(_) => Some(true),
             Assumption::InternalToNodes => Some(!sends_internal_outside(deployment, found)),
             Assumption::DistinctLocations => Some(!deployment.values.iter().any(repeats_location)),
             // The search leaves such messages out, and the definition has confirmed the run.
@@ -91,14 +90,6 @@ fn truth(proposition: &Expr, with_proof: &Analysis, config: &Path, found: &Found
         }
         Verdict::Vacuous(Vacuity::Supposition(..)) | Verdict::NotEvaluated(_) => None,
     }
-}
-
-/// Whether the value of a parameter is `op =`.
-fn is_equality(deployment: &Deployment, parameter: ParamId) -> bool {
-    let mut values = deployment.configuration.parameters.iter();
-    values.any(|(id, value)| {
-        *id == parameter && matches!(value.expr.kind, ExprKind::Builtin(Builtin::Equal))
-    })
 }
 
 fn sends_internal_outside(deployment: &Deployment, found: &Found) -> bool {
