@@ -14,6 +14,7 @@ use evc_ir::Direction;
 use crate::candidates::{Candidate, Origin};
 use crate::dialogue::{Answer, Effort, Question};
 use crate::induction::{Condition, Induction, Shown};
+use crate::moment::Step;
 use crate::symbols::Costly;
 use crate::term::Term;
 
@@ -59,10 +60,9 @@ impl Induction<'_, '_> {
             steps[step].message.is_some_and(|id| system[id].direction == Direction::Output)
         };
         let mut excluded = BTreeSet::new();
-        for step in 0..steps.len() {
+        for (step, Step { message, .. }) in steps.iter().enumerate() {
             // Only an assumption can exclude a boot message, or an output that has been sent.
-            let is_asked =
-                group.has_assumptions || steps[step].message.is_some() && !is_output(step);
+            let is_asked = group.has_assumptions || message.is_some() && !is_output(step);
             if is_asked && self.is_impossible(step, group)? {
                 excluded.insert(step);
             }

@@ -84,8 +84,8 @@ fn a_time_limit_ends_the_solver() {
 #[test]
 #[ignore = "slow"]
 fn a_solver_that_ignores_its_limit_is_ended() {
-    let reason = "the solver has not answered in SECONDS s; `--time` gives it longer";
-    check_given_up("patience", "prove p.evml", &reason.replace("SECONDS", "33"));
+    let reason = "the solver has not answered in 60 s; `--time` gives it longer";
+    check_given_up("patience", "prove p.evml", reason);
 }
 
 /// The solver calls each question with premises or a denied goal contradictory, except those that
