@@ -40,18 +40,21 @@ impl Translation {
             View::Con(Con::Named(id, _), args) if !open.contains(id) => {
                 let open = &(open | &BTreeSet::from([*id]));
                 match &self.hir[*id].kind {
-                    TypeDefKind::Data(constructors) => {
-                        constructors.iter().any(|constructor| self.has_strangers(constructor.ty, open))
-                    }
+                    TypeDefKind::Data(constructors) => constructors
+                        .iter()
+                        .any(|constructor| self.has_strangers(constructor.ty, open)),
                     TypeDefKind::Abstract(inner) => self.has_strangers(*inner, open),
                     TypeDefKind::Constant { library: Some(LibraryType::Map), .. } => {
                         !self.has_few_keys(args)
                     }
                     TypeDefKind::Set { implementation } | TypeDefKind::Map { implementation } => {
-                        !matches!(self.hir.types.view(implementation.ty), View::Con(_, args) if self.has_few_keys(args))
-                            || self.has_strangers(implementation.ty, open)
+                        let ty = implementation.ty;
+                        let View::Con(_, args) = self.hir.types.view(ty) else { return true };
+                        !self.has_few_keys(args) || self.has_strangers(ty, open)
                     }
-                    TypeDefKind::Constant { .. } | TypeDefKind::Parameter { .. } | TypeDefKind::Unread => false,
+                    TypeDefKind::Constant { .. }
+                    | TypeDefKind::Parameter { .. }
+                    | TypeDefKind::Unread => false,
                 }
             }
             _ => false,
