@@ -39,14 +39,17 @@ impl Translation<'_> {
             }
         };
         let constraints = self.constraints(&parameters(hir, assumptions.iter().chain([expr])))?;
-        let assumed = self.assumed(assumptions.iter())?;
         let violated = match statement {
             Statement::Violation => self.proposition(expr, false, &Scope::new())?,
             Statement::Application => {
                 self.proposition(&without_conclusion(hir, expr), false, &Scope::new())?
             }
         };
-        Ok(self.formulas.join(true, [constraints, assumed, violated]))
+        // Without an assumption that cannot be translated, a search has more runs. The definition
+        // of the language refutes the counterexamples among them.
+        let assumed: Vec<Formula> =
+            assumptions.iter().filter_map(|expr| self.assumed([expr].into_iter()).ok()).collect();
+        Ok(self.formulas.join(true, assumed.into_iter().chain([constraints, violated])))
     }
 
     /// That the constraints of some parameters hold.

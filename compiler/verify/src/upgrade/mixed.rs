@@ -143,13 +143,7 @@ impl Mixed {
         let is_new = self.stage == Stage::New;
         let is_boot = msg.index.is_none();
         let mut observations = Effects::new();
-        match machine.step(msg, &mut observations) {
-            Err(fault) if !is_new => {
-                let reason = format!("a class that it observes faults at an old node: {fault}");
-                self.shared.upgrade.doubt(reason);
-            }
-            stepped => stepped?,
-        }
+        machine.step(msg, &mut observations)?;
         let counted =
             observations.drain().filter(|send| is_new || shadow.holds_for_old(&send.msg, is_boot));
         counted.for_each(|Send { delay_ms, to, msg }| fx.send_after(delay_ms, to, msg));
