@@ -20,7 +20,8 @@ use indexmap::{IndexMap, IndexSet};
 
 use crate::counterexample::{Length, Refuted};
 use crate::error::Outcome;
-use crate::findings::{Environment, Evidence, Role, Searched};
+use crate::evidence::Evidence;
+use crate::findings::{Environment, Role, Searched};
 use crate::monitor::{ClaimMonitor, Goal, MonitoredClaim};
 use crate::observed_fault::has_report;
 use crate::process::DifferentialProcess;

@@ -16,7 +16,8 @@ use evc_runtime::{Loc, Schema, Value};
 
 use crate::counterexample::{Found, Length, Refuted};
 use crate::error::Outcome;
-use crate::findings::{Ending, Environment, Evidence, Role, Searched};
+use crate::evidence::Evidence;
+use crate::findings::{Ending, Environment, Role, Searched};
 use crate::process::DifferentialProcess;
 use crate::round::{Reason, Round};
 use crate::supervisor::Meter;

@@ -11,6 +11,7 @@ use evc_runtime::Fault;
 
 use crate::confirmation::Confirmed;
 use crate::counterexample::{Found, MERGED};
+use crate::evidence::Evidence;
 use crate::first_limit::FirstLimit;
 use crate::lockstep::Miscompilation;
 use crate::monitor::Application;
@@ -147,28 +148,6 @@ pub struct Remarks {
     pub symmetry: Option<String>,
     /// The fault of a step in some run, if a limit ended the search for this run.
     pub unshown: Option<Fault>,
-}
-
-/// The result of a search for one claim.
-pub(crate) enum Evidence {
-    /// The definition of the language has confirmed that a run violates it.
-    Violated,
-    /// No run of the search violates it.
-    Unviolated {
-        /// Whether it applies to some run, unless its [`Application`] shows otherwise.
-        applies: bool,
-        /// The types of which only some values were tried.
-        samples: Samples,
-    },
-    /// Only complete runs can show whether it holds.
-    NeedsCompleteRuns,
-    /// Only a search that follows causes and single residuals can show whether it holds. The reason
-    /// is `None` if this search has merely found no violation.
-    NeedsCauses(Option<Refused>),
-    /// Only a search that merges fewer equal messages can show whether it holds.
-    NeedsCopies,
-    /// No search can show whether it holds.
-    Unknown(Refused),
 }
 
 impl From<Searched> for Ending {

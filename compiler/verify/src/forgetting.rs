@@ -21,7 +21,8 @@ use evc_runtime::rng::Rng;
 
 use crate::counterexample::{End, Found, Length, Refuted, Suspect};
 use crate::error::{Outcome, input};
-use crate::findings::{Ending, Environment, Evidence, Role, Searched};
+use crate::evidence::Evidence;
+use crate::findings::{Ending, Environment, Role, Searched};
 use crate::liveness;
 use crate::monitor::{ClaimMonitor, Goal};
 use crate::round::Round;

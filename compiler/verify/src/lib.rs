@@ -72,6 +72,7 @@ mod convergence;
 mod counterexample;
 mod distributed;
 mod error;
+mod evidence;
 mod fairness;
 mod findings;
 mod first_limit;

@@ -12,7 +12,7 @@ use evc_reference::Claim;
 use evc_runtime::{Loc, Send};
 
 use crate::error::{Outcome, input};
-use crate::findings::Evidence;
+use crate::evidence::Evidence;
 use crate::observations::{Observations, Occurring};
 use crate::observed_fault::{first_fault, has_report};
 use crate::process::DifferentialProcess;

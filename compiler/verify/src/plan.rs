@@ -14,7 +14,8 @@ use evc_reference::{Claim, Reference};
 
 use crate::confirmation::{affordable_work, confirm};
 use crate::error::{Outcome, VerifyError};
-use crate::findings::{Conclusion, Ending, Evidence, Findings, Searched, Status};
+use crate::evidence::Evidence;
+use crate::findings::{Conclusion, Ending, Findings, Searched, Status};
 use crate::growth::{self, Probing};
 use crate::honest::HonestRuns;
 use crate::instances::Instances;

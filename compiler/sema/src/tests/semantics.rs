@@ -434,6 +434,7 @@ fn assumptions_and_single_valued_parameters_are_hypotheses() {
             guarantee guarded_nothing
               forall fair : Prop.
                 nothing
+                => nothing
         "#]],
     );
 }

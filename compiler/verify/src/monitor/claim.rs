@@ -9,7 +9,7 @@ use evc_runtime::Header;
 
 use super::residuals::{Goal, Residuals};
 use crate::error::Outcome;
-use crate::findings::Evidence;
+use crate::evidence::Evidence;
 use crate::observations::Observations;
 use crate::task::{Observable, Task};
 
