@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use evc_check::{Delays, Disk, Faults, Keeping, Links, Network, Stops, Strategy};
-use evc_config::{Byzantine, Failures, Verify};
+use evc_config::{Byzantine, Failures, Limits, Verify};
 use evc_deployment::{Deployment, Quota};
 use evc_runtime::sim::Recovery;
 
@@ -46,28 +46,12 @@ pub struct Settings {
     pub failures: Failures,
     /// The meaning of delays.
     pub delays: Option<Delays>,
-    /// The maximum number of equal messages in flight to a node; 0 for no limit.
-    pub copies: Option<u32>,
     /// The nodes that lie.
     pub byzantine: Option<Byzantine>,
-    /// The maximum number of lies in a run.
-    pub lies: Option<u32>,
-    /// The maximum number of bodies that liars try for each header.
-    pub bodies: Option<u32>,
-    /// The distance from the latest round beyond which rounds are old.
-    pub lag: Option<u32>,
-    /// The maximum number of visited states.
-    pub states_max: Option<u64>,
+    /// The numbers of copies and lies, and the limits of the searches.
+    pub limits: Limits,
     /// The maximum number of visited states if the configuration has none either.
     pub states_default: Option<u64>,
-    /// The maximum number of choices in a run.
-    pub depth_max: Option<u32>,
-    /// The maximum number of local transitions that are computed before the search.
-    pub local_max: Option<u64>,
-    /// The maximum memory, in MiB.
-    pub memory_max_mib: Option<u64>,
-    /// The maximum time.
-    pub seconds_max: Option<u64>,
     /// Whether a step may fault. It has no effect then.
     pub allows_faults: bool,
     /// When liveness properties count as fulfilled.
@@ -119,8 +103,9 @@ impl Settings {
             }
         }
         let Resources { threads, memory, disk } = resources;
-        let states_max = settings.states_max.or(settings.states_default);
-        let bytes = settings.memory_max_mib.map(|mib| mib.saturating_mul(1 << 20));
+        let limits = settings.limits;
+        let states_max = limits.states.or(settings.states_default);
+        let bytes = limits.memory_mib.map(|mib| mib.saturating_mul(1 << 20));
         let bounds = Bounds {
             // If no message waits for another one, losing a message is the same as delaying it
             // forever, which the search includes anyway.
@@ -130,8 +115,8 @@ impl Settings {
             stops: Stops { count, nodes },
             keeping: settings.keeping.unwrap_or(Keeping::Always),
             faults: if settings.allows_faults { Faults::Allowed } else { Faults::Violations },
-            lag: settings.lag.unwrap_or(LAG),
-            bodies: settings.bodies.unwrap_or(BODIES) as usize,
+            lag: limits.lag.unwrap_or(LAG),
+            bodies: limits.bodies.unwrap_or(BODIES) as usize,
             new_lies_max: NEW_LIES,
             honest_states_max: states_max.unwrap_or(HONEST_STATES),
             due_max: DUE,
@@ -139,10 +124,10 @@ impl Settings {
             instances_max: INSTANCES,
             states_max,
             unreduced_states_max: states_max.unwrap_or(UNREDUCED_STATES),
-            depth_max: settings.depth_max,
-            local_max: settings.local_max,
+            depth_max: limits.depth,
+            local_max: limits.local,
             memory_max_bytes: memory(bytes),
-            seconds_max: settings.seconds_max,
+            seconds_max: limits.seconds,
             disk,
             threads,
             reductions: &BTreeSet::from(ReductionKind::ALL) - &settings.without,
@@ -154,23 +139,11 @@ impl Settings {
 
     /// These settings, where each open choice is that of the table `[verify]`.
     fn or(self, table: &Verify) -> Self {
-        let count = |key| {
-            let fits = |count| u32::try_from(count).expect("a configuration has no greater count");
-            table.get(key).map(fits)
-        };
         Self {
             failures: self.failures.or(&table.failures),
             delays: self.delays.or(table.is_timed.then_some(Delays::Timed)),
-            copies: self.copies.or(count("copies")),
             byzantine: self.byzantine.or_else(|| table.byzantine.clone()),
-            lies: self.lies.or(count("lies")),
-            bodies: self.bodies.or(count("bodies")),
-            lag: self.lag.or(count("lag")),
-            states_max: self.states_max.or(table.get("max-states")),
-            depth_max: self.depth_max.or(count("depth")),
-            local_max: self.local_max.or(table.get("local")),
-            memory_max_mib: self.memory_max_mib.or(table.get("memory")),
-            seconds_max: self.seconds_max.or(table.get("time")),
+            limits: self.limits.or(table.limits),
             ..self
         }
     }
@@ -193,10 +166,13 @@ impl Settings {
             drop: failures.drop,
             duplicate: failures.dup,
             crash: if is_slow { 0 } else { failures.crashes.count },
-            copies: self.copies.filter(|copies| *copies > 0).unwrap_or(u32::MAX),
+            copies: self.limits.copies.filter(|copies| *copies > 0).unwrap_or(u32::MAX),
             due: 1,
-            lies: self.lies.unwrap_or(Network::ANY),
+            lies: self.limits.lies.unwrap_or(Network::ANY),
             expects: false,
         }
     }
 }
+
+#[cfg(test)]
+mod tests;

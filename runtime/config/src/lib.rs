@@ -68,4 +68,4 @@ pub use failures::{Cuts, Failures, Order, Recoveries, Selection};
 pub use places::{Location, NAME_BYTES_MAX, Places, Signer, hexadecimal};
 pub use tables::{Reader, read};
 pub use text::Text;
-pub use verify::{Byzantine, Verify};
+pub use verify::{Byzantine, Limits, Verify};

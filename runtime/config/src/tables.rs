@@ -12,7 +12,7 @@ use crate::document::{
 use crate::failures::Failures;
 use crate::syntax;
 use crate::text::Text;
-use crate::verify::{Byzantine, Verify};
+use crate::verify::{Byzantine, Limits};
 
 mod environment;
 
@@ -284,6 +284,7 @@ impl Tables<'_> {
     fn verify(&mut self, table: &DeTable<'_>) {
         self.document.verify.is_there = true;
         self.document.verify.failures = self.failures(table);
+        let mut numbers = Limits::KEYS.map(|_| None);
         for (key, span, value) in entries(table) {
             if key == "only" {
                 self.document.only = self.functions(key, value);
@@ -294,14 +295,15 @@ impl Tables<'_> {
             } else if key == "delays" {
                 let word = self.one_of(key, value, ["any", "timed"]);
                 self.document.verify.is_timed = word == Some("timed");
-            } else if let Some((_, most)) = Verify::KEYS.iter().find(|(known, _)| *known == key) {
-                let number = match key == "lies" && value.get_ref().as_str() == Some("any") {
+            } else if let Some(((_, most), number)) =
+                Limits::KEYS.iter().zip(&mut numbers).find(|((known, _), _)| *known == key)
+            {
+                *number = match key == "lies" && value.get_ref().as_str() == Some("any") {
                     true => Some(*most),
                     false => self.number(key, value, *most),
                 };
-                self.document.verify.entries.extend(number.map(|number| (key.into(), number)));
             } else if !Failures::KEYS.contains(&key) {
-                let limits = Verify::KEYS.iter().map(|(key, _)| key);
+                let limits = Limits::KEYS.iter().map(|(key, _)| key);
                 let keys = Failures::KEYS.iter().chain(&["delays", "byzantine"]).chain(limits);
                 let keys: Vec<_> = keys.map(|key| format!("`{key}`")).collect();
                 self.error(span, format!("`[verify]` has no `{key}`"), "unknown").help =
@@ -311,6 +313,7 @@ impl Tables<'_> {
                     ));
             }
         }
+        self.document.verify.limits = Limits::new(numbers);
     }
 
     /// One of two words, of which the first is the default.

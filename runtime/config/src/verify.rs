@@ -44,8 +44,8 @@ impl Byzantine {
 pub struct Verify {
     /// Whether the file has this table.
     pub is_there: bool,
-    /// Its keys with their numbers, in the order of the file.
-    pub entries: Vec<(String, u64)>,
+    /// Its numbers.
+    pub limits: Limits,
     /// The failures, which take precedence over those of `[environment]`.
     pub failures: Failures,
     /// Whether delays are timed.
@@ -54,8 +54,31 @@ pub struct Verify {
     pub byzantine: Option<Byzantine>,
 }
 
-impl Verify {
-    /// The keys that take a limit of the search, each with its maximum.
+/// The numbers of `[verify]`. `None` is a key that is not set.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Limits {
+    /// The maximum number of equal messages in flight to a node; 0 for no limit.
+    pub copies: Option<u32>,
+    /// The maximum number of lies in a run; `u32::MAX` for any.
+    pub lies: Option<u32>,
+    /// The maximum number of bodies that liars try for each header.
+    pub bodies: Option<u32>,
+    /// The distance from the latest round beyond which `[verify.forget]` counts rounds as old.
+    pub lag: Option<u32>,
+    /// The maximum number of local transitions that are computed before the search.
+    pub local: Option<u64>,
+    /// The maximum number of visited states.
+    pub states: Option<u64>,
+    /// The maximum number of choices in a run.
+    pub depth: Option<u32>,
+    /// The maximum memory, in MiB.
+    pub memory_mib: Option<u64>,
+    /// The maximum time.
+    pub seconds: Option<u64>,
+}
+
+impl Limits {
+    /// The keys, each with its maximum.
     pub const KEYS: [(&str, u64); 9] = [
         ("copies", COUNT_MAX),
         ("lies", COUNT_MAX),
@@ -68,8 +91,47 @@ impl Verify {
         ("time", u64::MAX),
     ];
 
-    /// The number that the table sets for a key.
-    pub fn get(&self, key: &str) -> Option<u64> {
-        self.entries.iter().find(|(name, _)| name == key).map(|(_, number)| *number)
+    /// The limits with these numbers, in the order of the keys. None exceeds its maximum.
+    pub(crate) fn new(numbers: [Option<u64>; 9]) -> Self {
+        let [copies, lies, bodies, lag, local, states, depth, memory_mib, seconds] = numbers;
+        let count = |number: Option<u64>| {
+            number.map(|number| u32::try_from(number).expect("the reader checks the maximum"))
+        };
+        Self {
+            copies: count(copies),
+            lies: count(lies),
+            bodies: count(bodies),
+            lag: count(lag),
+            local,
+            states,
+            depth: count(depth),
+            memory_mib,
+            seconds,
+        }
+    }
+
+    /// The keys that are set, with their numbers.
+    pub fn entries(self) -> impl Iterator<Item = (&'static str, u64)> {
+        let Self { copies, lies, bodies, lag, local, states, depth, memory_mib, seconds } = self;
+        let [copies, lies, bodies, lag, depth] =
+            [copies, lies, bodies, lag, depth].map(|count| count.map(u64::from));
+        let numbers = [copies, lies, bodies, lag, local, states, depth, memory_mib, seconds];
+        Self::KEYS.into_iter().zip(numbers).filter_map(|((key, _), number)| Some((key, number?)))
+    }
+
+    /// These limits, where each key that is not set takes its value from `other`.
+    #[must_use]
+    pub fn or(self, other: Self) -> Self {
+        Self {
+            copies: self.copies.or(other.copies),
+            lies: self.lies.or(other.lies),
+            bodies: self.bodies.or(other.bodies),
+            lag: self.lag.or(other.lag),
+            local: self.local.or(other.local),
+            states: self.states.or(other.states),
+            depth: self.depth.or(other.depth),
+            memory_mib: self.memory_mib.or(other.memory_mib),
+            seconds: self.seconds.or(other.seconds),
+        }
     }
 }

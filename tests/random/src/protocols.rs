@@ -303,8 +303,8 @@ impl Writer<'_> {
         lines.join("\n") + "\n"
     }
 
-    /// Declares the process `P` with a number as its state, and `R` with a record. The main class may
-    /// have them as parts.
+    /// Declares the process `P` with a number as its state, and `R` with a record. The main class
+    /// may have them as parts.
     fn processes(&mut self, lines: &mut Vec<String>, parts: &mut Vec<String>) {
         let at = 1 + self.rng.below(3) as usize;
         let first = self.number();

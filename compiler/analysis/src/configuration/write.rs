@@ -82,7 +82,7 @@ impl Configuration {
     fn write_verify(&self, out: &mut String) -> Result<(), Error> {
         if self.verify.is_there {
             writeln!(out, "\n[verify]")?;
-            for (key, number) in &self.verify.entries {
+            for (key, number) in self.verify.limits.entries() {
                 writeln!(out, "{key} = {number}")?;
             }
             write_failures(&self.verify.failures, out)?;

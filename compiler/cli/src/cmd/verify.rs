@@ -7,7 +7,7 @@ use std::sync::Arc;
 use clap::ValueEnum;
 use evc_base::{FileId, Span};
 use evc_check::{Coverage, Delays, Disk, Keeping, Network, Strategy};
-use evc_config::{Byzantine, Failures};
+use evc_config::{Byzantine, Failures, Limits};
 use evc_driver::Analysis;
 use evc_reference::Claim;
 use evc_verify::{ReductionKind, Resources, Scope, Settings};
@@ -310,7 +310,8 @@ pub fn look_for_violation(
     output: &Output,
 ) -> Outcome {
     let byzantine = Some(Byzantine::Any(0));
-    let settings = Settings { states_max: Some(FEW_STATES), byzantine, ..Settings::default() };
+    let limits = Limits { states: Some(FEW_STATES), ..Limits::default() };
+    let settings = Settings { limits, byzantine, ..Settings::default() };
     let scope = settings.resolve(deploy(analysis, config, output)?, resources(None, None))?;
     let brief =
         Brief::search(scope, |reference, claim| names.contains(&reference.name(claim)), output)?;
@@ -395,20 +396,22 @@ impl Arguments {
                 Timing::Any => Delays::Any,
                 Timing::Timed => Delays::Timed,
             }),
-            copies: self.copies,
             byzantine: match self.agree {
                 true => Some(Byzantine::Any(0)),
                 false => self.byzantine.as_deref().map(liars),
             },
-            lies: self.lies,
-            bodies: self.bodies,
-            lag: None,
-            states_max: self.max_states,
+            limits: Limits {
+                copies: self.copies,
+                lies: self.lies,
+                bodies: self.bodies,
+                lag: None,
+                local: self.local,
+                states: self.max_states,
+                depth: self.depth,
+                memory_mib: self.memory,
+                seconds: self.time,
+            },
             states_default: self.explore.map(|_| EXPLORED_MAX),
-            depth_max: self.depth,
-            local_max: self.local,
-            memory_max_mib: self.memory,
-            seconds_max: self.time,
             allows_faults: self.allow_faults || self.reach.is_some(),
             keeping: Some(match self.promises {
                 Promises::Always => Keeping::Always,

@@ -1,8 +1,8 @@
 //! Case files: each folder of `tests/verdicts` has small specifications, and a `session.txt` with
 //! commands, their outputs and their exit statuses.
 //!
-//! A line that begins with `$ evc` is a command; its words are separated by spaces. Lines that begin
-//! with `#` before a command are comments. `EVC_CASE=NAME` replays one folder.
+//! A line that begins with `$ evc` is a command; its words are separated by spaces. Lines that
+//! begin with `#` before a command are comments. `EVC_CASE=NAME` replays one folder.
 
 use std::fs;
 use std::num::NonZeroUsize;

@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use evc_config::{Failures, Recoveries};
+use evc_config::{Failures, Limits, Recoveries};
 use evc_deployment::{Deployment, Reading};
 use evc_driver::Analysis;
 use evc_driver::config::Configuration;
@@ -136,13 +136,14 @@ fn search(subject: Subject<'_>, config: &Path, is_named: bool, output: &Output) 
     let Deployment { analysis, mut configuration, .. } = deployment;
     let intruders = keep_inputs(&mut configuration);
     excluded.extend(intruders.iter().map(|name| format!("`{name}` from outside")));
-    configuration.verify.entries.retain(|(key, _)| key != "time" && key != "local");
+    configuration.verify.limits.seconds = None;
+    configuration.verify.limits.local = None;
     let deployment = Deployment::prepare(analysis, configuration, sources, Vec::new()).deployment?;
 
     let recovery = Some(Recoveries { others_keep: true, nodes: Vec::new() });
     let settings = Settings {
         failures: Failures { recovery, ..Failures::default() },
-        states_max: Some(STATES_MAX),
+        limits: Limits { states: Some(STATES_MAX), ..Limits::default() },
         // A fault would end the search, and a proof says nothing of faults.
         allows_faults: true,
         runs: Some(0),

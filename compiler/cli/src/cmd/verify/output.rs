@@ -173,12 +173,14 @@ impl Printer<'_> {
     fn answer(&self, findings: &Findings) -> Answer {
         // A specification without claims may be checked only for faults. But if it defines
         // propositions, the user has probably forgotten to claim them.
-        let is_forgotten = findings.claims.is_empty() && !self.reference.unclaimed().is_empty();
+        let asks_nothing = findings.claims.is_empty()
+            && (self.scope.bounds.faults == Faults::Allowed
+                || !self.reference.unclaimed().is_empty());
         match (findings.conclusion(), self.goal) {
             (Conclusion::Violated, None) => Answer::No,
             (Conclusion::Violated, Some(_)) => Answer::Yes,
             (Conclusion::Verified | Conclusion::Vacuous, Some(_)) => Answer::No,
-            (Conclusion::Verified, None) if !is_forgotten => Answer::Yes,
+            (Conclusion::Verified, None) if !asks_nothing => Answer::Yes,
             (
                 Conclusion::Verified
                 | Conclusion::Vacuous

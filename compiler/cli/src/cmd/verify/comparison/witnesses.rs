@@ -128,7 +128,7 @@ pub fn translations(case: &Case) -> Compared<Vec<String>> {
     Ok(words)
 }
 
-/// Checks that neither a run nor a search violates a claim that is proved, and returns the verdicts.
+/// Checks that neither a run nor a search violates a proved claim, and returns the verdicts.
 pub fn proofs(case: &Case) -> Compared<Vec<String>> {
     let mut protocol = case.input.protocol.clone();
     protocol.options = ["--dup", "2", "--allow-faults"].map(str::to_owned).into();
