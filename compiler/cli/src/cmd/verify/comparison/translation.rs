@@ -62,6 +62,7 @@ pub fn compare(
     let is_violated_for_good = |trace: &Trace| matches!(judge(trace, true), Verdict::Violated(_));
     let mut verdicts = Vec::new();
     for (trace, steps) in traces.iter().zip(observed) {
+        let Some(steps) = steps else { continue };
         let is_violated = match judge(trace, false) {
             Verdict::Violated(_) => true,
             Verdict::Held(samples) if samples.is_empty() => false,
@@ -96,12 +97,13 @@ pub fn compare(
     Ok(verdicts)
 }
 
-/// The values of some classes in the steps of each run; `None` if they cannot be lowered.
+/// The values of some classes in the steps of each run; `None` if they cannot be lowered. A run has
+/// no values if a step faults.
 fn observe(
     deployment: &Deployment,
     observed: &[Observed],
     traces: &[Trace],
-) -> Option<Vec<Vec<Seen>>> {
+) -> Option<Vec<Option<Vec<Seen>>>> {
     let observations: Vec<_> = observed
         .iter()
         .map(|own| Observation { class: &own.class, before: own.before, selection: &own.selection })
@@ -127,7 +129,7 @@ fn observe(
                         schema.message(&record.header, &record.value).expect("it was received")
                     }
                 };
-                machine.step(msg, &mut effects).expect("random protocols do not fault");
+                machine.step(msg, &mut effects).ok()?;
             }
             let mut values = vec![Vec::new(); observed.len()];
             for send in effects.drain() {
@@ -143,7 +145,7 @@ fn observe(
                 },
                 is_delayed: send.delay_ms > 0,
             });
-            Seen { loc: record.loc, values, outputs: outputs.collect() }
+            Some(Seen { loc: record.loc, values, outputs: outputs.collect() })
         };
         trace.records().iter().map(step).collect()
     };
