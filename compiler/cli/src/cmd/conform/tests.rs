@@ -1,13 +1,8 @@
 //! A law: the log of a run, split into files in any way that keeps the order of each node, gets the
 //! run's verdict on each claim, or none.
 //!
-//! The ordinary tests check a few protocols. To check others for some time:
-//!
-//! ```sh
-//! EVC_SECONDS=600 EVC_SEED=1000 cargo test -p evc --lib split_logs -- --ignored --nocapture
-//! ```
-//!
-//! Each difference is printed with the command that reproduces it; its files are kept.
+//! The ordinary tests check a few protocols, and `.ci/campaign logs` checks others. Each difference
+//! is printed with the command that reproduces it; its files are kept.
 
 use std::collections::BTreeMap;
 use std::fs;
