@@ -44,6 +44,8 @@ pub struct Witness {
     pub complete: Option<Trace>,
     /// Whether a complete run fulfils it, and not vacuously.
     pub applies: bool,
+    /// Whether it is vacuous in each run.
+    pub is_vacuous: bool,
     /// Whether each run has a verdict that does not depend on which values were tried.
     pub is_decided: bool,
 }
@@ -82,7 +84,13 @@ impl<'a> Runs<'a> {
 
     /// The verdicts of the runs on each claim.
     pub fn judge(&self, reference: &Reference, claims: &[Claim]) -> Vec<Witness> {
-        let none = Witness { prefix: None, complete: None, applies: false, is_decided: true };
+        let none = Witness {
+            prefix: None,
+            complete: None,
+            applies: false,
+            is_vacuous: true,
+            is_decided: true,
+        };
         let mut witnesses = vec![none; claims.len()];
         let assumption = reference.claim("assumed").ok();
         for player in &self.all {
@@ -97,6 +105,7 @@ impl<'a> Runs<'a> {
             let assumed = reference.judge(&run, assumption.as_slice());
             let is_certain = !matches!(&assumed[..], [Verdict::Held(own)] if !own.is_empty());
             for (witness, verdict) in witnesses.iter_mut().zip(reference.judge(&run, claims)) {
+                witness.is_vacuous &= matches!(verdict, Verdict::Vacuous(_));
                 match verdict {
                     Verdict::Violated(_) => {
                         witness.prefix.get_or_insert_with(|| trace.clone());

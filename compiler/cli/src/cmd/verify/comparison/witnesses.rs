@@ -198,6 +198,9 @@ impl Witnesses {
             ("vacuous", _) if own.applies && is_property => {
                 Err("it is vacuous, but applies to a run".to_owned())
             }
+            ("held", _) if *is_whole && own.is_vacuous && own.is_decided => {
+                Err("it holds, but applies to no run".to_owned())
+            }
             _ => Ok(()),
         }
     }
