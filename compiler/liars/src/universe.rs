@@ -165,7 +165,7 @@ impl<'a> Universe<'a> {
                     }
                 }
             }
-            let header = Header::clone(&self.schema.headers()[*index]);
+            let header = Header::clone(self.schema.headers()[*index]);
             repertoire.bodies.push(Tried { header, count, gap });
         }
         followed.iter().try_for_each(|followed| followed.check())?;

@@ -4,7 +4,7 @@ use std::fs;
 
 use crate::command::{folder, run};
 
-/// A voter votes once, for the candidate that asks first.
+/// A voter votes once, for the candidate that asks first. So `one_vote` is vacuous or violated.
 const VOTER: &str = "specification voter
 parameter voter : Loc
 parameter client : Loc
@@ -13,6 +13,7 @@ output vote : Int
 class Voted = Memory (\\slf. false, \\slf. \\n. \\voted. true, ask'base) ;;
 class Vote = (\\slf. \\n. \\voted. if voted then {} else {n}) o (ask'base, Voted) ;;
 consistency one_vote on x and y in Vote == x = y ;;
+invariant for_a_candidate on x in Vote == x = 1 or x = 2 ;;
 main ((\\slf. \\n. {vote'send client n}) o Vote) @ {voter}
 ";
 

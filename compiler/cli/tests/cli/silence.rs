@@ -110,7 +110,7 @@ fn a_property_without_a_value_is_named() {
     let claim = "class Half = (\\slf. \\(n, m). {100 / (m - 2)}) o ask'base ;;
                  invariant big on half in Half == half > 3 ;;";
     let Ended { status, out, err } = ask("silence-value", "verify", claim, &[]);
-    assert_eq!(status, Some(1), "{out}{err}");
-    let said = "The property `big` has no value: ask.evml:8:31: division by zero.";
+    assert_eq!(status, Some(3), "{out}{err}");
+    let said = "invariant big: not evaluated: ask.evml:8:31: division by zero";
     assert!(out.contains(said), "{out}");
 }

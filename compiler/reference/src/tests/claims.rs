@@ -372,7 +372,7 @@ fn assumptions_and_constraints_are_hypotheses() {
           where e = event 2 at b, n = 0
         invariant great: vacuous: the assumption `fair` is violated
           where e = event 2 at b, n = 0
-        guarantee fair: violated
+        guarantee fair: vacuous: the assumption `fair` is violated
           where e = event 2 at b, n = 0
         guarantee fair: violated
           where e = event 2 at b, n = 0

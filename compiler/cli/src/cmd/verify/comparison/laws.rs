@@ -227,9 +227,11 @@ fn goal(input: &Input, _: &mut Rng) -> Option<Instance> {
 fn upgrade_without_change(input: &Input, rng: &mut Rng) -> Option<Instance> {
     let first = input.plain();
     let old = Some(variants::respelled(&input.protocol.specification, rng));
-    let second =
-        if rng.below(4) == 0 { first.with("--when-upgraded", "go") } else { first.clone() };
-    same(first, Input { old, ..second })
+    match rng.below(4) {
+        // In further runs, a node stays old and the first messages are never sent.
+        0 => wider(first.clone(), Input { old, ..first.with("--when-upgraded", "go") }),
+        _ => same(first.clone(), Input { old, ..first }),
+    }
 }
 
 /// In some runs, all nodes take over before anything else happens.

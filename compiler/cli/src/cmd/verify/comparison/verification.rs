@@ -5,7 +5,7 @@ use std::path::Path;
 use evc_driver::Disk;
 use evc_interp::Program;
 use evc_reference::{Claim, Reference};
-use evc_verify::{Findings, Scope};
+use evc_verify::{Bounds, Findings, Scope};
 
 use super::super::claims::{find, reference};
 use super::super::line::Line;
@@ -48,7 +48,9 @@ impl Verification {
     /// The findings for some claims.
     pub fn search(&self, claims: &[Claim]) -> Compared<Findings> {
         let Self { line: Line { output, arguments }, scope, reference, .. } = self;
-        let watch = &Watch::new(&scope.bounds, false);
+        // A search counts its own memory. That of the process is shared with other tests.
+        let watch =
+            &Watch::new(&Bounds { memory_max_bytes: u64::MAX, ..scope.bounds.clone() }, false);
         let found = find(scope, reference, claims, watch, arguments.engine, output);
         let (findings, _) = found.map_err(told)?;
         if let Some(Err(miscompilation)) = &findings.confirmation {
