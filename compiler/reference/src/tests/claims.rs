@@ -374,7 +374,7 @@ fn assumptions_and_constraints_are_hypotheses() {
           where e = event 2 at b, n = 0
         guarantee fair: vacuous: the assumption `fair` is violated
           where e = event 2 at b, n = 0
-        guarantee fair: violated
+        guarantee fair: vacuous: the assumption `fair` is violated
           where e = event 2 at b, n = 0
     "#]]
     .assert_eq(&verdicts("least >= 0", "a1 a7 b0"));
