@@ -176,6 +176,8 @@ fn more_lies(input: &Input, rng: &mut Rng) -> Option<Instance> {
 }
 
 fn liar(input: &Input, rng: &mut Rng) -> Option<Instance> {
+    // An assumption may need events of the node, which a liar does not have.
+    (!input.protocol.specification.contains("assume ")).then_some(())?;
     let first = input.plain();
     let liar = pick(&["a", "b"], rng);
     Some(Instance {
