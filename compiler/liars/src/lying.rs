@@ -20,7 +20,7 @@ pub(crate) struct Tried {
 pub struct Lying {
     pub(crate) liars: Vec<Loc>,
     pub(crate) bodies: Vec<Tried>,
-    /// Why other values may occur than those of which the bodies are made.
+    /// The reason why the bodies may lack some values that occur in runs.
     pub(crate) values: Option<Gap>,
 }
 

@@ -127,14 +127,15 @@ pub fn failures(deployment: &Deployment, network: Network, is_any: bool) -> Stri
         Delays::Any if links == Links::Unordered && !kept.is_empty() => {
             let fresh: Vec<Loc> =
                 crashing.into_iter().filter(|node| !kept.contains(node)).collect();
-            let others = (crash > 0).then(|| format!("; {}", crashes(crash, &fresh, all.len())));
+            let others = (crash > 0 && !fresh.is_empty())
+                .then(|| format!("; {}", crashes(crash, &fresh, all.len())));
             format!(
                 "{nodes} stop; {} may restart with the state kept, any number of times{}",
                 named(&kept),
                 others.unwrap_or_default()
             )
         }
-        Delays::Any if crash == 0 => format!("{nodes} stop; none restarts"),
+        Delays::Any if crash == 0 || crashing.is_empty() => format!("{nodes} stop; none restarts"),
         Delays::Any => {
             let state = match recovery {
                 Recovery::Kept => " with the state that it had".to_owned(),
