@@ -26,6 +26,8 @@ pub struct Configuration {
     pub boot: bool,
     /// Whether a node may restart with an empty state.
     pub restart: bool,
+    /// Whether external locations may send only inputs; `None` if the file does not say.
+    pub only_inputs: Option<bool>,
     /// The parts of an older version's state that may be lost.
     pub drop: Vec<String>,
     /// The locations.

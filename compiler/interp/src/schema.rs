@@ -19,6 +19,9 @@ struct Declared {
     /// Whether its body may contain other messages.
     carries: bool,
     is_action: bool,
+    is_input: bool,
+    /// Its declared type as evml text, if that contains a `Nat`.
+    naturals: Option<String>,
 }
 
 /// The messages of a system for which no parameters are known. A header that depends on them is
@@ -52,6 +55,8 @@ impl Messages {
             text: types.text(&message.ty),
             carries: types.holds_messages(&message.ty),
             is_action: message.direction == Direction::Action,
+            is_input: message.is_input,
+            naturals: message.naturals.clone(),
         });
         let declared: Vec<_> = declared.collect();
         let has_signed_values = declared.iter().any(|message| mentions_signed(&message.text));
@@ -101,6 +106,16 @@ impl Schema for Messages {
 
     fn bodies(&self) -> Vec<String> {
         self.declared.iter().map(|message| message.text.clone()).collect()
+    }
+
+    fn inputs(&self) -> Option<Vec<&Header>> {
+        let inputs = self.declared.iter().filter(|message| message.is_input);
+        Some(inputs.map(|message| &message.header).collect())
+    }
+
+    fn naturals(&self) -> Vec<(&Header, &str)> {
+        let declared = self.declared.iter();
+        declared.filter_map(|it| Some((&it.header, it.naturals.as_deref()?))).collect()
     }
 
     fn header<'a>(&'a self, msg: &'a Message) -> &'a Header {

@@ -138,6 +138,12 @@ pub struct Message {
     pub header: Header,
     /// The type of its body.
     pub ty: Ty,
+    /// Whether clients may send it. An input that an included text sends, too, has the direction
+    /// [`Direction::Internal`].
+    pub is_input: bool,
+    /// The declared type of its body as evml text, followed by the data types in it, if it contains
+    /// a `Nat`. In a [`Ty`], a `Nat` is an integer.
+    pub naturals: Option<String>,
     /// Its documentation.
     pub doc: Option<String>,
     /// Where it is declared.

@@ -29,6 +29,7 @@ mod conditions;
 mod foreign;
 mod machine;
 mod names;
+mod naturals;
 pub mod observe;
 mod offers;
 mod program;
@@ -383,6 +384,8 @@ impl<'a> Lowering<'a> {
                 direction,
                 header,
                 ty,
+                is_input: direction == ir::Direction::Input || message.input_of.contains(&None),
+                naturals: naturals::declared_type(hir, message.ty),
                 doc: message.doc.clone(),
                 span: message.span,
             });

@@ -215,6 +215,8 @@ impl<'a> Lowering<'a> {
                 direction: ir::Direction::Internal,
                 header: ir::Header::Literal(vec![HEADER.into(), number]),
                 ty: selected_ty(&ty, observation.selection),
+                is_input: false,
+                naturals: None,
                 doc: None,
                 span: *span,
             });

@@ -48,6 +48,8 @@ impl Conditions {
                 direction: Direction::Output,
                 header: Header::Literal(vec![SmolStr::new("evc"), format_smolstr!("mark {at}")]),
                 ty: Ty::Bool,
+                is_input: false,
+                naturals: None,
                 doc: None,
                 span: system[system.root].placement.span,
             });

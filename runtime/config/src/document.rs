@@ -48,6 +48,8 @@ pub struct Document {
     pub boot: bool,
     /// Whether a node may restart with an empty state.
     pub restart: bool,
+    /// Whether external locations may send only inputs; `None` if the file does not say.
+    pub only_inputs: Option<bool>,
     /// The parts of an older version's state that may be lost.
     pub drop: Vec<String>,
     /// The declared locations.
@@ -95,6 +97,7 @@ impl Document {
             format,
             boot: format == Format::Toml,
             restart: true,
+            only_inputs: None,
             drop: Vec::new(),
             locations: Vec::new(),
             groups: Vec::new(),

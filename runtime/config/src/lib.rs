@@ -7,6 +7,7 @@
 //! ```toml
 //! boot = true                  # default: every node starts with an event ``evc boot``
 //! restart = true               # default: a node may start again, and has forgotten everything
+//! only-inputs = true           # default: clients may send any message, and nodes warn
 //! drop = []                    # default: no part of an older version's state may be lost
 //! keys = "keys/{name}.key"     # default: where the private keys of those that sign are
 //! [locations]                  # name = "host:port"

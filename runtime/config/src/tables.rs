@@ -88,6 +88,7 @@ impl Tables<'_> {
         let flag = |key| section(key).and_then(|(_, _, value)| value.get_ref().as_bool());
         let Document { boot, restart, .. } = &mut self.document;
         (*boot, *restart) = (flag("boot").unwrap_or(*boot), flag("restart").unwrap_or(*restart));
+        self.document.only_inputs = flag("only-inputs");
         let dropped = section("drop").and_then(|(_, _, value)| value.get_ref().as_array());
         let dropped = dropped.into_iter().flatten().filter_map(|name| name.get_ref().as_str());
         self.document.drop = dropped.map(str::to_owned).collect();
@@ -138,11 +139,12 @@ impl Tables<'_> {
 
     /// Reports an unknown section, or one of the wrong kind.
     fn section_form(&mut self, key: &str, span: Range<usize>, value: &Spanned<DeValue<'_>>) {
-        const PARTS: &str = "the parts of a configuration are `boot`, `restart`, `drop`, `keys`, \
-                            `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[[clients]]`, \
-                            `[signers]`, `[tls]`, `[environment]` and `[verify]`";
+        const PARTS: &str = "the parts of a configuration are `boot`, `restart`, `only-inputs`, \
+                            `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, \
+                            `[[messages]]`, `[[clients]]`, `[signers]`, `[tls]`, `[environment]` \
+                            and `[verify]`";
         let wanted = match key {
-            "boot" | "restart" => "`true` or `false`",
+            "boot" | "restart" | "only-inputs" => "`true` or `false`",
             "drop" => "a list of names in quotes",
             "keys" => "a path in quotes",
             "locations" | "groups" | "parameters" | "signers" | "tls" => "a table",
@@ -155,7 +157,7 @@ impl Tables<'_> {
             }
         };
         let fits = match (key, value.get_ref()) {
-            ("boot" | "restart", value) => value.is_bool(),
+            ("boot" | "restart" | "only-inputs", value) => value.is_bool(),
             ("drop", value) => {
                 value.as_array().is_some_and(|names| names.iter().all(|it| it.get_ref().is_str()))
             }
@@ -165,7 +167,9 @@ impl Tables<'_> {
         };
         if !fits {
             self.wrong_form(key, value, wanted).help = Some(match key {
-                "boot" | "restart" => format!("write `{key} = true` or `{key} = false`"),
+                "boot" | "restart" | "only-inputs" => {
+                    format!("write `{key} = true` or `{key} = false`")
+                }
                 "drop" => "write it as in `drop = [\"Sum\"]`".to_owned(),
                 "keys" => format!("write it as in `keys = {KEYS:?}`"),
                 "messages" => "write `[[messages]]` above each message".to_owned(),

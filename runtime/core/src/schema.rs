@@ -39,6 +39,17 @@ pub trait Schema: std::marker::Send + Sync + 'static {
         Vec::new()
     }
 
+    /// The headers of the messages that clients may send, if the schema provides them.
+    fn inputs(&self) -> Option<Vec<&Header>> {
+        None
+    }
+
+    /// The messages whose bodies contain a `Nat`, each with its type as the specification declares
+    /// it. [`Schema::bodies`] has the same form, but says `Int` for `Nat`.
+    fn naturals(&self) -> Vec<(&Header, &str)> {
+        Vec::new()
+    }
+
     /// The header of a message.
     fn header<'a>(&'a self, msg: &'a Self::Msg) -> &'a Header;
 

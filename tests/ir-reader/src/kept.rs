@@ -9,9 +9,9 @@ use evc_ir::visit;
 
 const NOWHERE: Span = Span { file: FileId(0), start: 0, end: 0 };
 
-/// A system as its text form keeps it: without source locations, documentation and what other
-/// versions know of it, and with locals numbered in the order in which they are bound. It equals
-/// the result of parsing its text and applying this function.
+/// A system as its text form keeps it: without source locations, documentation and what nodes and
+/// other versions know of it, and with locals numbered in the order in which they are bound. It
+/// equals the result of parsing its text and applying this function.
 pub fn kept(mut system: System) -> System {
     locals::number(&mut system);
     system.carries.clear();
@@ -23,6 +23,8 @@ pub fn kept(mut system: System) -> System {
     }
     for message in &mut system.messages {
         (message.span, message.doc) = (NOWHERE, None);
+        message.is_input = message.direction == evc_ir::Direction::Input;
+        message.naturals = None;
         if let Header::Computed(header) = &mut message.header {
             visit::each_mut(header, &mut unplace);
         }

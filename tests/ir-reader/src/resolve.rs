@@ -133,7 +133,16 @@ fn message(
     };
     let name = own.name.text.clone();
     let span = own.name.span;
-    Some(Message { name, direction: own.direction, header, ty: own.ty.clone(), doc: None, span })
+    Some(Message {
+        name,
+        direction: own.direction,
+        header,
+        ty: own.ty.clone(),
+        is_input: own.direction == evc_ir::Direction::Input,
+        naturals: None,
+        doc: None,
+        span,
+    })
 }
 
 fn function(

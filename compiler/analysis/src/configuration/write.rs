@@ -34,6 +34,9 @@ impl Configuration {
         if !self.restart {
             writeln!(out, "restart = false")?;
         }
+        if let Some(only_inputs) = self.only_inputs {
+            writeln!(out, "only-inputs = {only_inputs}")?;
+        }
         if !self.drop.is_empty() {
             let names: Vec<_> = self.drop.iter().map(|name| string(name)).collect();
             writeln!(out, "drop = [{}]", names.join(", "))?;

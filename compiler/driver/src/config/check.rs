@@ -35,6 +35,7 @@ impl Checker {
             hir: hir.clone(),
             boot: true,
             restart: true,
+            only_inputs: None,
             drop: Vec::new(),
             places: Places::default(),
             types: Vec::new(),
@@ -66,6 +67,7 @@ impl Checker {
     pub(super) fn document(&mut self, document: &Document) {
         self.configuration.boot = document.boot;
         self.configuration.restart = document.restart;
+        self.configuration.only_inputs = document.only_inputs;
         self.configuration.drop.clone_from(&document.drop);
         self.configuration.tls.clone_from(&document.tls);
         self.configuration.keys.clone_from(&document.keys);

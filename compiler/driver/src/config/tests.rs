@@ -318,7 +318,7 @@ fn unknown_keys() {
             1 │ seed = 1
               │ ^^^^ unknown
               │
-              = help: the parts of a configuration are `boot`, `restart`, `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[[clients]]`, `[signers]`, `[tls]`, `[environment]` and `[verify]`
+              = help: the parts of a configuration are `boot`, `restart`, `only-inputs`, `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[[clients]]`, `[signers]`, `[tls]`, `[environment]` and `[verify]`
 
             error[EV0401]: a configuration has no `options`
                ┌─ c.toml:11:2
@@ -326,7 +326,7 @@ fn unknown_keys() {
             11 │ [options]
                │  ^^^^^^^ unknown
                │
-               = help: the parts of a configuration are `boot`, `restart`, `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[[clients]]`, `[signers]`, `[tls]`, `[environment]` and `[verify]`
+               = help: the parts of a configuration are `boot`, `restart`, `only-inputs`, `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[[clients]]`, `[signers]`, `[tls]`, `[environment]` and `[verify]`
 
         "#]],
     );

@@ -37,7 +37,9 @@ use crate::value::Value;
 ///
 /// After the message type, `foreign` and `signed` name the variants for undeclared and for signed
 /// messages, and `actions(Vote, Tick)` names the variants for actions, which processes take by
-/// themselves. Each clause is optional.
+/// themselves. `inputs(play, ping)` names the fields of the messages that clients may send, and
+/// `naturals(ping "Nat * Bool")` gives the declared types that contain a `Nat`. Each clause is
+/// optional.
 ///
 /// If headers depend on parameters, `with params: Params` follows. Expressions can then replace
 /// literal headers. The constructor takes the parameters, and reports duplicate headers and headers
@@ -75,14 +77,16 @@ macro_rules! schema {
         $(#[$doc:meta])*
         $vis:vis struct $Messages:ident $(<$($Param:ident),+>)? of $Msg:ident
             $(foreign $Foreign:ident)? $(signed $Signed:ident)?
-            $(actions($($Action:ident),+))?;
+            $(actions($($Action:ident),+))? $(inputs($($input:ident),*))?
+            $(naturals($($natural:ident $declared:literal),+))?;
         $($number:literal $field:ident [$($token:literal),+] $ty:literal =>
             $Variant:ident $(($($part:ident),+))?,)*
     ) => {
         $crate::schema! {
             $(#[$doc])*
             $vis struct $Messages $(<$($Param),+>)? of $Msg
-                $(foreign $Foreign)? $(signed $Signed)? $(actions($($Action),+))?;
+                $(foreign $Foreign)? $(signed $Signed)? $(actions($($Action),+))?
+                $(inputs($($input),*))? $(naturals($($natural $declared),+))?;
             $($number $field $ty => $Variant $(($($part),+))?,)*
         }
 
@@ -115,7 +119,8 @@ macro_rules! schema {
         $(#[$doc:meta])*
         $vis:vis struct $Messages:ident $(<$($Param:ident),+>)? of $Msg:ident
             $(foreign $Foreign:ident)? $(signed $Signed:ident)?
-            $(actions($($Action:ident),+))? with $params:ident: $Params:ty;
+            $(actions($($Action:ident),+))? $(inputs($($input:ident),*))?
+            $(naturals($($natural:ident $declared:literal),+))? with $params:ident: $Params:ty;
         $($number:literal $field:ident $(as $name:literal)? $([$($token:literal),+])?
             $({ $tokens:expr })? $ty:literal =>
             $Variant:ident $(($($part:ident),+))?,)*
@@ -123,7 +128,8 @@ macro_rules! schema {
         $crate::schema! {
             $(#[$doc])*
             $vis struct $Messages $(<$($Param),+>)? of $Msg
-                $(foreign $Foreign)? $(signed $Signed)? $(actions($($Action),+))?;
+                $(foreign $Foreign)? $(signed $Signed)? $(actions($($Action),+))?
+                $(inputs($($input),*))? $(naturals($($natural $declared),+))?;
             $($number $field $ty => $Variant $(($($part),+))?,)*
         }
 
@@ -166,7 +172,8 @@ macro_rules! schema {
         $(#[$doc:meta])*
         $vis:vis struct $Messages:ident $(<$($Param:ident),+>)? of $Msg:ident
             $(foreign $Foreign:ident)? $(signed $Signed:ident)?
-            $(actions($($Action:ident),+))?;
+            $(actions($($Action:ident),+))? $(inputs($($input:ident),*))?
+            $(naturals($($natural:ident $declared:literal),+))?;
         $($number:literal $field:ident $ty:literal => $Variant:ident $(($($part:ident),+))?,)*
     ) => {
         $(#[$doc])*
@@ -191,6 +198,14 @@ macro_rules! schema {
             fn bodies(&self) -> Vec<String> {
                 $crate::schema::bodies::<($($($Param,)+)?)>(&[$($ty),*])
             }
+
+            $(fn inputs(&self) -> Option<Vec<&$crate::Header>> {
+                Some(vec![$(&self.$input),*])
+            })?
+
+            $(fn naturals(&self) -> Vec<(&$crate::Header, &str)> {
+                vec![$((&self.$natural, $declared)),+]
+            })?
 
             fn header<'a>(&'a self, msg: &'a Self::Msg) -> &'a $crate::Header {
                 match msg {

@@ -131,8 +131,8 @@ folder = 'certs'
 ";
     let expected = [
         "1: a configuration has no `booot`; the parts of a configuration are `boot`, `restart`, \
-         `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, `[[clients]]`, \
-         `[signers]`, `[tls]`, `[environment]` and `[verify]`",
+         `only-inputs`, `drop`, `keys`, `[locations]`, `[groups]`, `[parameters]`, `[[messages]]`, \
+         `[[clients]]`, `[signers]`, `[tls]`, `[environment]` and `[verify]`",
         "2: `restart` has the wrong form: expected `true` or `false`, found a string; write \
          `restart = true` or `restart = false`",
         "5: two locations have the address `h:1`; give one another port",
