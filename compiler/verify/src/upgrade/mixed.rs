@@ -15,6 +15,8 @@ use super::versions::Upgrade;
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct Mixed {
     shared: Fixed<Shared>,
+    /// Its location, which tells nodes apart even if they have no process.
+    loc: Loc,
     stage: Stage,
     /// `None` where its version has no process.
     machine: Option<Machine>,
@@ -25,7 +27,6 @@ pub(crate) struct Mixed {
 struct Shared {
     upgrade: Arc<Upgrade>,
     shadow: Option<Arc<Shadow>>,
-    loc: Loc,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -68,11 +69,8 @@ impl Mixed {
             machine: upgrade.old.program.at(loc)?,
             shadow: shadow.map(|shadow| shadow.program.at(loc)).transpose()?.flatten(),
             token: if is_first { Token::Here } else { Token::Awaited },
-            shared: Fixed::new(Shared {
-                upgrade: Arc::clone(upgrade),
-                shadow: shadow.cloned(),
-                loc,
-            }),
+            shared: Fixed::new(Shared { upgrade: Arc::clone(upgrade), shadow: shadow.cloned() }),
+            loc,
         })
     }
 
@@ -152,14 +150,14 @@ impl Mixed {
 
     /// Turns to the new version, with the state of the old one if there is one.
     fn take_over(&mut self, has_state: bool) -> Result<States, Fault> {
-        let Shared { upgrade, shadow, loc } = &*self.shared;
-        let installed = upgrade.new.program.at(*loc)?;
+        let Shared { upgrade, shadow } = &*self.shared;
+        let installed = upgrade.new.program.at(self.loc)?;
         let mut new = installed.clone();
         if let (Some(old), Some(new), true) = (&self.machine, &mut new, has_state) {
             let mut state = Vec::new();
             let mut initial = Vec::new();
             old.save(&mut state);
-            upgrade.old.program.at(*loc)?.iter().for_each(|old| old.save(&mut initial));
+            upgrade.old.program.at(self.loc)?.iter().for_each(|old| old.save(&mut initial));
             let plan = Plan::new(&upgrade.old.layout, &upgrade.new.layout, &upgrade.drop);
             let takeover =
                 Takeover { plan: &plan, initial: Some(&initial), is_unchanged: &|_| true };
@@ -189,13 +187,12 @@ impl Mixed {
     /// Passes the token of a switch on if the node is new. The delay exempts the token from the
     /// order of links, from which the messages of a client are exempt too.
     fn pass_token(&mut self, fx: &mut Effects<Message>) {
-        let Shared { upgrade, loc, .. } = &*self.shared;
-        let Some(switch) = &upgrade.switch else { return };
+        let Some(switch) = &self.shared.upgrade.switch else { return };
         if (self.stage, self.token) != (Stage::New, Token::Here) {
             return;
         }
         self.token = Token::Passed;
-        match switch.nodes.iter().skip_while(|node| *node != loc).nth(1) {
+        match switch.nodes.iter().skip_while(|node| **node != self.loc).nth(1) {
             Some(next) => fx.send_after(1, *next, switch.token.clone()),
             None => switch.messages.iter().for_each(|(to, msg)| fx.send_after(1, *to, msg.clone())),
         }
@@ -221,7 +218,7 @@ impl Process for Mixed {
         self.machine.iter().try_for_each(|machine| machine.offer(&mut offered))?;
         self.sent(offered, fx);
         if self.stage != Stage::New {
-            fx.send(self.shared.loc, self.shared.upgrade.upgraded.clone());
+            fx.send(self.loc, self.shared.upgrade.upgraded.clone());
         }
         Ok(())
     }
