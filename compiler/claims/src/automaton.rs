@@ -53,6 +53,8 @@ pub struct Automaton {
     pub formula: Formula,
     /// The properties that follow from its form.
     pub form: Form,
+    /// Whether the statement lacks an assumption of the claim, because that has no translation.
+    pub omits_assumptions: bool,
     /// Its quantifiers over events, each with its body.
     quantifiers: Vec<(Events, LocalId, Formula)>,
     letters: Vec<Vec<Event<Constant>>>,
@@ -77,7 +79,7 @@ impl Automaton {
         let mut translation = Translation::new(reference.hir(), &mut formulas);
         translation.observed = observed.to_vec();
         let formula = translation.claim(claim, statement)?;
-        let mut observed = translation.observed;
+        let Translation { mut observed, omits_assumptions, .. } = translation;
         formulas.select(formula, &Idle::default(), &mut observed);
         let mut quantifiers = Vec::new();
         formulas.quantifiers(formula, &mut quantifiers);
@@ -87,6 +89,7 @@ impl Automaton {
             formulas,
             observed: observed.into(),
             formula,
+            omits_assumptions,
             quantifiers,
             letters: Vec::new(),
             numbers: Table::default(),

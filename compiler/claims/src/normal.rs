@@ -39,6 +39,8 @@ pub(crate) struct Translation<'a> {
     pub(crate) observed: Vec<Observed>,
     /// Whether `forall` speaks of the events so far, as in an assumption.
     pub(crate) is_so_far: bool,
+    /// Whether an assumption is left out, because it has no translation.
+    pub(crate) omits_assumptions: bool,
     /// The variables in the arguments of classes, collected if the translation only looks for them.
     /// Each entry is the corresponding variable of the text, if there is one.
     pub(crate) arguments: Option<Vec<Option<LocalId>>>,
@@ -60,6 +62,7 @@ impl<'a> Translation<'a> {
             formulas,
             observed: Vec::new(),
             is_so_far: false,
+            omits_assumptions: false,
             arguments: None,
             events: BTreeSet::new(),
             next: hir.locals.len() as u32,

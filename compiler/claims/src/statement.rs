@@ -49,6 +49,7 @@ impl Translation<'_> {
         // of the language refutes the counterexamples among them.
         let assumed: Vec<Formula> =
             assumptions.iter().filter_map(|expr| self.assumed([expr].into_iter()).ok()).collect();
+        self.omits_assumptions = assumed.len() < assumptions.len();
         Ok(self.formulas.join(true, assumed.into_iter().chain([constraints, violated])))
     }
 

@@ -80,6 +80,7 @@ mod forgetting;
 mod growth;
 mod history;
 mod honest;
+mod hypotheses;
 mod instances;
 mod interpreted;
 mod ledger;

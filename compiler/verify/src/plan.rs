@@ -27,7 +27,7 @@ use crate::safety::Safety;
 use crate::scope::Scope;
 use crate::supervisor::Meter;
 use crate::task::{Engines, Task, observation};
-use crate::{causal, convergence, forgetting, liveness, random_runs};
+use crate::{causal, convergence, forgetting, hypotheses, liveness, random_runs};
 
 /// The number of states of a trial with liars. The trial finds most values that occur. It also
 /// finds shortest counterexamples, which a search in transactions does not.
@@ -397,6 +397,7 @@ impl<'a> Plan<'a> {
         }
         self.decide_applications(meter)?;
         self.instances.gather(&self.whole, &mut self.findings)?;
+        hypotheses::require_runs(&self.whole, &mut self.findings)?;
         if let Some(liars) = &self.liars {
             self.findings.record_lies(liars.lying());
         }

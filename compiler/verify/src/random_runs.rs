@@ -19,7 +19,7 @@ use crate::system::Setup;
 use crate::task::Task;
 
 /// The least and the greatest limit for the number of choices in a run.
-const LENGTHS: RangeInclusive<u64> = 4..=200;
+pub(crate) const LENGTHS: RangeInclusive<u64> = 4..=200;
 
 /// The limit of the first run, which shows how much work a choice is.
 const FIRST_LENGTH: u64 = 16;
@@ -53,11 +53,7 @@ pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
         let network = if is_proved && seed % 2 == 1 { harsh } else { lossy };
         let affordable = (WORK.saturating_sub(work) / 4 * made).checked_div(work);
         let length_max = affordable.unwrap_or(FIRST_LENGTH).clamp(*LENGTHS.start(), *LENGTHS.end());
-        let network = Network {
-            duplicate: network.duplicate.min(REPETITIONS),
-            lies: network.lies.min(REPETITIONS),
-            ..network
-        };
+        let network = repeating_less(network);
         let (choices, run, is_complete) = random_run(task, network, length_max as usize, rng)?;
         // One run cannot show that no continuation fulfils a property.
         let is_complete =
@@ -95,6 +91,15 @@ pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
     Ok(())
 }
 
+/// A network with so few duplicates and lies that they do not fill a random run.
+pub(crate) fn repeating_less(network: Network) -> Network {
+    Network {
+        duplicate: network.duplicate.min(REPETITIONS),
+        lies: network.lies.min(REPETITIONS),
+        ..network
+    }
+}
+
 /// Whether a verdict says that no prefix of a run violates its claim.
 fn is_safety(judgement: &Judgement) -> bool {
     judgement.environment != Environment::CompleteRuns && judgement.status < Status::Covered
@@ -102,7 +107,7 @@ fn is_safety(judgement: &Judgement) -> bool {
 
 /// Random choices of the environment, their run, and whether it is complete: no message is in
 /// flight, and no fair action can happen.
-fn random_run(
+pub(crate) fn random_run(
     task: &Task<'_>,
     network: Network,
     length_max: usize,
