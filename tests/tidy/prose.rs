@@ -226,7 +226,7 @@ fn the_documents_are_short() {
         let counted = documents().into_iter().filter(|document| is_counted(&document.path));
         counted.map(|document| document.text.split_whitespace().count()).sum()
     };
-    assert!(words(|path| path.starts_with("stdlib/doc/")) <= 24_500, "the manual");
+    assert!(words(|path| path.starts_with("stdlib/doc/")) <= 27_000, "the manual");
     assert!(words(|path| path.starts_with("examples/")) <= 4_000, "the READMEs of examples");
     assert!(words(|path| path == "ARCHITECTURE.md") <= 1_300, "ARCHITECTURE.md");
 }

@@ -14,6 +14,8 @@ use std::time::Duration;
 use evc_runtime::{Header, Loc};
 use tokio::time::Instant;
 
+use crate::readiness::Readiness;
+
 /// The least time between two log lines about the same cause (and the same other location). It
 /// doubles while the cause persists, up to [`LINE_INTERVAL_MAX`].
 pub const LINE_INTERVAL: Duration = Duration::from_secs(1);
@@ -76,6 +78,7 @@ pub struct Counters {
     headers: Option<Mutex<BTreeMap<Header, (u64, u64)>>>,
     /// The counts of errors by cause, and by the location concerned, if any.
     causes: Mutex<Causes>,
+    readiness: Readiness,
 }
 
 type Causes = BTreeMap<(&'static str, Option<Loc>), Entry>;
@@ -107,6 +110,11 @@ impl Counters {
         });
         let causes = Mutex::new(causes.collect());
         Self { headers: Some(Mutex::new(headers)), causes, ..Self::default() }
+    }
+
+    /// The reasons for which the node is not ready.
+    pub fn readiness(&self) -> &Readiness {
+        &self.readiness
     }
 
     /// How many events the node has had.

@@ -12,12 +12,14 @@
 //! | `evc_queued_messages` | `node`, `to` | messages that wait to be written to a connection |
 //! | `evc_inbox_messages` | `node` | messages that wait to be received |
 //! | `evc_connections` | `node` | connections that others have opened |
+//! | `evc_unready` | `node`, `cause` | 1 while the node is [not ready](Unready) for that cause |
 //!
 //! Counters start at 0, so that the first count is visible as an increase; only locations that are
 //! not in the configuration appear with the first message to them. The page is `/metrics`;
 //! `/health` succeeds while the program runs, `/ready` from when the nodes have read their folders
-//! until they are told to stop. A thread of its own serves the pages, so a busy node does not delay
-//! them. Connections are few and short, and only the head of a request is read.
+//! until they are told to stop, unless one of them is unready. A thread of its own serves the
+//! pages, so a busy node does not delay them. Connections are few and short, and only the head of a
+//! request is read.
 
 mod server;
 #[cfg(test)]
@@ -28,6 +30,7 @@ use std::sync::Arc;
 use evc_runtime::Loc;
 
 use crate::counters::Counters;
+use crate::readiness::Unready;
 
 pub(crate) use server::Server;
 
@@ -115,7 +118,26 @@ pub(crate) fn text(nodes: &[Gauges]) -> String {
     family(&mut text, inbox, nodes, |node| vec![(Vec::new(), (node.inbox)() as u64)]);
     let connections = Metric::gauge("connections", "Connections opened by peers.");
     family(&mut text, connections, nodes, |node| vec![(Vec::new(), node.counters.connections())]);
+    let unready = Metric::gauge("unready", "1 while the node is not ready for that cause.");
+    family(&mut text, unready, nodes, |node| {
+        let sample = |reason: &Unready| {
+            let applies = node.counters.readiness().has(*reason);
+            (vec![("cause", reason.cause().to_owned())], u64::from(applies))
+        };
+        Unready::ALL.iter().map(sample).collect()
+    });
     text
+}
+
+/// One line for each reason for which one of the nodes is not ready.
+fn unready_lines(nodes: &[Gauges]) -> String {
+    let mut lines = String::new();
+    for node in nodes {
+        for reason in node.counters.readiness().reasons() {
+            lines += &format!("{} is not ready: {}\n", escaped(node.at.name()), reason.cause());
+        }
+    }
+    lines
 }
 
 /// Appends one metric of all nodes.

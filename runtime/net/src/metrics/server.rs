@@ -18,7 +18,7 @@ use tokio::task::{JoinHandle, yield_now};
 use tokio::time::{sleep, timeout};
 use tracing::debug;
 
-use super::{Gauges, text};
+use super::{Gauges, text, unready_lines};
 use crate::background::Background;
 use crate::stop::Stopping;
 
@@ -122,10 +122,11 @@ async fn answer(request: Request<Incoming>, told: &Told) -> Response<Full<Bytes>
         "/ready" if told.stopping.is_set() => {
             said(StatusCode::SERVICE_UNAVAILABLE, "the nodes are stopping\n")
         }
-        "/ready" if !told.nodes.initialized() => {
-            said(StatusCode::SERVICE_UNAVAILABLE, "the nodes are starting\n")
-        }
-        "/ready" => said(StatusCode::OK, "the nodes accept messages\n"),
+        "/ready" => match told.nodes.get().map(|nodes| unready_lines(nodes)) {
+            None => said(StatusCode::SERVICE_UNAVAILABLE, "the nodes are starting\n"),
+            Some(lines) if lines.is_empty() => said(StatusCode::OK, "the nodes accept messages\n"),
+            Some(lines) => said(StatusCode::SERVICE_UNAVAILABLE, lines),
+        },
         _ => return said(StatusCode::NOT_FOUND, "the pages are /metrics, /health and /ready\n"),
     };
     if [Method::GET, Method::HEAD].contains(request.method()) {

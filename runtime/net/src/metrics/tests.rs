@@ -75,6 +75,22 @@ async fn a_connection_is_counted_while_it_is_open() {
     nodes.stop().await;
 }
 
+#[tokio::test]
+async fn a_node_is_not_ready_while_a_reason_applies() {
+    let config = config();
+    let (nodes, address) = start(&config).await;
+    let ready = "GET /ready HTTP/1.1\r\nHost: a\r\n\r\n";
+    let metric = |value| format!("evc_unready{{node=\"b\",cause=\"left behind\"}} {value}\n");
+    for (applies, page) in [(true, "b is not ready: left behind\n"), (false, "accept messages\n")] {
+        assert!(nodes.counters("b").readiness().set(crate::Unready::LeftBehind, applies));
+        assert!(ask(&address, GET).await.contains(&metric(u8::from(applies))));
+        let answer = ask(&address, ready).await;
+        assert!(answer.ends_with(page), "{answer}");
+        assert_eq!(answer.starts_with("HTTP/1.1 503"), applies, "{answer}");
+    }
+    nodes.stop().await;
+}
+
 /// Monitoring sees the first count as an increase only if the counter existed before.
 #[tokio::test]
 async fn counters_begin_with_0() {

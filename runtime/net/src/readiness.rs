@@ -1,0 +1,64 @@
+//! The reasons for which a node that runs does not count as a member of its cluster.
+
+use std::sync::atomic::{AtomicU8, Ordering};
+
+/// A reason for which a node is not ready.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Unready {
+    /// Its data folder is new or an old copy, and a peer knows what it has forgotten.
+    LostState,
+    /// A peer refuses its connections.
+    Refused,
+    /// It has missed so much that its protocol cannot catch up. The application reports this.
+    LeftBehind,
+    /// Its certificate, or that of its authority, has expired.
+    CertificateExpired,
+}
+
+impl Unready {
+    /// All reasons.
+    pub const ALL: &[Self] =
+        &[Self::LostState, Self::Refused, Self::LeftBehind, Self::CertificateExpired];
+
+    /// Its name in metrics and on the page `/ready`.
+    #[must_use]
+    pub fn cause(self) -> &'static str {
+        match self {
+            Self::LostState => "lost state",
+            Self::Refused => "refused",
+            Self::LeftBehind => "left behind",
+            Self::CertificateExpired => "certificate expired",
+        }
+    }
+
+    fn bit(self) -> u8 {
+        1 << self as u8
+    }
+}
+
+/// The reasons that apply to one node now. They decide the page `/ready` and the metric
+/// `evc_unready`.
+#[derive(Debug, Default)]
+pub struct Readiness(AtomicU8);
+
+impl Readiness {
+    /// Records whether a reason applies. Returns whether that is a change.
+    pub fn set(&self, reason: Unready, applies: bool) -> bool {
+        let before = match applies {
+            true => self.0.fetch_or(reason.bit(), Ordering::Relaxed),
+            false => self.0.fetch_and(!reason.bit(), Ordering::Relaxed),
+        };
+        (before & reason.bit() != 0) != applies
+    }
+
+    /// Whether a reason applies.
+    pub fn has(&self, reason: Unready) -> bool {
+        self.0.load(Ordering::Relaxed) & reason.bit() != 0
+    }
+
+    /// The reasons that apply.
+    pub fn reasons(&self) -> impl Iterator<Item = Unready> {
+        Unready::ALL.iter().copied().filter(|reason| self.has(*reason))
+    }
+}
