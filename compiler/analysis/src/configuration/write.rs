@@ -3,6 +3,7 @@
 use std::fmt::{Error, Write};
 
 use evc_config::{Byzantine, Failures, Order, hexadecimal};
+use evc_hir::ty::{Con, View};
 use toml_writer::{ToTomlKey, ToTomlValue, TomlKeyBuilder, TomlStringBuilder};
 
 use super::{Configuration, Initial};
@@ -21,8 +22,8 @@ pub fn key(name: &str) -> String {
 }
 
 impl Configuration {
-    /// The configuration as TOML for nodes, without what nodes do not need: type parameters,
-    /// connections, and the environment of simulations.
+    /// The configuration as TOML for nodes, without what nodes do not need: type parameters
+    /// without a `Nat`, connections, and the environment of simulations.
     pub fn to_toml(&self) -> String {
         let mut text = String::new();
         self.write(&mut text).expect("a string takes all that is written to it");
@@ -51,6 +52,10 @@ impl Configuration {
         let external = self.places.locations.iter().filter(|location| location.external);
         let external: Vec<_> = external.map(|location| string(&location.name)).collect();
         writeln!(out, "\n[groups]\nexternal = [{}]\n\n[parameters]", external.join(", "))?;
+        let is_natural = |view: View<'_>| matches!(view, View::Con(Con::Nat, _));
+        for (id, ty) in self.types.iter().filter(|(_, ty)| self.hir.types.any(*ty, &is_natural)) {
+            writeln!(out, "{} = {}", key(&self.hir[*id].name), string(&self.hir.types.show(*ty)))?;
+        }
         for (id, value) in &self.parameters {
             let name = &self.hir[*id].name;
             writeln!(out, "{} = {}", key(name), string(value.text.as_str()))?;
