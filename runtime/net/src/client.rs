@@ -257,7 +257,7 @@ impl<S: Schema> Client<S> {
         }
         if let Some(dialect) = Dialect::new(&errand.versions.table, &met.table, to, signer) {
             let mut lost = None;
-            frame = dialect.translate(&frame, &mut |loss| lost = Some(loss));
+            frame = dialect.translate(&frame, false, &mut |loss| lost = Some(loss));
             if let Some(source) = lost {
                 hand_over(errand, stream, &[]).await?;
                 return Err(ClientError::NotSent { to, source });
@@ -287,6 +287,7 @@ impl<S: Schema> Client<S> {
             local_dialer: None,
             at_once: false,
             stays_connected: false,
+            standing: None,
         };
         let (mut pause, pause_max) = BACK_OFF;
         loop {

@@ -31,6 +31,8 @@ use crate::embedded::{EmbeddedClient, Reach, Sender};
 use crate::gateway::{self, Gateways};
 use crate::handshake::{self, AcceptPolicy, Hello, MessageId, RestartGuard};
 use crate::inbox::{LocalClient, inbox};
+use crate::inquiry::inquire;
+use crate::journal::credentials::Credentials;
 use crate::journal::restore::Restorer;
 use crate::journal::{Asked, DataError, Predecessor};
 use crate::link::{Link, Route, Speaker};
@@ -42,6 +44,7 @@ use crate::recorder::Recorder;
 use crate::security::Security;
 use crate::signing::{self, PublicKeys, Signer, Signers};
 use crate::socket::{Acceptor, bind_tcp};
+use crate::standing::Standing;
 use crate::stop::Stopper;
 use crate::streams;
 use crate::unverified::ProcessCopier;
@@ -244,10 +247,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let (sender, inbox) = inbox();
         let (local_dialer, local) = LocalDialer::new();
         let started = self.start(config, schema, loc, process, first, options);
-        let (start, versions) = started.map_err(|source| RunError::Data { loc, source })?;
+        let (mut start, versions) = started.map_err(|source| RunError::Data { loc, source })?;
         let keys = Arc::clone(&self.keys);
         let speaker = Speaker { versions: Arc::clone(&versions), keys, signer: signer.clone() };
-        let policy = self.policy(config, loc, &start.contacts.met);
+        let (standing, restart_guard) = guards(config, &watch, &mut start);
+        let policy = self.policy(config, loc, restart_guard);
         let hello = policy.hello(start.message_id);
         // Logs and traces contain every message, and need all signatures.
         let keeps_all = start.journal.is_some() || watch.sees_events();
@@ -265,7 +269,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             stopping: self.stopper.stopping(),
             defers_verification: schema.has_signed_values() && !keeps_all,
         };
-        let routes = routes(config, &self.addresses, hello, &security, &speaker, &start);
+        let routes = routes(config, &self.addresses, hello, &security, &speaker, &start, &standing);
         let signs = schema.has_signed_values() || !config.signers.is_empty();
         let is_plain = !signs && options.data.is_none() && options.trace.is_none();
         let node = Node {
@@ -281,6 +285,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             links: JoinSet::new(),
             stopper: self.stopper.clone(),
             stopping: self.stopper.stopping(),
+            standing,
             actions: Actions::new(loc, start.message_id.run),
             message_id: start.message_id,
             events: start.events,
@@ -296,11 +301,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         Ok(Prepared { node, listener, local_dialer, routes, first, forgotten })
     }
 
-    /// The requirements of the node at `at` on its peers. `met` has the peers that the node met
-    /// before this program started.
-    fn policy(&self, config: &Config, at: Loc, met: &BTreeMap<Loc, MessageId>) -> AcceptPolicy {
-        let restart_guard = RestartGuard::new(config.internal(), config.restart);
-        met.iter().for_each(|(peer, next)| restart_guard.remember(*peer, *next));
+    /// The requirements of the node at `at` on its peers.
+    fn policy(&self, config: &Config, at: Loc, restart_guard: RestartGuard) -> AcceptPolicy {
         let version = handshake::version(self.schema.has_signed_values());
         let fingerprint = self.schema.fingerprint();
         let known = config.locations();
@@ -443,9 +445,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         for Prepared { mut node, listener, routes, first, .. } in self.nodes {
             let loc = node.watch.at;
             let mut queues = Vec::new();
+            let mut peers = Vec::new();
             for (mut route, external) in routes {
                 let to = route.hello.to;
                 route.local_dialer = local_dialers.get(&to).cloned();
+                peers.extend((!external).then(|| route.clone()));
                 let (link, work) = Link::new(route, node.watch.clone(), node.stopping.clone());
                 node.links.spawn(work);
                 queues.push((to, link.waiting()));
@@ -459,8 +463,18 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             let counters = Arc::clone(&node.watch.counters);
             let inbox = listener.waiting();
             gauges.push(Gauges { at: loc, counters, inbox, queues });
-            let listening = async {
-                listener.run().await;
+            let standing = Arc::clone(&node.standing);
+            let stopping = node.stopping.clone();
+            let listening = async move {
+                // To its peers, an excluded node looks like one that has stopped.
+                let listening = async {
+                    tokio::select! {
+                        biased;
+                        () = standing.exclusion() => {}
+                        () = listener.run() => {}
+                    }
+                };
+                tokio::join!(listening, inquire(&standing, peers, stopping));
                 Ok(())
             };
             places.insert(tasks.spawn(listening).id(), loc);
@@ -534,6 +548,22 @@ fn initial<S: Schema>(
     Ok(initial)
 }
 
+/// The standing of a starting node among its peers, and its guard against their restarts.
+fn guards<P: Process>(
+    config: &Config,
+    watch: &Watch,
+    start: &mut Start<P>,
+) -> (Arc<Standing>, RestartGuard) {
+    let guard = RestartGuard::new(config.internal(), config.restart);
+    let Some(Credentials { folder, peers }) = start.credentials.take() else {
+        return (Arc::new(Standing::new(config, watch, None)), guard);
+    };
+    let notebook = folder.notebook.clone();
+    let standing = Standing::new(config, watch, Some(folder));
+    let guard = guard.lasting(&start.contacts.met, peers, notebook, standing.admission());
+    (Arc::new(standing), guard)
+}
+
 /// The routes of a node to all other locations, and whether these are external. `hello` introduces
 /// the node.
 fn routes<P: Process>(
@@ -543,6 +573,7 @@ fn routes<P: Process>(
     security: &Security,
     speaker: &Speaker,
     start: &Start<P>,
+    standing: &Arc<Standing>,
 ) -> Vec<(Route, bool)> {
     // Peers can notice that the node has lost its state only if they have met it before.
     let is_lasting = !config.restart || start.journal.is_some();
@@ -563,6 +594,7 @@ fn routes<P: Process>(
             local_dialer: None,
             at_once,
             stays_connected,
+            standing: (!place.external).then(|| Arc::clone(standing)),
         };
         (route, place.external)
     };

@@ -32,20 +32,36 @@ impl<'d> Dialect<'d> {
         Some(Self { numbers, fingerprint: table.fingerprint, to, signer })
     }
 
-    /// Translates whole frames. `lost` is called for each message that the peer cannot get.
-    pub fn translate(&self, mut frames: &[u8], lost: &mut dyn FnMut(Loss)) -> Vec<u8> {
+    /// Translates whole frames. `lost` is called for each message that the peer cannot get; with
+    /// `has_gaps`, a gap takes its place.
+    pub fn translate(
+        &self,
+        mut frames: &[u8],
+        has_gaps: bool,
+        lost: &mut dyn FnMut(Loss),
+    ) -> Vec<u8> {
+        let mut lose = |loss, out: &mut Vec<u8>| {
+            lost(loss);
+            if has_gaps {
+                frame::append_gap(out, 1);
+            }
+        };
         let mut out = Vec::with_capacity(frames.len());
         let mut message = Vec::new();
         while let Some((payload, rest)) = frame::split(frames) {
             frames = rest;
+            if let Some(count) = frame::gap(payload) {
+                frame::append_gap(&mut out, count);
+                continue;
+            }
             let sealed = signing::unsealed(payload);
             message.clear();
             let original = sealed.map_or(payload, |(message, _)| message);
             let length = |message: &[u8]| payload.len() - original.len() + message.len();
             match self.numbers.write(original, &mut message).expect("this side has encoded it") {
-                Renumbered::Unknown(header) => lost(Loss::Version(header.clone())),
+                Renumbered::Unknown(header) => lose(Loss::Version(header.clone()), &mut out),
                 Renumbered::Written if length(&message) > PAYLOAD_BYTES_MAX => {
-                    lost(Loss::TooLong(FrameError::TooLong(length(&message))));
+                    lose(Loss::TooLong(FrameError::TooLong(length(&message))), &mut out);
                 }
                 Renumbered::Written => frame::append(&mut out, |out| match self.signer {
                     Some(signer) if sealed.is_some() => {

@@ -108,6 +108,7 @@ impl<S: Schema> Sender<S> {
                 local_dialer,
                 at_once: false,
                 stays_connected: false,
+                standing: None,
             };
             let (link, work) = Link::new(route, reach.watch.clone(), reach.stopping.clone());
             tasks.spawn(work);

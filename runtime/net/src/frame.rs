@@ -8,6 +8,10 @@
 //!
 //! The documentation of [`signing`](crate::signing) describes payloads with a signature.
 //!
+//! A *gap* stands for messages that a node with a data folder has lost, so that later messages keep
+//! the numbers that they have in the folder. Its payload is 0x81 0, which is no number of a message,
+//! and their count in 8 bytes.
+//!
 //! A frame that is too long is refused as soon as its length is read.
 
 #[cfg(test)]
@@ -23,6 +27,9 @@ const KEPT_BYTES_MAX: usize = 1 << 18;
 
 /// The number of bytes before the payload.
 const LENGTH_BYTES: usize = 4;
+
+/// The first bytes of a gap's payload.
+const GAP: [u8; 2] = [0x81, 0];
 
 /// Why a frame cannot be read.
 #[derive(Debug, thiserror::Error)]
@@ -108,15 +115,51 @@ pub(crate) fn split(bytes: &[u8]) -> Option<(&[u8], &[u8])> {
     if length > PAYLOAD_BYTES_MAX { None } else { rest.split_at_checked(length) }
 }
 
-/// The total length and the number of the complete frames in these bytes.
-pub(crate) fn whole(bytes: &[u8]) -> (usize, usize) {
+/// The complete frames at the start of some bytes.
+pub(crate) struct Whole {
+    /// Their total length.
+    pub bytes: usize,
+    pub messages: usize,
+    /// The number of messages for which gaps stand.
+    pub lost: u64,
+}
+
+/// Counts the complete frames in these bytes.
+pub(crate) fn whole(bytes: &[u8]) -> Whole {
     let mut rest = bytes;
-    let mut frames = 0;
-    while let Some((_, behind)) = split(rest) {
+    let mut messages = 0;
+    let mut lost = 0;
+    while let Some((payload, behind)) = split(rest) {
         rest = behind;
-        frames += 1;
+        match gap(payload) {
+            Some(count) => lost += count,
+            None => messages += 1,
+        }
     }
-    (bytes.len() - rest.len(), frames)
+    Whole { bytes: bytes.len() - rest.len(), messages, lost }
+}
+
+/// The number of lost messages, if a payload is a gap.
+#[inline]
+pub(crate) fn gap(payload: &[u8]) -> Option<u64> {
+    Some(u64::from_be_bytes(payload.strip_prefix(&GAP)?.try_into().ok()?))
+}
+
+/// Appends the gap for a number of lost messages.
+pub(crate) fn append_gap(bytes: &mut Vec<u8>, lost: u64) {
+    append(bytes, |payload| payload.extend(GAP.into_iter().chain(lost.to_be_bytes())));
+}
+
+/// The messages among complete frames.
+pub(crate) fn without_gaps(mut frames: &[u8]) -> Vec<u8> {
+    let mut messages = Vec::with_capacity(frames.len());
+    while let Some((payload, rest)) = split(frames) {
+        frames = rest;
+        if gap(payload).is_none() {
+            append(&mut messages, |out| out.extend(payload));
+        }
+    }
+    messages
 }
 
 /// Appends the frame of a payload that is known not to be too long.

@@ -5,7 +5,7 @@
 //! ```text
 //! offset  bytes  what
 //!      0      4  magic: the characters `evml`
-//!      4      2  protocol version: 4
+//!      4      2  protocol version: 5 from a node with a data folder to a node, otherwise 4
 //!      6     16  fingerprint of the specification's messages (`Schema::fingerprint`)
 //!     22      8  run of the dialling side, a number by chance that it keeps until it ends
 //!     30      8  number of the message that comes first, among all from here to there in that run
@@ -13,7 +13,7 @@
 //!     39      n  name of the location that dials, UTF-8
 //!   39+n      1  length m of the next name
 //!   40+n      m  name of the location it wants to reach, UTF-8
-//! 40+n+m      1  purpose: 0 for messages; 1 to 3 are the steps of a [switch](crate::switch)
+//! 40+n+m      1  purpose: 0 for messages; 1 to 3 for a [switch](crate::switch); 4 for an inquiry
 //! 41+n+m     33  introduction
 //! ```
 //!
@@ -39,6 +39,10 @@
 //! connecting side sends its own. Each table is preceded by its length in 4 bytes. Then the
 //! accepting side answers again. Frames have the numbers and the fingerprint of the accepting side.
 //!
+//! In version 5, a challenge follows (`challenge`), which an old copy of a data folder fails. An
+//! inquiry ends with it. Lost messages then keep their numbers: [gaps](crate::frame) stand for them.
+//! A node tries version 4 if a peer refuses version 5.
+//!
 //! The *plain* handshake of the versions 2 and 3 has no purpose, introductions or tables. Nodes
 //! accept a plain handshake with their own fingerprint or with that of their
 //! [predecessor](crate::Predecessor), and try both fingerprints if a peer refuses version 4.
@@ -55,6 +59,7 @@
 //! hello must be in the certificate. A node with TLS answers a plain hello with a refusal; one
 //! without TLS answers a TLS handshake with the alert `handshake_failure`.
 
+mod challenge;
 mod error;
 mod restart_guard;
 #[cfg(test)]
@@ -72,10 +77,13 @@ use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::timeout;
 
 use crate::lineage::Stage;
+use crate::starts::Starts;
 use crate::versions::{Introduction, Purpose, Versions};
 use error::shown;
 
+pub(crate) use challenge::challenge;
 pub use error::{HANDSHAKE_TIME_MAX, HandshakeError};
+pub(crate) use restart_guard::Peers;
 pub use restart_guard::{MessageId, RestartGuard};
 
 /// The first bytes of a connection.
@@ -83,6 +91,9 @@ pub const MAGIC: [u8; 4] = *b"evml";
 
 /// The version of the protocol that nodes speak.
 pub const VERSION: u16 = 4;
+
+/// The version with a challenge, which nodes with a data folder speak to other nodes.
+pub(crate) const CHALLENGED: u16 = 5;
 
 /// The version of the plain handshake, which depends on whether messages can contain signed values.
 /// In version 2, each signed value had its own signature.
@@ -173,12 +184,22 @@ pub(crate) struct Met {
     pub table: Arc<Table>,
     /// Whether the handshake was plain, as those of an older evc are.
     pub is_plain: bool,
+    /// Whether the connection has a challenge and gaps.
+    pub is_challenged: bool,
+    pub purpose: Purpose,
 }
 
 impl Met {
     /// A peer that has taken part in a plain handshake for this table.
     pub fn plain(table: Arc<Table>) -> Self {
-        Self { introduction: Introduction::default(), table, is_plain: true }
+        let introduction = Introduction::default();
+        Self {
+            introduction,
+            table,
+            is_plain: true,
+            is_challenged: false,
+            purpose: Purpose::Messages,
+        }
     }
 }
 
@@ -200,14 +221,16 @@ pub async fn dial(
     .await
 }
 
-/// Handshake of the connecting side.
+/// Handshake of the connecting side. With `starts`, it answers a challenge.
 pub(crate) async fn introduce(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
     hello: Hello,
     versions: &Versions,
     purpose: Purpose,
+    starts: Option<&Starts>,
 ) -> Result<Met, HandshakeError> {
-    let hello = Hello { version: VERSION, ..hello };
+    let is_challenged = starts.is_some();
+    let hello = Hello { version: if is_challenged { CHALLENGED } else { VERSION }, ..hello };
     in_time(async {
         let mut bytes = hello_bytes(hello);
         bytes.push(purpose as u8);
@@ -225,9 +248,27 @@ pub(crate) async fn introduce(
         }
         let introduction = read_introduction(stream).await?;
         versions.admit(hello.to, introduction).map_err(HandshakeError::Incompatible)?;
-        Ok(Met { introduction, table, is_plain: false })
+        if let Some(starts) = starts {
+            answer_challenge(stream, hello, starts).await?;
+        }
+        Ok(Met { introduction, table, is_plain: false, is_challenged, purpose })
     })
     .await
+}
+
+/// Compares the node's history with everything that the peer has seen of it.
+async fn answer_challenge(
+    stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    hello: Hello,
+    starts: &Starts,
+) -> Result<(), HandshakeError> {
+    let witnessed = challenge::read_challenge(stream).await?;
+    if starts.cover(hello.to, witnessed, hello.first.number) {
+        return Ok(send(stream, &challenge::start_bytes(Some(starts.current()))).await?);
+    }
+    // The folder is an old copy, whether or not the peer hears of it.
+    drop(send(stream, &challenge::start_bytes(None)).await);
+    Err(HandshakeError::StaleFolder(hello.from))
 }
 
 async fn in_time<T>(
@@ -282,8 +323,14 @@ pub(crate) async fn greet(
     proof: &Proof,
 ) -> Result<(Hello, Met), HandshakeError> {
     let judged = in_time(async {
-        let judged = check_hello(stream, policy, versions, proof).await;
-        let mut answer = start(judged.as_ref().map_or(VERSION, |(hello, _)| hello.version));
+        let spoken = read_start(stream).await;
+        // A refusal in an older version would make the peer try that version.
+        let refusing = if matches!(spoken, Ok(CHALLENGED)) { CHALLENGED } else { VERSION };
+        let judged = match spoken {
+            Ok(spoken) => check_hello(stream, spoken, policy, versions, proof).await,
+            Err(error) => Err(error),
+        };
+        let mut answer = start(judged.as_ref().map_or(refusing, |(hello, _)| hello.version));
         match &judged {
             Ok((_, met)) if met.is_plain => answer.push(ACCEPTED),
             Ok(_) => {
@@ -316,33 +363,36 @@ pub(crate) async fn linger(stream: &mut (impl AsyncRead + AsyncWrite + Unpin)) {
     drop(timeout(LINGER_TIME_MAX, end).await);
 }
 
+/// Reads and checks the rest of a hello in the version `spoken`.
 async fn check_hello(
     stream: &mut (impl AsyncRead + AsyncWrite + Unpin),
+    spoken: u16,
     policy: &AcceptPolicy,
     versions: &Versions,
     proof: &Proof,
 ) -> Result<(Hello, Met), HandshakeError> {
-    let spoken = read_start(stream).await?;
     // Before anything else is read from an unauthenticated peer.
     if *proof == Proof::Missing {
         return Err(HandshakeError::WithoutTls);
     }
-    if ![version(false), version(true), VERSION].contains(&spoken) {
+    if ![version(false), version(true), VERSION, CHALLENGED].contains(&spoken) {
         return Err(HandshakeError::Version { theirs: spoken, ours: VERSION });
     }
     let fingerprint = stream.read_u128().await?;
     let first = MessageId { run: stream.read_u64().await?, number: stream.read_u64().await? };
     let from = read_name(stream).await?;
     let wanted = read_name(stream).await?;
-    let (purpose, met) = match spoken {
-        VERSION => {
-            let purpose =
-                Purpose::numbered(stream.read_u8().await?).ok_or(HandshakeError::Magic)?;
+    let met = match spoken {
+        VERSION | CHALLENGED => {
+            let is_challenged = spoken == CHALLENGED;
+            let purpose = Purpose::numbered(stream.read_u8().await?);
+            let purpose = purpose.filter(|purpose| is_challenged || *purpose != Purpose::Inquiry);
+            let purpose = purpose.ok_or(HandshakeError::Magic)?;
             let introduction = read_introduction(stream).await?;
-            let table = &versions.table;
-            (purpose, Met { introduction, table: Arc::clone(table), is_plain: false })
+            let table = Arc::clone(&versions.table);
+            Met { introduction, table, is_plain: false, is_challenged, purpose }
         }
-        _ => (Purpose::Messages, Met::plain(plain_table(policy, versions, spoken, fingerprint)?)),
+        _ => Met::plain(plain_table(policy, versions, spoken, fingerprint)?),
     };
     if wanted != policy.at.name() {
         return Err(HandshakeError::WrongPlace { wanted: shown(&wanted), here: policy.at });
@@ -366,8 +416,15 @@ async fn check_hello(
         compare(&versions.table, &read_table(stream).await?)?;
     }
     versions.admit(from, met.introduction).map_err(HandshakeError::Incompatible)?;
-    policy.restart_guard.admit(from, first)?;
-    versions.serve(purpose, from, met.introduction).await.map_err(HandshakeError::Incompatible)?;
+    if met.purpose != Purpose::Inquiry {
+        policy.restart_guard.admission().await;
+    }
+    match met.is_challenged {
+        true => policy.restart_guard.check_run(from, first.run)?,
+        false => policy.restart_guard.admit(from, first)?,
+    }
+    let served = versions.serve(met.purpose, from, met.introduction).await;
+    served.map_err(HandshakeError::Incompatible)?;
     Ok((Hello { version: spoken, fingerprint, from, to: policy.at, first }, met))
 }
 

@@ -7,6 +7,7 @@
 //! `restore` reads that state, and `replay` lets the process handle the events since then. Each log
 //! begins with a `head`, which describes the log to another version for a `takeover`.
 
+pub(crate) mod credentials;
 pub(crate) mod entry;
 mod error;
 mod head;
@@ -31,6 +32,7 @@ use tracing::{info, warn};
 use crate::config::file_name;
 use crate::handshake::MessageId;
 use crate::lineage::Lineage;
+use credentials::Credentials;
 use entry::Entry;
 use past::{Contacts, Past};
 use restore::{Restored, Restorer};
@@ -109,6 +111,7 @@ pub(crate) struct Reopened<P: Process> {
     pub lineage: Lineage,
     /// The writer of the [`Lineage::agreement`].
     pub notes: Notes<Disk>,
+    pub credentials: Credentials,
 }
 
 /// Opens the folder of a node, and restores what it was doing. If that is refused, nothing in the
@@ -133,6 +136,8 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     let storage = restorer.process.storage();
     let Restored { past, head, lineage, comprised, takeover } =
         restorer.restore(&shown, &kept, None)?;
+    let stored = credentials::Stored::read(&kept);
+    let stored = stored.map_err(|error| DataError::unreadable(&shown, error))?;
     let mut store = untouched.open(MessageId::restart_guard().run)?;
     kept.notices.iter().for_each(|notice| warn!("{at}: {notice}"));
     let head = head.bytes();
@@ -142,6 +147,7 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
         info!("{at}: {takeover}");
         takeover.warnings().for_each(|warning| warn!("{at}: {warning}"));
     }
+    let credentials = stored.renew(&folder, &past.contacts.sent, store.notes())?;
     let is_new = kept.run.is_none();
     match is_new {
         true => info!("{at}: keeps its state in `{shown}`"),
@@ -180,7 +186,7 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
         since: if takeover.is_some() { 0 } else { past.events - comprised },
         bytes: batches.map(Vec::len).sum(),
     };
-    Ok(Reopened { journal, past, run, is_new, lineage, notes })
+    Ok(Reopened { journal, past, run, is_new, lineage, notes, credentials })
 }
 
 impl<M> Journal<M> {

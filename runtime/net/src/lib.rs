@@ -25,6 +25,7 @@
 //! |---|---|
 //! | reconnecting with back-off, and the bounded queue of a destination | `link`, `queue` |
 //! | refusing a node that has lost its state | `handshake::restart_guard` |
+//! | recognising one's own folder as an old copy, and staying out | `starts`, `inquiry`; `standing` |
 //! | keeping the order of messages across the connections of a peer | `listener::order` |
 //! | limits for unfinished frames, and for decoded messages | `listener::reassembly`, `inbox` |
 //! | timers and messages to oneself; actions | `timers`; `actions` |
@@ -57,12 +58,14 @@ pub mod frame;
 pub mod gateway;
 pub mod handshake;
 mod inbox;
+mod inquiry;
 pub mod journal;
 mod lineage;
 pub mod link;
 pub mod listener;
 pub mod metrics;
 mod node;
+mod notebook;
 pub mod observe;
 pub mod program;
 mod queue;
@@ -75,6 +78,8 @@ pub mod signing;
 mod socket;
 mod specification;
 mod spool;
+mod standing;
+mod starts;
 mod stop;
 mod streams;
 pub mod switch;

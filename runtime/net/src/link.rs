@@ -40,7 +40,7 @@ use tokio::time::{sleep, timeout};
 use crate::addresses::Address;
 use crate::connection::{Connection, GONE, LocalDialer};
 use crate::dialect::Dialect;
-use crate::frame;
+use crate::frame::{self, Whole};
 use crate::handshake::{self, HandshakeError, Hello, Met, TAKEN};
 use crate::metrics::Gauge;
 use crate::observe::{DialError, Watch};
@@ -48,6 +48,8 @@ use crate::queue::{Loss, Queue};
 use crate::security::Security;
 use crate::signing::{PublicKeys, Signer};
 use crate::socket;
+use crate::standing::Standing;
+use crate::starts::Starts;
 use crate::stop::Stopping;
 use crate::versions::{Introduction, Purpose, Versions};
 
@@ -85,17 +87,30 @@ pub(crate) struct Route {
     pub at_once: bool,
     /// Whether to connect again after a cut even if there is nothing to send.
     pub stays_connected: bool,
+    /// The standing of the sender, if both ends are nodes.
+    pub standing: Option<Arc<Standing>>,
+}
+
+impl Route {
+    /// The starts of the sender, if it answers challenges on this route.
+    fn starts(&self) -> Option<&Starts> {
+        self.standing.as_ref()?.starts()
+    }
 }
 
 /// The sending end of a link. When it is dropped, the link writes queued messages and ends.
 #[derive(Debug)]
-pub(crate) struct Link(Arc<Queue>);
+pub(crate) struct Link {
+    queue: Arc<Queue>,
+    /// Whether lost messages keep their numbers.
+    has_gaps: bool,
+}
 
 impl Link {
     /// Creates a link, and the task that has to run for it.
     pub fn new(route: Route, watch: Watch, stopping: Stopping) -> (Self, impl Future<Output = ()>) {
         let queue = Arc::new(Queue::default());
-        let link = Self(Arc::clone(&queue));
+        let link = Self { queue: Arc::clone(&queue), has_gaps: route.starts().is_some() };
         let table = Arc::clone(&route.speaker.versions.table);
         let pending = Vec::new();
         let worker =
@@ -105,7 +120,7 @@ impl Link {
 
     /// Reports how many messages wait.
     pub fn waiting(&self) -> Gauge {
-        let queue = Arc::downgrade(&self.0);
+        let queue = Arc::downgrade(&self.queue);
         Box::new(move || queue.upgrade().map_or(0, |queue| queue.messages()))
     }
 
@@ -114,7 +129,14 @@ impl Link {
     /// # Errors
     /// If the queue is full, or the link has ended because the node stops.
     pub fn push(&self, frame: &[u8]) -> Result<(), Loss> {
-        self.0.push(frame)
+        self.queue.push(frame)
+    }
+
+    /// Notes that the next message is lost.
+    pub fn skip(&self) {
+        if self.has_gaps {
+            self.queue.skip();
+        }
     }
 
     /// Queues a frame. If the queue is full, other tasks run a few times, so that a short burst
@@ -135,27 +157,42 @@ impl Link {
 
 impl Drop for Link {
     fn drop(&mut self) {
-        self.0.close();
+        self.queue.close();
     }
 }
 
 /// Connects and shakes hands.
 pub(crate) async fn dial(route: &Route, purpose: Purpose) -> Result<(Connection, Met), DialError> {
     let Speaker { versions, keys, .. } = &route.speaker;
-    let mut connection = connect(route).await?;
-    let dialled = match handshake::introduce(&mut connection, route.hello, versions, purpose).await
-    {
-        Ok(met) => (connection, met),
-        Err(HandshakeError::Refused { theirs, .. })
-            if theirs < handshake::VERSION && purpose == Purpose::Messages =>
-        {
-            drop(connection);
-            dial_plainly(route).await?
-        }
-        Err(error) => return Err(DialError::Handshake(error)),
+    let introduce = async |purpose, starts| {
+        let mut connection = connect(route).await?;
+        let met = handshake::introduce(&mut connection, route.hello, versions, purpose, starts);
+        let met = met.await.map_err(DialError::Handshake)?;
+        Ok((connection, met))
     };
+    let mut dialled = introduce(purpose, route.starts()).await;
+    // An older evc knows no inquiry. It accepts or refuses the node like any other connection.
+    let purpose = if purpose == Purpose::Inquiry { Purpose::Messages } else { purpose };
+    if route.starts().is_some() && is_refused_before(&dialled, handshake::CHALLENGED) {
+        dialled = introduce(purpose, None).await;
+    }
+    if purpose == Purpose::Messages && is_refused_before(&dialled, handshake::VERSION) {
+        dialled = dial_plainly(route).await;
+    }
+    if let Some(standing) = &route.standing {
+        standing.hear(route.hello.to, dialled.as_ref().map(drop)).await;
+    }
+    let dialled = dialled?;
     keys.scopes.meet(route.hello.to, dialled.1.is_plain.then_some(dialled.1.table.fingerprint));
     Ok(dialled)
+}
+
+/// Whether a peer has refused in a version of the protocol before `version`.
+fn is_refused_before<T>(dialled: &Result<T, DialError>, version: u16) -> bool {
+    matches!(
+        dialled,
+        Err(DialError::Handshake(HandshakeError::Refused { theirs, .. })) if *theirs < version
+    )
 }
 
 /// Connects to a node of an older evc, which accepts only the messages of its own version. Tries
@@ -218,7 +255,16 @@ impl Worker {
             stopping.wait().await;
             sleep(FLUSH_TIME_MAX).await;
         };
+        let standing = self.route.standing.clone();
+        let exclusion = async {
+            match &standing {
+                Some(standing) => standing.exclusion().await,
+                None => std::future::pending().await,
+            }
+        };
         tokio::select! {
+            biased;
+            () = exclusion => {}
             () = self.carry() => {}
             () = deadline => {}
         }
@@ -228,8 +274,8 @@ impl Worker {
     /// Counts the messages that the link has not sent.
     fn abandon(self) {
         self.queue.close();
-        let (_, pending) = frame::whole(self.pending.get(self.begin..).unwrap_or_default());
-        self.watch.left(self.to(), pending + self.queue.messages());
+        let pending = frame::whole(self.pending.get(self.begin..).unwrap_or_default());
+        self.watch.left(self.to(), pending.messages + self.queue.messages());
     }
 
     fn to(&self) -> Loc {
@@ -237,6 +283,11 @@ impl Worker {
     }
 
     async fn carry(&mut self) {
+        if let Some(standing) = &self.route.standing
+            && !standing.is_admitted(&mut self.stopping).await
+        {
+            return;
+        }
         loop {
             if self.pending.is_empty() && !self.is_needed().await {
                 return;
@@ -319,6 +370,9 @@ impl Worker {
                 return End::Cut(io::Error::other(why));
             }
             self.translate(&met.table);
+            if self.route.starts().is_some() && !met.is_challenged {
+                self.remove_gaps();
+            }
             if let Err(error) = self.write(connection).await {
                 return End::Cut(error);
             }
@@ -343,10 +397,23 @@ impl Worker {
         let signer = self.route.speaker.signer.as_deref();
         let Some(dialect) = Dialect::new(&self.table, table, to, signer) else { return };
         let frames = self.pending.get(self.begin..).unwrap_or_default();
-        self.pending = dialect.translate(frames, &mut |loss| self.watch.lost(to, &loss));
+        let has_gaps = self.route.starts().is_some();
+        self.pending = dialect.translate(frames, has_gaps, &mut |loss| self.watch.lost(to, &loss));
         self.begin = 0;
         self.table = Arc::clone(table);
         self.queue.resized(self.pending.len());
+    }
+
+    /// Removes the pending gaps for a peer with an older evc. The next connection starts behind them.
+    fn remove_gaps(&mut self) {
+        let frames = self.pending.get(self.begin..).unwrap_or_default();
+        let lost = frame::whole(frames).lost;
+        if lost > 0 {
+            self.route.hello.first.number += lost;
+            self.pending = frame::without_gaps(frames);
+            self.begin = 0;
+            self.queue.resized(self.pending.len());
+        }
     }
 
     /// Writes everything pending. After an error, messages that were not written completely remain
@@ -363,12 +430,12 @@ impl Worker {
             }
             taken += count;
             let written = self.pending.get(self.begin..self.begin + taken).unwrap_or_default();
-            let (bytes, messages) = frame::whole(written);
+            let Whole { bytes, messages, lost } = frame::whole(written);
             taken -= bytes;
             self.begin += bytes;
             self.queue.written(bytes);
             // The next connection starts after them.
-            self.route.hello.first.number += messages as u64;
+            self.route.hello.first.number += messages as u64 + lost;
             self.watch.counters.sent(messages);
         }
         self.pending.clear();

@@ -39,9 +39,10 @@ use crate::security::Security;
 use crate::signing::values::{Claim, is_few};
 use crate::signing::{SignatureError, Signers};
 use crate::socket::{Acceptor, Peer};
+use crate::starts::StartId;
 use crate::stop::Stopping;
 use crate::unverified::ConnectionState;
-use crate::versions::Versions;
+use crate::versions::{Purpose, Versions};
 
 /// The greatest number of connections to one node, or two for each location of the configuration if
 /// that is more. Each location has an equal share; if a location exceeds its share, its oldest
@@ -280,6 +281,25 @@ impl<S: Schema> Shared<S> {
         }
     }
 
+    /// Challenges a node with a data folder, and returns its start. Records the start, unless the
+    /// node only inquires.
+    async fn challenge(
+        &self,
+        stream: &mut BufReader<Connection>,
+        from: Loc,
+        run: u64,
+        purpose: Purpose,
+    ) -> Result<StartId, HandshakeError> {
+        let guard = &self.policy.restart_guard;
+        let witnessed = guard.witnessed(from, run);
+        let start = handshake::challenge(stream, witnessed).await?;
+        let start = start.ok_or(HandshakeError::StaleFolder(from))?;
+        if purpose != Purpose::Inquiry {
+            guard.adopt(from, run, start, witnessed).await?;
+        }
+        Ok(start)
+    }
+
     /// Receives the frames after a hello, until the peer ends the connection or opens a newer one.
     async fn take_frames(
         &self,
@@ -289,6 +309,14 @@ impl<S: Schema> Shared<S> {
         is_local: bool,
     ) -> Result<(), Rejection> {
         let mut lease = self.connection_order.wait(from, message_id.run).await;
+        let mut start = None;
+        if met.is_challenged {
+            let challenged = self.challenge(&mut stream, from, message_id.run, met.purpose).await;
+            start = Some(challenged.map_err(Rejection::Handshake)?);
+        }
+        if met.purpose == Purpose::Inquiry {
+            return Ok(());
+        }
         let mut duplicates = self.policy.restart_guard.duplicates(from, message_id);
         let reassembly = Reassembly { budget: &self.budget, from, is_local };
         let mut payload = Vec::new();
@@ -310,10 +338,11 @@ impl<S: Schema> Shared<S> {
             let mut size = 0;
             let decoded = loop {
                 let number = message_id;
+                let gap = start.and_then(|_| frame::gap(&payload));
                 // The first number can be arbitrary.
-                message_id.number = message_id.number.wrapping_add(1);
-                if duplicates > 0 {
-                    duplicates -= 1;
+                message_id.number = message_id.number.wrapping_add(gap.unwrap_or(1));
+                if duplicates > 0 || gap.is_some() {
+                    duplicates = duplicates.saturating_sub(gap.unwrap_or(1));
                 } else {
                     match self.decode(from, met, numbers.as_ref(), &payload) {
                         Ok(Some(Decoded { msg, claims: carried, size: more })) => {
@@ -339,11 +368,13 @@ impl<S: Schema> Shared<S> {
             let verified = self.verify(&mut claims, &mut batch, origin.as_ref()).await;
             let refused = |why| Rejection::Handshake(HandshakeError::Incompatible(why));
             self.versions.admit(from, met.introduction).map_err(refused)?;
-            if !self.inbox.deliver(&mut batch, reservation) {
-                // The node has stopped. Closing without the last byte informs the peer.
+            if !self.policy.restart_guard.note(from, start, message_id)
+                || !self.inbox.deliver(&mut batch, reservation)
+            {
+                // The peer has started again, or the node has stopped. Closing without the last
+                // byte informs the peer.
                 return Ok(());
             }
-            self.policy.restart_guard.note(from, message_id);
             verified.and(decoded)?;
         }
         if let Some(origin) = origin {

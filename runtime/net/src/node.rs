@@ -37,6 +37,7 @@ use crate::link::FLUSH_TIME_MAX;
 use crate::observe::{Loss, Watch};
 use crate::recorder::Recorder;
 use crate::signing::{Signer, Signers};
+use crate::standing::Standing;
 use crate::stop::{Stopper, Stopping};
 use crate::timers::{Delayed, Queues};
 use crate::unverified::{ProcessCopier, Unverified};
@@ -73,6 +74,7 @@ pub(crate) struct Node<P: Process, S: Schema<Msg = P::Msg>> {
     pub links: JoinSet<()>,
     pub stopper: Stopper,
     pub stopping: Stopping,
+    pub standing: Arc<Standing>,
     /// The next message that the node receives from itself.
     pub message_id: MessageId,
     /// How many events there have been.
@@ -164,6 +166,27 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
     /// If the node cannot keep its state on disk any more. It then sends no message that follows
     /// from an event that it would forget.
     pub async fn run(mut self, first: Vec<P::Msg>) -> Result<(), StoreError> {
+        if self.standing.is_admitted(&mut self.stopping).await {
+            self.handle_all(first).await;
+        }
+        let has_folder = self.journal.is_some();
+        let kept = match self.standing.is_excluded() {
+            true => self.stay_out().await,
+            false => self.keep().await,
+        };
+        if kept.is_err() {
+            // Links try to reach their peers until the run stops.
+            self.stopper.stop();
+        } else if has_folder {
+            // These messages will still be handled or sent when the node is started again.
+            self.queues = Queues::new();
+        }
+        self.finish().await;
+        kept
+    }
+
+    /// Handles `first`, then arriving messages, until the run stops or the node is excluded.
+    async fn handle_all(&mut self, first: Vec<P::Msg>) {
         let mut fx = Effects::new();
         if let (Some(fault), Some(recorder)) = (self.offer(), &self.watch.recorder) {
             recorder.offer_fault(self.watch.at, &fault);
@@ -183,24 +206,21 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             let backlog = self.handle_in_a_row(input, &mut fx);
             self.send_backlog(backlog).await;
         }
-        let has_folder = self.journal.is_some();
-        let storing = self.stopper.storing();
-        let kept = self.keep().await;
-        drop(storing);
-        if kept.is_err() {
-            // Links try to reach their peers until the run stops.
-            self.stopper.stop();
-        } else if has_folder {
-            // These messages will still be handled or sent when the node is started again.
-            self.queues = Queues::new();
+    }
+
+    /// Drops the messages that an excluded node holds, and waits until the run stops.
+    async fn stay_out(&mut self) -> Result<(), StoreError> {
+        if let Some(journal) = self.journal.take() {
+            drop(journal.close().await?);
         }
-        self.finish().await;
-        kept
+        self.stopping.wait().await;
+        Ok(())
     }
 
     /// Writes the events that the node has handled to its log, and sends the messages held for
     /// them.
     async fn keep(&mut self) -> Result<(), StoreError> {
+        let _storing = self.stopper.storing();
         if self.saved().await && self.journal.as_ref().is_some_and(Journal::is_open) {
             // So that another version of the specification can go on.
             self.save();
@@ -308,7 +328,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    /// The next message or action to handle; `None` when the run stops.
+    /// The next message or action to handle; `None` when the run stops or the node is excluded.
     async fn next(&mut self) -> Option<Input<P::Msg>> {
         self.queues.events_in_a_row += 1;
         let mut is_busy = false;
@@ -327,7 +347,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
         let mut has_yielded = false;
         loop {
-            if self.stopping.is_set() {
+            if self.stopping.is_set() || self.standing.is_excluded() {
                 return None;
             }
             self.release().await;
@@ -372,7 +392,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                 () = kept => if self.journal.as_ref().is_some_and(Journal::has_ended) {
                     return None;
                 },
-                delivery = self.inbox.next(), if !is_full => return delivery.map(Input::from),
+                delivery = self.inbox.next(), if !is_full => {
+                    return delivery.filter(|_| !self.standing.is_excluded()).map(Input::from);
+                }
             }
         }
     }
@@ -714,6 +736,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
 
     fn lost(&self, to: Loc, loss: &Loss, sent: Sent) {
         self.watch.lost(to, loss);
+        if let Some(destination) = self.destinations.get(to) {
+            destination.link.skip();
+        }
         if let Some(recorder) = &self.watch.recorder {
             recorder.lost(self.watch.at, sent, &loss.to_string());
         }

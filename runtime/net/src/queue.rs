@@ -4,7 +4,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use tokio::sync::Notify;
 
-use crate::frame::FrameError;
+use crate::frame::{self, FrameError};
 use crate::signing::SignatureError;
 
 /// How many messages may wait for one destination, besides those being written.
@@ -65,6 +65,8 @@ struct Waiting {
     /// Encoded frames, one after the other.
     frames: Vec<u8>,
     messages: usize,
+    /// The number of lost messages behind the frames, for which a gap will stand.
+    lost: u64,
     /// How many bytes have been taken from here but not written.
     in_writing: usize,
     /// Whether one of the two ends is closed.
@@ -106,6 +108,10 @@ impl Queue {
         if too_long || waiting.messages >= QUEUE_MAX {
             return Err(Loss::QueueFull);
         }
+        if waiting.lost > 0 {
+            let lost = std::mem::take(&mut waiting.lost);
+            frame::append_gap(&mut waiting.frames, lost);
+        }
         waiting.frames.extend_from_slice(frame);
         waiting.messages += 1;
         let first = waiting.messages == 1;
@@ -114,6 +120,11 @@ impl Queue {
             self.news.notify_one();
         }
         Ok(())
+    }
+
+    /// Gives the next number to a message that is lost.
+    pub fn skip(&self) {
+        self.lock().lost += 1;
     }
 
     /// How many messages wait.

@@ -6,9 +6,11 @@ use std::sync::atomic::{AtomicU8, Ordering};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Unready {
+    /// It has a data folder, and still asks its peers whether that is the newest one.
+    Unconfirmed,
     /// Its data folder is new or an old copy, and a peer knows what it has forgotten.
     LostState,
-    /// A peer refuses its connections.
+    /// More peers refuse its connections than accept them.
     Refused,
     /// It has missed so much that its protocol cannot catch up. The application reports this.
     LeftBehind,
@@ -18,13 +20,19 @@ pub enum Unready {
 
 impl Unready {
     /// All reasons.
-    pub const ALL: &[Self] =
-        &[Self::LostState, Self::Refused, Self::LeftBehind, Self::CertificateExpired];
+    pub const ALL: &[Self] = &[
+        Self::Unconfirmed,
+        Self::LostState,
+        Self::Refused,
+        Self::LeftBehind,
+        Self::CertificateExpired,
+    ];
 
     /// Its name in metrics and on the page `/ready`.
     #[must_use]
     pub fn cause(self) -> &'static str {
         match self {
+            Self::Unconfirmed => "unconfirmed",
             Self::LostState => "lost state",
             Self::Refused => "refused",
             Self::LeftBehind => "left behind",

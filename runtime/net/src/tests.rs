@@ -6,6 +6,7 @@
 mod actions;
 #[cfg(feature = "tls")]
 mod certified;
+mod copies;
 #[cfg(feature = "tls")]
 mod cut;
 pub mod data;

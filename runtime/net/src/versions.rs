@@ -10,7 +10,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use evc_runtime::Loc;
 use evc_runtime::upgrade::Table;
-use evc_store::{Disk, Notes};
+use evc_store::{Disk, Note, Notes};
 
 use crate::lineage::{ANY, Agreement, Stage, UNKNOWN};
 
@@ -33,12 +33,14 @@ pub(crate) enum Purpose {
     Withdraw,
     /// It shall refuse them for good, before it receives the messages of this connection.
     Switch,
+    /// It shall only say what it has seen of the node that connects.
+    Inquiry,
 }
 
 impl Purpose {
     /// The purpose with this number.
     pub fn numbered(number: u8) -> Option<Self> {
-        [Self::Messages, Self::Agree, Self::Withdraw, Self::Switch]
+        [Self::Messages, Self::Agree, Self::Withdraw, Self::Switch, Self::Inquiry]
             .get(usize::from(number))
             .copied()
     }
@@ -141,7 +143,7 @@ impl Versions {
         peer: Introduction,
     ) -> Result<(), String> {
         let wanted = match purpose {
-            Purpose::Messages => return Ok(()),
+            Purpose::Messages | Purpose::Inquiry => return Ok(()),
             Purpose::Agree => Stage::Agreed,
             Purpose::Withdraw => Stage::Open,
             Purpose::Switch => Stage::Switched,
@@ -157,7 +159,9 @@ impl Versions {
         let stage = if before.stage == Stage::Switched { Stage::Switched } else { wanted };
         let after = Agreement { stage, ..before };
         let bytes = after.bytes();
-        let write = move || (notes.as_mut().map(|notes| notes.write(&bytes)).transpose(), notes);
+        let write = move || {
+            (notes.as_mut().map(|notes| notes.write(Note::Agreement, &bytes)).transpose(), notes)
+        };
         let (written, _notes) =
             tokio::task::spawn_blocking(write).await.expect("it does not panic");
         written.map_err(|error| error.to_string())?;

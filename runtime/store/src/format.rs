@@ -6,7 +6,7 @@
 //! |---|---|
 //! | `log-N` | the frames from the number N on; the first one describes who writes the log |
 //! | `state-N` | one frame, which replaces all frames before the number N |
-//! | `note` | one frame with the number 0, which the caller replaces as it likes |
+//! | `note`, `starts`, `peers`, `origin`, `refused` | a [note](crate::Note) in the frame 0 |
 //! | `reserve` | pseudo-random bytes, which are given up when the disk is full |
 //! | `lock` | nothing; locked by the program that uses the folder |
 //!
@@ -16,7 +16,7 @@
 //! ```text
 //! offset  bytes  what
 //!      0      7  the characters `evcdata`
-//!      7      1  version of the format, now 3
+//!      7      1  version of the format, now 4
 //!      8      8  run: a random number that the node keeps as long as it has its folder
 //! ```
 //!
@@ -41,9 +41,11 @@
 //! these frames. But if an intact frame says that a damaged frame was already synced, the disk is
 //! damaged.
 //!
-//! Version 2 has the same frames, but no note, and nodes have put less into its frames. In version
-//! 1, frames have neither a character nor `synced`, and are not compressed. Each frame was synced
-//! before the next was written, and the next follows it directly.
+//! Version 3 has only the note `note`. A program that does not renew the others must not use the
+//! folder, so they need a version of their own. Version 2 has the same frames, but no note, and
+//! nodes have put less into its frames. In version 1, frames have neither a character nor `synced`,
+//! and are not compressed. Each frame was synced before the next was written, and the next follows
+//! it directly.
 
 use std::borrow::Cow;
 
@@ -51,7 +53,7 @@ use lz4_flex::block;
 use sha2::{Digest, Sha256};
 
 /// The version of the format that is written. Older ones are read.
-pub const VERSION: u8 = 3;
+pub const VERSION: u8 = 4;
 
 /// The first bytes of a file.
 const MAGIC: [u8; 7] = *b"evcdata";

@@ -20,6 +20,7 @@ pub mod disk;
 pub mod files;
 mod folder;
 pub mod format;
+mod note;
 mod problems;
 mod reading;
 pub mod store;
@@ -29,6 +30,7 @@ mod tests;
 
 pub use disk::Disk;
 pub use files::Files;
+pub use note::Note;
 pub use problems::{Notice, StoreError};
 pub use reading::{Kept, Log, read};
 pub use store::{BatchWriter, Notes, Placed, States, Store, Untouched};

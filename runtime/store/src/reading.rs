@@ -1,7 +1,10 @@
 //! Reads a folder.
 
+use std::collections::BTreeMap;
+
 use crate::files::Files;
 use crate::format::{self, Frame, START_BYTES, Start, Unusable};
+use crate::note::Note;
 use crate::problems::{Notice, StoreError, system};
 
 /// The name of the log from the frame of that number on.
@@ -13,9 +16,6 @@ pub(crate) fn log(number: u64) -> String {
 pub(crate) fn state(number: u64) -> String {
     format!("state-{number:020}")
 }
-
-/// The name of the note.
-pub(crate) const NOTE: &str = "note";
 
 /// The numbers in the names that start with `kind`, in order.
 pub(crate) fn numbers(names: &[String], kind: &str) -> Vec<u64> {
@@ -46,8 +46,8 @@ pub struct Kept {
     pub state: Option<Vec<u8>>,
     /// The logs since then, or since the beginning.
     pub logs: Vec<Log>,
-    /// The last argument of [`Notes::write`](crate::Notes::write).
-    pub note: Option<Vec<u8>>,
+    /// The last content of each [note](crate::Notes::write).
+    pub notes: BTreeMap<Note, Vec<u8>>,
     /// Notices for the user.
     pub notices: Vec<Notice>,
 }
@@ -93,8 +93,9 @@ impl Reading {
         if let Some(number) = newest {
             found.kept.state = Some(found.single(files, &state(number), number)?);
         }
-        if names.iter().any(|name| name == NOTE) {
-            found.kept.note = Some(found.single(files, NOTE, 0)?);
+        for note in Note::ALL.into_iter().filter(|note| names.iter().any(|it| it == note.name())) {
+            let content = found.single(files, note.name(), 0)?;
+            found.kept.notes.insert(note, content);
         }
         if logs.is_empty() && newest.is_none() {
             return Ok(found);

@@ -5,8 +5,9 @@ use std::collections::BTreeSet;
 use crate::files::Files;
 use crate::folder::{Folder, NEW};
 use crate::format::{self, CONTENT_BYTES_MAX};
+use crate::note::Note;
 use crate::problems::{Notice, StoreError, is_full, system};
-use crate::reading::{Kept, NOTE, Reading, log, numbers, state};
+use crate::reading::{Kept, Reading, log, numbers, state};
 
 /// A folder to which batches are appended. The store gives each batch its place, and a
 /// [`BatchWriter`] writes the batch. Several writers can write at the same time.
@@ -120,7 +121,7 @@ impl<F: Files> Store<F> {
         States(self.folder.another())
     }
 
-    /// A writer of the note, which works while this one continues the log.
+    /// A writer of notes, which works while this one continues the log.
     pub fn notes(&self) -> Notes<F> {
         Notes(self.folder.another())
     }
@@ -269,17 +270,17 @@ impl<F: Files> BatchWriter<F> {
     }
 }
 
-/// A writer of the note of a [`Store`]: a few bytes that are independent of logs and states.
+/// A writer of the [notes](Note) of a [`Store`].
 #[derive(Debug)]
 pub struct Notes<F>(Folder<F>);
 
 impl<F: Files> Notes<F> {
-    /// Replaces the note. After a crash, the folder has the old one or the new one.
+    /// Replaces a note. After a crash, the folder has the old one or the new one.
     ///
     /// # Errors
     /// If the system refuses something.
-    pub fn write(&mut self, content: &[u8]) -> Result<(), StoreError> {
-        self.0.place(NOTE, 0, content).map(drop)
+    pub fn write(&mut self, note: Note, content: &[u8]) -> Result<(), StoreError> {
+        self.0.place(note.name(), 0, content).map(drop)
     }
 }
 

@@ -10,6 +10,7 @@ use tokio::time::Instant;
 
 use crate::actions::after;
 use crate::handshake::MessageId;
+use crate::journal::credentials::Credentials;
 use crate::journal::past::{Contacts, Timer};
 use crate::journal::restore::Restorer;
 use crate::journal::{self, DataError, Journal, Reopened};
@@ -33,6 +34,8 @@ pub(crate) struct Start<P: Process> {
     pub forgotten: Forgotten<P::Msg>,
     /// The versions in its folder, and the writer of its agreements.
     pub lineage: Option<(Lineage, Notes<Disk>)>,
+    /// The data by which it and its peers recognise old copies, if it has a data folder.
+    pub credentials: Option<Credentials>,
 }
 
 /// The data that clients in this program have to restore: their last states, and the messages since
@@ -62,6 +65,7 @@ impl<P: Process> Start<P> {
             journal: None,
             forgotten: Forgotten { has_run: false, sent, states, messages },
             lineage: None,
+            credentials: None,
         }
     }
 
@@ -74,7 +78,7 @@ impl<P: Process> Start<P> {
         restorer: Restorer<'_, P, S>,
         first: Vec<P::Msg>,
     ) -> Result<Self, DataError> {
-        let Reopened { journal, past, run, is_new, lineage, notes } =
+        let Reopened { journal, past, run, is_new, lineage, notes, credentials } =
             journal::open(folder, restorer)?;
         let now = Instant::now();
         let timers = past.timers.into_iter().map(|(number, Timer { due, to, msg, sent })| {
@@ -101,6 +105,7 @@ impl<P: Process> Start<P> {
                 messages: past.outputs,
             },
             lineage: Some((lineage, notes)),
+            credentials: Some(credentials),
         })
     }
 }

@@ -28,7 +28,8 @@ fn whole_frames_are_counted() {
     let bytes = [framed(b"one"), framed(b""), framed(b"three")].concat();
     for (length, expected) in [(0, (0, 0)), (6, (0, 0)), (7, (7, 1)), (12, (11, 2)), (20, (20, 3))]
     {
-        assert_eq!(whole(&bytes[..length]), expected, "{length}");
+        let whole = whole(&bytes[..length]);
+        assert_eq!((whole.bytes, whole.messages), expected, "{length}");
     }
 }
 

@@ -124,6 +124,20 @@ impl HandshakeError {
         matches!(self, Self::Cut(_) | Self::TimedOut)
     }
 
+    /// The reason, if the error says that this side has lost its data folder or has an old copy.
+    /// A refusal has only a text, which all released versions word alike.
+    pub(crate) fn lost_state(&self) -> Option<String> {
+        match self {
+            Self::StaleFolder(_) => Some(self.to_string()),
+            Self::Refused { reason, .. }
+                if reason.contains("data folder") && reason.contains("has forgotten") =>
+            {
+                Some(reason.clone())
+            }
+            _ => None,
+        }
+    }
+
     /// Whether to send the reason to the peer.
     pub(super) fn is_refusal(&self) -> bool {
         match self {

@@ -2,11 +2,16 @@
 
 use std::collections::BTreeMap;
 use std::hash::{BuildHasher, Hasher};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use evc_runtime::Loc;
+use evc_runtime::wire::{self, Reader, WireError};
+use evc_store::Note;
+use tokio::sync::SetOnce;
 
 use super::error::HandshakeError;
+use crate::notebook::Notebook;
+use crate::starts::{StartId, Witnessed};
 
 /// The bit that is set in the number of a run if the node keeps its state on disk.
 const LASTING: u64 = 1 << 53;
@@ -37,64 +42,194 @@ impl MessageId {
     }
 }
 
+/// The run and the last start of each peer with a data folder.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Peers(BTreeMap<Loc, (u64, StartId)>);
+
+impl Peers {
+    /// Its bytes in a data folder, in the form of [`evc_runtime::wire`].
+    fn bytes(&self) -> Vec<u8> {
+        let mut out = Vec::new();
+        wire::put_len(self.0.len(), &mut out);
+        for (loc, (run, StartId { index, nonce })) in &self.0 {
+            wire::put_loc(*loc, &mut out);
+            [run, index, nonce].into_iter().for_each(|number| wire::put_u64(*number, &mut out));
+        }
+        out
+    }
+
+    /// Reads it from a data folder.
+    pub fn read(bytes: &[u8]) -> Result<Self, WireError> {
+        let mut input = Reader::trusting(bytes);
+        let mut peers = BTreeMap::new();
+        for _ in 0..input.take_len()? {
+            let loc = input.take_loc()?;
+            let run = input.take_u64()?;
+            peers
+                .insert(loc, (run, StartId { index: input.take_u64()?, nonce: input.take_u64()? }));
+        }
+        input.finish()?;
+        Ok(Self(peers))
+    }
+}
+
+/// A node's knowledge of one peer.
+#[derive(Clone, Copy, Debug)]
+struct Known {
+    next: MessageId,
+    /// Its last start, if it has answered a challenge.
+    start: Option<StartId>,
+}
+
+impl Known {
+    /// The part of the knowledge that concerns a run.
+    fn of_run(known: Option<Self>, run: u64) -> Witnessed {
+        match known.filter(|known| known.next.run == run) {
+            Some(Self { next, start }) => Witnessed { start, next: next.number },
+            None => Witnessed::default(),
+        }
+    }
+}
+
 /// Detects nodes that have forgotten their state. For each location that it has seen, it stores the
-/// run and the number of the next message.
+/// run, the last start and the number of the next message.
 #[derive(Clone, Debug, Default)]
 pub struct RestartGuard {
-    runs: Arc<BTreeMap<Loc, Mutex<Option<MessageId>>>>,
+    known: Arc<BTreeMap<Loc, Mutex<Option<Known>>>>,
     /// Whether nodes without a data folder may restart.
     may_restart: bool,
+    /// The starts in the node's data folder. Changes of a peer's start hold this lock.
+    peers: Arc<tokio::sync::Mutex<Peers>>,
+    notebook: Option<Notebook>,
+    /// The signal that peers have confirmed the node's own folder, if it has one.
+    admission: Option<Arc<SetOnce<()>>>,
 }
 
 impl RestartGuard {
     /// Creates a guard for the locations `locs`.
     pub fn new(locs: impl IntoIterator<Item = Loc>, may_restart: bool) -> Self {
-        let runs = Arc::new(locs.into_iter().map(|loc| (loc, Mutex::default())).collect());
-        Self { runs, may_restart }
+        let known = Arc::new(locs.into_iter().map(|loc| (loc, Mutex::default())).collect());
+        Self { known, may_restart, ..Self::default() }
     }
 
-    /// Notes the next message of a location, unless another run of it has connected since.
-    pub(crate) fn note(&self, loc: Loc, next: MessageId) {
-        let Some(known) = self.runs.get(&loc) else { return };
-        let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
-        if let Some(known) = known.as_mut().filter(|known| known.run == next.run) {
-            known.number = known.number.max(next.number);
+    /// The same guard for a node with a data folder. `met` has the next message of each peer from
+    /// which the node has received one.
+    pub(crate) fn lasting(
+        self,
+        met: &BTreeMap<Loc, MessageId>,
+        peers: Peers,
+        notebook: Notebook,
+        admission: Arc<SetOnce<()>>,
+    ) -> Self {
+        for loc in self.known.keys() {
+            let next = met.get(loc).copied();
+            let known = match peers.0.get(loc) {
+                Some(&(run, start)) => {
+                    let next = next.filter(|next| next.run == run);
+                    Some(Known {
+                        next: next.unwrap_or(MessageId { run, number: 0 }),
+                        start: Some(start),
+                    })
+                }
+                None => next.map(|next| Known { next, start: None }),
+            };
+            *self.of(*loc).expect("it is one of the locations") = known;
         }
+        let peers = Arc::new(peers.into());
+        Self { peers, notebook: Some(notebook), admission: Some(admission), ..self }
+    }
+
+    /// The knowledge of a location, unless the guard ignores the location.
+    fn of(&self, loc: Loc) -> Option<MutexGuard<'_, Option<Known>>> {
+        Some(self.known.get(&loc)?.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// Waits until the node accepts messages. Before that, its knowledge may be that of a wrong
+    /// folder, by which it would refuse healthy peers.
+    pub(super) async fn admission(&self) {
+        if let Some(admission) = &self.admission {
+            admission.wait().await;
+        }
+    }
+
+    /// Notes the next message of a location, unless another run of it has connected since. Returns
+    /// `false` if another start of it has connected since: then the messages must be dropped.
+    pub(crate) fn note(&self, loc: Loc, start: Option<StartId>, next: MessageId) -> bool {
+        let Some(mut known) = self.of(loc) else { return true };
+        let Some(known) = known.as_mut().filter(|known| known.next.run == next.run) else {
+            return true;
+        };
+        let is_current = start.is_none() || start == known.start;
+        if is_current {
+            known.next.number = known.next.number.max(next.number);
+        }
+        is_current
     }
 
     /// How many messages of a location, from `first` on, have already been received.
     pub(crate) fn duplicates(&self, loc: Loc, first: MessageId) -> u64 {
-        let Some(known) = self.runs.get(&loc) else { return 0 };
-        match *known.lock().unwrap_or_else(PoisonError::into_inner) {
-            Some(next) if next.run == first.run => next.number.saturating_sub(first.number),
-            _ => 0,
+        self.witnessed(loc, first.run).next.saturating_sub(first.number)
+    }
+
+    /// Everything that the node has seen of a run of a location.
+    pub(crate) fn witnessed(&self, loc: Loc, run: u64) -> Witnessed {
+        Known::of_run(self.of(loc).and_then(|known| *known), run)
+    }
+
+    /// Checks that a location has the run that it had, if it has to.
+    pub(super) fn check_run(&self, loc: Loc, run: u64) -> Result<(), HandshakeError> {
+        match self.of(loc).and_then(|known| *known).map(|known| known.next.run) {
+            Some(before) if before == run => Ok(()),
+            Some(before) if before & LASTING != 0 => Err(HandshakeError::FolderLost(loc)),
+            Some(_) if !self.may_restart => Err(HandshakeError::Restarted(loc)),
+            Some(_) | None => Ok(()),
         }
     }
 
-    /// Notes the next message of a location that was seen before this program started.
-    pub(crate) fn remember(&self, loc: Loc, next: MessageId) {
-        if let Some(known) = self.runs.get(&loc) {
-            *known.lock().unwrap_or_else(PoisonError::into_inner) = Some(next);
-        }
-    }
-
-    /// Checks whether a location may connect with that message as the next one.
+    /// Checks whether a location that answers no challenge may connect with that message as the
+    /// next one.
     pub(super) fn admit(&self, loc: Loc, next: MessageId) -> Result<(), HandshakeError> {
-        let Some(known) = self.runs.get(&loc) else { return Ok(()) };
-        let mut known = known.lock().unwrap_or_else(PoisonError::into_inner);
+        self.check_run(loc, next.run)?;
+        let Some(mut known) = self.of(loc) else { return Ok(()) };
         match *known {
-            Some(before) if before.run & LASTING != 0 => {
-                if before.run != next.run {
-                    return Err(HandshakeError::FolderLost(loc));
-                }
-                if before.number > next.number {
-                    return Err(HandshakeError::StaleFolder(loc));
-                }
+            Some(before) if before.next.run != next.run => {}
+            Some(before) if next.run & LASTING != 0 && before.next.number > next.number => {
+                return Err(HandshakeError::StaleFolder(loc));
             }
-            Some(before) if before.run == next.run => {}
-            Some(_) if !self.may_restart => return Err(HandshakeError::Restarted(loc)),
-            _ => *known = Some(next),
+            Some(_) => return Ok(()),
+            None => {}
         }
+        *known = Some(Known { next, start: None });
+        Ok(())
+    }
+
+    /// Records the start of a location that has answered the challenge `witnessed`. Once this
+    /// returns, the record survives a crash.
+    pub(crate) async fn adopt(
+        &self,
+        loc: Loc,
+        run: u64,
+        start: StartId,
+        witnessed: Witnessed,
+    ) -> Result<(), HandshakeError> {
+        let mut peers = self.peers.lock().await;
+        self.check_run(loc, run)?;
+        {
+            let Some(mut known) = self.of(loc) else { return Ok(()) };
+            let now = Known::of_run(*known, run);
+            if now != witnessed && now.start != Some(start) {
+                let why = format!("another start of `{loc}` has connected in the meantime");
+                return Err(HandshakeError::Cut(std::io::Error::other(why)));
+            }
+            *known = Some(Known { next: MessageId { run, number: now.next }, start: Some(start) });
+        }
+        let mut after = peers.clone();
+        after.0.insert(loc, (run, start));
+        if let Some(notebook) = self.notebook.as_ref().filter(|_| after != *peers) {
+            let written = notebook.write(Note::Peers, after.bytes()).await;
+            written.map_err(|error| HandshakeError::Cut(std::io::Error::other(error)))?;
+        }
+        *peers = after;
         Ok(())
     }
 }

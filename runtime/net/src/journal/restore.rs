@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use evc_runtime::upgrade::{Codec, Table};
 use evc_runtime::{Effects, Loc, Process, Schema};
-use evc_store::Kept;
+use evc_store::{Kept, Note};
 
 use crate::config::{Config, Parameter};
 use crate::journal::error::DataError;
@@ -272,7 +272,8 @@ impl Folder<'_> {
         let mut predecessors = named.into_iter().chain(remembered);
         let predecessor =
             predecessors.find(|candidate| ![version, ANY].contains(candidate)).unwrap_or(UNKNOWN);
-        let agreement = self.kept.note.as_deref().map(Agreement::read).transpose();
+        let agreement =
+            self.kept.notes.get(&Note::Agreement).map(|note| Agreement::read(note)).transpose();
         let agreement = agreement.map_err(|error| DataError::unreadable(self.name, error))?;
         let agreement = agreement.unwrap_or_default();
         if agreement.version != version && agreement.refused().contains(&version) {

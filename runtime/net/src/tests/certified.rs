@@ -207,6 +207,7 @@ async fn nobody_speaks_for_another_location() {
         local_dialer: None,
         at_once: false,
         stays_connected: false,
+        standing: None,
     };
     let address = super::kit::address(&config, "a");
     let dialled = crate::link::dial(&route(hello("b", "a"), &address), Purpose::Messages).await;

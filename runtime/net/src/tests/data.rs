@@ -40,7 +40,7 @@ impl Drop for Folder {
 }
 
 /// Starts nodes as soon as their last run has released the folder.
-async fn start(config: &Config, folder: &Path, nodes: &[&str]) -> Running {
+pub async fn start(config: &Config, folder: &Path, nodes: &[&str]) -> Running {
     let data = Some(folder.to_owned());
     within(async {
         loop {

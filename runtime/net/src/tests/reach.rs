@@ -139,6 +139,7 @@ async fn cuts_within_messages_repeat_nothing_and_keep_the_order() {
         local_dialer: None,
         at_once: false,
         stays_connected: false,
+        standing: None,
     };
     let (link, work) = Link::new(route, watch, stopper.stopping());
     let work = tokio::spawn(work);
@@ -189,6 +190,7 @@ async fn a_node_of_the_same_program_is_reached_without_a_socket() {
         local_dialer: Some(local_dialer),
         at_once: false,
         stays_connected: false,
+        standing: None,
     };
     let (link, work) = Link::new(route, watch, stopper.stopping());
     let work = tokio::spawn(work);
@@ -224,6 +226,7 @@ async fn a_peer_that_takes_nothing_any_more_is_left() {
         local_dialer: None,
         at_once: false,
         stays_connected: false,
+        standing: None,
     };
     let (link, work) = Link::new(route, watch, stopper.stopping());
     let work = tokio::spawn(work);

@@ -8,7 +8,7 @@ use super::append;
 use super::world::World;
 use crate::files::Files;
 use crate::format::without_space;
-use crate::{Disk, Notice, Store, StoreError, read};
+use crate::{Disk, Note, Notice, Store, StoreError, read};
 
 /// A frame of the first version, for the run 7.
 fn frame(number: u64, content: &[u8]) -> Vec<u8> {
@@ -98,7 +98,7 @@ const LOG: [&str; 5] = [
 ];
 
 #[test]
-fn the_third_version_is_written_with_the_frames_of_the_second() {
+fn the_fourth_version_is_written_with_the_frames_of_the_second() {
     let world = World::new(1);
     let (mut store, _) = Store::open(world.clone(), 7).unwrap();
     store.begin(b"head").unwrap();
@@ -108,7 +108,7 @@ fn the_third_version_is_written_with_the_frames_of_the_second() {
     }
     placed.iter().for_each(|placed| store.written(placed));
     let log = world.read("log-00000000000000000000").unwrap();
-    let expected = LOG.concat().replace("6576636461746102", "6576636461746103");
+    let expected = LOG.concat().replace("6576636461746102", "6576636461746104");
     assert_eq!(without_space(&log), bytes(&expected));
 }
 
@@ -116,11 +116,13 @@ fn the_third_version_is_written_with_the_frames_of_the_second() {
 fn a_note_replaces_the_one_before() {
     let world = World::new(1);
     let (mut store, kept) = Store::open(world.clone(), 7).unwrap();
-    assert_eq!(kept.note, None);
+    assert!(kept.notes.is_empty());
     store.begin(b"head").unwrap();
-    for note in [&b"agreed"[..], b"final"] {
-        store.notes().write(note).unwrap();
-        assert_eq!(read(&world).unwrap().note.as_deref(), Some(note));
+    for content in [&b"agreed"[..], b"final"] {
+        for note in Note::ALL {
+            store.notes().write(note, content).unwrap();
+            assert_eq!(read(&world).unwrap().notes[&note], content);
+        }
     }
     world.edit("note", |bytes| *bytes.last_mut().unwrap() ^= 1);
     assert!(matches!(read(&world), Err(StoreError::Damaged { .. })));

@@ -1,0 +1,77 @@
+//! The inquiry: before a node with a data folder handles anything, it asks its peers whether that
+//! folder contains everything that they have seen of the node.
+//!
+//! An inquiry changes nothing at a peer, so the newest folder still works after an old copy was
+//! tried. A node does not wait for peers that are down, unless its folder is known to be a copy:
+//! then the missing peer may be the only one that can tell.
+
+use std::time::Duration;
+
+use evc_store::Note;
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+use tracing::warn;
+
+use crate::link::{BACK_OFF, Route, dial};
+use crate::listener::report_panic;
+use crate::observe::DialError;
+use crate::standing::{OwnFolder, Standing};
+use crate::stop::Stopping;
+use crate::versions::Purpose;
+
+/// How long a node waits for a peer that neither answers nor refuses the connection.
+const PATIENCE: Duration = Duration::from_secs(3);
+
+/// Asks the peers on these routes, and admits the node unless they exclude it.
+pub(crate) async fn inquire(standing: &Standing, peers: Vec<Route>, mut stopping: Stopping) {
+    let Some(folder) = standing.folder().filter(|_| !standing.is_excluded()) else { return };
+    let mut asking = JoinSet::new();
+    for route in peers {
+        match folder.copied {
+            Some(_) => asking.spawn(insist(route, origin(folder))),
+            None => asking.spawn(async move { drop(timeout(PATIENCE, ask(&route)).await) }),
+        };
+    }
+    let answers = async {
+        while let Some(ended) = asking.join_next().await {
+            report_panic(ended);
+        }
+    };
+    tokio::select! {
+        () = standing.exclusion() => {}
+        () = stopping.wait() => {}
+        () = answers => standing.admit().await,
+    }
+    // The tasks keep the folder locked.
+    asking.shutdown().await;
+}
+
+/// The path of the note that says that a folder is a copy.
+fn origin(folder: &OwnFolder) -> String {
+    folder.path.join(Note::Origin.name()).display().to_string()
+}
+
+/// Asks a peer once. The standing of the route gets the answer.
+async fn ask(route: &Route) -> Result<(), DialError> {
+    dial(route, Purpose::Inquiry).await.map(drop)
+}
+
+/// Asks a peer until it says what it has seen.
+async fn insist(route: Route, origin: String) {
+    let (mut pause, pause_max) = BACK_OFF;
+    while let Err(error) = ask(&route).await {
+        if matches!(&error, DialError::Handshake(error) if error.lost_state().is_some()) {
+            return;
+        }
+        if pause == BACK_OFF.0 {
+            warn!(
+                "{}: its data folder is a copy, so it waits until {} has confirmed it: {error}. If \
+                 that node is gone for good, and this is the newest copy, remove `{origin}` and \
+                 start again",
+                route.hello.from, route.hello.to
+            );
+        }
+        sleep(pause).await;
+        pause = pause_max.min(pause * 2);
+    }
+}

@@ -1,0 +1,66 @@
+//! The notes of a data folder by which a node and its peers recognise old copies.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::time::UNIX_EPOCH;
+
+use evc_runtime::Loc;
+use evc_runtime::wire::WireError;
+use evc_store::{Disk, Kept, Note, Notes, StoreError};
+
+use crate::handshake::{MessageId, Peers};
+use crate::notebook::Notebook;
+use crate::standing::OwnFolder;
+use crate::starts::Starts;
+
+/// The notes of a node that has started.
+pub(crate) struct Credentials {
+    pub folder: OwnFolder,
+    pub peers: Peers,
+}
+
+/// The notes as a starting node finds them. Folders of the formats 1 to 3 have none.
+pub(super) struct Stored {
+    starts: Starts,
+    peers: Peers,
+    origin: Option<Vec<u8>>,
+    refusal: Option<String>,
+}
+
+impl Stored {
+    pub fn read(kept: &Kept) -> Result<Self, WireError> {
+        let note = |note| kept.notes.get(&note).map(Vec::as_slice);
+        Ok(Self {
+            starts: note(Note::Starts).map(Starts::read).transpose()?.unwrap_or_default(),
+            peers: note(Note::Peers).map(Peers::read).transpose()?.unwrap_or_default(),
+            origin: note(Note::Origin).map(<[u8]>::to_vec),
+            refusal: note(Note::Refusal).map(|text| String::from_utf8_lossy(text).into_owned()),
+        })
+    }
+
+    /// Adds the current start to a folder. `sent` counts the messages before it.
+    pub fn renew(
+        self,
+        path: &Path,
+        sent: &BTreeMap<Loc, u64>,
+        mut notes: Notes<Disk>,
+    ) -> Result<Credentials, StoreError> {
+        let Self { mut starts, peers, origin, refusal } = self;
+        starts.begin(MessageId::begin().run, sent.clone());
+        notes.write(Note::Starts, &starts.bytes())?;
+        let copied = match (origin, creation(path)) {
+            (Some(origin), Some(created)) if origin != created => Some(created),
+            (None, Some(created)) => notes.write(Note::Origin, &created).map(|()| None)?,
+            (Some(_), Some(_)) | (_, None) => None,
+        };
+        let notebook = Notebook::new(notes);
+        let folder = OwnFolder { path: path.to_owned(), notebook, starts, copied, refusal };
+        Ok(Credentials { folder, peers })
+    }
+}
+
+/// The time at which a folder was created, in nanoseconds since 1970, if its file system keeps that.
+fn creation(folder: &Path) -> Option<Vec<u8>> {
+    let created = std::fs::metadata(folder).and_then(|metadata| metadata.created()).ok()?;
+    Some(created.duration_since(UNIX_EPOCH).ok()?.as_nanos().to_be_bytes().to_vec())
+}

@@ -1,0 +1,23 @@
+//! The notes of a data folder, written without blocking the nodes.
+
+use std::sync::{Arc, Mutex, PoisonError};
+
+use evc_store::{Disk, Note, Notes, StoreError};
+
+/// A writer of the notes of one folder. Clones share it.
+#[derive(Clone, Debug)]
+pub(crate) struct Notebook(Arc<Mutex<Notes<Disk>>>);
+
+impl Notebook {
+    pub fn new(notes: Notes<Disk>) -> Self {
+        Self(Arc::new(Mutex::new(notes)))
+    }
+
+    /// Replaces a note. Once this returns, the content survives a crash.
+    pub async fn write(&self, note: Note, content: Vec<u8>) -> Result<(), StoreError> {
+        let notes = Arc::clone(&self.0);
+        let write =
+            move || notes.lock().unwrap_or_else(PoisonError::into_inner).write(note, &content);
+        tokio::task::spawn_blocking(write).await.expect("it does not panic")
+    }
+}

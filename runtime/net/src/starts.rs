@@ -1,0 +1,116 @@
+//! The history of a node's starts, by which the node recognises an old copy of its data folder.
+//!
+//! Each start has a random number, which is on disk before any peer hears of it. So two folders
+//! that contain the same start have the same history up to it. A peer remembers the last start
+//! that it has met, and the number of the next message. A folder contains everything that this peer
+//! has seen exactly if it has that start, and had sent so many messages by the end of it.
+//!
+//! `tests/verdicts/old-copies/guard.evml` is a model of this rule.
+
+#[cfg(test)]
+mod tests;
+
+use std::collections::{BTreeMap, VecDeque};
+
+use evc_runtime::Loc;
+use evc_runtime::wire::{self, Reader, WireError};
+
+/// The number of starts that a folder remembers. For an earlier one, only the count of messages
+/// is compared.
+const STARTS_MAX: usize = 1000;
+
+/// The identity of one start of a node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct StartId {
+    /// The number of earlier starts.
+    pub index: u64,
+    /// A random number.
+    pub nonce: u64,
+}
+
+/// A node's knowledge of a peer that has a data folder.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Witnessed {
+    /// The last start that it has met; `None` if it has met none, or only one of an older evc.
+    pub start: Option<StartId>,
+    /// The number of the next message.
+    pub next: u64,
+}
+
+/// The last starts of a node. The last one is the current start.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Starts {
+    /// The number of earlier starts.
+    forgotten: u64,
+    starts: VecDeque<Start>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Start {
+    nonce: u64,
+    /// How many messages the node had sent to each location before it.
+    sent: BTreeMap<Loc, u64>,
+}
+
+impl Starts {
+    /// Adds a start.
+    pub fn begin(&mut self, nonce: u64, sent: BTreeMap<Loc, u64>) {
+        self.starts.push_back(Start { nonce, sent });
+        if self.starts.len() > STARTS_MAX {
+            self.starts.pop_front();
+            self.forgotten += 1;
+        }
+    }
+
+    /// The current start.
+    pub fn current(&self) -> StartId {
+        let start = self.starts.back().expect("a running node has started");
+        StartId { index: self.forgotten + self.starts.len() as u64 - 1, nonce: start.nonce }
+    }
+
+    /// Whether this history contains everything that a peer has seen of the node. `next` is the
+    /// number of the node's next message to that peer.
+    pub fn cover(&self, peer: Loc, witnessed: Witnessed, next: u64) -> bool {
+        let remembered = witnessed.start.filter(|start| start.index >= self.forgotten);
+        let Some(StartId { index, nonce }) = remembered else { return witnessed.next <= next };
+        let place = usize::try_from(index - self.forgotten).unwrap_or(usize::MAX);
+        let mut since = self.starts.iter().skip(place);
+        since.next().is_some_and(|start| start.nonce == nonce)
+            && since
+                .next()
+                .is_none_or(|after| witnessed.next <= after.sent.get(&peer).copied().unwrap_or(0))
+    }
+
+    /// Its bytes in a data folder, in the form of [`evc_runtime::wire`].
+    pub fn bytes(&self) -> Vec<u8> {
+        let mut out = Vec::new();
+        wire::put_u64(self.forgotten, &mut out);
+        wire::put_len(self.starts.len(), &mut out);
+        for Start { nonce, sent } in &self.starts {
+            wire::put_u64(*nonce, &mut out);
+            wire::put_len(sent.len(), &mut out);
+            for (to, count) in sent {
+                wire::put_loc(*to, &mut out);
+                wire::put_u64(*count, &mut out);
+            }
+        }
+        out
+    }
+
+    /// Reads it from a data folder.
+    pub fn read(bytes: &[u8]) -> Result<Self, WireError> {
+        let mut input = Reader::trusting(bytes);
+        let forgotten = input.take_u64()?;
+        let mut starts = VecDeque::new();
+        for _ in 0..input.take_len()? {
+            let nonce = input.take_u64()?;
+            let mut sent = BTreeMap::new();
+            for _ in 0..input.take_len()? {
+                sent.insert(input.take_loc()?, input.take_u64()?);
+            }
+            starts.push_back(Start { nonce, sent });
+        }
+        input.finish()?;
+        Ok(Self { forgotten, starts })
+    }
+}

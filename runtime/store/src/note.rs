@@ -1,0 +1,33 @@
+//! Notes: a few bytes each, which are independent of logs and states.
+
+/// The subject of a note. Each has a file of its own.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Note {
+    /// The versions of its specification that the node refuses.
+    Agreement,
+    /// The starts of the node.
+    Starts,
+    /// The last start of each of its peers.
+    Peers,
+    /// The time at which the folder was created, which a copy does not share.
+    Origin,
+    /// The reason for which the node must not use this folder.
+    Refusal,
+}
+
+impl Note {
+    pub(crate) const ALL: [Self; 5] =
+        [Self::Agreement, Self::Starts, Self::Peers, Self::Origin, Self::Refusal];
+
+    /// The name of its file.
+    #[must_use]
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Agreement => "note",
+            Self::Starts => "starts",
+            Self::Peers => "peers",
+            Self::Origin => "origin",
+            Self::Refusal => "refused",
+        }
+    }
+}
