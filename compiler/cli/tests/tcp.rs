@@ -16,6 +16,9 @@ mod gateway;
 mod gateways;
 #[path = "tcp/liars.rs"]
 mod liars;
+#[cfg(unix)]
+#[path = "tcp/operations_backups.rs"]
+mod operations_backups;
 #[path = "tcp/restarts.rs"]
 mod restarts;
 #[path = "tcp/services.rs"]
