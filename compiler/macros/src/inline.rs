@@ -4,6 +4,8 @@
 //! Every token stands on the line that it has in the Rust file: that is the line which faults and
 //! documentation name.
 
+use std::collections::BTreeSet;
+
 use evc_base::Position;
 use proc_macro2::{Delimiter, Group, Ident, Literal, Punct, Spacing, Span, TokenStream, TokenTree};
 use syn::{Lit, LitStr};
@@ -25,7 +27,9 @@ impl Inline {
     /// All tokens that stand for nothing in evml.
     pub fn read(tokens: TokenStream, position: fn(Span) -> Position) -> syn::Result<Self> {
         let text = Self { text: String::new(), ends: Vec::new() };
-        let mut writer = Writer { inline: text, position, line: 1, is_open: false, errors: None };
+        let processes = BTreeSet::new();
+        let mut writer =
+            Writer { inline: text, position, line: 1, is_open: false, processes, errors: None };
         writer.stream(tokens);
         match writer.errors {
             Some(errors) => Err(errors),
@@ -57,6 +61,8 @@ struct Writer {
     line: u32,
     /// Whether what follows belongs to the same token of evml.
     is_open: bool,
+    /// The names of the processes that have been declared.
+    processes: BTreeSet<String>,
     errors: Option<syn::Error>,
 }
 
@@ -65,7 +71,58 @@ impl Writer {
         let trees: Vec<TokenTree> = tokens.into_iter().collect();
         let mut rest = trees.as_slice();
         while !rest.is_empty() {
-            rest = self.next(rest);
+            let after = self.next(rest);
+            let last = rest.get(rest.len() - after.len() - 1);
+            rest = match (last, after) {
+                (Some(record), [dot, field, ..]) if self.is_access(record, dot, field) => {
+                    self.is_open = true;
+                    self.write(".", dot.span());
+                    self.is_open = true;
+                    after.get(1..).unwrap_or_default()
+                }
+                _ => after,
+            };
+        }
+    }
+
+    /// Whether three tokens are written like `s.term`. With a space around the dot they are a list.
+    /// A record that another macro has inserted may come from another line.
+    fn is_access(&self, record: &TokenTree, dot: &TokenTree, field: &TokenTree) -> bool {
+        let (last, length) = match record {
+            TokenTree::Ident(name) => (name.span(), name.to_string().chars().count()),
+            TokenTree::Group(group) if group.delimiter() == Delimiter::None => (dot.span(), 0),
+            TokenTree::Group(group) => (group.span_close(), 1),
+            TokenTree::Punct(_) | TokenTree::Literal(_) => return false,
+        };
+        let is_spaced = |left: Span, length: usize, right: Span| {
+            let [left, right] = [left, right].map(self.position);
+            left.line == right.line && left.column as usize + length < right.column as usize
+        };
+        is_mark(dot, '.')
+            && matches!(field, TokenTree::Ident(_))
+            && !is_spaced(last, length, dot.span())
+            && !is_spaced(dot.span(), 1, field.span())
+            && (self.position)(dot.span()).line == (self.position)(field.span()).line
+    }
+
+    /// The name with quotes that some tokens begin with, if evml has no spelling of it with `::`,
+    /// and the remaining tokens.
+    fn component<'t>(&self, trees: &'t [TokenTree]) -> Option<(String, &'t [TokenTree])> {
+        let [TokenTree::Ident(owner), first, second, rest @ ..] = trees else { return None };
+        let owner = owner.to_string();
+        match rest {
+            _ if !is_mark(first, ':') || !is_mark(second, ':') => None,
+            [quote, TokenTree::Ident(name), rest @ ..]
+                if is_mark(quote, '\'') && (name == "send" || name == "broadcast") =>
+            {
+                Some((format!("{owner}''{name}"), rest))
+            }
+            [TokenTree::Ident(name), rest @ ..]
+                if self.processes.contains(&owner) && (name == "state" || name == "memory") =>
+            {
+                Some((format!("{owner}'{name}"), rest))
+            }
+            _ => None,
         }
     }
 
@@ -74,6 +131,15 @@ impl Writer {
         if let Some((lines, rest)) = documentation(trees) {
             self.documentation(&lines);
             return rest;
+        }
+        if let (Some((name, rest)), Some(owner)) = (self.component(trees), trees.first()) {
+            self.write(&name, owner.span());
+            return rest;
+        }
+        if let [TokenTree::Ident(word), TokenTree::Ident(name), ..] = trees
+            && word == "process"
+        {
+            self.processes.insert(name.to_string());
         }
         match trees {
             [

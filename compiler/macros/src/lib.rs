@@ -62,6 +62,9 @@ use expand::Call;
 /// |---|---|
 /// | `\x. x + 1` | `fn x => x + 1` |
 /// | `m'base`, `m'send`, … | `m::base`, `m::send`, … |
+/// | `m''send`, `m''broadcast` | `m::'send`, `m::'broadcast` |
+/// | `P'state`, `P'memory` | `P::state`, `P::memory` |
+/// | `n#` | `n #` |
 /// | `bag-map`, `l-before`, … | `bag_map`, `l_before`, … |
 /// | `(* … *)`, `(** … *)` | `// …`, `/// …` |
 /// | `` `a` `` | `tok!("a")` |
