@@ -10,6 +10,8 @@ mod corpus;
 mod drawn;
 #[path = "build/examples.rs"]
 mod examples;
+#[path = "build/manual.rs"]
+mod manual;
 #[path = "build/module.rs"]
 mod module;
 #[path = "build/twins.rs"]
@@ -26,5 +28,6 @@ fn main() {
     write("corpus.rs", corpus::text());
     write("drawn.rs", drawn::text());
     write("examples.rs", examples::text(&out));
+    write("manual.rs", manual::text());
     write("twins.rs", twins::text());
 }

@@ -6,6 +6,8 @@
 mod answers;
 #[path = "twins/compare.rs"]
 mod compare;
+#[path = "twins/manual.rs"]
+mod manual;
 #[path = "twins/source.rs"]
 mod source;
 
@@ -86,7 +88,20 @@ macro_rules! compared {
 }
 
 twins! {
-    absent boot carried choices conditions counter entered factored functions generic given guarded
-    idle keyed lints literals loops machines named names offered opaque quiet quorums shortcuts
-    types undone updates values
+    absent boot carried choices conditions converted counter entered factored functions generic
+    given guarded idle keyed lints literals loops machines named names offered opaque quiet quorums
+    shortcuts types undone updates values
+}
+
+#[test]
+fn generated_rust_applies_the_functions_of_carries() {
+    use evc_runtime::{Loc, Process, Value};
+    use generated::converted::{Params, at};
+
+    let client = Loc::new("c");
+    let node = at(&Fixed::new(Params { client }), client).expect("nothing faults");
+    let node = node.expect("it runs everywhere");
+    let mut carried = [0, 1].map(|number| node.carry(number, &Value::Int(7)).expect("it fits"));
+    carried.sort();
+    assert_eq!(carried, [Value::Int(700), Value::tuple([Value::Int(7), Value::Int(0)])]);
 }

@@ -44,7 +44,7 @@ fn exchanged<P: Process, Q: Process>(first: &(P, Q), ours: P, theirs: Q) -> (P, 
     exchanged
 }
 
-/// Steps both with the same messages at two locations.
+/// Steps both with the same messages at two locations. Returns the number of steps.
 pub fn compare<S, P>(
     system: &System,
     sources: &SourceMap,
@@ -52,7 +52,8 @@ pub fn compare<S, P>(
     seed: u64,
     schema: &S,
     install: &dyn Fn(Loc) -> Result<Option<P>, Fault>,
-) where
+) -> usize
+where
     S: Schema,
     S::Msg: Debug + PartialEq,
     P: Process<Msg = S::Msg>,
@@ -62,6 +63,7 @@ pub fn compare<S, P>(
     let messages = program.schema();
     assert_eq!(schema.fingerprint(), messages.fingerprint());
     let mut rng = Rng::new(seed);
+    let mut steps = 0;
     for name in ["n", "m"] {
         let loc = Loc::new(name);
         let (mut ours, mut theirs) = match (install(loc), program.at(loc)) {
@@ -117,9 +119,11 @@ pub fn compare<S, P>(
             assert_eq!(this, that);
             assert!(this.is_ok() || ours == before, "a fault leaves the state alone");
             back = own.zip(other);
+            steps += 1;
         }
     }
     refuse(schema);
+    steps
 }
 
 /// Both refuse the values of the parameters with the same message.

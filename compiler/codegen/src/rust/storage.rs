@@ -98,7 +98,7 @@ impl MachineContext<'_> {
             let old = context.ty(&function.locals.get(1).expect("it takes the old value").ty);
             let new = context.ty(&function.body.ty);
             let call = quote!(#name(#params self.loc, #borrows upgrade::argument::<#old>(old)));
-            quote!(#number => Ok(<#new>::to_value(&#call #faults)),)
+            quote!(#number => Ok(<#new as Datum>::to_value(&#call #faults)),)
         });
         (!storage.carries.is_empty()).then(|| {
             quote! {
