@@ -12,7 +12,7 @@ use std::sync::Arc;
 use evc_driver::Analysis;
 use evc_interp::{Machine, Messages, Program};
 use evc_ir::System;
-use evc_net::program::{Instance, Specification, node_main_of};
+use evc_net::program::{Instance, Specification, node_main_shared};
 use evc_runtime::{Fault, Loc, Value};
 
 pub use bundle::{Bundle, Texts};
@@ -91,5 +91,5 @@ fn run(bundle: &Bundle) -> Result<ExitCode, String> {
         Ok::<_, String>((new, old.transpose()?))
     };
     let (new, old) = evc_runtime::stack::ample(compile)?;
-    Ok(node_main_of(&new, old.map(Arc::new)))
+    Ok(node_main_shared(&Arc::new(new), old.map(Arc::new)))
 }

@@ -1,16 +1,15 @@
-//! The old version that `--from` names.
+//! The old version that `--from` names, and the code that nodes take over from.
 
 use std::path::Path;
-use std::sync::Arc;
 
-use evc_base::codes;
+use evc_base::{SourceMap, codes};
 use evc_deployment::Deployment;
 use evc_driver::{Analysis, Disk, Loader, config};
 use evc_interp::Program;
 use evc_ir::System;
 use evc_net::{Config, Predecessor};
 
-use crate::deployment;
+use crate::deployment::{self, Session};
 use crate::failure::{Outcome, environment};
 use crate::output::Output;
 
@@ -70,7 +69,7 @@ impl Old {
 
     /// The old version for nodes with the configuration `now`. Their data folders may have
     /// parameters that `now` lacks.
-    pub fn for_nodes(self, now: &Config) -> Outcome<Predecessor> {
+    fn for_nodes(self, now: &Config) -> Outcome<Predecessor> {
         let mut config = now.clone();
         config.constructors = evc_driver::constructors(&self.analysis.hir);
         if now.file != "-"
@@ -78,16 +77,26 @@ impl Old {
         {
             config.parameters = deployment.config.parameters;
         }
-        let old = Arc::new(self);
-        let name = old.file().to_owned();
-        Ok(Predecessor::new(&name, config, move |config, at| {
-            let Self { analysis: Analysis { sources, .. }, system } = &*old;
-            let names: Vec<&str> = system.params.iter().map(|param| param.name.as_str()).collect();
-            let values = config.values(&names).map_err(|error| error.to_string())?;
-            let program =
-                Program::new(system, values, sources).map_err(|error| error.to_string())?;
-            let program = program.stored(system, sources);
-            Ok((program.schema(), program.at(at).map_err(|fault| fault.to_string())?))
-        }))
+        Ok(interpreted(self.system, self.analysis.sources, config))
     }
+}
+
+/// The code that the nodes of a session take over from: an old version, if there is one, and their
+/// own version with the parameters in their data folders.
+pub fn of(session: &Session, old: Option<Old>) -> Outcome<Predecessor> {
+    let old = old.map(|old| old.for_nodes(&session.config)).transpose()?;
+    let sources = session.analysis.sources.clone();
+    Ok(interpreted(session.system.clone(), sources, session.config.clone()).own().and(old))
+}
+
+/// A version that the interpreter runs.
+fn interpreted(system: System, sources: SourceMap, config: Config) -> Predecessor {
+    let name = system.file.to_string();
+    Predecessor::new(&name, config, move |config, at| {
+        let names: Vec<&str> = system.params.iter().map(|param| param.name.as_str()).collect();
+        let values = config.values(&names).map_err(|error| error.to_string())?;
+        let program = Program::new(&system, values, &sources).map_err(|error| error.to_string())?;
+        let program = program.stored(&system, &sources);
+        Ok((program.schema(), program.at(at).map_err(|fault| fault.to_string())?))
+    })
 }

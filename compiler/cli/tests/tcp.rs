@@ -19,6 +19,9 @@ mod liars;
 #[cfg(unix)]
 #[path = "tcp/operations_backups.rs"]
 mod operations_backups;
+#[cfg(unix)]
+#[path = "tcp/operations_parameters.rs"]
+mod operations_parameters;
 #[path = "tcp/restarts.rs"]
 mod restarts;
 #[path = "tcp/services.rs"]

@@ -9,12 +9,18 @@ mod checks;
 mod cluster;
 #[path = "kit/command.rs"]
 mod command;
+#[path = "upgrades/lineage.rs"]
+mod lineage;
 #[path = "upgrades/messages.rs"]
 mod messages;
+#[path = "upgrades/notes.rs"]
+mod notes;
 #[path = "upgrades/pairs.rs"]
 mod pairs;
 #[path = "upgrades/released.rs"]
 mod released;
+#[path = "upgrades/rust_types.rs"]
+mod rust_types;
 #[path = "upgrades/signatures.rs"]
 mod signatures;
 #[path = "upgrades/site.rs"]

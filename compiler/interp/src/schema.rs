@@ -2,12 +2,13 @@
 
 use evc_ir::{Direction, System, Ty};
 use evc_runtime::dynamic::Message;
-use evc_runtime::schema::{fingerprint, mentions_signed};
+use evc_runtime::rust_type::TypeNames;
+use evc_runtime::schema::{bodies, fingerprint, mentions_signed, typed};
 use evc_runtime::upgrade::Table;
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Header, Schema, SchemaError, Value};
 
-use crate::typed::Types;
+use crate::typed::{Types, remaining_bytes};
 
 /// A declared message.
 #[derive(Clone, Debug)]
@@ -45,6 +46,9 @@ pub struct Messages {
     authenticates: bool,
     /// Whether messages may contain signed values.
     has_signed_values: bool,
+    /// The labels and the names of the other program's Rust types, if it has any.
+    labels: Option<String>,
+    type_names: TypeNames,
 }
 
 impl Messages {
@@ -62,7 +66,31 @@ impl Messages {
         let has_signed_values = declared.iter().any(|message| mentions_signed(&message.text));
         let boot = Header::boot();
         let authenticates = system.authenticates();
-        Self { declared, types, boot, authenticates, has_signed_values }
+        let type_names = TypeNames::default();
+        Self { declared, types, boot, authenticates, has_signed_values, labels: None, type_names }
+    }
+
+    /// The same messages, for a client of programs that have Rust types for the type parameters of
+    /// the system. A message with a value of such a type cannot be made. It is decoded only to be
+    /// shown, and has to fill the input.
+    #[must_use]
+    pub fn with_rust_types(self, system: &System, labels: &str, type_names: TypeNames) -> Self {
+        let types = self.types.in_rust(system);
+        Self { types, labels: Some(labels.to_owned()), type_names, ..self }
+    }
+
+    /// Decodes a body that may contain values of Rust types. The end of such a value is known only
+    /// if it is the last part; otherwise the whole body is shown as bytes.
+    fn decode_with_bytes(&self, ty: &Ty, input: &mut Reader<'_>) -> Result<Value, WireError> {
+        let mut attempt = input.clone();
+        match self.types.decode(ty, &mut attempt) {
+            // A signature cannot be verified without the value.
+            Ok(body) if !attempt.has_signed() || self.types.has(&body, ty) => {
+                *input = attempt;
+                Ok(body)
+            }
+            _ => remaining_bytes(input),
+        }
     }
 
     fn declared(&self, msg: &Message) -> Option<&Declared> {
@@ -105,7 +133,12 @@ impl Schema for Messages {
     }
 
     fn bodies(&self) -> Vec<String> {
-        self.declared.iter().map(|message| message.text.clone()).collect()
+        let texts: Vec<&str> = self.declared.iter().map(|message| message.text.as_str()).collect();
+        bodies(&texts, self.labels.as_deref())
+    }
+
+    fn type_names(&self) -> TypeNames {
+        self.type_names.clone()
     }
 
     fn inputs(&self) -> Option<Vec<&Header>> {
@@ -171,7 +204,10 @@ impl Schema for Messages {
         let index = input.take_variant()?;
         let declared = self.declared.get(index as usize);
         let declared = declared.ok_or(WireError::UnknownMessage(index))?;
-        let body = self.types.decode(&declared.ty, input)?;
+        let body = match self.labels.is_some() && self.types.holds_rust_types(&declared.ty) {
+            true => self.decode_with_bytes(&declared.ty, input)?,
+            false => self.types.decode(&declared.ty, input)?,
+        };
         if declared.carries && !self.carries_well(&body) {
             return Err(WireError::CarriedMessage);
         }
@@ -179,6 +215,7 @@ impl Schema for Messages {
     }
 
     fn fingerprint(&self) -> u128 {
-        fingerprint(self.declared.iter().map(|message| (&message.header, message.text.as_str())))
+        let messages = self.declared.iter().map(|message| (&message.header, message.text.as_str()));
+        typed(fingerprint(messages), self.labels.as_deref())
     }
 }

@@ -1,6 +1,6 @@
 //! Checks and encodes values according to types. The encoding depends only on the type.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::iter::repeat_n;
 use std::sync::Arc;
 
@@ -17,6 +17,16 @@ pub(crate) struct Types {
     data: Arc<BTreeMap<SmolStr, Vec<(SmolStr, Ty)>>>,
     /// The fields of the records that can be decoded, so that their values share the names.
     fields: Arc<BTreeMap<Vec<SmolStr>, Fields>>,
+    /// The type parameters for which the other program has Rust types. No value here has such a
+    /// type, and a decoder takes all remaining bytes for one.
+    in_rust: Arc<BTreeSet<SmolStr>>,
+}
+
+/// All remaining bytes as a value, to be shown: a string with a character for each.
+pub(crate) fn remaining_bytes(input: &mut Reader<'_>) -> Result<Value, WireError> {
+    let bytes = input.take_bytes(input.remaining())?;
+    let text: String = bytes.iter().copied().map(char::from).collect();
+    Ok(Value::Data(Tok::new("bytes"), Value::Str(text.into()).into()))
 }
 
 impl Types {
@@ -25,7 +35,7 @@ impl Types {
             TypeKind::Data(constructors) => Some((def.name.clone(), constructors.clone())),
             TypeKind::Parameter | TypeKind::Abstract(_) => None,
         });
-        let types = Self { data: Arc::new(data.collect()), fields: Arc::default() };
+        let types = Self { data: Arc::new(data.collect()), ..Self::default() };
         let messages = system.messages.iter().map(|message| &message.ty);
         let vars = system.machines.iter().flat_map(|machine| &machine.vars).map(|var| &var.ty);
         let mut fields = BTreeMap::new();
@@ -35,6 +45,21 @@ impl Types {
             });
         }
         Self { fields: Arc::new(fields), ..types }
+    }
+
+    /// The same types, for a program that has Rust types for the type parameters of the system.
+    pub fn in_rust(self, system: &System) -> Self {
+        let parameters = system.types.iter().filter(|def| def.kind == TypeKind::Parameter);
+        Self { in_rust: Arc::new(parameters.map(|def| def.name.clone()).collect()), ..self }
+    }
+
+    /// Whether values of a type may contain those of Rust types.
+    pub fn holds_rust_types(&self, ty: &Ty) -> bool {
+        let mut holds = false;
+        self.each_part(ty, &mut |ty| {
+            holds |= matches!(ty, Ty::Named(name) if self.in_rust.contains(name));
+        });
+        holds
     }
 
     /// The fields of a record type.
@@ -173,7 +198,7 @@ impl Types {
                     found.is_some_and(|(_, ty)| self.has(inner, ty))
                 }
                 (Some(_), _) => false,
-                (None, _) => true,
+                (None, _) => !self.in_rust.contains(name),
             },
             _ => false,
         }
@@ -282,6 +307,10 @@ impl Types {
                 let inner = input.nested(|input| self.decode(ty, input))?;
                 Value::Data(Tok::new(name), inner.into())
             }
+            Ty::Named(name) if self.in_rust.contains(name) => match input.remaining() {
+                0 => return Err(WireError::Truncated),
+                _ => remaining_bytes(input)?,
+            },
             Ty::Named(_) => Value::decode(input)?,
             Ty::Msg => match Value::decode(input)? {
                 // Messages from outside are not authentic, whatever they claim.

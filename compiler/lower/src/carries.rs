@@ -108,13 +108,13 @@ fn fit(
     let name = &carry.part.short;
     let words = |name: &str| name.replace(['(', ')', ' '], "");
     let keeps_name = words(name) == words(&carry.from);
-    let again = || {
-        error(span, format!("`{name}` keeps its name and its type, so it keeps its value"))
-            .here("a node could not tell whether it has been carried already")
-            .help("give the class a new name, or write the old type, as in `\\(old : Int). …`")
+    let again = |title: String| {
+        error(span, title).here("a node could not tell whether it has been carried already")
     };
     let Some(id) = carry.function else {
-        return if keeps_name { Err(again().into()) } else { Ok(()) };
+        let title = format!("`{name}` keeps its name and its type, so it keeps its value");
+        let help = "remove the `carry`, or convert another old type with `by`";
+        return if keeps_name { Err(again(title).help(help).into()) } else { Ok(()) };
     };
     let function = system.functions.get_mut(id.index()).expect("an id comes from its own table");
     let body = &mut function.body;
@@ -130,5 +130,14 @@ fn fit(
             .help("leave out `by`")
             .into());
     }
-    if keeps_name && old == ty.as_ref() { Err(again().into()) } else { Ok(()) }
+    if !keeps_name || old != ty.as_ref() {
+        return Ok(());
+    }
+    let title = format!("the `carry` of `{name}` takes the type that `{name}` has now");
+    let help = format!(
+        "if the old version also has `{}`, give the class a new name; if it has another type `T`, \
+         write `\\(old : T). …`",
+        body.ty
+    );
+    Err(again(title).help(help).into())
 }

@@ -3,12 +3,14 @@
 //! A [`Datum`] converts to two other forms: the [`Value`] that traces and charts show, and the
 //! bytes on the wire (see [`wire`]). Tuples are flat in both, as in [`Value`].
 
+use std::any::type_name;
 use std::fmt::Debug;
 use std::hash::Hash;
 use std::sync::Arc;
 
 use crate::header::Tok;
 use crate::loc::Loc;
+use crate::rust_type::RustType;
 use crate::value::Value;
 use crate::wire::{self, Reader, WireError};
 
@@ -28,6 +30,24 @@ pub use real::Real;
 
 /// A Rust type that stands for an evml type.
 pub trait Datum: Clone + Eq + Ord + Hash + Debug + Send + Sync + 'static {
+    /// The name by which data folders and peers recognise the type after it has moved to another
+    /// module. Without a name, they know only its path.
+    ///
+    /// They learn the name when a program with it runs. A type that has moved before that takes its
+    /// old path as its name.
+    const TYPE_NAME: Option<&'static str> = None;
+
+    /// The version of the wire form. Increase it when the bytes change, or their meaning: nodes
+    /// refuse folders and peers with another version.
+    const TYPE_VERSION: u32 = 1;
+
+    /// The types with a name or a version in this one. A container lists those of its elements.
+    fn rust_types() -> Vec<RustType> {
+        let path = type_name::<Self>();
+        let own = RustType { path, name: Self::TYPE_NAME, version: Self::TYPE_VERSION };
+        if own.name.is_some() || own.version != 1 { vec![own] } else { Vec::new() }
+    }
+
     /// Converts it to a value.
     fn to_value(&self) -> Value;
 
@@ -189,6 +209,10 @@ impl Datum for String {
 
 /// A box makes recursive data finite in size; it changes neither the value nor the bytes.
 impl<T: Datum> Datum for Box<T> {
+    fn rust_types() -> Vec<RustType> {
+        T::rust_types()
+    }
+
     fn to_value(&self) -> Value {
         (**self).to_value()
     }
@@ -212,6 +236,10 @@ impl<T: Datum> Datum for Box<T> {
 
 /// A list of evml.
 impl<T: Datum> Datum for Vec<T> {
+    fn rust_types() -> Vec<RustType> {
+        T::rust_types()
+    }
+
     fn to_value(&self) -> Value {
         Value::list(self.iter().map(T::to_value))
     }
@@ -235,6 +263,10 @@ impl<T: Datum> Datum for Vec<T> {
 }
 
 impl<T: Datum> Datum for Bag<T> {
+    fn rust_types() -> Vec<RustType> {
+        T::rust_types()
+    }
+
     fn to_value(&self) -> Value {
         Value::bag(self.iter().map(T::to_value))
     }
@@ -258,6 +290,10 @@ impl<T: Datum> Datum for Bag<T> {
 }
 
 impl<A: Datum, B: Datum> Datum for Sum<A, B> {
+    fn rust_types() -> Vec<RustType> {
+        [A::rust_types(), B::rust_types()].concat()
+    }
+
     fn to_value(&self) -> Value {
         match self {
             Self::Inl(left) => Value::Inl(Arc::new(left.to_value())),
@@ -322,6 +358,10 @@ fn decode_all<T: Datum>(input: &mut Reader<'_>) -> Result<Vec<T>, WireError> {
 macro_rules! tuples {
     ($($Part:ident $part:ident),+) => {
         impl<$($Part: Datum),+> Datum for ($($Part,)+) {
+            fn rust_types() -> Vec<RustType> {
+                [$($Part::rust_types()),+].concat()
+            }
+
             fn to_value(&self) -> Value {
                 let ($($part,)+) = self;
                 Value::tuple([$($part.to_value()),+])

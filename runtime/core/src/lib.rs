@@ -8,8 +8,9 @@
 //! [`process`], [`effects`] and [`fault`] define processes; [`mod@schema`], [`datum`], [`wire`],
 //! [`text`] and [`json`] convert messages; [`trace`] records a run, [`ordering`] provides its
 //! causal order, and [`sim`] simulates one; [`encoding`] decodes users' files, [`saved`] stores
-//! states, and [`upgrade`] passes stored states to other versions. Generated code also uses
-//! [`group`], [`depth`], [`list`], [`map`] and [`num`]; deep recursion uses [`stack`].
+//! states, [`upgrade`] passes stored states to other versions, and [`rust_type`] identifies the
+//! user's types in them. Generated code also uses [`group`], [`depth`], [`list`], [`map`] and
+//! [`num`]; deep recursion uses [`stack`].
 //!
 //! The crate needs no dependencies, so that generated code is self-contained. Nodes and the
 //! compiler enable the feature `sha2`, which adds one dependency for faster hashes.
@@ -43,6 +44,7 @@ pub mod parameter;
 pub mod process;
 pub mod record;
 pub mod rng;
+pub mod rust_type;
 pub mod saved;
 pub mod schema;
 mod sha256;

@@ -1,9 +1,18 @@
 //! States in the form in which nodes store them on disk.
 
 use crate::datum::Datum;
+use crate::rust_type::labelled;
 use crate::schema::other_types;
 use crate::upgrade::{Codec, Description};
 use crate::wire::{Reader, WireError};
+
+/// The beginning of the line of a shape that has the Rust types.
+const TYPES: &str = "types ";
+
+/// The Rust types in the shape of a state, if it has any.
+pub fn rust_types(shape: &[String]) -> Option<&str> {
+    shape.last()?.strip_prefix(TYPES).filter(|types| types.starts_with('('))
+}
 
 /// The description of the stored states of a process.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -37,7 +46,7 @@ impl Storage {
         let mut storage = Self::new(behaviour, parts);
         // Other types than `Value` have their own bytes.
         if let (Ok(shape), Some(types)) = (&mut storage.shape, other_types::<Types>()) {
-            shape.push(format!("types {types}"));
+            shape.push(format!("{TYPES}{types}"));
         }
         storage
     }
@@ -49,7 +58,12 @@ impl Storage {
 
     /// Adds the lines of a description, and the codecs of the module's type parameters.
     #[must_use]
-    pub fn described(self, lines: &[&str], codecs: &[Codec]) -> Self {
+    pub fn described(mut self, lines: &[&str], codecs: &[Codec]) -> Self {
+        let named: Vec<_> = codecs.iter().flat_map(Codec::rust_types).collect();
+        let last = self.shape.iter_mut().flatten().last();
+        if let Some(line) = last.filter(|line| line.starts_with(TYPES)) {
+            *line = labelled(line, &named);
+        }
         Self { description: Some(Description::new(lines, codecs)), ..self }
     }
 }

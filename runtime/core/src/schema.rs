@@ -10,6 +10,7 @@ use crate::datum::canonical::{Visit, each_signed};
 use crate::fault::Fault;
 use crate::fnv::Fnv;
 use crate::header::{Header, Tok};
+use crate::rust_type::{RustType, TypeNames, labelled};
 use crate::value::{Msg, Value};
 use crate::wire::{Reader, WireError};
 
@@ -18,6 +19,9 @@ mod table;
 mod tests;
 
 pub use table::{Parts, body, ill_typed};
+
+/// The text between the type of a body and the labels of Rust types.
+const BEFORE_LABELS: &str = "; types ";
 
 /// The messages of one specification with given parameters.
 pub trait Schema: std::marker::Send + Sync + 'static {
@@ -37,6 +41,11 @@ pub trait Schema: std::marker::Send + Sync + 'static {
     /// text, followed by the data types in it. Other versions compare messages by these.
     fn bodies(&self) -> Vec<String> {
         Vec::new()
+    }
+
+    /// The names of the Rust types in the bodies.
+    fn type_names(&self) -> TypeNames {
+        TypeNames::default()
     }
 
     /// The headers of the messages that clients may send, if the schema provides them.
@@ -146,23 +155,34 @@ pub fn mentions_signed(ty: &str) -> bool {
     ty.contains(" Signed")
 }
 
-/// The digest of a message table with the type parameters `Types`, a tuple. Only [`Value`], for
+/// The [labels](crate::rust_type) of the type parameters `Types`, a tuple, if any is not [`Value`].
+/// `named` are the types with a name or a version in them.
+pub fn labels<Types: 'static>(named: &[RustType]) -> Option<String> {
+    other_types::<Types>().map(|paths| labelled(paths, named))
+}
+
+/// The digest of a message table whose type parameters have these [`labels`]. Only [`Value`], for
 /// types from a configuration, contains type information on the wire; other types have their own
 /// bytes.
-pub fn typed<Types: 'static>(table: u128) -> u128 {
-    match other_types::<Types>() {
-        None => table,
-        Some(name) => table ^ fingerprint([(&Header::new([name]), "")]),
-    }
+pub fn typed(table: u128, labels: Option<&str>) -> u128 {
+    labels.map_or(table, |labels| table ^ fingerprint([(&Header::new([labels]), "")]))
 }
 
-/// The [bodies](Schema::bodies) of a message table with the type parameters `Types`, a tuple.
-pub fn bodies<Types: 'static>(types: &[&str]) -> Vec<String> {
-    let others = other_types::<Types>().map(|names| format!("; types {names}")).unwrap_or_default();
-    types.iter().map(|ty| format!("{ty}{others}")).collect()
+/// The [bodies](Schema::bodies) of a message table whose type parameters have these [`labels`].
+pub fn bodies(types: &[&str], labels: Option<&str>) -> Vec<String> {
+    let labels = labels.map(|labels| format!("{BEFORE_LABELS}{labels}")).unwrap_or_default();
+    types.iter().map(|ty| format!("{ty}{labels}")).collect()
 }
 
-/// The names of those type parameters, if any is not [`Value`].
+/// Splits one of the [`bodies`] into its evml text and its labels.
+pub(crate) fn split_labels(body: &str) -> (&str, Option<&str>) {
+    // A data type may be called `types`, too.
+    let start = body.find(&format!("{BEFORE_LABELS}("));
+    let (text, labels) = body.split_at(start.unwrap_or(body.len()));
+    (text, labels.strip_prefix(BEFORE_LABELS))
+}
+
+/// The paths of the type parameters `Types`, a tuple, if any is not [`Value`].
 pub(crate) fn other_types<Types: 'static>() -> Option<&'static str> {
     let name = std::any::type_name::<Types>();
     let value = std::any::type_name::<Value>();

@@ -273,34 +273,8 @@ impl<S: Schema> Client<S> {
     }
 
     async fn connect(&self, errand: Errand<'_>) -> Result<(Connection, Met), ClientError> {
-        let Errand { to, versions, purpose, patience } = errand;
-        let place = self.config.named(to.name())?;
-        let started = Instant::now();
-        let fingerprint = self.schema.fingerprint();
-        let version = handshake::version(self.schema.has_signed_values());
         let keys = Arc::clone(&self.signers.keys);
-        let route = Route {
-            hello: Hello { version, fingerprint, from: self.at, to, first: MessageId::begin() },
-            speaker: Speaker { versions: Arc::clone(versions), keys, signer: None },
-            address: Address::fixed(&place.address),
-            security: self.security.clone(),
-            local_dialer: None,
-            at_once: false,
-            stays_connected: false,
-            standing: None,
-        };
-        let (mut pause, pause_max) = BACK_OFF;
-        loop {
-            let source = match dial(&route, purpose).await {
-                Ok(connection) => return Ok(connection),
-                Err(error) => error,
-            };
-            if !may_pass(&source) || started.elapsed() + pause > patience {
-                return Err(ClientError::Unreached { to, address: place.address.clone(), source });
-            }
-            sleep(pause).await;
-            pause = pause_max.min(pause * 2);
-        }
+        connect(&self.config, self.at, &self.security, keys, &*self.schema, errand).await
     }
 
     /// The next message for the client, with its sender, header and body; `None` if none arrives
@@ -312,6 +286,64 @@ impl<S: Schema> Client<S> {
         let body = self.schema.body(&msg);
         // A listener always knows the sender.
         from.map(|(from, _)| (from, header, body))
+    }
+}
+
+/// Asks the node `to` for its messages, as the external location `at`, and tries to reach it for
+/// `patience`. A node of an older evc only confirms those of `schema`.
+///
+/// # Errors
+/// If `to` is not in the configuration, is not reached in time, or refuses the client.
+pub async fn messages_of(
+    config: &Config,
+    at: Loc,
+    to: Loc,
+    schema: &impl Schema,
+    patience: Duration,
+) -> Result<Arc<Table>, ClientError> {
+    let keys = PublicKeys::of(config, schema.fingerprint())?;
+    let security = Security::of(config, at)?;
+    let versions = Arc::new(Versions::of_probe(Table::of(schema)));
+    let errand = Errand { to, versions: &versions, purpose: Purpose::Messages, patience };
+    let (stream, met) = connect(config, at, &security, keys, schema, errand).await?;
+    hand_over(errand, stream, &[]).await.map(|()| met.table)
+}
+
+/// Connects from the location `at` to a node, and tries again while the node is absent.
+async fn connect(
+    config: &Config,
+    at: Loc,
+    security: &Security,
+    keys: Arc<PublicKeys>,
+    schema: &impl Schema,
+    errand: Errand<'_>,
+) -> Result<(Connection, Met), ClientError> {
+    let Errand { to, versions, purpose, patience } = errand;
+    let place = config.named(to.name())?;
+    let started = Instant::now();
+    let fingerprint = schema.fingerprint();
+    let version = handshake::version(schema.has_signed_values());
+    let route = Route {
+        hello: Hello { version, fingerprint, from: at, to, first: MessageId::begin() },
+        speaker: Speaker { versions: Arc::clone(versions), keys, signer: None },
+        address: Address::fixed(&place.address),
+        security: security.clone(),
+        local_dialer: None,
+        at_once: false,
+        stays_connected: false,
+        standing: None,
+    };
+    let (mut pause, pause_max) = BACK_OFF;
+    loop {
+        let source = match dial(&route, purpose).await {
+            Ok(connection) => return Ok(connection),
+            Err(error) => error,
+        };
+        if !may_pass(&source) || started.elapsed() + pause > patience {
+            return Err(ClientError::Unreached { to, address: place.address.clone(), source });
+        }
+        sleep(pause).await;
+        pause = pause_max.min(pause * 2);
     }
 }
 

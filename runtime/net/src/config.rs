@@ -301,7 +301,7 @@ fn lines(file: &str, findings: &[Finding]) -> String {
 }
 
 /// The names and numbers in a value.
-fn words(text: &str) -> impl Iterator<Item = &str> {
+pub(crate) fn words(text: &str) -> impl Iterator<Item = &str> {
     text.split(|c: char| !(c.is_alphanumeric() || matches!(c, '_' | '-' | '\'')))
 }
 

@@ -240,7 +240,7 @@ pub(crate) async fn introduce(
         let mut answer = read_answer(stream, hello).await?;
         if answer == COMPARE {
             table = Arc::new(read_table(stream).await?);
-            send(stream, &table_bytes(&versions.table)).await?;
+            send(stream, &table_bytes(versions.answer_to(&table))).await?;
             answer = read_answer(stream, hello).await?;
         }
         if answer != ACCEPTED {
@@ -310,7 +310,7 @@ pub async fn accept(
     policy: &AcceptPolicy,
     proof: &Proof,
 ) -> Result<Hello, HandshakeError> {
-    let table = Table { fingerprint: policy.fingerprint, messages: Vec::new() };
+    let table = Table::unlisted(policy.fingerprint);
     let (hello, _) = greet(stream, policy, &Versions::of_client(table, None), proof).await?;
     Ok(hello)
 }

@@ -96,6 +96,8 @@ pub(crate) struct Journal<M> {
     age: u64,
     /// Whether states can be stored.
     is_stored: bool,
+    /// Whether the messages in the notes have lengths.
+    has_lengths: bool,
     /// The notes since the last state, and their length.
     since: u64,
     bytes: usize,
@@ -140,6 +142,7 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     let stored = stored.map_err(|error| DataError::unreadable(&shown, error))?;
     let mut store = untouched.open(MessageId::restart_guard().run)?;
     kept.notices.iter().for_each(|notice| warn!("{at}: {notice}"));
+    let has_lengths = head.rust_types().is_some();
     let head = head.bytes();
     let log = store.begin(&head)?;
     if let Some(takeover) = &takeover {
@@ -183,6 +186,7 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
         age_before: past.age,
         age: past.age,
         is_stored: storage.shape.is_ok(),
+        has_lengths,
         since: if takeover.is_some() { 0 } else { past.events - comprised },
         bytes: batches.map(Vec::len).sum(),
     };
@@ -205,7 +209,7 @@ impl<M> Journal<M> {
     /// Notes an event, before the process handles it.
     pub fn note<S: Schema<Msg = M>>(&mut self, schema: &S, entry: &Entry<&M>) {
         let age = self.age();
-        entry::put(schema, age - self.age, entry, &mut self.notes);
+        entry::put(schema, self.has_lengths, age - self.age, entry, &mut self.notes);
         self.age = age;
         self.entries += 1;
         self.since += 1;

@@ -1,5 +1,7 @@
 //! The versions that a node has run, and those that it refuses.
 
+use std::collections::BTreeSet;
+
 use evc_runtime::Storage;
 use evc_runtime::wire::{self, Reader, WireError};
 
@@ -20,6 +22,8 @@ pub(crate) fn version(storage: &Storage) -> u128 {
 pub(crate) struct Lineage {
     /// The version before this one, or [`UNKNOWN`].
     pub predecessor: u128,
+    /// The other versions that the node has run before.
+    pub former: Vec<u128>,
     pub agreement: Agreement,
     /// The fingerprints for which an older evc may have signed values.
     pub signed_for: Vec<u128>,
@@ -52,6 +56,8 @@ pub(crate) struct Agreement {
     /// The version that has agreed, and the one before it.
     pub version: u128,
     pub predecessor: u128,
+    /// The other versions that the node had run by then.
+    pub former: Vec<u128>,
     pub stage: Stage,
     /// The versions that the node refuses because of earlier agreements.
     pub retired: Vec<u128>,
@@ -60,20 +66,22 @@ pub(crate) struct Agreement {
 impl Agreement {
     /// The versions that the node refuses.
     pub fn refused(&self) -> Vec<u128> {
-        let now = [self.predecessor, UNKNOWN].into_iter().filter(|_| self.stage > Stage::Open);
+        let now = [self.predecessor, UNKNOWN].into_iter().chain(self.former.iter().copied());
+        let now = now.filter(|_| self.stage > Stage::Open);
         let mut refused: Vec<u128> = self.retired.iter().copied().chain(now).collect();
         refused.sort_unstable();
         refused.dedup();
         refused
     }
 
-    /// The agreement of a node that starts with a version. The agreement of an earlier version can
-    /// no longer be withdrawn.
-    pub fn inherited(self, version: u128, predecessor: u128) -> Self {
-        match self.version == version && self.stage > Stage::Open {
-            true => self,
-            false => Self { version, predecessor, stage: Stage::Open, retired: self.refused() },
+    /// The agreement of a node that starts with a version, after it has run `earlier` ones. The
+    /// agreement of an earlier version can no longer be withdrawn.
+    pub fn inherited(self, version: u128, predecessor: u128, earlier: &[u128]) -> Self {
+        if self.version == version && self.stage > Stage::Open {
+            return self;
         }
+        let former = others(earlier.iter().copied(), [version, predecessor]);
+        Self { version, predecessor, former, stage: Stage::Open, retired: self.refused() }
     }
 
     /// Its bytes.
@@ -82,6 +90,7 @@ impl Agreement {
         out.extend(self.version.to_be_bytes());
         out.extend(self.predecessor.to_be_bytes());
         put_digests(&self.retired, &mut out);
+        put_last_digests(&self.former, &mut out);
         out
     }
 
@@ -94,9 +103,28 @@ impl Agreement {
             version: take_digest(&mut input)?,
             predecessor: take_digest(&mut input)?,
             retired: take_digests(&mut input)?,
+            former: take_last_digests(&mut input)?,
         };
         input.finish().map(|()| agreement)
     }
+}
+
+/// The known versions among some, in order, without the two `except`.
+pub(crate) fn others(versions: impl Iterator<Item = u128>, except: [u128; 2]) -> Vec<u128> {
+    let is_other = |version: &u128| !except.contains(version) && ![UNKNOWN, ANY].contains(version);
+    versions.filter(is_other).collect::<BTreeSet<_>>().into_iter().collect()
+}
+
+/// Appends digests as the last part of a record, or nothing if there are none.
+pub(crate) fn put_last_digests(digests: &[u128], out: &mut Vec<u8>) {
+    if !digests.is_empty() {
+        put_digests(digests, out);
+    }
+}
+
+/// Reads digests that are the last part of a record, if it has that part.
+pub(crate) fn take_last_digests(input: &mut Reader<'_>) -> Result<Vec<u128>, WireError> {
+    if input.remaining() == 0 { Ok(Vec::new()) } else { take_digests(input) }
 }
 
 /// Appends some digests.

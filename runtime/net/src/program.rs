@@ -106,37 +106,45 @@ macro_rules! program {
 /// Runs the program with its command line and returns its exit status: 0 success; 1 the
 /// configuration is wrong; 2 usage, or an error of the system.
 pub fn node_main<P: Program>() -> ExitCode {
-    run(&Generated::<P>::MODULE, None, None)
+    run(&Generated::<P>::MODULE, None, &|config| Some(Predecessor::of::<P>(config).own()))
 }
 
 /// Like [`node_main`], for nodes that take over from the version `Old`.
 pub fn node_main_from<P: Program, Old: Program>() -> ExitCode {
-    run(&Generated::<P>::MODULE, None, Some(&Predecessor::of::<Old>))
+    run(&Generated::<P>::MODULE, None, &|config| {
+        Some(Predecessor::of::<P>(config).own().and(Some(Predecessor::of::<Old>(config))))
+    })
 }
 
 /// Like [`node_main`], with a default configuration for command lines that name none. Its path is
 /// relative to the current folder.
 pub fn node_main_with<P: Program>(configuration: &str) -> ExitCode {
-    run(&Generated::<P>::MODULE, Some(configuration), None)
+    let own = |config: &Config| Some(Predecessor::of::<P>(config).own());
+    run(&Generated::<P>::MODULE, Some(configuration), &own)
 }
 
 /// Like [`node_main`], for a specification that is known only at run time. Its nodes take over from
-/// the version `old`, if there is one.
+/// the version `old`, if there is one. After a kill, they need their old parameters.
 pub fn node_main_of<S>(specification: &S, old: Option<Arc<S>>) -> ExitCode
 where
     S: Specification + Send + Sync + 'static,
 {
-    match old {
-        None => run(specification, None, None),
-        Some(old) => {
-            let from = |config: &Config| Predecessor::of_specification(Arc::clone(&old), config);
-            run(specification, None, Some(&from))
-        }
-    }
+    run(specification, None, &|config| Some(Predecessor::of_specification(old.clone()?, config)))
 }
 
-/// A function from a program's configuration to the version that the program takes over from.
-type Before<'f> = Option<&'f (dyn Fn(&Config) -> Predecessor + Sync)>;
+/// Like [`node_main_of`], for nodes that can also start with other parameters after a kill.
+pub fn node_main_shared<S>(specification: &Arc<S>, old: Option<Arc<S>>) -> ExitCode
+where
+    S: Specification + Send + Sync + 'static,
+{
+    run(&**specification, None, &|config| {
+        let version = |specification| Predecessor::of_specification(specification, config);
+        Some(version(Arc::clone(specification)).own().and(old.clone().map(version)))
+    })
+}
+
+/// A function from a program's configuration to the code that the program takes over from.
+type Before<'f> = &'f (dyn Fn(&Config) -> Option<Predecessor> + Sync);
 
 fn run(
     specification: &(impl Specification + Sync),
@@ -390,7 +398,7 @@ fn serve(
     from: Before<'_>,
 ) -> Result<(), ProgramError> {
     let config = Config::read(&request.config)?;
-    let predecessor = from.map(|from| from(&config));
+    let predecessor = from(&config);
     let parameters = specification.parameters();
     let types = config.parameters.iter().filter(|given| !parameters.contains(&&*given.name));
     let types = types.map(|given| (given.name.clone(), given.text.clone())).collect();

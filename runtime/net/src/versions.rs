@@ -57,6 +57,8 @@ pub(crate) struct Versions {
     nodes: BTreeSet<Loc>,
     /// Whether it was told its predecessor.
     is_told: bool,
+    /// Whether it only asks for the messages of its peers, and sends none.
+    is_probe: bool,
     agreement: Mutex<Agreement>,
     /// The writer that keeps the agreement in a data folder. Changes of the agreement hold its
     /// lock.
@@ -81,7 +83,7 @@ impl Versions {
         let old = old.filter(|old| old.fingerprint != table.fingerprint).map(Arc::new);
         let agreement = Mutex::new(agreement);
         let notes = Arc::new(notes.into());
-        Self { table: Arc::new(table), old, nodes, is_told, agreement, notes }
+        Self { table: Arc::new(table), old, nodes, is_told, is_probe: false, agreement, notes }
     }
 
     /// The versions of a client, which may know the messages of the version before.
@@ -95,6 +97,16 @@ impl Versions {
         let versions = Self::of_client(table, None);
         versions.agreement().version = version;
         versions
+    }
+
+    /// The versions of a probe: a client that only asks nodes for their messages.
+    pub fn of_probe(table: Table) -> Self {
+        Self { is_probe: true, ..Self::of_client(table, None) }
+    }
+
+    /// The table with which it answers that of a peer. A probe fits every peer.
+    pub fn answer_to<'t>(&'t self, theirs: &'t Table) -> &'t Table {
+        if self.is_probe { theirs } else { &self.table }
     }
 
     fn agreement(&self) -> MutexGuard<'_, Agreement> {

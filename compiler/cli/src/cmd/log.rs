@@ -4,8 +4,9 @@ use std::fmt::Write;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use evc_net::journal::history::{self, Contents, Happened};
+use evc_net::journal::history::{self, Contents, Happened, Logged};
 use evc_net::{DataError, Predecessor};
+use evc_runtime::rust_type::TypeNames;
 use evc_runtime::trace::live::{self, Origin};
 use evc_runtime::{Loc, Record};
 
@@ -13,7 +14,7 @@ use crate::deployment::Session;
 use crate::failure::{Outcome, environment, input, status};
 use crate::output::{Output, print};
 use crate::overwrite::Inputs;
-use crate::predecessor::Old;
+use crate::predecessor::{self, Old};
 
 /// Check the data folder of nodes, and show what they have done
 #[derive(Debug, clap::Args)]
@@ -54,19 +55,22 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     }
     let mut text = String::new();
     let mut trace = String::new();
-    let predecessor = match (&arguments.from, &deployment) {
-        (Some(old), Some(deployment)) => {
-            Some(Old::open(old, output)?.for_nodes(&deployment.config)?)
-        }
-        _ => None,
-    };
+    let old = arguments.from.as_ref().map(|old| Old::open(old, output)).transpose()?;
+    let predecessor = deployment.as_ref().map(|session| predecessor::of(session, old));
+    let predecessor = predecessor.transpose()?;
+    if arguments.from.is_some() || arguments.trace.is_some() {
+        nodes.iter().try_for_each(can_be_repeated)?;
+    }
     let mut refusals = Vec::new();
     for contents in &nodes {
         text += &summary(contents);
         if let Some(deployment) = &deployment {
             let reader =
                 Reader { folder: &arguments.folder, deployment, old: predecessor.as_ref() };
-            let refusal = reader.events(contents, &mut text, &mut trace)?.err();
+            let refusal = match &contents.rust_types {
+                None => reader.events(contents, &mut text, &mut trace)?.err(),
+                Some(labels) => reader.entries(contents, labels, &mut text)?.err(),
+            };
             refusals.extend(refusal.map(|error| format!("{}: {error}", contents.at)));
         }
     }
@@ -84,6 +88,16 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         fs::write(path, trace).map_err(failed)?;
     }
     print(&text)
+}
+
+/// Checks that the interpreter can repeat the events of a node.
+fn can_be_repeated(contents: &Contents) -> Outcome {
+    let Some(labels) = &contents.rust_types else { return Ok(()) };
+    let at = &contents.at;
+    let problem = format!(
+        "only the program of `{at}` can repeat its events: it has the Rust types `{labels}`"
+    );
+    Err(input(problem).help("leave out `--from` and `--trace`"))
 }
 
 /// The folders of the nodes, in the order of their names.
@@ -159,6 +173,39 @@ impl Reader<'_> {
                 text.extend(takeover.warnings().map(|warning| format!("  warning: {warning}\n")));
             }
         }))
+    }
+
+    /// Adds the events of a node with Rust types, which the interpreter cannot repeat.
+    fn entries(
+        &self,
+        contents: &Contents,
+        labels: &str,
+        text: &mut String,
+    ) -> Outcome<Result<(), DataError>> {
+        let Self { folder, deployment, .. } = *self;
+        let at = deployment.named(&contents.at)?;
+        let schema = deployment.program()?.schema();
+        let schema = schema.with_rust_types(&deployment.system, labels, TypeNames::default());
+        *text += &format!("  its program has the Rust types `{labels}`, so sends are not shown\n");
+        let listed = history::list(folder, at, &schema, &mut |age, logged| {
+            *text += &format!("{age:>8} ms  {}\n", shown(logged));
+        });
+        Ok(listed.map(|has_lengths| {
+            if !has_lengths {
+                *text += "  an older evc has written this log: `bytes` may include later events\n";
+            }
+        }))
+    }
+}
+
+/// An event that is not repeated.
+fn shown(logged: Logged) -> String {
+    match logged {
+        Logged::Initial(header, body) => format!("{header} {body:#}  (at the start)"),
+        Logged::Received(from, header, body) => format!("{header} {body:#}  (from {from})"),
+        Logged::Action(header, body) => format!("{header} {body:#}  (an action)"),
+        Logged::Own => "a message  (from itself)".to_owned(),
+        Logged::Due => "a delayed message is due".to_owned(),
     }
 }
 

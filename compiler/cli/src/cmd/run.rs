@@ -16,7 +16,7 @@ use crate::deployment::Session;
 use crate::failure::{Outcome, environment, input, status};
 use crate::liars;
 use crate::output::Output;
-use crate::predecessor::Old;
+use crate::predecessor::{self, Old};
 use crate::terminal;
 use crate::variant::Variant;
 
@@ -169,7 +169,7 @@ fn interpret(
             Nodes::with_liars(deployment, &deployment.system, nodes, &liars, arguments.seed)?;
         return nodes.run(&deployment.config, schema, options).map_err(failed);
     }
-    let old = old.map(|old| old.for_nodes(&deployment.config)).transpose()?;
+    let old = Some(predecessor::of(deployment, old)?);
     evc_net::run_with_gateways(&deployment.config, schema, nodes, options, old, gateways)
         .map_err(failed)
 }

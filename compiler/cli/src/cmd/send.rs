@@ -6,6 +6,8 @@ use std::time::Duration;
 use evc_driver::config;
 use evc_hir::{Direction, Message};
 use evc_interp::Messages;
+use evc_ir::TypeKind;
+use evc_net::client::messages_of;
 use evc_net::{Client, ClientError, LevelFilter, Log};
 use evc_runtime::{Header, Loc, Schema, Value};
 
@@ -72,8 +74,35 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let header = Header::new(arguments.header.split_whitespace());
     let msg = schema.message(&header, &body).map_err(input)?;
     let patience = Duration::from_secs(arguments.timeout);
-    let exchange = exchange(&deployment, from, to, &msg, schema, arguments, patience);
+    let exchange = async {
+        let schema = as_at_node(&deployment, from, to, schema, patience).await?;
+        if schema.message(&header, &body).is_err() {
+            let problem = "the body contains a value for which the nodes have a Rust type";
+            return Err(input(problem).help("send it from a Rust program, with `evc_net::Client`"));
+        }
+        exchange(&deployment, from, to, &msg, schema, arguments, patience).await
+    };
     evc_net::block_on(exchange).map_err(environment)?
+}
+
+/// The messages with the Rust types that the destination has for type parameters, if it has any.
+async fn as_at_node(
+    deployment: &Session,
+    from: Loc,
+    to: Option<Loc>,
+    schema: Messages,
+    patience: Duration,
+) -> Outcome<Messages> {
+    let system = &deployment.system;
+    let is_generic = system.types.iter().any(|def| def.kind == TypeKind::Parameter);
+    let node = to.or_else(|| deployment.config.internal().next());
+    let Some(node) = node.filter(|_| is_generic) else { return Ok(schema) };
+    let table = messages_of(&deployment.config, from, node, &schema, patience).await;
+    let table = table.map_err(|error| status(&error, error.exit_code()))?;
+    Ok(match table.rust_types() {
+        Some(labels) => schema.with_rust_types(system, labels, table.type_names.clone()),
+        None => schema,
+    })
 }
 
 async fn exchange(

@@ -116,11 +116,11 @@ fn a_refusal_names_what_does_not_fit_and_the_old_version_goes_on() {
     }
     expect![[r#"
         a: the state in the folder `data/a` does not fit this version of the specification:
-        - `Sum : Int` has become `Sum : Int List`. Say how: `carry Sum from Sum by \slf. \old. … ;;`
+        - `Sum : Int` has become `Sum : Int List`. Say how: `carry Sum from Sum by \slf. \(old : Int). … ;;`
         - `Last` is gone and `Latest` is new, with the same type. If this is a new name: `carry Latest from Last ;;`. If not: drop = ["Last"] in the configuration
         The folder is as it was
         a: the state in the folder `data/a` does not fit this version of the specification:
-        - `Frozen` is gone, but may have changed since the start. To lose it: drop = ["Frozen"] in the configuration
+        - `Frozen` is gone, but may have changed since the start. To keep it: `carry … from Frozen`. To lose it: drop = ["Frozen"] in the configuration
         - `Last` contains a constructor that is gone. Keep the constructor for one more version
         - a running sub-process `Account` cannot go on: it has no value for `limit`. Wait until it has ended, or end it with drop = ["Accounts"] in the configuration
         - a timer waits with `bank wake : Unit`, which this version does not have. Keep the message for one more version
@@ -155,4 +155,18 @@ fn the_log_says_beforehand_which_nodes_fit() {
         ended.out
     );
     assert!(ended.out.contains("deposit 30  (from user)"), "{}", ended.out);
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_killed_node_takes_over_by_itself_if_only_parameters_differ() {
+    for (before, after) in ENGINES {
+        let (site, mut node) = used(&format!("parameters {before:?} {after:?}"), before, &[]);
+        node.kill();
+        site.configure("", "{a}");
+        let node = site.start("a", after, Old, None);
+        site.send(Old, "a", &["deposit 5", "ask"]);
+        assert_eq!(output(&node, "told"), "(4, 1, ~5, 38)");
+        output(&node, "helped");
+    }
 }

@@ -118,7 +118,7 @@ fn claims_observe_the_values_that_a_takeover_gives() {
           guarantee twice: held
           `Writes` only at new nodes
         back: status 1
-          The last step of this run faults. event 1 at n1: the upgrade is refused: `Writes` is gone, but may have changed since the start. To lose it: drop = ["Writes"] in the configuration. No shorter run has a fault.
+          The last step of this run faults. event 1 at n1: the upgrade is refused: `Writes` is gone, but may have changed since the start. To keep it: `carry … from Writes`. To lose it: drop = ["Writes"] in the configuration. No shorter run has a fault.
         altered: status 3
           ordering grows: not evaluated: it relates events of `Sum`, which is another class in the old version: state it about messages, which both versions have
           invariant small: held

@@ -3,11 +3,16 @@
 use crate::datum::Datum;
 use crate::datum::canonical::Visit;
 use crate::map::Map;
+use crate::rust_type::RustType;
 use crate::value::Value;
 use crate::wire::{self, Reader, WireError};
 
 /// A map of evml. Its keys must have the same order in Rust as when they are converted to `Value`.
 impl<K: Datum, V: Datum> Datum for Map<K, V> {
+    fn rust_types() -> Vec<RustType> {
+        [K::rust_types(), V::rust_types()].concat()
+    }
+
     fn to_value(&self) -> Value {
         let entries = self.iter().map(|(key, value)| (key.to_value(), value.to_value()));
         Value::Map(entries.collect())

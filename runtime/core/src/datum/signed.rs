@@ -5,6 +5,7 @@ use std::sync::Arc;
 use crate::datum::Datum;
 use crate::datum::canonical::Visit;
 use crate::digest::{DIGEST_BYTES, Digest};
+use crate::rust_type::RustType;
 use crate::signed::{Place, Proof, SIGNATURE_BYTES, Signed};
 use crate::value::Value;
 use crate::wire::{self, Reader, WireError};
@@ -74,6 +75,10 @@ fn take<const LENGTH: usize>(input: &mut Reader<'_>) -> Result<[u8; LENGTH], Wir
 }
 
 impl<T: Datum> Datum for Signed<T> {
+    fn rust_types() -> Vec<RustType> {
+        T::rust_types()
+    }
+
     fn to_value(&self) -> Value {
         Value::Signed(self.with(self.content().to_value()))
     }

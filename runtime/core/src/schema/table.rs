@@ -162,6 +162,14 @@ macro_rules! schema {
             }
         }
     };
+    (@types $($Param:ident)*) => {
+        [::std::vec::Vec::<$crate::rust_type::RustType>::new(), $(
+            <$Param as $crate::Datum>::rust_types()
+        ),*].concat()
+    };
+    (@labels $($Param:ident)*) => {
+        $crate::schema::labels::<($($Param,)*)>(&$crate::schema!(@types $($Param)*))
+    };
     (@header $name:tt [$($token:literal),+]) => {
         $crate::Header::new([$($token),+])
     };
@@ -196,7 +204,12 @@ macro_rules! schema {
             }
 
             fn bodies(&self) -> Vec<String> {
-                $crate::schema::bodies::<($($($Param,)+)?)>(&[$($ty),*])
+                let labels = $crate::schema!(@labels $($($Param)+)?);
+                $crate::schema::bodies(&[$($ty),*], labels.as_deref())
+            }
+
+            fn type_names(&self) -> $crate::rust_type::TypeNames {
+                $crate::rust_type::TypeNames::of(&$crate::schema!(@types $($($Param)+)?))
             }
 
             $(fn inputs(&self) -> Option<Vec<&$crate::Header>> {
@@ -326,7 +339,7 @@ macro_rules! schema {
 
             fn fingerprint(&self) -> u128 {
                 let table = $crate::schema::fingerprint([$((&self.$field, $ty)),*]);
-                $crate::schema::typed::<($($($Param,)+)?)>(table)
+                $crate::schema::typed(table, $crate::schema!(@labels $($($Param)+)?).as_deref())
             }
         }
     };

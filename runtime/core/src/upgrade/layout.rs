@@ -15,7 +15,7 @@
 //! | `from NAME : TYPE` | the `carry` of the part above; `TYPE` is what its function takes |
 //! | `first TEXT` | a class that acts at the first event of a location |
 //! | `data NAME = C of TYPE \| …` | a data type |
-//! | `parameter NAME = TYPE` | the Rust type that a program has for a type parameter |
+//! | `parameter NAME = TYPE` | the [label](crate::rust_type) of the Rust type for a parameter |
 //!
 //! A name that ends in `#` and a number is ambiguous: the text does not tell this part from
 //! another.
@@ -24,6 +24,7 @@ use std::any::type_name;
 use std::fmt;
 
 use super::ty::{Codec, Ty, Types};
+use crate::rust_type::TypeNames;
 use crate::text;
 use crate::value::Value;
 
@@ -42,9 +43,14 @@ impl Description {
         let native = codecs.iter().filter(|codec| codec.rust != type_name::<Value>());
         let codecs: Vec<Codec> = native.cloned().collect();
         let typed =
-            codecs.iter().map(|codec| format!("parameter {} = {}", codec.parameter, codec.rust));
+            codecs.iter().map(|codec| format!("parameter {} = {}", codec.parameter, codec.label()));
         let lines = lines.iter().map(|line| line.as_ref().to_owned()).chain(typed).collect();
         Self { lines, codecs }
+    }
+
+    /// The names of the Rust types of its codecs.
+    pub fn type_names(&self) -> TypeNames {
+        TypeNames::of(&self.codecs.iter().flat_map(Codec::rust_types).collect::<Vec<_>>())
     }
 
     /// The digest of the specification's version.
@@ -77,7 +83,7 @@ impl Description {
                 continue;
             }
             let (parameter, rust) = rest.split_once(" = ").ok_or_else(malformed)?;
-            let codec = self.codecs.iter().find(|codec| codec.rust == rust);
+            let codec = self.codecs.iter().find(|codec| codec.label() == rust);
             let codec = codec.ok_or_else(|| Malformed::Codec(rust.to_owned()))?;
             layout.types.codecs.insert(parameter.to_owned(), codec.clone());
         }
@@ -106,9 +112,12 @@ impl fmt::Display for Malformed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Line(line) => write!(f, "the description of the state has the line {line:?}"),
-            Self::Codec(rust) => {
-                write!(f, "the state contains values of `{rust}`, which this program does not have")
-            }
+            Self::Codec(rust) => write!(
+                f,
+                "the state contains values of `{rust}`, which this program does not have. If the \
+                 type has only moved, give it its old path as `Datum::TYPE_NAME`. If it has a new \
+                 `TYPE_VERSION`, add a `Predecessor` with the old type"
+            ),
             Self::Unstorable => f.write_str("the state contains functions or messages"),
         }
     }
@@ -282,6 +291,11 @@ impl Part {
     /// The parameters from which a constant is computed.
     pub fn parameters(&self) -> impl Iterator<Item = &str> {
         self.name.split(' ').skip(1)
+    }
+
+    /// Its type as text; `Class` for a group.
+    pub fn type_text(&self) -> &str {
+        self.typed.as_ref().map_or("Class", |typed| &typed.text)
     }
 
     /// Its name with its type.

@@ -4,8 +4,13 @@ use std::fmt;
 
 use crate::datum::Datum;
 use crate::header::{Header, Tok};
-use crate::schema::{Schema, mentions_signed, sections};
+use crate::rust_type::TypeNames;
+use crate::schema::{Schema, mentions_signed, sections, split_labels};
 use crate::wire::{self, Reader, WireError};
+
+/// The only token in the header of a last entry of an encoded table, which has the names of Rust
+/// types. An older evc takes that entry for a message that only the other side has.
+const NAMES: &str = "evc names of types";
 
 /// A declared message.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -22,10 +27,20 @@ impl Declaration {
         sections(&self.body).next().unwrap_or_default()
     }
 
+    /// Its body without the Rust types of the program.
+    pub fn evml(&self) -> &str {
+        split_labels(&self.body).0
+    }
+
+    /// The labels of the Rust types that the program has for type parameters, if it has any.
+    pub fn rust_types(&self) -> Option<&str> {
+        split_labels(&self.body).1
+    }
+
     /// The body with bars between the constructors of its data types.
     fn declared_types(&self) -> String {
         let mut words: Vec<&str> = Vec::new();
-        for word in self.body.split(' ') {
+        for word in self.evml().split(' ') {
             if word == "of" && matches!(words[..], [.., before, _] if before != "=") {
                 words.insert(words.len() - 1, "|");
             }
@@ -48,14 +63,37 @@ pub struct Table {
     pub fingerprint: u128,
     /// The messages; none if the schema does not list them.
     pub messages: Vec<Declaration>,
+    /// The names of the program's Rust types.
+    pub type_names: TypeNames,
 }
 
 impl Table {
+    /// A table with only a fingerprint.
+    pub fn unlisted(fingerprint: u128) -> Self {
+        Self { fingerprint, messages: Vec::new(), type_names: TypeNames::default() }
+    }
+
     /// The messages of a schema.
     pub fn of(schema: &impl Schema) -> Self {
         let declared = schema.headers().into_iter().zip(schema.bodies());
         let messages = declared.map(|(header, body)| Declaration { header: header.clone(), body });
-        Self { fingerprint: schema.fingerprint(), messages: messages.collect() }
+        let type_names = schema.type_names();
+        Self { fingerprint: schema.fingerprint(), messages: messages.collect(), type_names }
+    }
+
+    /// The labels of the Rust types that the program has for type parameters, if it has any.
+    pub fn rust_types(&self) -> Option<&str> {
+        self.messages.first()?.rust_types()
+    }
+
+    /// The same table with the labels that `other` has for the Rust types.
+    fn labelled_as(&self, other: &Self) -> Self {
+        let translated = |message: &Declaration| Declaration {
+            header: message.header.clone(),
+            body: self.type_names.translate(&message.body, &other.type_names),
+        };
+        let messages = self.messages.iter().map(translated).collect();
+        Self { fingerprint: self.fingerprint, messages, type_names: other.type_names.clone() }
     }
 
     /// The message with a header.
@@ -70,12 +108,19 @@ impl Table {
 
     /// For each message, its number in `other`, if `other` has the message with the same body.
     pub fn numbers_in(&self, other: &Self) -> Vec<Option<u32>> {
+        let these = self.labelled_as(other);
+        let other = other.labelled_as(other);
         let number = |message| other.messages.iter().position(|known| known == message);
-        self.messages.iter().map(|message| number(message).map(|number| number as u32)).collect()
+        these.messages.iter().map(|message| number(message).map(|number| number as u32)).collect()
     }
 
     /// Compares these messages with those of another version.
     pub fn compare(&self, other: &Self) -> Comparison {
+        self.labelled_as(self).compare_texts(&other.labelled_as(self))
+    }
+
+    /// Compares two tables that have the same labels for the same Rust types.
+    fn compare_texts(&self, other: &Self) -> Comparison {
         let only = |these: &Self, those: &Self| -> Vec<Declaration> {
             these
                 .messages
@@ -117,8 +162,10 @@ impl Table {
     /// Appends its bytes.
     pub fn encode(&self, out: &mut Vec<u8>) {
         out.extend(self.fingerprint.to_be_bytes());
-        wire::put_len(self.messages.len(), out);
-        for Declaration { header, body } in &self.messages {
+        let names = (!self.type_names.is_empty())
+            .then(|| Declaration { header: Header::new([NAMES]), body: self.type_names.text() });
+        wire::put_len(self.messages.len() + names.iter().len(), out);
+        for Declaration { header, body } in self.messages.iter().chain(&names) {
             header.tokens().to_vec().encode(out);
             wire::put_str(body, out);
         }
@@ -136,7 +183,12 @@ impl Table {
             let header = Header::new(tokens.iter().map(Tok::as_str));
             Ok(Declaration { header, body: input.take_str()?.to_owned() })
         });
-        Ok(Self { fingerprint, messages: messages.collect::<Result<_, _>>()? })
+        let mut messages: Vec<Declaration> = messages.collect::<Result<_, WireError>>()?;
+        let type_names = match messages.pop_if(|last| last.header == Header::new([NAMES])) {
+            Some(names) => TypeNames::parse(&names.body).ok_or(WireError::CarriedMessage)?,
+            None => TypeNames::default(),
+        };
+        Ok(Self { fingerprint, messages, type_names })
     }
 }
 
@@ -182,9 +234,32 @@ pub enum Conflict {
     Unrelated,
 }
 
+impl Conflict {
+    /// Whether the specifications agree here, and only the Rust types of the programs differ.
+    pub fn is_of_rust_types(&self) -> bool {
+        matches!(self, Self::Body { here, there } if here.evml() == there.evml())
+    }
+}
+
 impl fmt::Display for Conflict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
+            Self::Body { here, there } if self.is_of_rust_types() => {
+                let types = |message: &Declaration| match message.rust_types() {
+                    Some(labels) => format!("the Rust types `{labels}`"),
+                    None => "the types of the configuration".to_owned(),
+                };
+                let help = match here.rust_types().zip(there.rust_types()) {
+                    None => "Use programs with the same types",
+                    Some((one, other)) if one.contains('@') || other.contains('@') => {
+                        "A type needs the same `Datum::TYPE_NAME` and `TYPE_VERSION` in both"
+                    }
+                    Some(_) => {
+                        "If a type has only moved, give it its old path as `Datum::TYPE_NAME`"
+                    }
+                };
+                write!(f, "one program has {}, and the other {}. {help}", types(here), types(there))
+            }
             Self::Body { here, there } => {
                 let (one, other) = match here.ty() == there.ty() {
                     true => (here.declared_types(), there.declared_types()),

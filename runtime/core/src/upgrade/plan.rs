@@ -225,10 +225,8 @@ impl Matcher<'_> {
             return source;
         }
         if let Some(number) = namesake.filter(|_| !self.plan.drops(&self.name(part))) {
-            let text =
-                |part: &Part| part.typed.as_ref().map_or("Class", |typed| &typed.text).to_owned();
-            let old = text(self.old.part(number));
-            let new = text(part);
+            let old = self.old.part(number).type_text().to_owned();
+            let new = part.type_text().to_owned();
             self.accounted.insert(number);
             self.pairing.refusals.push(Refusal::Type { part: self.name(part), old, new });
             return Source::Initial;
@@ -310,15 +308,21 @@ impl Matcher<'_> {
                 continue;
             }
             let name = self.name(old);
-            let renamed = new.iter().zip(&self.pairing.sources).find(|(part, source)| {
-                **source == Source::Initial
-                    && part.role != Role::Constant
-                    && !self.is_retyped(part)
-                    && self.lacks(old, part.typed.as_ref()).is_some()
+            let fresh = new.iter().zip(&self.pairing.sources).filter(|(part, source)| {
+                **source == Source::Initial && part.role != Role::Constant && !self.is_retyped(part)
             });
+            let fresh: Vec<&Part> = fresh.map(|(part, _)| part).collect();
+            let renamed = fresh.iter().find(|part| self.lacks(old, part.typed.as_ref()).is_some());
+            let converted = old.carry.as_ref().filter(|carry| carry.function.is_some());
+            let origin =
+                converted.and_then(|carry| fresh.iter().find(|part| part.is_called(&carry.from)));
             if self.plan.drops(&name) {
                 self.pairing.changes.push(Change::Dropped(name));
-            } else if let Some((part, _)) = renamed {
+            } else if let Some(part) = origin {
+                let ty = old.type_text().to_owned();
+                let new = self.name(part);
+                self.pairing.refusals.push(Refusal::Converted { old: name, ty, new });
+            } else if let Some(part) = renamed {
                 self.pairing.refusals.push(Refusal::Renamed { old: name, new: self.name(part) });
             } else {
                 self.pairing.changes.push(Change::Gone(name.clone()));

@@ -67,7 +67,8 @@ impl fmt::Display for Change {
             }
             Self::Dropped(part) => write!(f, "`{part}` is dropped"),
             Self::Gone(part) => {
-                write!(f, "`{part}` is gone: once it has changed, that needs drop = [{part:?}]")
+                let or = if can_be_carried(part) { "a `carry` or " } else { "" };
+                write!(f, "`{part}` is gone: once it has changed, that needs {or}drop = [{part:?}]")
             }
             Self::Narrowed { part, constructors } => {
                 write!(f, "`{part}` is kept unless it contains `{}`", constructors.join("` or `"))
@@ -92,6 +93,15 @@ pub enum Refusal {
     Renamed {
         /// The name of the old part.
         old: String,
+        /// The name of the new part.
+        new: String,
+    },
+    /// A part is gone whose `carry` has converted a part that is new.
+    Converted {
+        /// The name of the old part.
+        old: String,
+        /// Its type.
+        ty: String,
         /// The name of the new part.
         new: String,
     },
@@ -130,6 +140,17 @@ pub enum Refusal {
     Unreadable(String),
 }
 
+/// Whether a part belongs to the machine of a location. Those of spawned machines have no `carry`.
+fn can_be_carried(part: &str) -> bool {
+    !part.contains('.')
+}
+
+/// The beginning of the function of a `carry` for an old part of this type. Without the annotation,
+/// the compiler may infer the new type.
+fn function(ty: &str) -> String {
+    format!("\\slf. \\(old : {ty}). …")
+}
+
 /// A name as it is written after `from` in a `carry`.
 fn source(name: &str) -> String {
     let is_plain = |c: char| c.is_alphanumeric() || "_-'() ".contains(c);
@@ -148,8 +169,16 @@ impl fmt::Display for Refusal {
             Self::Type { part, old, new } => write!(
                 f,
                 "`{part} : {old}` has become `{part} : {new}`. Say how: `carry {part} from {} by \
-                 \\slf. \\old. … ;;`",
-                source(part)
+                 {} ;;`",
+                source(part),
+                function(old)
+            ),
+            Self::Converted { old, ty, new } => write!(
+                f,
+                "`{old}` was carried from `{new}`, which would now begin anew. Say how: `carry \
+                 {new} from {} by {} ;;`. To lose it: drop = [{old:?}] in the configuration",
+                source(old),
+                function(ty)
             ),
             Self::Renamed { old, new } if source(new) != *new => write!(
                 f,
@@ -167,14 +196,17 @@ impl fmt::Display for Refusal {
             Self::Carry { part, from, expected } => write!(
                 f,
                 "the `carry` of `{part}` takes a value of type `{expected}`, but the old version has \
-                 `{from}`. Convert it with `by \\slf. \\old. …`"
+                 `{from}`. Convert it with `by {}`",
+                function(from.split_once(" : ").map_or("Class", |(_, ty)| ty))
             ),
             Self::Fault { part, fault } => write!(f, "the `carry` of `{part}` faults: {fault}"),
-            Self::Gone(part) => write!(
-                f,
-                "`{part}` is gone, but may have changed since the start. To lose it: drop = \
-                 [{part:?}] in the configuration"
-            ),
+            Self::Gone(part) => {
+                write!(f, "`{part}` is gone, but may have changed since the start. ")?;
+                if can_be_carried(part) {
+                    write!(f, "To keep it: `carry … from {}`. ", source(part))?;
+                }
+                write!(f, "To lose it: drop = [{part:?}] in the configuration")
+            }
             Self::Constructor(part) => write!(
                 f,
                 "`{part}` contains a constructor that is gone. Keep the constructor for one more \

@@ -40,20 +40,24 @@ fn parts_are_matched_by_their_names() {
         planned(&[a], &["state Count (X || Y) : Int"], &[]),
         planned(&[a], &[pair, "from A : Int"], &[]),
         planned(&[a], &[pair, "from A : Bool"], &[]),
+        planned(&["state B : Int * Int", "from A : Int"], &[a], &[]),
+        planned(&["state B : Int * Int", "from A : Int"], &[a], &["B"]),
     ];
     expect![[r#"
         2 parts kept
         1 part kept; `B : Int` begins with 1
-        1 part kept; `B` is gone: once it has changed, that needs drop = ["B"]
+        1 part kept; `B` is gone: once it has changed, that needs a `carry` or drop = ["B"]
         1 part kept; `B` is dropped
         refused: `A` is gone and `B` is new, with the same type. If this is a new name: `carry B from A ;;`. If not: drop = ["A"] in the configuration
         0 parts kept; `B : Int` begins with 1; `A` is dropped
         0 parts kept; `B` is carried from `A`
-        refused: `A : Int` has become `A : Int * Int`. Say how: `carry A from A by \slf. \old. … ;;`
-        refused: `A : Int * Int` has become `A : Int`. Say how: `carry A from A by \slf. \old. … ;;`
+        refused: `A : Int` has become `A : Int * Int`. Say how: `carry A from A by \slf. \(old : Int). … ;;`
+        refused: `A : Int * Int` has become `A : Int`. Say how: `carry A from A by \slf. \(old : Int * Int). … ;;`
         refused: `A` is gone and `Count (X || Y)` is new, with the same type. If they are the same, define the new one as a class `X`, with `carry X from A ;;`. If not: drop = ["A"] in the configuration
         0 parts kept; `A` is carried from `A`
-        refused: the `carry` of `A` takes a value of type `Bool`, but the old version has `A : Int`. Convert it with `by \slf. \old. …`
+        refused: the `carry` of `A` takes a value of type `Bool`, but the old version has `A : Int`. Convert it with `by \slf. \(old : Int). …`
+        refused: `B` was carried from `A`, which would now begin anew. Say how: `carry A from B by \slf. \(old : Int * Int). … ;;`. To lose it: drop = ["B"] in the configuration
+        0 parts kept; `A : Int` begins with 0; `B` is dropped
     "#]].assert_eq(&said.concat());
 }
 
@@ -71,7 +75,7 @@ fn table(fingerprint: u128, messages: &[(&str, &str)]) -> Table {
         header: Header::new(header.split(' ')),
         body: (*body).to_owned(),
     };
-    Table { fingerprint, messages: messages.iter().map(declaration).collect() }
+    Table { messages: messages.iter().map(declaration).collect(), ..Table::unlisted(fingerprint) }
 }
 
 #[test]

@@ -8,6 +8,7 @@ use crate::datum::Datum;
 use crate::digest::Digest;
 use crate::header::Tok;
 use crate::record::Fields;
+use crate::rust_type::{RustType, labelled};
 use crate::signed::Signed;
 use crate::value::Value;
 use crate::wire::{self, Reader, WireError};
@@ -109,8 +110,9 @@ fn parenthesised(words: &mut Words<'_>) -> Option<Ty> {
 pub struct Codec {
     /// The name of the type parameter.
     pub(crate) parameter: String,
-    /// The name of the Rust type.
+    /// The path of the Rust type.
     pub(crate) rust: &'static str,
+    rust_types: fn() -> Vec<RustType>,
     decode: fn(&mut Reader<'_>) -> Result<Value, WireError>,
     encode: fn(&Value, &mut Vec<u8>) -> Option<()>,
 }
@@ -121,9 +123,20 @@ impl Codec {
         Self {
             parameter: parameter.to_owned(),
             rust: type_name::<T>(),
+            rust_types: T::rust_types,
             decode: |input| T::decode(input).map(|datum| datum.to_value()),
             encode: |value, out| T::from_value(value).map(|datum| datum.encode(out)),
         }
+    }
+
+    /// The types with a name or a version in the Rust type.
+    pub(crate) fn rust_types(&self) -> Vec<RustType> {
+        (self.rust_types)()
+    }
+
+    /// The label of the Rust type.
+    pub(crate) fn label(&self) -> String {
+        labelled(self.rust, &self.rust_types())
     }
 
     /// The codec of a built-in type without arguments, or else the codec for values of any type.

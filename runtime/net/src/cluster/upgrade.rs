@@ -34,16 +34,18 @@ impl Node<'_> {
         let version =
             start.process.as_ref().map_or(ANY, |process| lineage::version(&process.storage()));
         let (lineage, notes) = start.lineage.take().unzip();
-        let Lineage { predecessor: remembered, agreement, signed_for, older_evc } =
+        let Lineage { predecessor: remembered, mut former, agreement, signed_for, older_evc } =
             lineage.unwrap_or_default();
         // The configuration may have lost a parameter that only the old version has.
-        let named = match predecessor.map(|named| named.identity(at)).transpose() {
+        let named = match predecessor.and_then(|named| named.identity(at)).transpose() {
             Err(_) if remembered != UNKNOWN => None,
             named => named?,
         };
         let (named, old) = named.unzip();
         let named = named.filter(|named| ![version, ANY].contains(named));
-        let agreement = Agreement::inherited(agreement, version, named.unwrap_or(remembered));
+        former.push(remembered);
+        let agreement =
+            Agreement::inherited(agreement, version, named.unwrap_or(remembered), &former);
 
         let fingerprints = signed_for.into_iter().chain(old.as_ref().map(|old| old.fingerprint));
         fingerprints.for_each(|fingerprint| keys.scopes.accept(fingerprint));

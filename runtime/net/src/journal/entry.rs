@@ -14,8 +14,9 @@
 //! | 4 | a delayed message leaves, or comes back | its number among the delayed ones |
 //!
 //! The boot message is written as 0. Any other message is written as 1, or 2 if it is signed,
-//! followed by its bytes. Numbers are varints, and everything has the form of
-//! [`evc_runtime::wire`].
+//! followed by its bytes. A program with Rust types writes 3 or 4 instead, followed by the length
+//! and the bytes, so that programs without these types can find the next entry. Numbers are
+//! varints, and everything has the form of [`evc_runtime::wire`].
 
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Loc, Schema};
@@ -47,26 +48,34 @@ const DUE: u32 = 4;
 const BOOT: u32 = 0;
 const UNSIGNED: u32 = 1;
 const SIGNED: u32 = 2;
+const UNSIGNED_WITH_LENGTH: u32 = 3;
+const SIGNED_WITH_LENGTH: u32 = 4;
 
 /// Appends an entry; `pause` are the milliseconds since the one before it.
-pub(crate) fn put<S: Schema>(schema: &S, pause: u64, entry: &Entry<&S::Msg>, out: &mut Vec<u8>) {
+pub(crate) fn put<S: Schema>(
+    schema: &S,
+    has_lengths: bool,
+    pause: u64,
+    entry: &Entry<&S::Msg>,
+    out: &mut Vec<u8>,
+) {
     wire::put_u64(pause, out);
     match entry {
         Entry::Initial(msg) => {
             wire::put_variant(INITIAL, out);
-            put_msg(schema, msg, out);
+            put_msg(schema, has_lengths, msg, out);
         }
         Entry::Received(from, message_id, msg) => {
             wire::put_variant(RECEIVED, out);
             wire::put_loc(*from, out);
             wire::put_u64(message_id.run, out);
             wire::put_u64(message_id.number, out);
-            put_msg(schema, msg, out);
+            put_msg(schema, has_lengths, msg, out);
         }
         Entry::Own => wire::put_variant(OWN, out),
         Entry::Action(msg) => {
             wire::put_variant(ACTION, out);
-            put_msg(schema, msg, out);
+            put_msg(schema, has_lengths, msg, out);
         }
         Entry::Due(number) => {
             wire::put_variant(DUE, out);
@@ -75,16 +84,31 @@ pub(crate) fn put<S: Schema>(schema: &S, pause: u64, entry: &Entry<&S::Msg>, out
     }
 }
 
-fn put_msg<S: Schema>(schema: &S, msg: &S::Msg, out: &mut Vec<u8>) {
-    let form = out.len();
-    let is_signed = schema.authentic(msg);
-    wire::put_variant(if is_signed { SIGNED } else { UNSIGNED }, out);
+fn put_msg<S: Schema>(schema: &S, has_length: bool, msg: &S::Msg, out: &mut Vec<u8>) {
+    let form = match (schema.authentic(msg), has_length) {
+        (false, false) => UNSIGNED,
+        (true, false) => SIGNED,
+        (false, true) => UNSIGNED_WITH_LENGTH,
+        (true, true) => SIGNED_WITH_LENGTH,
+    };
+    wire::put_variant(form, out);
+    let start = out.len();
     schema.encode(msg, out);
+    let length = out.len() - start;
     // Only the boot message has no bytes.
-    if out.len() == form + 1 {
-        out.truncate(form);
+    if length == 0 {
+        out.truncate(start - 1);
         wire::put_variant(BOOT, out);
+    } else if has_length {
+        wire::put_len(length, out);
+        let (_, written) = out.split_at_mut(start);
+        written.rotate_right(written.len() - length);
     }
+}
+
+/// Whether the message at the start of the input has a known end.
+pub(crate) fn has_length(input: &Reader<'_>) -> bool {
+    !matches!(input.clone().take_variant(), Ok(UNSIGNED | SIGNED))
 }
 
 /// Reads an entry, with the milliseconds since the one before it.
@@ -93,23 +117,32 @@ pub(crate) fn take<S: Schema>(
     numbers: Option<&Renumbering>,
     input: &mut Reader<'_>,
 ) -> Result<(u64, Entry<S::Msg>), WireError> {
+    take_with(input, |input| take_msg(schema, numbers, input))
+}
+
+/// Reads an entry, with a function that reads its message.
+pub(crate) fn take_with<M>(
+    input: &mut Reader<'_>,
+    take_msg: impl FnOnce(&mut Reader<'_>) -> Result<M, WireError>,
+) -> Result<(u64, Entry<M>), WireError> {
     let pause = input.take_u64()?;
     let entry = match input.take_variant()? {
-        INITIAL => Entry::Initial(take_msg(schema, numbers, input)?),
+        INITIAL => Entry::Initial(take_msg(input)?),
         RECEIVED => {
             let from = input.take_loc()?;
             let message_id = MessageId { run: input.take_u64()?, number: input.take_u64()? };
-            Entry::Received(from, message_id, take_msg(schema, numbers, input)?)
+            Entry::Received(from, message_id, take_msg(input)?)
         }
         OWN => Entry::Own,
-        ACTION => Entry::Action(take_msg(schema, numbers, input)?),
+        ACTION => Entry::Action(take_msg(input)?),
         DUE => Entry::Due(input.take_u64()?),
         other => return Err(WireError::UnknownVariant(other)),
     };
     Ok((pause, entry))
 }
 
-fn take_msg<S: Schema>(
+/// Reads the message of an entry.
+pub(crate) fn take_msg<S: Schema>(
     schema: &S,
     numbers: Option<&Renumbering>,
     input: &mut Reader<'_>,
@@ -118,10 +151,18 @@ fn take_msg<S: Schema>(
         Some(numbers) => numbers.decode(schema, input),
         None => schema.decode(input),
     };
+    let decode_whole = |input: &mut Reader<'_>| {
+        let length = usize::try_from(input.take_u64()?).map_err(|_| WireError::Overlong)?;
+        let mut message = Reader::trusting(input.take_bytes(length)?);
+        let msg = decode(&mut message)?;
+        message.finish().map(|()| msg)
+    };
     match input.take_variant()? {
         BOOT => Ok(schema.boot()),
         UNSIGNED => decode(input),
         SIGNED => Ok(schema.mark(decode(input)?, true)),
+        UNSIGNED_WITH_LENGTH => decode_whole(input),
+        SIGNED_WITH_LENGTH => Ok(schema.mark(decode_whole(input)?, true)),
         other => Err(WireError::UnknownVariant(other)),
     }
 }

@@ -1,8 +1,10 @@
 //! The head of a log: the node that writes it, its specification and its parameters.
 
-use evc_runtime::upgrade::{Description, Table};
+use evc_runtime::rust_type::TypeNames;
+use evc_runtime::upgrade::{Conflict, Description, Table};
 use evc_runtime::wire::{self, Reader, WireError};
-use evc_runtime::{Datum, Loc, Process, Schema};
+use evc_runtime::{Datum, Loc, Process, Schema, saved};
+use evc_store::Log;
 use sha2::{Digest, Sha256};
 
 use crate::config::Parameter;
@@ -41,6 +43,8 @@ pub(crate) struct Details {
     pub predecessor: u128,
     /// The fingerprints for which values in the state may have been signed.
     pub signed_for: Vec<u128>,
+    /// The other versions that the node has run before.
+    pub former: Vec<u128>,
 }
 
 /// The digest of parameters in folders without [`Details`].
@@ -67,14 +71,18 @@ impl Head {
         if storage.shape.is_ok() {
             process.save(&mut initial);
         }
+        let mut table = Table::of(schema);
+        // A type may occur in the state only.
+        storage.description.iter().for_each(|it| table.type_names.include(&it.type_names()));
         let details = Details {
-            table: Table::of(schema),
+            table,
             parameters: parameters.iter().map(|it| (it.name.clone(), it.text.clone())).collect(),
             signs,
             description: storage.description.map(|described| described.lines).unwrap_or_default(),
             initial,
             predecessor: UNKNOWN,
             signed_for: Vec::new(),
+            former: Vec::new(),
         };
         Self {
             at: at.name().to_owned(),
@@ -103,6 +111,7 @@ impl Head {
             out.extend(&details.initial);
             out.extend(details.predecessor.to_be_bytes());
             lineage::put_digests(&details.signed_for, &mut out);
+            lineage::put_last_digests(&details.former, &mut out);
         }
         out
     }
@@ -119,6 +128,37 @@ impl Head {
         let details = (input.remaining() > 0).then(|| Details::read(&mut input)).transpose()?;
         input.finish()?;
         Ok(Self { at, messages, behaviour, parameters, shape, details })
+    }
+
+    /// Reads the heads of a folder's logs. A Rust type may have got its name after the first ones.
+    pub fn read_all(logs: &[Log]) -> Result<Vec<Self>, WireError> {
+        let heads = logs.iter().map(|log| Self::read(&log.head));
+        let mut heads: Vec<Self> = heads.collect::<Result<_, _>>()?;
+        let mut later = TypeNames::default();
+        for details in heads.iter_mut().rev().filter_map(|head| head.details.as_mut()) {
+            details.table.type_names.include(&later);
+            later.clone_from(&details.table.type_names);
+        }
+        Ok(heads)
+    }
+
+    /// The labels of the Rust types in its messages, or else in its state, if there are any.
+    pub fn rust_types(&self) -> Option<&str> {
+        let in_messages = self.details.as_ref().and_then(|details| details.table.rust_types());
+        in_messages.or_else(|| saved::rust_types(&self.shape))
+    }
+
+    /// Whether its messages are those of a table, in that order, apart from Rust types.
+    pub fn has_messages(&self, table: &Table) -> bool {
+        let Some(details) = &self.details else { return self.messages == table.fingerprint };
+        let stored = details.table.messages.iter().map(|it| (&it.header, it.evml()));
+        stored.eq(table.messages.iter().map(|it| (&it.header, it.evml())))
+    }
+
+    /// The conflict between the Rust types in its messages and those of another head, if any.
+    pub fn type_conflict(&self, other: &Self) -> Option<Conflict> {
+        let comparison = self.details.as_ref()?.table.compare(&other.details.as_ref()?.table);
+        comparison.conflicts.into_iter().find(Conflict::is_of_rust_types)
     }
 
     /// The details of a head that describes the parts of its state.
@@ -201,7 +241,13 @@ impl Details {
             },
             predecessor: lineage::take_digest(input)?,
             signed_for: lineage::take_digests(input)?,
+            former: lineage::take_last_digests(input)?,
         })
+    }
+
+    /// Lines of its head, with the labels that another program has for the Rust types.
+    pub fn translated(&self, lines: &[String], to: &TypeNames) -> Vec<String> {
+        lines.iter().map(|line| self.table.type_names.translate(line, to)).collect()
     }
 
     /// The text of a parameter's value.

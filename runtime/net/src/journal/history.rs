@@ -2,10 +2,13 @@
 
 use std::path::Path;
 
-use evc_runtime::{Loc, Process, Schema};
+use evc_runtime::upgrade::Table;
+use evc_runtime::wire::Reader;
+use evc_runtime::{Header, Loc, Process, Schema, Value};
 use evc_store::{Disk, read};
 
 use crate::config::{Config, file_name};
+use crate::journal::entry::{self, Entry};
 use crate::journal::error::DataError;
 use crate::journal::head::Head;
 use crate::journal::past;
@@ -23,6 +26,8 @@ pub struct Contents {
     pub run: u64,
     /// The parts of its state, with their types; none if its states cannot be stored.
     pub shape: Vec<String>,
+    /// The labels of the Rust types that its program has for type parameters, if it has any.
+    pub rust_types: Option<String>,
     /// The stored state: how many events it comprises, and its length in bytes.
     pub state: Option<(u64, usize)>,
     /// How many writes followed, and their length in bytes.
@@ -49,6 +54,7 @@ pub fn contents(folder: &Path) -> Result<Contents, DataError> {
     });
     let batches = kept.logs.iter().flat_map(|log| &log.batches);
     Ok(Contents {
+        rust_types: head.rust_types().map(str::to_owned),
         at: head.at,
         run: kept.run.expect("a folder with a log has a run"),
         shape: head.shape,
@@ -88,4 +94,70 @@ pub fn replay<P: Process, S: Schema<Msg = P::Msg>>(
     let kept = read(&Disk::reader(&path))?;
     let restorer = Restorer { at, config, schema, process, predecessor };
     Ok(restorer.restore(&path.display().to_string(), &kept, Some(see))?.takeover)
+}
+
+/// An event as a log has it.
+#[derive(Clone, Debug)]
+pub enum Logged {
+    /// The node had this message at its first start.
+    Initial(Header, Value),
+    /// It has received this message from a location.
+    Received(Loc, Header, Value),
+    /// It has taken this action.
+    Action(Header, Value),
+    /// It has received a message from itself.
+    Own,
+    /// A delayed message was due.
+    Due,
+}
+
+/// Shows the events since the stored state of a node without repeating them, each with the age of
+/// the node in milliseconds. Returns whether the log has the lengths of all messages.
+///
+/// # Errors
+/// If the folder is damaged, or its events have other messages than `schema`.
+pub fn list<S: Schema>(
+    folder: &Path,
+    at: Loc,
+    schema: &S,
+    see: &mut dyn FnMut(u64, Logged),
+) -> Result<bool, DataError> {
+    let path = folder.join(file_name(at));
+    let name = path.display().to_string();
+    let unreadable = |error| DataError::unreadable(&name, error);
+    let kept = read(&Disk::reader(&path))?;
+    let mut age = kept.state.as_deref().map_or(Ok(0), past::age).map_err(unreadable)?;
+    let mut has_lengths = true;
+    let table = Table::of(schema);
+    for log in kept.logs.iter().filter(|log| !log.batches.is_empty()) {
+        if !Head::read(&log.head).map_err(unreadable)?.has_messages(&table) {
+            let problem = "it has other messages: name the specification that has written it";
+            return Err(DataError::unreadable(&name, problem));
+        }
+        for mut input in log.batches.iter().map(|batch| Reader::trusting(batch)) {
+            while input.remaining() > 0 {
+                let taken = entry::take_with(&mut input, |input| {
+                    has_lengths &= entry::has_length(input);
+                    let msg = entry::take_msg(schema, None, input)?;
+                    Ok((schema.header(&msg).clone(), schema.body(&msg)))
+                });
+                let (pause, entry) = taken.map_err(unreadable)?;
+                age = age.saturating_add(pause);
+                see(age, Logged::of(entry));
+            }
+        }
+    }
+    Ok(has_lengths)
+}
+
+impl Logged {
+    fn of(entry: Entry<(Header, Value)>) -> Self {
+        match entry {
+            Entry::Initial((header, body)) => Self::Initial(header, body),
+            Entry::Received(from, _, (header, body)) => Self::Received(from, header, body),
+            Entry::Action((header, body)) => Self::Action(header, body),
+            Entry::Own => Self::Own,
+            Entry::Due(_) => Self::Due,
+        }
+    }
 }

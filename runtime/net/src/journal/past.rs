@@ -215,6 +215,11 @@ impl<'b> Stored<'b> {
     }
 }
 
+/// How long the node had run when it stored a state, in milliseconds.
+pub(crate) fn age(state: &[u8]) -> Result<u64, WireError> {
+    Reader::trusting(state).take_u64()
+}
+
 /// How many events a state comprises.
 pub(crate) fn events(state: &[u8]) -> Result<u64, WireError> {
     let mut input = Reader::trusting(state);

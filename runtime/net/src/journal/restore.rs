@@ -1,15 +1,16 @@
 //! Restores a node from what its folder contains, without changing the folder.
 //!
 //! Only the version that has handled events may repeat them. If the node runs another version, its
-//! [`Predecessor`] restores the folder, and the node takes over the state that results.
+//! [`Predecessor`] restores the folder, and the node takes over the state that results. The same
+//! holds for its own version with other parameters.
 
 use std::sync::Arc;
 
 use evc_runtime::upgrade::{Codec, Table};
-use evc_runtime::{Effects, Loc, Process, Schema};
+use evc_runtime::{Effects, Loc, Process, Schema, text};
 use evc_store::{Kept, Note};
 
-use crate::config::{Config, Parameter};
+use crate::config::{Config, Parameter, Place, words};
 use crate::journal::error::DataError;
 use crate::journal::head::{self, Head};
 use crate::journal::past::Past;
@@ -19,16 +20,25 @@ use crate::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
 use crate::renumbering::Renumbering;
 use crate::specification::{Generated, Instance, Program, Specification};
 
-/// The version that nodes take over from: what `--from` names.
+/// The code that nodes take over from: the version that `--from` names, their own version with the
+/// parameters in their data folders, or both.
 #[derive(Clone)]
 pub struct Predecessor {
+    old: Option<Version>,
+    own: Option<Version>,
+}
+
+/// A version that can be installed with any parameters.
+#[derive(Clone)]
+struct Version {
     name: String,
     /// The current configuration, with only the parameters of the old version.
     config: Config,
     install: Arc<Install>,
 }
 
-type Install = dyn Fn(&Config, Loc) -> Result<Box<dyn Installed>, String> + Send + Sync;
+/// A function that installs a version at a location, which signs its messages or not.
+type Install = dyn Fn(&Config, Loc, bool) -> Result<Box<dyn Installed>, String> + Send + Sync;
 
 impl Predecessor {
     /// Creates the version called `name`. `install` gives its schema and its process at a location,
@@ -39,11 +49,27 @@ impl Predecessor {
         config: Config,
         install: impl Fn(&Config, Loc) -> Result<(S, Option<P>), String> + Send + Sync + 'static,
     ) -> Self {
-        let install = move |config: &Config, at| {
+        let install = move |config: &Config, at, signs| {
             let (schema, process) = install(config, at)?;
-            Ok(Box::new(Old { schema, process, at, config: config.clone() }) as Box<dyn Installed>)
+            let config = config.clone();
+            Ok(Box::new(Old { schema, process, at, config, signs }) as Box<dyn Installed>)
         };
-        Self { name: name.to_owned(), config, install: Arc::new(install) }
+        let version = Version { name: name.to_owned(), config, install: Arc::new(install) };
+        Self { old: Some(version), own: None }
+    }
+
+    /// Declares that this is the version that the nodes run themselves. A node that was killed can
+    /// then start with other parameters: it first repeats its events with the old ones.
+    #[must_use]
+    pub fn own(self) -> Self {
+        Self { old: None, own: self.own.or(self.old) }
+    }
+
+    /// Combines the [own](Self::own) version with an old one, if there is one.
+    #[must_use]
+    pub fn and(self, other: Option<Self>) -> Self {
+        let Some(other) = other else { return self };
+        Self { old: self.old.or(other.old), own: self.own.or(other.own) }
     }
 
     /// The version of a generated module.
@@ -63,14 +89,35 @@ impl Predecessor {
         Self::new(&name, own_config(&*old, config), move |config, at| installed(&*old, config, at))
     }
 
-    /// The digest of its version and its messages, with the parameters of the configuration.
-    pub(crate) fn identity(&self, at: Loc) -> Result<(u128, Table), DataError> {
-        self.installed(&self.config, at).map(|old| (old.version(), old.table()))
+    /// The digest and the messages of the old version, if there is one, with the parameters of the
+    /// configuration.
+    pub(crate) fn identity(&self, at: Loc) -> Option<Result<(u128, Table), DataError>> {
+        let old = self.old.as_ref()?;
+        let installed = old.installed(&old.config, at, signs(&old.config, at));
+        Some(installed.map(|old| (old.version(), old.table())))
     }
 
-    fn installed(&self, config: &Config, at: Loc) -> Result<Box<dyn Installed>, DataError> {
+    /// The version for the node `now`. `events` is the head of the events in its folder that it
+    /// cannot repeat itself.
+    fn version_for(&self, events: Option<&Head>, now: &Head) -> Option<&Version> {
+        let is_own = events.is_some_and(|stored| {
+            stored.is_version_of(now)
+                && !stored.has_parameters_of(now)
+                && stored.type_conflict(now).is_none()
+        });
+        self.own.as_ref().filter(|_| is_own).or(self.old.as_ref())
+    }
+}
+
+impl Version {
+    fn installed(
+        &self,
+        config: &Config,
+        at: Loc,
+        signs: bool,
+    ) -> Result<Box<dyn Installed>, DataError> {
         let failed = |problem| DataError::Predecessor { name: self.name.clone(), problem };
-        (self.install)(config, at).map_err(failed)
+        (self.install)(config, at, signs).map_err(failed)
     }
 
     /// The old node with the parameters of a log. An older format has only a digest of the
@@ -90,8 +137,25 @@ impl Predecessor {
             }
             None => self.config.parameters.clone(),
         };
-        self.installed(&Config { parameters, ..self.config.clone() }, at)
+        let config = with_former_locations(Config { parameters, ..self.config.clone() });
+        let signed = head.details.as_ref().map_or(signs(&config, at), |details| details.signs);
+        self.installed(&config, at, signed)
     }
+}
+
+/// A configuration with stored parameters, in which each name without a meaning is a location that
+/// has been removed since. It has no address: nothing is sent while events are repeated.
+fn with_former_locations(mut config: Config) -> Config {
+    let parameters = config.parameters.clone();
+    for word in parameters.iter().flat_map(|parameter| words(&parameter.text)) {
+        let is_parameter = parameters.iter().any(|parameter| parameter.name == word);
+        let is_known = is_parameter || text::check(word, &|name| config.meaning(name)).is_ok();
+        if !is_known && !word.is_empty() {
+            let place = Place { loc: Loc::new(word), address: String::new(), external: false };
+            config.places.push(place);
+        }
+    }
+    config
 }
 
 /// A configuration with the constructors of an old version, and only that version's parameters.
@@ -125,6 +189,8 @@ struct Old<P, S> {
     process: Option<P>,
     at: Loc,
     config: Config,
+    /// Whether it signs its messages.
+    signs: bool,
 }
 
 /// An installed version, without its types.
@@ -157,12 +223,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Installed for Old<P, S> {
 
     fn head(&self) -> Option<Head> {
         let parameters = &self.config.parameters;
-        let signs = signs(&self.config, self.at);
-        Some(Head::of(self.at, parameters, signs, &self.schema, self.process.as_ref()?))
+        Some(Head::of(self.at, parameters, self.signs, &self.schema, self.process.as_ref()?))
     }
 
     fn repeat(&self, folder: &str, kept: &Kept, see: Option<Viewer<'_>>) -> Repetition {
-        let Self { schema, process, at, config } = self;
+        let Self { schema, process, at, config, signs } = self;
         let refused =
             |reason| DataError::Refused { folder: folder.to_owned(), reasons: vec![reason] };
         let absent = || refused("the version after `--from` has no process here".to_owned());
@@ -170,7 +235,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Installed for Old<P, S> {
         let unstorable = |why| refused(format!("in the old version, {why}"));
         process.storage().shape.map_err(unstorable)?;
         let restorer = Restorer { at: *at, config, schema, process, predecessor: None };
-        let Restored { past, head, comprised, .. } = restorer.restore(folder, kept, see)?;
+        let Restored { past, head, comprised, .. } =
+            restorer.restore_as(*signs, folder, kept, see)?;
         Ok((head, past.save(schema), past.events - comprised))
     }
 }
@@ -282,9 +348,19 @@ impl Folder<'_> {
         let details = head.details.as_mut().expect("a node that starts has details");
         details.predecessor = predecessor;
         details.signed_for.clone_from(&signed_for);
+        let former = lineage::others(self.versions().chain(named), [version, predecessor]);
+        details.former.clone_from(&former);
         let older_evc = last.filter(|last| last.details.is_none()).map(|last| last.messages);
-        let agreement = agreement.inherited(version, predecessor);
-        Ok(Lineage { predecessor, agreement, signed_for, older_evc })
+        let agreement = agreement.inherited(version, predecessor, &former);
+        Ok(Lineage { predecessor, former, agreement, signed_for, older_evc })
+    }
+
+    /// The versions that the node has run.
+    fn versions(&self) -> impl Iterator<Item = u128> {
+        let details = self.heads.iter().filter_map(|head| head.details.as_ref());
+        let before =
+            details.flat_map(|details| details.former.iter().chain([&details.predecessor]));
+        self.heads.iter().map(Head::version).chain(before.copied())
     }
 }
 
@@ -296,16 +372,30 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
         kept: &Kept,
         see: Option<Viewer<'_>>,
     ) -> Result<Restored<P>, DataError> {
+        let signs = signs(self.config, self.at);
+        self.restore_as(signs, name, kept, see)
+    }
+
+    /// Does the same for a node that signs its messages or not, whatever the configuration says.
+    fn restore_as(
+        self,
+        signs: bool,
+        name: &str,
+        kept: &Kept,
+        see: Option<Viewer<'_>>,
+    ) -> Result<Restored<P>, DataError> {
         let Self { at, config, schema, process, predecessor } = self;
-        let heads = kept.logs.iter().map(|log| Head::read(&log.head)).collect::<Result<_, _>>();
-        let heads: Vec<Head> = heads.map_err(|error| DataError::unreadable(name, error))?;
+        let heads = Head::read_all(&kept.logs);
+        let heads = heads.map_err(|error| DataError::unreadable(name, error))?;
         if let Some(first) = heads.first().filter(|first| first.at != at.name()) {
             return Err(DataError::Foreign { folder: name.to_owned(), owner: first.at.clone() });
         }
         let folder = Folder { name, kept, heads };
-        let mut head = Head::of(at, &config.parameters, signs(config, at), schema, &process);
+        let mut head = Head::of(at, &config.parameters, signs, schema, &process);
         let other = folder.events().find(|(stored, _)| stored.difference(&head).is_some());
         let written = other.map(|(stored, _)| stored).or(folder.heads.first());
+        let events = other.map(|(stored, _)| stored);
+        let predecessor = predecessor.and_then(|known| known.version_for(events, &head));
         let old = match predecessor.zip(written) {
             Some((named, stored)) if stored.difference(&head).is_some() => {
                 Some(named.as_in(stored, config, at))
@@ -335,6 +425,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
             let takeover = Some(report(&author, repeated, done.unwrap_or_default()));
             return Ok(Restored { comprised: past.events, past, head, lineage, takeover });
         }
+        if let Some(conflict) = events.and_then(|stored| stored.type_conflict(&head)) {
+            let reasons = vec![conflict.to_string()];
+            return Err(DataError::Refused { folder: name.to_owned(), reasons });
+        }
         if let Some(what) = other.and_then(|(stored, _)| stored.difference(&head)) {
             return Err(DataError::Changed { folder: name.to_owned(), what });
         }
@@ -354,7 +448,6 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Restorer<'_, P, S> {
         };
         let comprised = past.events;
         let run = kept.run.unwrap_or_default();
-        let signs = signs(config, at);
         let replay = Replay { at, run, schema, signs, past, fx: Effects::new(), see };
         let past = repeat(&folder, config, replay)?;
         Ok(Restored { past, head, lineage, comprised, takeover })

@@ -133,11 +133,12 @@ impl<S: Schema> Heir<'_, S> {
             };
             lines.iter().filter(is_part).cloned().collect::<Vec<_>>()
         };
+        let names = &new.table.type_names;
         !(author.is_same_version
             && author.knows_parameters
             && author.head.has_parameters_of(self.head)
-            && author.head.shape == self.head.shape
-            && parts(&old.description) == parts(&new.description))
+            && old.translated(&author.head.shape, names) == self.head.shape
+            && parts(&old.translated(&old.description, names)) == parts(&new.description))
     }
 
     fn take_over(
@@ -149,7 +150,8 @@ impl<S: Schema> Heir<'_, S> {
         let details = author.head.described().expect("there are rules");
         let new = process.storage().description.expect("there are rules");
         let codecs = self.codecs.iter().chain(&new.codecs).cloned().collect();
-        let old = Description { lines: details.description.clone(), codecs };
+        let mut old = Description { lines: Vec::new(), codecs };
+        old.lines = details.translated(&details.description, &old.type_names());
         let old = old.layout().map_err(|problem| vec![format!("in the old version, {problem}")])?;
         let new = new.layout().map_err(|problem| vec![format!("in this version, {problem}")])?;
         let plan = Plan::new(&old, &new, self.drop);
@@ -172,8 +174,9 @@ impl<S: Schema> Heir<'_, S> {
         if msg.header == Header::boot() {
             return Ok(self.schema.boot());
         }
+        // The message is stored as a value, so the bytes of Rust types do not matter.
         let declared =
-            |head: &Head| Some(head.details.as_ref()?.table.find(&msg.header)?.body.clone());
+            |head: &Head| Some(head.details.as_ref()?.table.find(&msg.header)?.evml().to_owned());
         let old = declared(&author.head);
         let new = declared(self.head);
         match self.schema.message(&msg.header, &msg.body) {

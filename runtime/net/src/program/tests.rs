@@ -89,7 +89,7 @@ fn run(name: &str, parameters: &str, nodes: &[&str]) -> Result<(), (u8, String)>
         data: None,
         gateways: Vec::new(),
     };
-    let result = serve(&Generated::<Players>::MODULE, &request, None);
+    let result = serve(&Generated::<Players>::MODULE, &request, &|_| None);
     std::fs::remove_file(path).unwrap();
     result.map_err(|error| (error.exit_code(), error.to_string()))
 }

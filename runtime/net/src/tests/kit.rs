@@ -472,7 +472,7 @@ pub async fn exchange(client: &mut Client<Messages>, n: i64) {
 
 /// What a link says about messages of this fingerprint, without keys.
 pub fn speaker(fingerprint: u128) -> Speaker {
-    let versions = Versions::of_client(Table { fingerprint, messages: Vec::new() }, None);
+    let versions = Versions::of_client(Table::unlisted(fingerprint), None);
     let keys = PublicKeys::of(&config(), fingerprint).unwrap();
     Speaker { versions: Arc::new(versions), keys, signer: None }
 }

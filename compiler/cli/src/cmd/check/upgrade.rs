@@ -129,6 +129,7 @@ impl Comparison {
             let part = match refusal {
                 Refusal::Type { part, .. }
                 | Refusal::Carry { part, .. }
+                | Refusal::Converted { new: part, .. }
                 | Refusal::Renamed { new: part, .. } => new.place(part),
                 _ => None,
             };
