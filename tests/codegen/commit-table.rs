@@ -275,7 +275,8 @@ pub enum Msg {
 
 evc_runtime::schema! {
     /// What the messages look like from outside.
-    pub struct Messages of Msg;
+    pub struct Messages of Msg
+        inputs(put, free, not_free);
     0 put ["put"] "Unit" => Put,
     1 vote ["commit", "vote"] "Unit" => Vote,
     2 commit ["commit", "commit"] "Unit" => Commit,

@@ -56,7 +56,8 @@ pub enum Msg {
 
 evc_runtime::schema! {
     /// What the messages look like from outside.
-    pub struct Messages of Msg;
+    pub struct Messages of Msg
+        inputs(config, choose);
     0 config ["config"] "Int * Loc" => Config(a, b),
     1 choose ["choose"] "Unit" => Choose,
     2 propose ["leader_ring", "propose"] "Int * Int" => Propose(a, b),

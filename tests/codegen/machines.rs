@@ -53,7 +53,8 @@ pub enum Msg {
 
 evc_runtime::schema! {
     /// What the messages look like from outside.
-    pub struct Messages of Msg;
+    pub struct Messages of Msg
+        inputs(start, pong, expire);
     0 start ["start"] "Int" => Start(a),
     1 pong ["pong"] "Int * Loc" => Pong(a, b),
     2 expire ["expire"] "Int" => Expire(a),

@@ -49,7 +49,8 @@ pub enum Msg {
 
 evc_runtime::schema! {
     /// What the messages look like from outside.
-    pub struct Messages of Msg;
+    pub struct Messages of Msg
+        inputs(add, set, ask);
     0 add ["add"] "Int" => Add(a),
     1 set ["set"] "Int * Int" => Set(a, b),
     2 ask ["ask"] "Unit" => Ask,

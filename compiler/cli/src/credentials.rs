@@ -5,6 +5,8 @@ use std::fs::{self, OpenOptions};
 use std::io::{ErrorKind, Write};
 use std::path::{Path, PathBuf};
 
+use evc_net::printable;
+
 use crate::failure::{Outcome, environment};
 
 /// The first line of a `.gitignore` that evc has written.
@@ -81,7 +83,7 @@ pub fn advise(told: &mut String, advice: Option<String>) {
 /// Notes for the user as comments, so that the output of a command can be appended to a
 /// configuration.
 pub fn comments(notes: &str) -> String {
-    notes.lines().map(|note| format!("# {note}\n")).collect()
+    notes.lines().map(|note| format!("# {}\n", printable(note))).collect()
 }
 
 /// The pattern for `.gitignore`: all files with the usual extension of keys, or only this file.

@@ -5,6 +5,7 @@ use std::io::Write;
 
 use evc_chart::Palette;
 use evc_deployment::DeploymentError;
+use evc_net::printable_lines;
 use evc_verify::VerifyError;
 use miette::{Diagnostic, MietteDiagnostic};
 
@@ -100,8 +101,9 @@ pub fn write_with(
 /// Prints a failure to standard error, with its hint.
 pub fn tell(reason: &dyn Diagnostic) {
     let Palette { bad, strong, .. } = terminal::errors_palette();
-    let help = |help| format!("\n  {strong}help{strong:#}: {help}");
-    let help = reason.help().map(help).unwrap_or_default();
+    let help = reason.help().map(|help| printable_lines(&help.to_string()));
+    let help = help.map(|help| format!("\n  {strong}help{strong:#}: {help}")).unwrap_or_default();
+    let reason = printable_lines(&reason.to_string());
     // If standard error is closed, the exit status still reports the failure.
     let _ = writeln!(std::io::stderr(), "{bad}error{bad:#}: {reason}{help}");
 }

@@ -14,14 +14,23 @@ mod endurance;
 mod gateway;
 #[path = "tcp/gateways.rs"]
 mod gateways;
+#[path = "tcp/inputs.rs"]
+mod inputs;
 #[path = "tcp/liars.rs"]
 mod liars;
+#[path = "tcp/names.rs"]
+mod names;
 #[cfg(unix)]
 #[path = "tcp/operations_backups.rs"]
 mod operations_backups;
 #[cfg(unix)]
+#[path = "tcp/operations_certificates.rs"]
+mod operations_certificates;
+#[cfg(unix)]
 #[path = "tcp/operations_parameters.rs"]
 mod operations_parameters;
+#[path = "tcp/pages.rs"]
+mod pages;
 #[path = "tcp/restarts.rs"]
 mod restarts;
 #[path = "tcp/services.rs"]

@@ -55,6 +55,8 @@ struct Context<'a> {
     storage: Option<Storage>,
     /// Whether the runtime lets other versions take over states.
     has_upgrades: bool,
+    /// Whether the runtime's schemas can say what clients may send.
+    has_inputs: bool,
     /// Whether the optional passes have removed the code that lints would report.
     is_simplified: bool,
 }
@@ -88,6 +90,12 @@ impl Rust<'_> {
     #[must_use]
     pub fn without_upgrades(self) -> Self {
         Self(Context { has_upgrades: false, ..self.0 })
+    }
+
+    /// Leaves out what clients may send, which the schemas of older runtimes cannot say.
+    #[must_use]
+    pub fn without_inputs(self) -> Self {
+        Self(Context { has_inputs: false, ..self.0 })
     }
 
     /// Makes the text of the module allow the lints about needless code, for a system that was
@@ -131,6 +139,7 @@ impl<'a> Context<'a> {
             names,
             storage: Some(storage),
             has_upgrades: true,
+            has_inputs: true,
             is_simplified: true,
         }
     }

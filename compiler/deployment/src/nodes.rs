@@ -21,6 +21,9 @@ pub fn for_nodes(configuration: &Configuration, sources: &SourceMap) -> Config {
     let file = sources.source(configuration.file).name.clone();
     let folder = Path::new(&file).parent().unwrap_or(Path::new(""));
     let signers = configuration.places.signers.iter();
+    let hir = &configuration.hir;
+    let types = configuration.types.iter();
+    let types = types.map(|(id, ty)| (hir[*id].name.to_string(), hir.types.show(*ty)));
     Config {
         tls: configuration.tls.as_ref().map(|tls| Tls::of_table(folder, tls)),
         signers: signers.map(|signer| PublicKey::of(signer, line(signer.span))).collect(),
@@ -28,9 +31,11 @@ pub fn for_nodes(configuration: &Configuration, sources: &SourceMap) -> Config {
         file,
         boot: configuration.boot,
         restart: configuration.restart,
+        only_inputs: configuration.only_inputs,
         drop: configuration.drop.clone(),
         places: configuration.places.locations.iter().map(Place::from).collect(),
         parameters: configuration.parameters.iter().map(parameter).collect(),
+        type_parameters: types.collect(),
         messages: configuration.messages.iter().filter_map(message).collect(),
         constructors: analysis::constructors(&configuration.hir),
     }

@@ -20,6 +20,7 @@ use crate::dialect::Dialect;
 use crate::frame::{self, FrameError};
 use crate::handshake::{self, AcceptPolicy, Hello, MessageId, Met, RestartGuard, TAKEN};
 use crate::inbox::{Delivery, Inbox, inbox};
+use crate::inputs::{InputError, InputRule};
 use crate::link::{BACK_OFF, Route, Speaker, dial};
 use crate::listener::Listener;
 use crate::observe::{DialError, Loss, Silent, Watch};
@@ -67,6 +68,9 @@ pub enum ClientError {
     /// The message is longer than the greatest frame.
     #[error("{0}")]
     TooLong(FrameError),
+    /// An external location must not send the message.
+    #[error("the message is not sent: {0}; the configuration has `only-inputs = true`")]
+    Input(#[from] InputError),
     /// A signed value in the message has no valid signature.
     #[error("the message cannot be sent: {0}")]
     Signature(#[from] SignatureError),
@@ -99,6 +103,7 @@ impl ClientError {
                 | ConfigError::Several(_),
             )
             | Self::TooLong(_)
+            | Self::Input(_)
             | Self::Signature(_) => 1,
             Self::Config(
                 ConfigError::Read { .. }
@@ -106,6 +111,7 @@ impl ClientError {
                 | ConfigError::MissingLocation { .. }
                 | ConfigError::MissingNumber { .. }
                 | ConfigError::Certificate { .. }
+                | ConfigError::WithoutInputs { .. }
                 | ConfigError::WithoutTls { .. }
                 | ConfigError::Key { .. }
                 | ConfigError::NoSigner { .. }
@@ -141,6 +147,7 @@ pub struct Client<S: Schema> {
     /// The public keys of all signers.
     signers: Arc<Signers>,
     security: Security,
+    input_rule: Arc<InputRule>,
     pub(crate) schema: Arc<S>,
     inbox: Inbox<S::Msg>,
     counters: Arc<Counters>,
@@ -167,9 +174,11 @@ impl<S: Schema> Client<S> {
             recorder: None,
         };
         let keys = PublicKeys::of(config, schema.fingerprint())?;
+        let security = client_security(config, at)?;
         // Never used: the task ends when the client is dropped.
-        let (listener, inbox) = listen(config, &schema, &keys, watch, stopper.stopping()).await?;
-        let security = listener.security.clone();
+        let stopping = stopper.stopping();
+        let (listener, inbox) = listen(config, &schema, &keys, &security, watch, stopping).await?;
+        let input_rule = Arc::clone(&listener.input_rule);
         let signers = Arc::clone(&listener.signers);
         let versions = Arc::clone(&listener.versions);
         let mut listening = JoinSet::new();
@@ -181,6 +190,7 @@ impl<S: Schema> Client<S> {
             signer: LazySigner::of(config, at, schema.fingerprint()),
             signers,
             security,
+            input_rule,
             schema,
             inbox,
             counters,
@@ -220,13 +230,10 @@ impl<S: Schema> Client<S> {
         self.deliver(errand, msg, true).await
     }
 
-    /// Adds signatures to the signed values in `msg` whose signer is this client. If `is_signed`,
-    /// also checks that the client has its private key.
-    pub(crate) fn check_signatures(
-        &self,
-        msg: &S::Msg,
-        is_signed: bool,
-    ) -> Result<(), ClientError> {
+    /// Checks that the client may send `msg`, and adds signatures to the signed values in it whose
+    /// signer is this client. If `is_signed`, also checks that the client has its private key.
+    pub(crate) fn prepare(&self, msg: &S::Msg, is_signed: bool) -> Result<(), ClientError> {
+        self.input_rule.enforce(&*self.schema, msg)?;
         is_signed.then(|| self.signer.get()).transpose()?;
         self.signers.prove(&*self.schema, msg, || self.signer.get().map_err(ClientError::from))
     }
@@ -239,7 +246,7 @@ impl<S: Schema> Client<S> {
         is_signed: bool,
     ) -> Result<(), ClientError> {
         let to = errand.to;
-        self.check_signatures(msg, is_signed)?;
+        self.prepare(msg, is_signed)?;
         let signer = is_signed.then(|| self.signer.get()).transpose()?;
         let encode = |out: &mut Vec<u8>| self.schema.encode(msg, out);
         let framed = || match signer {
@@ -347,20 +354,26 @@ async fn connect(
     }
 }
 
+/// The security of a client, after a check that its location is external.
+pub(crate) fn client_security(config: &Config, at: Loc) -> Result<Security, ClientError> {
+    if !config.named(at.name())?.external {
+        return Err(ClientError::Internal(at));
+    }
+    Ok(Security::of(config, at)?)
+}
+
 /// Binds the address of the external location of `watch`, for a listener.
 pub(crate) async fn listen<S: Schema>(
     config: &Config,
     schema: &Arc<S>,
     keys: &Arc<PublicKeys>,
+    security: &Security,
     watch: Watch,
     stopping: Stopping,
 ) -> Result<(Listener<S>, Inbox<S::Msg>), ClientError> {
     let at = watch.at;
     let place = config.named(at.name())?;
-    if !place.external {
-        return Err(ClientError::Internal(at));
-    }
-    let security = Security::of(config, at)?;
+    let input_rule = Arc::new(InputRule::of(config, &**schema)?);
     let address = &place.address;
     let socket = Acceptor::bind(address).await.map_err(|source| {
         let address = address.clone();
@@ -383,9 +396,10 @@ pub(crate) async fn listen<S: Schema>(
             restart_guard: RestartGuard::default(),
         },
         versions: Arc::new(Versions::of_client(Table::of(&**schema), None)),
-        security,
+        security: security.clone(),
         signers,
         schema: Arc::clone(schema),
+        input_rule,
         inbox: slot,
         watch,
         stopping,

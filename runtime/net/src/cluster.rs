@@ -21,9 +21,10 @@ use self::signals::survive_file_size_limit;
 use self::start::{Forgotten, Start};
 use crate::actions::Actions;
 use crate::addresses::{Address, Addresses};
-use crate::client::ClientError;
+use crate::certificates::Certificates;
+use crate::client::{ClientError, client_security};
 use crate::companion::Companion;
-use crate::config::{Config, ConfigError, Place};
+use crate::config::{Config, ConfigError, Place, Problem};
 use crate::connection::LocalDialer;
 use crate::counters::Counters;
 use crate::destination::{Destination, Destinations, Shortcut};
@@ -31,6 +32,7 @@ use crate::embedded::{EmbeddedClient, Reach, Sender};
 use crate::gateway::{self, Gateways};
 use crate::handshake::{self, AcceptPolicy, Hello, MessageId, RestartGuard};
 use crate::inbox::{LocalClient, inbox};
+use crate::inputs::InputRule;
 use crate::inquiry::inquire;
 use crate::journal::credentials::Credentials;
 use crate::journal::restore::Restorer;
@@ -85,6 +87,7 @@ impl Options {
 pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     stopper: Stopper,
     addresses: Addresses,
+    certificates: Certificates,
     nodes: Vec<Prepared<P, S>>,
     schema: Arc<S>,
     keys: Arc<PublicKeys>,
@@ -94,6 +97,8 @@ pub struct Cluster<P: Process, S: Schema<Msg = P::Msg>> {
     observer: Arc<dyn Observer>,
     /// Connections to the clients in this program.
     clients: BTreeMap<Loc, LocalClient<P::Msg>>,
+    /// The metrics of all clients in this program.
+    client_gauges: BTreeMap<Loc, Gauges>,
     gateways: Vec<(Loc, gateway::Server<S>)>,
     /// The number of this run, for the numbers of messages.
     first: MessageId,
@@ -176,6 +181,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let mut cluster = Self {
             stopper,
             addresses: Addresses::of(config),
+            certificates: Certificates::default(),
             nodes: Vec::new(),
             schema: Arc::clone(&schema),
             keys: PublicKeys::of(config, schema.fingerprint())?,
@@ -183,6 +189,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             old: None,
             observer: Arc::clone(&options.observer),
             clients: BTreeMap::new(),
+            client_gauges: BTreeMap::new(),
             gateways: Vec::new(),
             first,
             metrics,
@@ -244,6 +251,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let address = address.unwrap_or_else(|| self.addresses.follow(loc));
         let socket = listen(loc, address.now()).await?;
         let watch = self.watch(config, loc, options);
+        self.certificates.add(&security, &watch.counters);
         let (sender, inbox) = inbox();
         let (local_dialer, local) = LocalDialer::new();
         let started = self.start(config, schema, loc, process, first, options);
@@ -264,6 +272,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             security: security.clone(),
             signers: Arc::clone(&signers),
             schema: Arc::clone(schema),
+            input_rule: Arc::new(InputRule::of(config, &**schema)?),
             inbox: sender,
             watch: watch.clone(),
             stopping: self.stopper.stopping(),
@@ -328,6 +337,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         self.addresses.clone()
     }
 
+    /// The certificates of the nodes and clients, which can be replaced while the nodes run.
+    pub fn certificates(&self) -> Certificates {
+        self.certificates.clone()
+    }
+
     /// Acts as the external location `at` in this program while the nodes run.
     ///
     /// # Errors
@@ -337,7 +351,11 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         config: &Config,
         at: Loc,
     ) -> Result<EmbeddedClient<S>, ClientError> {
-        let (client, local) = EmbeddedClient::open(self.reach(config, at)).await?;
+        let security = client_security(config, at)?;
+        let reach = self.reach(config, at, security.clone());
+        let (client, local, gauges) = EmbeddedClient::open(reach).await?;
+        self.certificates.add(&security, &gauges.counters);
+        self.client_gauges.insert(at, gauges);
         self.clients.insert(at, local);
         Ok(client)
     }
@@ -375,13 +393,18 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         at: Loc,
         of: Loc,
     ) -> Result<Companion<S>, ClientError> {
-        if !config.named(at.name())?.external {
-            return Err(ClientError::Internal(at));
-        }
-        let sender = Sender::open(&self.reach(config, at))?;
+        let security = client_security(config, at)?;
+        let (slot, inbox) = inbox();
+        let (sender, gauges) = {
+            let reach = self.reach(config, at, security.clone());
+            let sender = Sender::open(&reach)?;
+            let gauges = sender.gauges(&reach, slot.waiting());
+            (sender, gauges)
+        };
         let prepared = self.nodes.iter_mut().find(|prepared| prepared.node.watch.at == of);
         let prepared = prepared.ok_or(ClientError::NotHere(of))?;
-        let (slot, inbox) = inbox();
+        self.certificates.add(&security, &gauges.counters);
+        self.client_gauges.insert(at, gauges);
         let (ask, requests) = mpsc::unbounded_channel();
         prepared.node.companion = Some((Asked { at, ask }, slot));
         let Forgotten { has_run, sent, states, messages } = &mut prepared.forgotten;
@@ -398,8 +421,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         &'a self,
         config: &'a Config,
         at: Loc,
+        security: Security,
     ) -> Reach<'a, S, impl Fn(Loc) -> (Hello, Option<LocalDialer>) + use<P, S>> {
-        let counters = Arc::new(Counters::default());
+        let counters = Arc::new(Counters::of_client(config.others(at)));
         let observer = Arc::clone(&self.observer);
         let watch = Watch { at, counters, observer, recorder: None };
         let local_dialers = self.local_dialers();
@@ -412,7 +436,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
         let stopping = self.stopper.stopping();
         let addresses = &self.addresses;
         let keys = &self.keys;
-        Reach { config, schema, keys, old: self.old.as_ref(), watch, stopping, addresses, route }
+        let old = self.old.as_ref();
+        Reach { config, schema, keys, old, watch, security, stopping, addresses, route }
     }
 
     /// How nodes of this program reach each node.
@@ -462,7 +487,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             }
             let counters = Arc::clone(&node.watch.counters);
             let inbox = listener.waiting();
-            gauges.push(Gauges { at: loc, counters, inbox, queues });
+            let expiries = listener.security.expiries();
+            gauges.push(Gauges { at: loc, counters, inbox, queues, expiries });
             let standing = Arc::clone(&node.standing);
             let stopping = node.stopping.clone();
             let listening = async move {
@@ -487,6 +513,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
             };
             places.insert(tasks.spawn(serving).id(), loc);
         }
+        let _monitor = self.certificates.monitor();
+        gauges.extend(self.client_gauges.into_values());
         if let Some(server) = &self.metrics {
             server.show(gauges);
         }
@@ -522,6 +550,11 @@ fn initial<S: Schema>(
 ) -> Result<Vec<(Loc, S::Msg)>, ConfigError> {
     let file = &config.file;
     let mut initial = config.messages(schema)?;
+    let input_rule = InputRule::of(config, schema)?;
+    for ((_, msg), written) in initial.iter().zip(&config.messages) {
+        let refused = |error| config.at(written.line, Problem::Negative(format!("{error}")));
+        input_rule.enforce_initial(schema, msg).map_err(refused)?;
+    }
     if schema.authenticates() && config.signers.is_empty() {
         warn!(
             "`{file}` has no table [signers]: messages are sent without signatures, and \

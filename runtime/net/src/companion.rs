@@ -73,7 +73,8 @@ impl<S: Schema> Companion<S> {
     /// Queues `msg` for the node `to`. Like all messages on a link, it may be lost.
     ///
     /// # Errors
-    /// If there is no such node, its queue is full, or the message is longer than a frame.
+    /// If there is no such node, its queue is full, the message is longer than a frame, or
+    /// [`only-inputs`](crate::inputs) forbids it.
     pub fn send(&mut self, to: Loc, msg: &S::Msg) -> Result<(), Loss> {
         self.sender.send(to, msg)
     }

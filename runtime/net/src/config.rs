@@ -37,12 +37,18 @@ pub struct Config {
     /// Whether a node may restart. If not, the others refuse a restarted node, because it has lost
     /// its state.
     pub restart: bool,
+    /// Whether external locations may send only [inputs](crate::inputs); `None` if the file does
+    /// not say.
+    pub only_inputs: Option<bool>,
     /// The parts of an older version's state that may be lost.
     pub drop: Vec<String>,
     /// The locations, in the order of the file.
     pub places: Vec<Place>,
     /// The parameters, in the order of the file.
     pub parameters: Vec<Parameter>,
+    /// The type parameters with their types as evml text, in the order of the file. A reader
+    /// without the specification also lists the value parameters.
+    pub type_parameters: Vec<(String, String)>,
     /// The initial messages, in the order of the file.
     pub messages: Vec<Initial>,
     /// The constructors of the specification's data types, which values may use. They come from the
@@ -274,6 +280,15 @@ pub enum ConfigError {
         /// The configuration.
         file: String,
     },
+    /// The schema of the program does not list its inputs.
+    #[error(
+        "`only-inputs` is set for `{file}`, but this program does not know which of its messages \
+         are inputs; generate its module again with this version of evc"
+    )]
+    WithoutInputs {
+        /// The configuration.
+        file: String,
+    },
     /// The program was built without TLS.
     #[error(
         "`{file}` has a table [tls], but this program was built without TLS; build it with \
@@ -325,6 +340,9 @@ pub enum Problem {
     /// An initial message that only the process itself can take.
     #[error("`{0}` is an action, which cannot be sent")]
     Action(Header),
+    /// An initial message with a negative number as a `Nat`.
+    #[error("{0}")]
+    Negative(String),
     /// An initial message that the specification does not declare.
     #[error("{0}")]
     Message(SchemaError),

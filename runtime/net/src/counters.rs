@@ -32,12 +32,16 @@ pub(crate) enum About {
     Other,
     /// The node and a location that is not in the configuration.
     Nowhere,
+    /// A client within the program of the nodes, alone.
+    Client,
 }
 
 /// Every error that a [`Counters`] counts.
-pub(crate) const CAUSES: [(&str, About); 30] = [
+pub(crate) const CAUSES: [(&str, About); 33] = [
     ("fault", About::Node),
+    ("lost: backlog full", About::Client),
     ("lost: no such location", About::Nowhere),
+    ("lost: only-inputs", About::Client),
     ("lost: queue full", About::Other),
     ("lost: signature", About::Other),
     ("lost: stopped", About::Other),
@@ -52,6 +56,7 @@ pub(crate) const CAUSES: [(&str, About); 30] = [
     ("rejected: garbage", About::Node),
     ("rejected: message", About::Node),
     ("rejected: no handshake in time", About::Node),
+    ("rejected: only-inputs", About::Node),
     ("rejected: oversized frame", About::Node),
     ("rejected: protocol version", About::Node),
     ("rejected: refused", About::Node),
@@ -115,6 +120,14 @@ impl Counters {
     /// The reasons for which the node is not ready.
     pub fn readiness(&self) -> &Readiness {
         &self.readiness
+    }
+
+    /// The same for a client within the program of the nodes.
+    pub(crate) fn of_client(others: impl Iterator<Item = Loc> + Clone) -> Self {
+        let counters = Self::from_zero([], others);
+        let own = CAUSES.into_iter().filter(|(_, about)| *about == About::Client);
+        locked(&counters.causes).extend(own.map(|(cause, _)| ((cause, None), Entry::default())));
+        counters
     }
 
     /// How many events the node has had.

@@ -19,10 +19,13 @@ use crate::addresses::Addresses;
 use crate::client::{ClientError, listen};
 use crate::config::Config;
 use crate::connection::LocalDialer;
+use crate::counters::Counters;
 use crate::frame;
 use crate::handshake::Hello;
 use crate::inbox::{Delivery, Inbox, LocalClient};
+use crate::inputs::InputRule;
 use crate::link::{Link, Route, Speaker};
+use crate::metrics::{Gauge, Gauges};
 use crate::observe::{Loss, Watch};
 use crate::security::Security;
 use crate::signing::{PublicKeys, Signer, Signers};
@@ -46,6 +49,8 @@ pub(crate) struct Receiver<M> {
 /// The links of a client to the nodes.
 pub(crate) struct Sender<S: Schema> {
     pub schema: Arc<S>,
+    pub counters: Arc<Counters>,
+    input_rule: InputRule,
     links: BTreeMap<Loc, Link>,
     /// The keys for signed values, if messages contain signed ones.
     keys: Option<(Signers, Option<Signer>)>,
@@ -63,6 +68,7 @@ pub(crate) struct Reach<'a, S, F> {
     /// The messages of the version that the nodes take over from.
     pub old: Option<&'a Table>,
     pub watch: Watch,
+    pub security: Security,
     pub stopping: Stopping,
     pub addresses: &'a Addresses,
     /// Its introduction to each location, and the dialers of nodes in this program.
@@ -84,7 +90,7 @@ impl<S: Schema> Sender<S> {
         let config = reach.config;
         let at = reach.watch.at;
         let fingerprint = reach.schema.fingerprint();
-        let security = Security::of(config, at)?;
+        let input_rule = InputRule::of(config, &**reach.schema)?;
         let keys = match reach.schema.has_signed_values() {
             true => {
                 let signers = Signers::new(at, Arc::clone(reach.keys));
@@ -99,7 +105,7 @@ impl<S: Schema> Sender<S> {
         for place in reach.config.places.iter().filter(|place| !place.external) {
             let (hello, local_dialer) = (reach.route)(place.loc);
             let address = reach.addresses.follow(place.loc);
-            let security = security.clone();
+            let security = reach.security.clone();
             let route = Route {
                 hello,
                 speaker: speaker.clone(),
@@ -116,12 +122,29 @@ impl<S: Schema> Sender<S> {
         }
         let schema = Arc::clone(reach.schema);
         let frame = Vec::new();
-        Ok(Self { schema, links, keys, frame, _tasks: tasks })
+        let counters = Arc::clone(&reach.watch.counters);
+        Ok(Self { schema, counters, input_rule, links, keys, frame, _tasks: tasks })
     }
 
-    /// Queues `msg` for the node `to`.
+    /// The source of the metrics of the client that `reach` describes.
+    pub fn gauges<F>(&self, reach: &Reach<'_, S, F>, inbox: Gauge) -> Gauges {
+        let counters = Arc::clone(&self.counters);
+        let queues = self.links.iter().map(|(to, link)| (*to, link.waiting())).collect();
+        let expiries = reach.security.expiries();
+        Gauges { at: reach.watch.at, counters, inbox, queues, expiries }
+    }
+
+    /// Queues `msg` for the node `to`. A loss is counted but not logged, since the caller gets it.
     pub fn send(&mut self, to: Loc, msg: &S::Msg) -> Result<(), Loss> {
+        self.queue(to, msg).inspect_err(|loss| {
+            let of = (!matches!(loss, Loss::Input(_))).then_some(to);
+            self.counters.add(loss.cause(), of);
+        })
+    }
+
+    fn queue(&mut self, to: Loc, msg: &S::Msg) -> Result<(), Loss> {
         let link = self.links.get(&to).ok_or(Loss::NoPlace)?;
+        self.input_rule.enforce(&*self.schema, msg).map_err(Loss::Input)?;
         if let Some((signers, signer)) = &self.keys {
             let signer = || signer.as_ref().ok_or(signers.nobody());
             let proven = signers.prove(&*self.schema, msg, signer);
@@ -141,23 +164,26 @@ impl<M> Receiver<M> {
 }
 
 impl<S: Schema> EmbeddedClient<S> {
-    /// Creates a client, and the connection to it for nodes of this program.
+    /// Creates a client, the connection to it for nodes of this program, and its metrics.
     pub(crate) async fn open<F>(
         reach: Reach<'_, S, F>,
-    ) -> Result<(Self, LocalClient<S::Msg>), ClientError>
+    ) -> Result<(Self, LocalClient<S::Msg>, Gauges), ClientError>
     where
         F: Fn(Loc) -> (Hello, Option<LocalDialer>),
     {
         let watch = reach.watch.clone();
         let stopping = reach.stopping.clone();
         let (mut listener, inbox) =
-            listen(reach.config, reach.schema, reach.keys, watch, stopping).await?;
+            listen(reach.config, reach.schema, reach.keys, &reach.security, watch, stopping)
+                .await?;
         listener.versions = Arc::new(reach.versions());
         let local = listener.inbox.local();
+        let sender = Sender::open(&reach)?;
+        let gauges = sender.gauges(&reach, listener.waiting());
         let mut listening = JoinSet::new();
         listening.spawn(listener.run());
         let receiver = Receiver { inbox, _listening: listening };
-        Ok((Self { sender: Sender::open(&reach)?, receiver }, local))
+        Ok((Self { sender, receiver }, local, gauges))
     }
 
     /// Its two halves, for separate tasks.
@@ -168,8 +194,8 @@ impl<S: Schema> EmbeddedClient<S> {
     /// Queues `msg` for the node `to`. Like all messages on a link, it may be lost.
     ///
     /// # Errors
-    /// If there is no such node, its queue is full, the message is longer than a frame, or a signed
-    /// value in it has no valid signature.
+    /// If there is no such node, its queue is full, the message is longer than a frame, a signed
+    /// value in it has no valid signature, or [`only-inputs`](crate::inputs) forbids it.
     pub fn send(&mut self, to: Loc, msg: &S::Msg) -> Result<(), Loss> {
         self.sender.send(to, msg)
     }

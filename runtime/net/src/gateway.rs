@@ -4,9 +4,9 @@
 //! does the work" defines its protocol. It has no authentication, so it listens only on loopback
 //! addresses, and it closes a connection that does not begin like JSON, as those of browsers do.
 //!
-//! Reading order: `options` says which gateways run; `lines`, `request`, `types` and `value` turn
-//! bytes into messages, and `reply` writes lines; `backlog` holds the messages of nodes; `session`
-//! serves one connection, and `server` all of them.
+//! Reading order: `options` says which gateways run; `lines`, `request` and `value` turn bytes
+//! into messages, and `reply` writes lines; `backlog` holds the messages of nodes; `session` serves
+//! one connection, and `server` all of them.
 
 mod backlog;
 mod lines;
@@ -17,7 +17,6 @@ mod server;
 mod session;
 #[cfg(test)]
 mod tests;
-mod types;
 mod value;
 
 pub use options::{GatewayError, Gateways};

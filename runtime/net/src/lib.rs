@@ -33,7 +33,9 @@
 //! | taking over the state of another version | `journal::takeover` |
 //! | verifying signatures only if a message has an effect | `unverified` |
 //! | output, log and trace that never block a node | `spool` |
-//! | rereading addresses at SIGHUP | `cluster::reload` |
+//! | refusing what clients must not send | `inputs` |
+//! | rereading addresses and certificates at SIGHUP | `cluster::reload` |
+//! | warning before certificates expire | `certificates`, `tls::expiry` |
 //! | signals and health pages on a thread of their own | `background` |
 //!
 //! The nodes of a program step on one thread, which never waits for a file. A process is a
@@ -44,6 +46,7 @@
 mod actions;
 pub mod addresses;
 mod background;
+mod certificates;
 pub mod client;
 pub mod cluster;
 pub mod companion;
@@ -58,6 +61,7 @@ pub mod frame;
 pub mod gateway;
 pub mod handshake;
 mod inbox;
+pub mod inputs;
 mod inquiry;
 pub mod journal;
 mod lineage;
@@ -67,6 +71,7 @@ pub mod metrics;
 mod node;
 mod notebook;
 pub mod observe;
+mod printable;
 pub mod program;
 mod queue;
 mod readiness;
@@ -86,6 +91,7 @@ pub mod switch;
 mod timers;
 #[cfg(feature = "tls")]
 pub mod tls;
+mod types;
 mod unverified;
 mod versions;
 
@@ -97,6 +103,7 @@ mod tests;
 pub use evc_runtime as runtime;
 
 pub use addresses::Addresses;
+pub use certificates::Certificates;
 pub use client::{Client, ClientError};
 pub use cluster::{
     Cluster, Options, RunError, block_on, run, run_from, run_with_gateways, run_with_liars,
@@ -107,8 +114,10 @@ pub use counters::{Counters, Counters as Tally};
 pub use embedded::EmbeddedClient;
 pub use gateway::{GatewayError, Gateways};
 pub use inbox::INBOX_MAX;
+pub use inputs::InputError;
 pub use journal::{DataError, Predecessor};
 pub use observe::{Console, DialError, Loss, Observer, Rejection, Silent};
+pub use printable::{printable, printable_lines};
 pub use program::{LOG_LEVELS, Log, Program, node_main, node_main_from, node_main_with, start_log};
 pub use readiness::{Readiness, Unready};
 pub use stop::Stopper;

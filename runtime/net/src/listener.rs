@@ -31,6 +31,7 @@ use crate::connection::Connection;
 use crate::frame::{self, FrameError};
 use crate::handshake::{self, AcceptPolicy, HandshakeError, Hello, Met, Proof, TAKEN};
 use crate::inbox::{Delivery, SIZE_MAX, Slot};
+use crate::inputs::InputRule;
 use crate::link::BACK_OFF;
 use crate::metrics::Gauge;
 use crate::observe::{Rejection, Watch};
@@ -68,6 +69,7 @@ pub(crate) struct Listener<S: Schema> {
     pub security: Security,
     pub signers: Arc<Signers>,
     pub schema: Arc<S>,
+    pub input_rule: Arc<InputRule>,
     pub inbox: Slot<S::Msg>,
     pub watch: Watch,
     pub stopping: Stopping,
@@ -92,6 +94,7 @@ impl<S: Schema> Listener<S> {
             security,
             signers,
             schema,
+            input_rule,
             inbox,
             watch,
             mut stopping,
@@ -106,6 +109,7 @@ impl<S: Schema> Listener<S> {
             security,
             signers,
             schema,
+            input_rule,
             inbox,
             watch,
             connection_order,
@@ -216,6 +220,7 @@ struct Shared<S: Schema> {
     security: Security,
     signers: Arc<Signers>,
     schema: Arc<S>,
+    input_rule: Arc<InputRule>,
     inbox: Slot<S::Msg>,
     watch: Watch,
     connection_order: ConnectionOrder,
@@ -441,6 +446,8 @@ impl<S: Schema> Shared<S> {
         if self.schema.is_action(&msg) {
             return Err(Rejection::Action(self.schema.header(&msg).clone()));
         }
+        let admitted = self.input_rule.admit(self.watch.at, from, &*self.schema, &msg);
+        admitted.map_err(Rejection::Input)?;
         let claims = match has_signed {
             true => self.signers.claims(&*self.schema, &msg).map_err(Rejection::Signature)?,
             false => Vec::new(),

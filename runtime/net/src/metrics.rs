@@ -13,6 +13,9 @@
 //! | `evc_inbox_messages` | `node` | messages that wait to be received |
 //! | `evc_connections` | `node` | connections that others have opened |
 //! | `evc_unready` | `node`, `cause` | 1 while the node is [not ready](Unready) for that cause |
+//! | `evc_certificate_expiry_seconds` | `node`, `certificate` | with TLS: its end, in Unix time |
+//!
+//! A gateway or another client in the program has these metrics, too, with its location as `node`.
 //!
 //! Counters start at 0, so that the first count is visible as an increase; only locations that are
 //! not in the configuration appear with the first message to them. The page is `/metrics`;
@@ -37,6 +40,9 @@ pub(crate) use server::Server;
 /// How many messages wait somewhere.
 pub(crate) type Gauge = Box<dyn Fn() -> usize + Send + Sync>;
 
+/// The certificates that a location depends on, each with its end in seconds of Unix time.
+pub(crate) type Expiries = Box<dyn Fn() -> Vec<(&'static str, u64)> + Send + Sync>;
+
 /// The source of one node's metrics.
 pub(crate) struct Gauges {
     pub at: Loc,
@@ -44,6 +50,7 @@ pub(crate) struct Gauges {
     pub inbox: Gauge,
     /// The queue of each link.
     pub queues: Vec<(Loc, Gauge)>,
+    pub expiries: Expiries,
 }
 
 /// The description of a metric.
@@ -126,6 +133,13 @@ pub(crate) fn text(nodes: &[Gauges]) -> String {
         };
         Unready::ALL.iter().map(sample).collect()
     });
+    if nodes.iter().any(|node| !(node.expiries)().is_empty()) {
+        let help = "When the certificate expires, in seconds of Unix time.";
+        family(&mut text, Metric::gauge("certificate_expiry_seconds", help), nodes, |node| {
+            let sample = |(kind, end): (&str, u64)| (vec![("certificate", kind.to_owned())], end);
+            (node.expiries)().into_iter().map(sample).collect()
+        });
+    }
     text
 }
 

@@ -13,6 +13,8 @@ use tracing::{debug, error, info, warn};
 use crate::counters::{CAUSES, Counters};
 use crate::frame::FrameError;
 use crate::handshake::HandshakeError;
+use crate::inputs::InputError;
+use crate::printable::printable;
 use crate::recorder::Recorder;
 use crate::signing::SignatureError;
 use crate::socket::Peer;
@@ -89,7 +91,7 @@ pub struct Console;
 
 impl Observer for Console {
     fn output(&self, from: Loc, to: Loc, header: &Header, body: &Value) {
-        streams::print(&format!("{from} -> {to}  {header} {body:#}\n"));
+        streams::print(&(printable(&format!("{from} -> {to}  {header} {body:#}")) + "\n"));
     }
 }
 
@@ -136,6 +138,9 @@ pub enum Rejection {
     /// It is an action, which only the process itself can take.
     #[error("`{0}` is an action, which cannot be sent")]
     Action(Header),
+    /// The peer is an external location, which must not send the message.
+    #[error("{0}; the configuration has `only-inputs = true`")]
+    Input(InputError),
     /// A message has an invalid signature.
     #[error("{0}")]
     Signature(SignatureError),
@@ -168,6 +173,7 @@ impl Rejection {
             Self::Frame(FrameError::Truncated) => "rejected: truncated frame",
             Self::Frame(FrameError::TooLong(_)) => "rejected: oversized frame",
             Self::Message(_) | Self::Action(_) => "rejected: message",
+            Self::Input(_) => "rejected: only-inputs",
             Self::Signature(_) => "rejected: signature",
         }
     }

@@ -15,6 +15,8 @@ use std::sync::Arc;
 use evc_runtime::{Fault, Header, Loc, stack};
 use lexopt::prelude::{Long, Short, ValueExt};
 use tracing::level_filters::LevelFilter;
+use tracing_subscriber::field::MakeExt;
+use tracing_subscriber::fmt::format::debug_fn;
 
 use crate::cluster::{self, Options, RunError};
 use crate::config::{Config, ConfigError};
@@ -22,6 +24,7 @@ use crate::gateway::{GatewayError, Gateways};
 use crate::handshake::VERSION;
 use crate::journal::Predecessor;
 use crate::observe::Console;
+use crate::printable::{printable, printable_lines};
 use crate::remote;
 use crate::specification::Generated;
 use crate::streams::LogWriter;
@@ -200,10 +203,18 @@ impl Log {
         Self { level, time: false, colours: has_colours(variable, std::io::stderr().is_terminal()) }
     }
 
-    /// Writes log lines to standard error from now on. Does nothing if the program has already
-    /// installed a subscriber.
+    /// Writes log lines to standard error from now on, each of them [`printable`]. Does nothing if
+    /// the program has already installed a subscriber.
     pub fn start(self) {
+        let fields = debug_fn(|line, field, value| {
+            let text = printable(&format!("{value:?}"));
+            match field.name() {
+                "message" => line.write_str(&text),
+                name => write!(line, "{name}={text}"),
+            }
+        });
         let lines = tracing_subscriber::fmt()
+            .fmt_fields(fields.delimited(" "))
             .with_writer(|| LogWriter)
             .with_ansi(self.colours)
             .with_max_level(self.level)
@@ -253,6 +264,7 @@ struct Request {
     data: Option<PathBuf>,
     /// The values of `--gateway`.
     gateways: Vec<String>,
+    only_inputs: bool,
 }
 
 /// Why a program fails.
@@ -302,6 +314,7 @@ fn parse(
     let mut trace = None;
     let mut data = None;
     let mut gateways = Vec::new();
+    let mut only_inputs = false;
     let mut stepped = false;
     while let Some(argument) = parser.next()? {
         match argument {
@@ -322,6 +335,7 @@ fn parse(
             Long("data") => data = Some(PathBuf::from(parser.value()?)),
             Long("metrics") => metrics = Some(parser.value()?.string()?),
             Long("gateway") => gateways.push(parser.value()?.string()?),
+            Long("only-inputs") => only_inputs = true,
             Long("stepped") => stepped = true,
             Long("help") | Short('h') => return Ok(Command::Help),
             Long("version") | Short('V') => return Ok(Command::Version),
@@ -355,6 +369,7 @@ fn parse(
         trace,
         data,
         gateways,
+        only_inputs,
     }))
 }
 
@@ -397,7 +412,10 @@ fn serve(
     request: &Request,
     from: Before<'_>,
 ) -> Result<(), ProgramError> {
-    let config = Config::read(&request.config)?;
+    let mut config = Config::read(&request.config)?;
+    if request.only_inputs {
+        config.only_inputs = Some(true);
+    }
     let predecessor = from(&config);
     let parameters = specification.parameters();
     let types = config.parameters.iter().filter(|given| !parameters.contains(&&*given.name));
@@ -445,6 +463,7 @@ fn help(name: &str, usual: Option<&str>) -> String {
          --gateway [NAME=]ADDR\n                       \
          act as this external location for programs that speak JSON lines\n                       \
          at a loopback address; repeatable\n      \
+         --only-inputs    refuse other messages from clients, as with `only-inputs = true`\n      \
          --metrics ADDR   serve Prometheus metrics at http://ADDR/metrics\n      \
          --trace FILE     append a trace to a file, for `evc sim --replay`\n      \
          --log LEVEL      log this level and above: {} [default: info]\n      \
@@ -475,6 +494,7 @@ fn print(text: &str) -> u8 {
 }
 
 fn fail(name: &str, problem: &str, code: u8) -> u8 {
+    let problem = printable_lines(problem);
     // If standard error is closed, only the exit status reports the error.
     drop(writeln!(std::io::stderr(), "{name}: error: {problem}"));
     code

@@ -5,6 +5,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use tokio::sync::Notify;
 
 use crate::frame::{self, FrameError};
+use crate::inputs::InputError;
 use crate::signing::SignatureError;
 
 /// How many messages may wait for one destination, besides those being written.
@@ -33,6 +34,9 @@ pub enum Loss {
     /// The version at that location has no message with this header.
     #[error("the version there has no message `{0}`")]
     Version(evc_runtime::Header),
+    /// The sender is an external location, which must not send it.
+    #[error("{0}; the configuration has `only-inputs = true`")]
+    Input(InputError),
     /// The node stopped before it could be sent.
     #[error("the node stops")]
     Stopped,
@@ -47,6 +51,7 @@ impl Loss {
             Self::NoPlace => "lost: no such location",
             Self::Signature(_) => "lost: signature",
             Self::Version(_) => "lost: version",
+            Self::Input(_) => "lost: only-inputs",
             Self::Stopped => "lost: stopped",
         }
     }

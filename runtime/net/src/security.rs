@@ -9,8 +9,10 @@ use evc_runtime::Loc;
 use crate::config::{Config, ConfigError};
 use crate::connection::Connection;
 use crate::handshake::{HandshakeError, Proof};
+use crate::metrics::Expiries;
+use crate::readiness::Readiness;
 #[cfg(feature = "tls")]
-use crate::tls::Identity;
+use crate::tls::{Identity, Time};
 
 /// How one location's connections are secured.
 #[derive(Clone)]
@@ -35,6 +37,38 @@ impl Security {
         {
             let _ = (files, at);
             Err(ConfigError::WithoutTls { file: config.file.clone() })
+        }
+    }
+
+    /// Reads the certificates again, for new connections.
+    ///
+    /// # Errors
+    /// If they cannot be used. The old ones then stay in use.
+    pub fn reload(&self) -> Result<(), ConfigError> {
+        match self {
+            Self::Open => Ok(()),
+            #[cfg(feature = "tls")]
+            Self::Tls(identity) => identity.reload(Time::now()),
+        }
+    }
+
+    /// Reports certificates that expire soon or have expired.
+    pub fn report(&self, readiness: &Readiness) {
+        match self {
+            Self::Open => {
+                let _ = readiness;
+            }
+            #[cfg(feature = "tls")]
+            Self::Tls(identity) => identity.report(readiness, Time::now()),
+        }
+    }
+
+    /// The source of the metric of its certificates.
+    pub fn expiries(&self) -> Expiries {
+        match self.clone() {
+            Self::Open => Box::new(Vec::new),
+            #[cfg(feature = "tls")]
+            Self::Tls(identity) => Box::new(move || identity.expiries().to_vec()),
         }
     }
 

@@ -65,7 +65,7 @@ impl<S: Schema> Client<S> {
         let versions = Arc::new(Versions::of_coordinator(Table::of(&*self.schema), version));
         let nodes: Vec<Loc> = self.config.internal().collect();
         let unchanged = |source| SwitchError::NotAgreed { source, agreed: Vec::new() };
-        self.check_signatures(msg, is_signed).map_err(|error| unchanged(error.into()))?;
+        self.prepare(msg, is_signed).map_err(|error| unchanged(error.into()))?;
         let errand = |to, purpose| Errand { to, versions: &versions, purpose, patience };
         let ask = async |to, purpose| self.ask(errand(to, purpose)).await.map_err(Box::new);
         let mut has_switched = false;

@@ -11,8 +11,11 @@ mod copies;
 mod cut;
 pub mod data;
 mod embedded;
+#[cfg(feature = "tls")]
+mod expiry;
 mod faults;
 mod hostile;
+mod inputs;
 pub mod kit;
 mod reach;
 mod runs;

@@ -4,96 +4,115 @@
 //! apply, and any tool can make them: see [`dns_name`]. Only TLS 1.3 is supported, without session
 //! resumption: connections are long, and new ones must not accept an expired certificate or one of
 //! a replaced authority.
+//!
+//! Reading order: `certificate` reads one certificate, and `keyring` all files of a location;
+//! this module secures connections with them; `expiry` reports their end.
+
+mod certificate;
+mod expiry;
+mod keyring;
 
 use std::path::Path;
-use std::sync::Arc;
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use evc_runtime::Loc;
 use tokio::io::{AsyncBufReadExt, BufReader};
 use tokio::time::timeout;
-use tokio_rustls::rustls::client::{Resumption, verify_server_name};
-use tokio_rustls::rustls::crypto::{CryptoProvider, ring};
-use tokio_rustls::rustls::pki_types::pem::PemObject;
-use tokio_rustls::rustls::pki_types::{CertificateDer, PrivateKeyDer, ServerName};
-use tokio_rustls::rustls::server::{ParsedCertificate, WebPkiClientVerifier};
-use tokio_rustls::rustls::version::TLS13;
-use tokio_rustls::rustls::{
-    ClientConfig, Error, RootCertStore, ServerConfig, SupportedProtocolVersion,
-};
-use tokio_rustls::{TlsAcceptor, TlsConnector};
+use tracing::info;
 
-use crate::config::{ConfigError, Tls, dns_name, file_name};
+use self::expiry::Reports;
+use self::keyring::{Dependency, Endpoints, Keyring, is_for, server_name};
+use crate::config::{ConfigError, Tls};
 use crate::connection::Connection;
-use crate::files;
 use crate::handshake::{HANDSHAKE_TIME_MAX, HandshakeError, Proof, linger};
+use crate::readiness::Readiness;
+
+pub use certificate::{Certificate, DAY, Time, Validity};
 
 /// The first byte of a TLS connection: a record of the handshake.
 pub(crate) const FIRST_BYTE: u8 = 0x16;
 
-/// The cryptography provider, which needs only a C compiler to build. It is marked as deprecated
-/// because its key exchange is not safe from quantum computers.
-#[allow(deprecated)]
-fn provider() -> CryptoProvider {
-    ring::default_provider()
-}
-
-fn server_name(loc: Loc) -> ServerName<'static> {
-    let name = ServerName::try_from(dns_name(loc));
-    name.unwrap_or_else(|error| panic!("`{loc}` has no DNS name, though each has: {error}"))
-}
-
-/// The certificate of a location, and the authority that it trusts.
+/// The certificate of a location, and the authorities that it trusts.
 pub(crate) struct Identity {
-    connector: TlsConnector,
-    acceptor: TlsAcceptor,
+    at: Loc,
+    files: Tls,
+    loaded: Mutex<Loaded>,
+}
+
+/// The files of a location as they were read last.
+struct Loaded {
+    keyring: Keyring,
+    endpoints: Endpoints,
+    /// The number of authorities that the endpoints trust.
+    trusted: usize,
+    reports: Reports,
+}
+
+impl Loaded {
+    /// Reads the files and checks all but their dates.
+    fn read(files: &Tls, at: Loc) -> Result<Self, ConfigError> {
+        const BEFORE_ALL_ENDS: Time = Time(0);
+        let keyring = Keyring::load(files, at)?;
+        let endpoints = keyring.endpoints(BEFORE_ALL_ENDS)?;
+        let trusted = keyring.trusted(BEFORE_ALL_ENDS).count();
+        Ok(Self { keyring, endpoints, trusted, reports: Reports::default() })
+    }
 }
 
 impl Identity {
     /// Reads the certificate and the key of the location `at`, and the authority's certificate.
+    /// They may have expired: a node then starts, says why it is not ready, and waits for others.
     pub fn load(files: &Tls, at: Loc) -> Result<Self, ConfigError> {
-        let unusable = |path: &Path, problem: &dyn std::fmt::Display| ConfigError::Certificate {
-            path: path.display().to_string(),
-            problem: problem.to_string(),
-        };
-        let name = file_name(at);
-        let certificate = files.certificate_of(&name);
-        let key = files.key_of(&name);
-        let mut roots = RootCertStore::empty();
-        for root in certificates(&files.authority)? {
-            roots.add(root).map_err(|error| unusable(&files.authority, &error))?;
-        }
-        let chain = certificates(&certificate)?;
-        is_for(chain.first(), at).map_err(|error| unusable(&certificate, &error))?;
-        let pem = files::pem(&key).map_err(|error| unusable(&key, &error))?;
-        let secret = PrivateKeyDer::from_pem_slice(&pem).map_err(|error| unusable(&key, &error))?;
+        Ok(Self { at, files: files.clone(), loaded: Mutex::new(Loaded::read(files, at)?) })
+    }
 
-        let provider = Arc::new(provider());
-        let versions: &[&'static SupportedProtocolVersion] = &[&TLS13];
-        let roots = Arc::new(roots);
-        let client = ClientConfig::builder_with_provider(Arc::clone(&provider))
-            .with_protocol_versions(versions)
-            .and_then(|builder| {
-                let builder = builder.with_root_certificates(Arc::clone(&roots));
-                builder.with_client_auth_cert(chain.clone(), secret.clone_key())
-            });
-        let mut client = client.map_err(|error| unusable(&key, &error))?;
-        client.resumption = Resumption::disabled();
-        let verifier = WebPkiClientVerifier::builder_with_provider(roots, Arc::clone(&provider));
-        let verifier = verifier.build().map_err(|error| unusable(&files.authority, &error))?;
-        let server = ServerConfig::builder_with_provider(provider)
-            .with_protocol_versions(versions)
-            .and_then(|builder| {
-                builder.with_client_cert_verifier(verifier).with_single_cert(chain, secret)
-            });
-        let mut server = server.map_err(|error| unusable(&key, &error))?;
-        // Unread session tickets would make the system reset the connection when it is closed.
-        server.send_tls13_tickets = 0;
-        Ok(Self { connector: Arc::new(client).into(), acceptor: Arc::new(server).into() })
+    /// Reads the files again, for new connections. Keeps the old ones if peers would refuse
+    /// the new ones.
+    pub fn reload(&self, now: Time) -> Result<(), ConfigError> {
+        let new = Loaded::read(&self.files, self.at)?;
+        new.keyring.check_dates(now)?;
+        if new.keyring.has_issuer() || self.lock().keyring.has_issuer() {
+            new.keyring.verify(now)?;
+        }
+        let [own, authority] = new.keyring.dependencies().map(|it| it.expiry(now));
+        *self.lock() = new;
+        info!("{}: the certificates are read again: {own}, {authority}", self.at);
+        Ok(())
+    }
+
+    /// Reports certificates that expire soon or have expired.
+    pub fn report(&self, readiness: &Readiness, now: Time) {
+        let Loaded { keyring, reports, .. } = &mut *self.lock();
+        reports.update(self.at, keyring, readiness, now);
+    }
+
+    /// The ends of its certificate and of the authority's, with their labels in metrics.
+    pub fn expiries(&self) -> [(&'static str, u64); 2] {
+        let expiry =
+            |dependency: Dependency<'_>| (dependency.label, dependency.certificate.end().0);
+        self.lock().keyring.dependencies().map(expiry)
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Loaded> {
+        // No code under the lock can panic and leave an inconsistent state.
+        self.loaded.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The ends of new connections, which trust no authority that has expired.
+    fn endpoints(&self, now: Time) -> Result<Endpoints, HandshakeError> {
+        let mut loaded = self.lock();
+        let trusted = loaded.keyring.trusted(now).count();
+        if trusted != loaded.trusted {
+            let endpoints = loaded.keyring.endpoints(now);
+            loaded.endpoints = endpoints.map_err(|error| HandshakeError::Tls(error.to_string()))?;
+            loaded.trusted = trusted;
+        }
+        Ok(loaded.endpoints.clone())
     }
 
     /// Secures a connection to `to`, whose certificate must contain `to`.
     pub async fn dial(&self, stream: Connection, to: Loc) -> Result<Connection, HandshakeError> {
-        let connected = self.connector.connect(server_name(to), stream);
+        let connected = self.endpoints(Time::now())?.connector.connect(server_name(to), stream);
         let secured = timeout(HANDSHAKE_TIME_MAX, connected).await;
         let secured = secured.map_err(|_| HandshakeError::TimedOut)??;
         Ok(Connection::over_tls(secured))
@@ -114,7 +133,8 @@ impl Identity {
             if stream.fill_buf().await? != [FIRST_BYTE] {
                 return Ok((Connection::over(stream), Proof::Missing));
             }
-            let accepted = self.acceptor.accept(stream).into_fallible().await;
+            let acceptor = self.endpoints(Time::now())?.acceptor;
+            let accepted = acceptor.accept(stream).into_fallible().await;
             let secured = match accepted {
                 Ok(secured) => secured,
                 Err((error, mut stream)) => {
@@ -132,25 +152,7 @@ impl Identity {
     }
 }
 
-/// The certificates of a file, at least one.
-fn certificates(path: &Path) -> Result<Vec<CertificateDer<'static>>, ConfigError> {
-    let found = |pem: Vec<u8>| CertificateDer::pem_slice_iter(&pem).collect::<Result<Vec<_>, _>>();
-    let problem = match files::pem(path).map(found) {
-        Ok(Ok(found)) if !found.is_empty() => return Ok(found),
-        Ok(Ok(_)) => "there is no certificate in it".to_owned(),
-        Ok(Err(error)) => error.to_string(),
-        Err(error) => error.to_string(),
-    };
-    Err(ConfigError::Certificate { path: path.display().to_string(), problem })
-}
-
 /// Whether the certificate in a file is for a location.
 pub fn certifies(path: &Path, loc: Loc) -> bool {
-    certificates(path).is_ok_and(|found| is_for(found.first(), loc).is_ok())
-}
-
-/// Whether a certificate is for a location.
-fn is_for(certificate: Option<&CertificateDer<'_>>, loc: Loc) -> Result<(), Error> {
-    let certificate = certificate.ok_or(Error::NoCertificatesPresented)?;
-    verify_server_name(&ParsedCertificate::try_from(certificate)?, &server_name(loc))
+    Certificate::read(path).is_ok_and(|found| is_for(found.first().map(|it| &it.der), loc).is_ok())
 }

@@ -49,16 +49,18 @@ pub fn run(arguments: &Arguments) -> Outcome {
     let mut signers = config.signers.clone();
     for loc in locs {
         let path = config::of(&keys, &file_name(loc));
+        let name = evc_net::printable(loc.name());
         let known = signers.iter().position(|signer| signer.loc == loc);
         if !path.exists() && known.is_some() && !arguments.force {
-            told += &format!("{}: not made, because `{loc}` has a key elsewhere\n", path.display());
+            told +=
+                &format!("{}: not made, because `{name}` has a key elsewhere\n", path.display());
             continue;
         }
         let advice = if !path.exists() || arguments.force {
             let pair = KeyPair::generate_for(&PKCS_ED25519).map_err(environment)?;
             let text = portable(&pair.serialize_pem()).map_err(environment)?;
             let advice = save_private(&path, &text, arguments.force)?;
-            told += &format!("{}: for {loc} only\n", path.display());
+            told += &format!("{}: for {name} only\n", path.display());
             advice
         } else {
             keep_from_git(&path)

@@ -1,11 +1,10 @@
 //! `evc log`
 
-use std::fmt::Write;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use evc_net::journal::history::{self, Contents, Happened, Logged};
-use evc_net::{DataError, Predecessor};
+use evc_net::{DataError, Predecessor, printable};
 use evc_runtime::rust_type::TypeNames;
 use evc_runtime::trace::live::{self, Origin};
 use evc_runtime::{Loc, Record};
@@ -71,7 +70,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
                 None => reader.events(contents, &mut text, &mut trace)?.err(),
                 Some(labels) => reader.entries(contents, labels, &mut text)?.err(),
             };
-            refusals.extend(refusal.map(|error| format!("{}: {error}", contents.at)));
+            refusals.extend(refusal.map(|error| format!("{}: {error}", printable(&contents.at))));
         }
     }
     if !refusals.is_empty() {
@@ -93,7 +92,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
 /// Checks that the interpreter can repeat the events of a node.
 fn can_be_repeated(contents: &Contents) -> Outcome {
     let Some(labels) = &contents.rust_types else { return Ok(()) };
-    let at = &contents.at;
+    let at = printable(&contents.at);
     let problem = format!(
         "only the program of `{at}` can repeat its events: it has the Rust types `{labels}`"
     );
@@ -126,11 +125,15 @@ fn summary(contents: &Contents) -> String {
         Some((events, bytes)) => format!("the state after {events} events ({bytes} bytes), and "),
         None => String::new(),
     };
-    let mut text = format!("{at}: {state}{writes} writes with events ({bytes} bytes); intact\n");
-    for notice in notices {
-        text += &format!("  {notice}\n");
-    }
+    let mut text =
+        line(format!("{at}: {state}{writes} writes with events ({bytes} bytes); intact"));
+    text.extend(notices.iter().map(|notice| line(format!("  {notice}"))));
     text
+}
+
+/// One line of the output, whatever characters its names and values have.
+fn line(text: String) -> String {
+    printable(&text) + "\n"
 }
 
 /// A specification that reads a data folder.
@@ -169,8 +172,10 @@ impl Reader<'_> {
         let node = history::Node { at, config, schema, process, predecessor };
         Ok(history::replay(folder, node, &mut see).map(|takeover| {
             if let Some(takeover) = takeover {
-                *text += &format!("  fits: {takeover}\n");
-                text.extend(takeover.warnings().map(|warning| format!("  warning: {warning}\n")));
+                *text += &line(format!("  fits: {takeover}"));
+                text.extend(
+                    takeover.warnings().map(|warning| line(format!("  warning: {warning}"))),
+                );
             }
         }))
     }
@@ -186,9 +191,10 @@ impl Reader<'_> {
         let at = deployment.named(&contents.at)?;
         let schema = deployment.program()?.schema();
         let schema = schema.with_rust_types(&deployment.system, labels, TypeNames::default());
-        *text += &format!("  its program has the Rust types `{labels}`, so sends are not shown\n");
+        *text +=
+            &line(format!("  its program has the Rust types `{labels}`, so sends are not shown"));
         let listed = history::list(folder, at, &schema, &mut |age, logged| {
-            *text += &format!("{age:>8} ms  {}\n", shown(logged));
+            *text += &line(format!("{age:>8} ms  {}", shown(logged)));
         });
         Ok(listed.map(|has_lengths| {
             if !has_lengths {
@@ -220,10 +226,9 @@ fn write_event(age: u64, record: &Record, origin: Origin, text: &mut String) {
         Origin::Client(_) | Origin::Node { .. } => "from itself".to_owned(),
     };
     let Record { header, value, sends, fault, .. } = record;
-    // Writing to a string does not fail.
-    let _ = writeln!(text, "{age:>8} ms  {header} {value:#}  ({from})");
+    *text += &line(format!("{age:>8} ms  {header} {value:#}  ({from})"));
     if let Some(fault) = fault {
-        let _ = writeln!(text, "{:13}{fault}", "");
+        *text += &line(format!("{:13}{fault}", ""));
     }
     for send in sends {
         let delay = match send.delay_ms {
@@ -231,6 +236,6 @@ fn write_event(age: u64, record: &Record, origin: Origin, text: &mut String) {
             delay => format!(" after {delay} ms"),
         };
         let to: Loc = send.to;
-        let _ = writeln!(text, "{:13}-> {to}  {} {:#}{delay}", "", send.header, send.value);
+        *text += &line(format!("{:13}-> {to}  {} {:#}{delay}", "", send.header, send.value));
     }
 }

@@ -68,6 +68,9 @@ pub struct Arguments {
     /// repeatable
     #[arg(long, value_name = "[NAME=]ADDR", conflicts_with = "byzantine")]
     gateway: Vec<String>,
+    /// Refuse other messages than inputs from clients, as with `only-inputs = true`
+    #[arg(long)]
+    only_inputs: bool,
     /// Serve Prometheus metrics at http://ADDR/metrics
     #[arg(long, value_name = "ADDR")]
     metrics: Option<String>,
@@ -115,9 +118,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
 
 /// The gateways to serve.
 fn gateways(arguments: &Arguments, deployment: &Session) -> Outcome<Gateways> {
-    let hir = &deployment.configuration.hir;
-    let types = deployment.configuration.types.iter();
-    let types = types.map(|(id, ty)| (hir[*id].name.to_string(), hir.types.show(*ty))).collect();
+    let types = deployment.config.type_parameters.iter().cloned().collect();
     Gateways::parse(&arguments.gateway, &deployment.config, types).map_err(environment)
 }
 
@@ -163,15 +164,18 @@ fn interpret(
     let options = Options { until, observer: Arc::new(Console), listen, metrics, trace, data };
     let failed = |error: evc_net::RunError| status(&error, error.exit_code());
     let schema = program.schema();
+    let mut config = deployment.config.clone();
+    if arguments.only_inputs {
+        config.only_inputs = Some(true);
+    }
     if let Some(names) = &arguments.byzantine {
         let liars = liars::named(names, deployment)?;
         let nodes =
             Nodes::with_liars(deployment, &deployment.system, nodes, &liars, arguments.seed)?;
-        return nodes.run(&deployment.config, schema, options).map_err(failed);
+        return nodes.run(&config, schema, options).map_err(failed);
     }
     let old = Some(predecessor::of(deployment, old)?);
-    evc_net::run_with_gateways(&deployment.config, schema, nodes, options, old, gateways)
-        .map_err(failed)
+    evc_net::run_with_gateways(&config, schema, nodes, options, old, gateways).map_err(failed)
 }
 
 /// The nodes to run: all if none is chosen.
@@ -223,6 +227,9 @@ fn native(
     }
     for gateway in &arguments.gateway {
         command.arg(format!("--gateway={gateway}"));
+    }
+    if arguments.only_inputs {
+        command.arg("--only-inputs");
     }
     if let Some(metrics) = &arguments.metrics {
         command.args(["--metrics", metrics]);

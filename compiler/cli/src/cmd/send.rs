@@ -8,7 +8,7 @@ use evc_hir::{Direction, Message};
 use evc_interp::Messages;
 use evc_ir::TypeKind;
 use evc_net::client::messages_of;
-use evc_net::{Client, ClientError, LevelFilter, Log};
+use evc_net::{Client, ClientError, LevelFilter, Log, printable};
 use evc_runtime::{Header, Loc, Schema, Value};
 
 use crate::cmd::run::output_header;
@@ -133,7 +133,7 @@ async fn exchange(
     let mut patience = patience;
     let mut further = 0;
     while let Some((from, header, value)) = client.receive(patience).await {
-        print(&format!("{from}  {header} {value:#}\n"))?;
+        print(&(printable(&format!("{from}  {header} {value:#}")) + "\n"))?;
         found |= header == wanted;
         // Messages that were queued for the client arrive first; the effects of this message
         // follow.

@@ -98,7 +98,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let programs = &programs;
     match arguments.manager {
         Manager::Systemd => {
-            let files = Units { name, programs, places: &deployment.config.places }.files();
+            let places = &deployment.config.places;
+            let sets_only_inputs = deployment.config.only_inputs.is_none();
+            let files = Units { name, programs, places, sets_only_inputs }.files();
             let help = format!("put it into a folder below `/run`, such as `/run/{name}`");
             write(files.map_err(|error| input(error).help(help))?, arguments)?;
         }

@@ -8,21 +8,26 @@ use evc_ir::{Direction, System};
 
 use crate::failure::{Outcome, environment};
 
-/// The module of a project, and the root of its runtime.
+/// The module of a project, the root of its runtime, and the runtime's file about schemas.
 const MODULE: &str = "src/spec.rs";
 const RUNTIME: &str = "runtime/core/src/lib.rs";
+const SCHEMA: &str = "runtime/core/src/schema.rs";
 
 /// Fits a module to the runtime of the project to which the file `out` belongs, if any.
 ///
 /// # Errors
 /// If the specification needs something that this runtime lacks.
 pub fn fit<'a>(rust: Rust<'a>, system: &System, out: &Path) -> Outcome<Rust<'a>> {
-    let Some(runtime) = runtime_of(out)? else { return Ok(rust) };
+    // A folder of that name may also contain a crate of the user.
+    let runtime = project_file(out, RUNTIME)?.filter(|text| text.contains("evml"));
+    let Some(runtime) = runtime else { return Ok(rust) };
     let has = |item: &str| words(&runtime).any(|word| word == item);
     // Stored states and actions came with the same release.
     let is_oldest = !has("saved");
     let rust = if is_oldest { rust.without_storage() } else { rust };
     let rust = if has("upgrade") { rust } else { rust.without_upgrades() };
+    let has_inputs = project_file(out, SCHEMA)?.is_some_and(|text| text.contains("fn inputs("));
+    let rust = if has_inputs { rust } else { rust.without_inputs() };
     let has_actions = system.messages.iter().any(|message| message.direction == Direction::Action);
     let module = rust.module();
     let has_records = module.contains("\nevc_runtime::record!");
@@ -44,15 +49,15 @@ pub fn fit<'a>(rust: Rust<'a>, system: &System, out: &Path) -> Outcome<Rust<'a>>
     ))
 }
 
-/// The root module of the runtime in the project whose module is `out`; `None` for other files.
-fn runtime_of(out: &Path) -> Outcome<Option<String>> {
+/// The text of a file in the project whose module is `out`; `None` if there is no such project or
+/// file.
+fn project_file(out: &Path, file: &str) -> Outcome<Option<String>> {
     let Some(project) = out.ancestors().nth(2).filter(|_| out.ends_with(MODULE)) else {
         return Ok(None);
     };
-    let path = project.join(RUNTIME);
+    let path = project.join(file);
     match fs::read_to_string(&path) {
-        // A folder of that name may also contain a crate of the user.
-        Ok(text) => Ok(text.contains("evml").then_some(text)),
+        Ok(text) => Ok(Some(text)),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
         Err(error) => Err(environment(format!("cannot read `{}`: {error}", path.display()))),
     }

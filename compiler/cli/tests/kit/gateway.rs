@@ -48,7 +48,7 @@ impl Peer {
 /// A specification whose node compares a request with a value of its configuration.
 const COMPARE: &str = "specification compare
 
-data shape = Dot of Unit | Pair of shape * Tok List
+data shape = Dot of Unit | Pair of shape * Tok List | Size of Nat
 
 parameter Cmd, same : Type * Cmd Deq
 parameter known : Cmd
@@ -74,10 +74,14 @@ const COMPARISONS: &str = r#"> {"type":"subscribe"}
 > {"type":"send","to":"n1","header":"ask","value":["user",["get",[]],{"inr":"é"}]}
 < {"type":"queued","line":4}
 < {"type":"message","from":"n1","header":"answer","value":[false,["get",[]],{"inr":"é"}]}
+> {"type":"send","to":"n1","header":"ask","value":["user",["get",[]],{"inl":{"Pair":[{"Size":-1},[]]}}]}
+< {"type":"error","line":5,"retry":false,"reason":"the message is not sent to `n1`: expected a `Nat` in `ask`, found -1; the configuration has `only-inputs = true`"}
+> {"type":"send","to":"n1","header":"answer","value":[true,["get",[]],{"inr":""}]}
+< {"type":"error","line":6,"retry":false,"reason":"the message is not sent to `n1`: expected an input (`ask`), found `answer`; the configuration has `only-inputs = true`"}
 "#;
 
 /// Checks that the gateway of `evc run` with an engine, started in a folder, gives values the types
-/// of the specification and of the configuration.
+/// of the specification and of the configuration, and refuses what clients must not send.
 pub fn values_get_their_types(engine: &str, folder: &Path) {
     let config = format!(
         "[locations]\nn1 = '127.0.0.1:{}'\nuser = '127.0.0.1:{}'\n[groups]\nexternal = ['user']\n\
@@ -100,6 +104,7 @@ pub fn values_get_their_types(engine: &str, folder: &Path) {
         assert_eq!(built.status, Some(0), "{}", built.err);
     }
     let mut run = command(&["run", "compare.evml", "--config", "compare.toml", "--engine", engine]);
-    let node = Node::start(run.args(["--gateway", "127.0.0.1:0"]), folder, "compare");
+    let node =
+        Node::start(run.args(["--gateway", "127.0.0.1:0", "--only-inputs"]), folder, "compare");
     Peer::of(&node).converse(COMPARISONS);
 }

@@ -65,6 +65,7 @@ fn a_unit_of_systemd_runs_its_node() {
     let (_, command) = unit.split_once("ExecStart=").expect("a unit has a command");
     let (command, _) = command.split_once("\n#").expect("a comment follows");
     let lines = command.lines().skip(1).map(|line| line.trim().trim_end_matches(" \\"));
+    let lines = lines.filter(|line| *line != "--only-inputs");
     let options = lines.map(|line| line.split_once(' ').expect("each option has a value"));
     let options: Vec<_> = options.map(|(name, value)| (name, value.trim_matches('"'))).collect();
     assert_eq!(options[1], ("--node", "n2"));
@@ -126,6 +127,26 @@ fn a_pod_runs_the_node_with_its_number() {
     assert_eq!(options[1], ("--node-number", "1"));
     let node = start(&options, &home, config);
     assert!(node.log().contains("n2: listening at 127.0.0.1"), "{}", node.log());
+}
+
+#[test]
+fn services_set_only_inputs_unless_the_configuration_has_the_key() {
+    let home = folder("only inputs");
+    let ring = fs::read_to_string(root().join(RING)).expect("the example is there");
+    let ring = ring.replace("only-inputs = true\n", "");
+    let written = |key: &str, options: &[&str], file: &str| {
+        fs::write(home.join("ring.toml"), format!("{key}\n{ring}")).expect("a new folder");
+        let mut command = evc(&["service", "--config", "ring.toml", "--force"]);
+        command.arg(root().join(SPEC)).args(options).current_dir(&home);
+        assert!(command.output().expect("the command runs").status.success());
+        fs::read_to_string(home.join(file)).expect("it is written")
+    };
+    for (key, is_set) in [("", true), ("only-inputs = false", false)] {
+        let unit = written(key, &[], "leader-ring-n1.service");
+        assert_eq!(unit.contains("\n    --only-inputs \\\n    --metrics"), is_set, "{unit}");
+        let pods = written(key, &["--for", "kubernetes", "--image", "i"], "leader-ring.yaml");
+        assert!(pods.contains(&format!("    only-inputs = {is_set}\n")), "{pods}");
+    }
 }
 
 #[test]

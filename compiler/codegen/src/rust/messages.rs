@@ -173,10 +173,12 @@ impl Context<'_> {
             String::new()
         };
         let open = self.open_types(self.system.messages.iter().map(|it| &it.ty));
-        let mut rows = vec![
-            "/// What the messages look like from outside.".to_owned(),
-            format!("pub struct Messages{open} of Msg{foreign}{signed}{actions}{given};"),
-        ];
+        let head = format!("pub struct Messages{open} of Msg{foreign}{signed}{actions}");
+        let mut rows = vec!["/// What the messages look like from outside.".to_owned()];
+        match self.has_inputs {
+            true => rows.extend([head, format!("    {}{given};", self.client_clauses())]),
+            false => rows.push(format!("{head}{given};")),
+        }
         let messages = self.system.messages.iter().zip(&self.names.variants);
         rows.extend(messages.zip(&self.names.methods).enumerate().map(|(index, row)| {
             let ((message, variant), field) = row;
@@ -200,6 +202,21 @@ impl Context<'_> {
             format!("{index} {field} {header} {ty:?} => {variant}{parts},")
         }));
         rows
+    }
+
+    /// The clauses of the schema that say what clients may send.
+    fn client_clauses(&self) -> String {
+        let messages = self.system.messages.iter().zip(&self.names.methods);
+        let inputs = messages.clone().filter(|(message, _)| message.is_input);
+        let inputs: Vec<_> = inputs.map(|(_, field)| field.to_string()).collect();
+        let naturals = messages.filter_map(|(message, field)| {
+            Some(format!("{field} {:?}", message.naturals.as_ref()?))
+        });
+        let naturals: Vec<_> = naturals.collect();
+        match &naturals[..] {
+            [] => format!("inputs({})", inputs.join(", ")),
+            types => format!("inputs({}) naturals({})", inputs.join(", "), types.join(", ")),
+        }
     }
 
     /// The type arguments of a struct with parts of these types, such as `<Cmd>`, if it has any.

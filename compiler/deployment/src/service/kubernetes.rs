@@ -30,6 +30,7 @@ impl<'a> Pods<'a> {
         image: &'a str,
     ) -> Self {
         let mut configuration = deployment.configuration.clone();
+        configuration.only_inputs.get_or_insert(true);
         let nodes = configuration.places.locations.iter_mut().filter(|location| !location.external);
         for (number, node) in nodes.enumerate() {
             node.address = format!("{name}-{number}.{name}:{PORT}");

@@ -25,6 +25,8 @@ pub struct Units<'a> {
     pub programs: &'a [String],
     /// All locations.
     pub places: &'a [Place],
+    /// Whether the units set `only-inputs`, because the configuration does not have that key.
+    pub sets_only_inputs: bool,
 }
 
 /// A Unix socket that nodes under systemd cannot create or reach.
@@ -60,6 +62,7 @@ impl Units<'_> {
         let at = file_name(node.loc);
         // Only command lines have variables.
         let node = escaped(node.loc.name()).replace('$', "$$");
+        let only_inputs = if self.sets_only_inputs { "--only-inputs \\\n    " } else { "" };
         let text = format!(
             "[Unit]\n\
              Description={name}: the node {at}\n\
@@ -73,8 +76,8 @@ impl Units<'_> {
                  --config /etc/{name}/{name}.toml \\\n    \
                  --node \"{node}\" \\\n    \
                  --data /var/lib/{name}/{at} \\\n    \
-                 --metrics 127.0.0.1:{metrics}\n\
-             # The node reads its configuration again.\n\
+                 {only_inputs}--metrics 127.0.0.1:{metrics}\n\
+             # The node reads its configuration and its certificates again.\n\
              ExecReload=/bin/kill -HUP $MAINPID\n\
              User={user}\n\
              StateDirectory={name}/{at}\n\

@@ -99,6 +99,7 @@ impl RunError {
                 | ConfigError::MissingLocation { .. }
                 | ConfigError::MissingNumber { .. }
                 | ConfigError::Certificate { .. }
+                | ConfigError::WithoutInputs { .. }
                 | ConfigError::WithoutTls { .. }
                 | ConfigError::Key { .. }
                 | ConfigError::NoSigner { .. }

@@ -130,8 +130,8 @@ fn stays_here(config: &Config) -> Result<(), RunError> {
     }
 }
 
-/// Runs nodes until a signal ends them. SIGHUP makes them read the configuration again, which has
-/// to pass a check.
+/// Runs nodes until a signal ends them. SIGHUP makes them read their certificates again, and the
+/// configuration, which has to pass a check.
 async fn until_signal<P: Process, S: Schema<Msg = P::Msg>>(
     cluster: Cluster<P, S>,
     file: &str,
@@ -141,7 +141,9 @@ async fn until_signal<P: Process, S: Schema<Msg = P::Msg>>(
     let hangup = Arc::new(Notify::new());
     // It ends with this function.
     let mut following = JoinSet::new();
-    following.spawn(follow(file.to_owned(), cluster.addresses(), check, Arc::clone(&hangup)));
+    let addresses = cluster.addresses();
+    let certificates = cluster.certificates();
+    following.spawn(follow(file.to_owned(), addresses, certificates, check, Arc::clone(&hangup)));
     let stopper = cluster.stopper();
     signals.stop(stopper.clone());
     let mut running = std::pin::pin!(cluster.run());

@@ -1,4 +1,4 @@
-//! Reloads the addresses of a configuration while nodes run.
+//! Reloads the addresses of a configuration and the certificates while nodes run.
 
 use std::path::Path;
 use std::sync::Arc;
@@ -10,19 +10,33 @@ use tracing::{info, warn};
 
 use super::RunError;
 use crate::addresses::{Addresses, Moves};
+use crate::certificates::Certificates;
 use crate::config::Config;
 
 /// A condition on a configuration that is read again.
 pub(super) type Check = fn(&Config) -> Result<(), RunError>;
 
-/// Reads the configuration after each notification, on a thread that may block.
-pub(super) async fn follow(file: String, addresses: Addresses, check: Check, hangup: Arc<Notify>) {
+/// Reads the files after each notification, on a thread that may block.
+pub(super) async fn follow(
+    file: String,
+    addresses: Addresses,
+    certificates: Certificates,
+    check: Check,
+    hangup: Arc<Notify>,
+) {
     loop {
         hangup.notified().await;
         let file = file.clone();
         let addresses = addresses.clone();
-        if let Err(error) = spawn_blocking(move || read_again(&file, &addresses, check)).await {
-            warn!("the addresses stay as they are because of a bug in this program: {error}");
+        let certificates = certificates.clone();
+        let reload = move || {
+            for error in certificates.reload() {
+                warn!("the old certificates stay in use: {error}");
+            }
+            read_again(&file, &addresses, check);
+        };
+        if let Err(error) = spawn_blocking(reload).await {
+            warn!("the files are not read again because of a bug in this program: {error}");
         }
     }
 }

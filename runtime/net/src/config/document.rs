@@ -68,13 +68,16 @@ fn config(
         },
         _ => panic!("{SOUND}"),
     };
+    let parameters: Vec<Parameter> = document.parameters.iter().map(parameter).collect();
     Config {
         file: file.to_owned(),
         boot: document.boot,
         restart: document.restart,
+        only_inputs: document.only_inputs,
         drop: document.drop.clone(),
         places: places.locations.iter().map(Place::from).collect(),
-        parameters: document.parameters.iter().map(parameter).collect(),
+        type_parameters: parameters.iter().map(|it| (it.name.clone(), it.text.clone())).collect(),
+        parameters,
         messages: document.messages.iter().map(message).collect(),
         constructors: Vec::new(),
         tls: document.tls.as_ref().map(|tls| Tls::of_table(folder, tls)),

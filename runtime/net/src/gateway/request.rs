@@ -10,9 +10,9 @@ use evc_runtime::wire::Reader;
 use evc_runtime::{Header, Loc, Schema};
 
 use super::lines::{LINE_BYTES_MAX, Line};
-use super::types::{Message, Types};
 use super::value::{self, Mismatch, describe, location, shortened, unknown_name};
 use crate::config::Config;
+use crate::types::{Message, Types};
 
 /// The request in a line.
 pub(super) enum Request<M> {

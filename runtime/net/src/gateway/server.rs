@@ -17,7 +17,6 @@ use super::reply::Reply;
 use super::request::Parser;
 use super::session::{Session, Shared, State};
 use crate::config::Config;
-use crate::counters::Counters;
 use crate::embedded::{EmbeddedClient, Receiver};
 use crate::link::FLUSH_TIME_MAX;
 use crate::listener::{ACCEPT_PAUSE, report_panic};
@@ -47,6 +46,7 @@ impl<S: Schema> Server<S> {
         info!("{at}: the gateway is at {}", socket.local_addr()?);
         let (sender, receiver) = client.split();
         let schema = Arc::clone(&sender.schema);
+        let counters = Arc::clone(&sender.counters);
         let state =
             State { sender, backlog: Backlog::default(), subscriptions: 0, has_stopped: false };
         let shared = Shared {
@@ -54,7 +54,7 @@ impl<S: Schema> Server<S> {
             parser: Parser::new(Arc::clone(&schema), config, type_parameters),
             state: Mutex::new(state),
             news: watch::Sender::new(()),
-            counters: Counters::default(),
+            counters,
         };
         Ok(Self { socket, schema, receiver, shared: Arc::new(shared) })
     }
@@ -98,7 +98,7 @@ fn store<S: Schema>(shared: &Shared<S>, message: &Reply<'_>) {
     } else {
         let limit = BACKLOG_BYTES_MAX >> 20;
         let problem = format_args!("a message is lost: {limit} MiB wait for the gateway's client");
-        shared.warn("backlog full", problem);
+        shared.warn("lost: backlog full", problem);
     }
 }
 
@@ -122,8 +122,10 @@ async fn accept<S: Schema>(
                 sessions.spawn(Session::new(Arc::clone(shared), stream, peer).run());
             }
             Err(error) => {
-                shared
-                    .warn("accept", format_args!("the gateway cannot accept connections: {error}"));
+                shared.warn(
+                    "rejected: cannot accept",
+                    format_args!("the gateway cannot accept connections: {error}"),
+                );
                 sleep(ACCEPT_PAUSE).await;
             }
         }
@@ -133,7 +135,10 @@ async fn accept<S: Schema>(
 /// Closes a connection beyond the limit.
 fn refuse<S: Schema>(shared: &Shared<S>, stream: TcpStream, peer: SocketAddr) {
     let reason = format!("the gateway has {CONNECTIONS_MAX} connections already");
-    shared.warn("too many", format_args!("connection from {peer} closed: {reason}"));
+    shared.warn(
+        "rejected: too many connections",
+        format_args!("connection from {peer} closed: {reason}"),
+    );
     // The buffer of a new socket has room for the line, so this does not wait.
     let line = Reply::Closed { reason: &reason }.text();
     if let Err(error) = stream.into_std().and_then(|mut stream| stream.write_all(line.as_bytes())) {

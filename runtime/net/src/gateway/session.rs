@@ -41,8 +41,8 @@ pub(super) struct Shared<S: Schema> {
     pub state: Mutex<State<S>>,
     /// The signal that tells sessions that the state has changed.
     pub news: watch::Sender<()>,
-    /// The counters that limit the lines of the log.
-    pub counters: Counters,
+    /// The counters of its location, which also limit the lines of the log.
+    pub counters: Arc<Counters>,
 }
 
 /// The state of a gateway.
@@ -61,7 +61,7 @@ impl<S: Schema> Shared<S> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Logs a problem, less often while its cause persists.
+    /// Counts a problem, and logs it less often while its cause persists.
     pub fn warn(&self, cause: &'static str, problem: std::fmt::Arguments<'_>) {
         if let Some(suppressed) = self.counters.add(cause, None) {
             warn!("{}: {problem}{}", self.at, Suppressed(suppressed));
@@ -117,7 +117,7 @@ impl<S: Schema> Session<S> {
             Ok(()) if self.subscription.is_none() => {}
             Ok(()) => info!("{at}: the subscription of {} has ended", self.peer),
             Err(error) => self.shared.warn(
-                "cut",
+                "rejected: cut",
                 format_args!(
                     "the gateway's connection from {} is cut; the last lines may be lost: {error}",
                     self.peer
@@ -214,7 +214,7 @@ impl<S: Schema> Session<S> {
         self.reply(&Reply::Closed { reason: "a gateway speaks JSON lines over TCP, not HTTP" });
         let peer = self.peer;
         self.shared.warn(
-            "not JSON",
+            "rejected: garbage",
             format_args!("the gateway closes the connection from {peer}: it does not speak JSON"),
         );
     }

@@ -9,7 +9,7 @@ use evc_runtime::record::Fields;
 use evc_runtime::upgrade::Ty;
 use evc_runtime::{Loc, Map, Signed, Tok, Value, text};
 
-use super::types::{Constructor, Types};
+use crate::types::{Constructor, Types};
 
 /// The greatest depth of a value, which limits the recursion.
 const DEPTH_MAX: u32 = 100;
@@ -87,7 +87,7 @@ impl<'a> Reader<'a> {
         match name {
             "Unit" => expect(matches!(json, Json::Null).then_some(Value::Unit), "null"),
             "Bool" => expect(boolean(json), "true or false"),
-            "Int" => expect(integer(json), "an integer of 64 bits"),
+            "Int" | "Nat" => expect(integer(json), "an integer of 64 bits"),
             "Real" => expect(string.and_then(real), "a real number in a string, such as \"1.5\""),
             "String" => expect(string.map(|text| Value::Str(text.into())), "a string"),
             "Tok" => expect(string.map(|text| Value::Tok(Tok::new(text))), "a token as a string"),

@@ -29,10 +29,11 @@ fn command_lines() {
         trace: Some("a.jsonl".into()),
         data: Some("kept".into()),
         gateways: vec!["c=[::1]:7200".into(), "d=[::1]:7201".into()],
+        only_inputs: true,
     };
     let line = "--config c.toml --node a --node=b -n a --until done -q --metrics [::]:9000 \
                 --trace a.jsonl --data kept --log-time --node-number 2 --listen [::]:7000 \
-                --gateway c=[::1]:7200 --gateway=d=[::1]:7201";
+                --gateway c=[::1]:7200 --gateway=d=[::1]:7201 --only-inputs";
     assert_eq!(command(line), Ok(Command::Run(request)));
     let stepped = Ok(Command::Step(PathBuf::from("c.toml")));
     assert_eq!(command("--stepped --config c.toml"), stepped);
@@ -88,6 +89,7 @@ fn run(name: &str, parameters: &str, nodes: &[&str]) -> Result<(), (u8, String)>
         trace: None,
         data: None,
         gateways: Vec::new(),
+        only_inputs: false,
     };
     let result = serve(&Generated::<Players>::MODULE, &request, &|_| None);
     std::fs::remove_file(path).unwrap();

@@ -20,7 +20,7 @@ use crate::versions::Purpose;
 use crate::{Cluster, Config, Options, Silent};
 
 /// A folder with certificates, which is deleted after the test.
-struct Folder(PathBuf);
+pub struct Folder(pub PathBuf);
 
 impl Drop for Folder {
     fn drop(&mut self) {
@@ -28,10 +28,16 @@ impl Drop for Folder {
     }
 }
 
-type Authority = CertifiedIssuer<'static, KeyPair>;
+pub type Authority = CertifiedIssuer<'static, KeyPair>;
 
-fn authority() -> Authority {
+pub fn authority() -> Authority {
+    authority_until(4000)
+}
+
+/// An authority that expires in the year `end`.
+pub fn authority_until(end: i32) -> Authority {
     let mut params = CertificateParams::default();
+    params.not_after = date_time_ymd(end, 1, 1);
     params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
     // Two authorities with the same name must be distinguished.
     params.distinguished_name.push(DnType::CommonName, "tests");
@@ -39,19 +45,19 @@ fn authority() -> Authority {
 }
 
 impl Folder {
-    fn new(test: &str) -> Self {
+    pub fn new(test: &str) -> Self {
         let folder = std::env::temp_dir().join(format!("evc-tls-{}-{test}", std::process::id()));
         std::fs::create_dir_all(&folder).unwrap();
         Self(folder)
     }
 
-    fn write(&self, file: &str, text: &str) {
+    pub fn write(&self, file: &str, text: &str) {
         std::fs::write(self.0.join(file), text).unwrap();
     }
 
     /// Creates a certificate for `subject` that expires in the year `end`, in the files of the
     /// location `file`.
-    fn certify(&self, by: &Authority, file: &str, subject: &str, end: i32) {
+    pub fn certify(&self, by: &Authority, file: &str, subject: &str, end: i32) {
         let mut params = CertificateParams::new([dns_name(Loc::new(subject))]).unwrap();
         params.not_after = date_time_ymd(end, 1, 1);
         params.extended_key_usages =
@@ -62,7 +68,7 @@ impl Folder {
     }
 
     /// Creates valid certificates for all locations.
-    fn sound(&self) -> Authority {
+    pub fn sound(&self) -> Authority {
         let authority = authority();
         self.write("authority.pem", &authority.pem());
         for name in ["a", "b", "client"] {
@@ -71,7 +77,7 @@ impl Folder {
         authority
     }
 
-    fn tls(&self) -> crate::config::Tls {
+    pub fn tls(&self) -> crate::config::Tls {
         let config = format!(
             "[tls]\nauthority = '{0}/authority.pem'\n\
             certificate = '{0}/{{name}}.pem'\nkey = '{0}/{{name}}.key'",
@@ -81,7 +87,7 @@ impl Folder {
     }
 }
 
-fn config(folder: &Folder) -> Config {
+pub fn config(folder: &Folder) -> Config {
     Config { tls: Some(folder.tls()), ..super::kit::config() }
 }
 
@@ -151,7 +157,7 @@ async fn certificates_are_read_however_they_were_saved() {
 }
 
 /// The error that a client gets when `a` refuses it. Also waits until `a` has reported `cause`.
-async fn refused(config: &Config, nodes: &mut Running, cause: &'static str) -> String {
+pub async fn refused(config: &Config, nodes: &mut Running, cause: &'static str) -> String {
     let sent = client(config).await.send(Loc::new("a"), &msg("burst", 1), LIMIT).await;
     // Lets the client's task end, which releases its address.
     tokio::task::yield_now().await;

@@ -78,6 +78,10 @@ impl Schema for Messages {
         self.0.iter().skip(1).collect()
     }
 
+    fn inputs(&self) -> Option<Vec<&Header>> {
+        Some(self.0.iter().filter(|it| ["start", "burst"].contains(&&*it.to_string())).collect())
+    }
+
     fn header<'a>(&'a self, msg: &'a Msg) -> &'a Header {
         &self.0[msg.kind]
     }

@@ -267,7 +267,8 @@ async fn a_new_connection_waits_until_the_old_one_is_empty() {
     let (watch, mut seen) = watch(Loc::new("client"));
     let schema = Arc::new(Messages::new());
     let keys = PublicKeys::of(&config, schema.fingerprint()).unwrap();
-    let listening = listen(&config, &schema, &keys, watch, stopper.stopping()).await;
+    let listening =
+        listen(&config, &schema, &keys, &Security::Open, watch, stopper.stopping()).await;
     let (listener, mut inbox) = listening.unwrap();
     tokio::spawn(listener.run());
     let from = Loc::new("a");

@@ -5,6 +5,7 @@ metadata:
 data:
   leader-ring.toml: |
     boot = true
+    only-inputs = true
 
     [locations]
     n1 = "leader-ring-0.leader-ring:7000"

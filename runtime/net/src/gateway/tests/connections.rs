@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use evc_runtime::json::Json;
 use evc_runtime::{Header, Loc, Value};
-use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpStream;
 use tokio::sync::mpsc;
 use tokio::task::JoinHandle;
@@ -37,6 +37,8 @@ impl Observer for Sums {
 /// The node `a` with a gateway for `client`.
 struct Running {
     address: SocketAddr,
+    /// The address of the metrics.
+    metrics: SocketAddr,
     sums: mpsc::UnboundedReceiver<Value>,
     stopper: Stopper,
     task: JoinHandle<Result<(), RunError>>,
@@ -48,11 +50,29 @@ impl Running {
         let gateways = Gateways::parse(&[address.to_string()], config, type_parameters()).unwrap();
         let (sender, sums) = mpsc::unbounded_channel();
         let until = until.map(|header| Header::new([header]));
-        let options = Options { until, ..Options::watched(Arc::new(Sums(sender))) };
+        let metrics = unused();
+        let watched = Options::watched(Arc::new(Sums(sender)));
+        let options = Options { until, metrics: Some(metrics.to_string()), ..watched };
         let nodes = vec![(Loc::new("a"), Some(Adder::default()))];
         let mut cluster = Cluster::bind(config, Messages::new(), nodes, options).await.unwrap();
         cluster.bind_gateways(config, &gateways).await.unwrap();
-        Self { address, sums, stopper: cluster.stopper(), task: tokio::spawn(cluster.run()) }
+        Self {
+            address,
+            metrics,
+            sums,
+            stopper: cluster.stopper(),
+            task: tokio::spawn(cluster.run()),
+        }
+    }
+
+    /// The value of a counter of the gateway. `labels` follow that of its location.
+    async fn counted(&self, counter: &str, labels: &str) -> usize {
+        let mut reader = Peer(BufReader::new(TcpStream::connect(self.metrics).await.unwrap()));
+        reader.write("GET /metrics HTTP/1.0\r\n\r\n").await;
+        let mut page = String::new();
+        within(reader.0.read_to_string(&mut page)).await.unwrap();
+        let name = format!("evc_{counter}_total{{node=\"client\",{labels}}} ");
+        page.lines().find_map(|line| line.strip_prefix(&name)).unwrap().parse().unwrap()
     }
 
     async fn connect(&self) -> Peer {
@@ -177,6 +197,7 @@ async fn messages_wait_for_the_next_subscriber() {
 async fn a_client_that_reads_nothing_stalls_no_node_and_learns_what_it_has_missed() {
     let mut running = Running::start(&config(), None).await;
     let mut slow = running.subscriber().await;
+    assert_eq!(running.counted("lost", r#"cause="backlog full""#).await, 0);
     assert_eq!(running.sum_after(&[long_burst(), add(1)]).await, Value::Int(1));
     // The number of the next message of the burst; the sum follows the last one.
     let mut next = 1;
@@ -193,6 +214,7 @@ async fn a_client_that_reads_nothing_stalls_no_node_and_learns_what_it_has_misse
         }
     }
     assert!(lost >= BACKLOG_BYTES_MAX / LENGTH, "{lost}");
+    assert_eq!(running.counted("lost", r#"cause="backlog full""#).await, lost);
     running.sum_after(&[add(1)]).await;
     assert_eq!(slow.read().await, sum("a", 2));
 }
@@ -227,6 +249,7 @@ async fn messages_wait_for_a_node_of_another_program_until_its_queue_is_full() {
         assert!(peer.ask(&request).await.starts_with(r#"{"type":"queued""#));
     }
     assert!(peer.ask(&request).await.contains(r#""retry":true,"reason":"the message is not sent"#));
+    assert_eq!(running.counted("lost", r#"to="b",cause="queue full""#).await, 1);
     let nodes = vec![(Loc::new("b"), Some(Adder::default()))];
     let options = Options::watched(Arc::new(crate::Silent));
     tokio::spawn(Cluster::bind(&config, Messages::new(), nodes, options).await.unwrap().run());
@@ -243,5 +266,6 @@ async fn connections_are_limited() {
         peers.push(running.connect().await);
     }
     running.connect().await.is_closed("the gateway has 64 connections already").await;
+    assert_eq!(running.counted("rejected", r#"cause="too many connections""#).await, 1);
     assert_eq!(peers[0].ask(&add(1)).await, r#"{"type":"queued","line":1}"#);
 }

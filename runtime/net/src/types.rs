@@ -7,7 +7,7 @@ use evc_runtime::schema::sections;
 use evc_runtime::upgrade::{Table, Ty};
 
 /// A declared message.
-pub(super) struct Message {
+pub(crate) struct Message {
     pub header: Header,
     /// The type of its body.
     pub ty: Ty,
@@ -16,13 +16,13 @@ pub(super) struct Message {
 }
 
 /// A constructor of a data type.
-pub(super) struct Constructor {
+pub(crate) struct Constructor {
     pub name: String,
     pub argument: Ty,
 }
 
 /// The messages of a specification, and the meaning of the names in their types.
-pub(super) struct Types {
+pub(crate) struct Types {
     pub messages: Vec<Message>,
     /// The data types that occur in messages.
     pub data: BTreeMap<String, Vec<Constructor>>,
@@ -48,7 +48,7 @@ impl Types {
 
 /// The type that a text denotes. Any other text is taken for the name of an unknown type, so only
 /// requests with a value of that type are refused.
-fn parse(text: &str) -> Ty {
+pub(crate) fn parse(text: &str) -> Ty {
     let spaced = text.replace('*', " * ").replace('+', " + ");
     Ty::parse(&spaced).unwrap_or_else(|| Ty::Named(text.to_owned()))
 }
