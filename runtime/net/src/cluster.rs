@@ -54,6 +54,7 @@ use crate::versions::Versions;
 
 pub use error::RunError;
 pub use foreground::{block_on, run, run_from, run_with_gateways, run_with_liars};
+pub use signals::Signals;
 
 /// Optional features of a run.
 #[derive(Clone)]

@@ -106,7 +106,7 @@ pub use addresses::Addresses;
 pub use certificates::Certificates;
 pub use client::{Client, ClientError};
 pub use cluster::{
-    Cluster, Options, RunError, block_on, run, run_from, run_with_gateways, run_with_liars,
+    Cluster, Options, RunError, Signals, block_on, run, run_from, run_with_gateways, run_with_liars,
 };
 pub use companion::Companion;
 pub use config::{Config, ConfigError};

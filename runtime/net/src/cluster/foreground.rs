@@ -24,7 +24,15 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Cluster<P, S> {
     /// # Errors
     /// As for [`Cluster::run`], and if the system provides no signals.
     pub async fn run_until_signal(self, config: &Config) -> Result<(), RunError> {
-        let signals = Signals::new().map_err(RunError::System)?;
+        self.run_with_signals(config, Signals::new().map_err(RunError::System)?).await
+    }
+
+    /// Does the same as [`Cluster::run_until_signal`] with signals that the program has received
+    /// since before [`Cluster::bind`]. Then no signal kills it while data folders are read.
+    ///
+    /// # Errors
+    /// As for [`Cluster::run`].
+    pub async fn run_with_signals(self, config: &Config, signals: Signals) -> Result<(), RunError> {
         until_signal(self, &config.file, signals, |_| Ok(())).await
     }
 }

@@ -24,8 +24,9 @@ const EXIT_TIME_MAX: Duration = Duration::from_millis(200);
 /// The interval at which the thread checks whether nodes are storing their state.
 const TICK: Duration = Duration::from_millis(100);
 
-/// The signals since this was created.
-pub(crate) struct Signals {
+/// The signals since this was created, for
+/// [`Cluster::run_with_signals`](crate::Cluster::run_with_signals).
+pub struct Signals {
     received: mpsc::UnboundedReceiver<Signal>,
     stopper: Arc<OnceLock<Stopper>>,
     _thread: Background,
@@ -46,12 +47,12 @@ impl Signals {
     }
 
     /// Lets further signals stop a run, even if its thread is blocked.
-    pub fn stop(&self, stopper: Stopper) {
+    pub(crate) fn stop(&self, stopper: Stopper) {
         assert!(self.stopper.set(stopper).is_ok(), "signals belong to one run");
     }
 
     /// The next signal.
-    pub async fn next(&mut self) -> Signal {
+    pub(crate) async fn next(&mut self) -> Signal {
         self.received.recv().await.expect("the thread runs until this is dropped")
     }
 }
