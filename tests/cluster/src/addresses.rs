@@ -5,6 +5,7 @@ mod tests;
 
 use std::io;
 use std::net::TcpListener;
+use std::ops::RangeInclusive;
 use std::sync::atomic::{AtomicU16, Ordering};
 
 /// How addresses in configurations begin.
@@ -16,14 +17,27 @@ static NEXT: AtomicU16 = AtomicU16::new(0);
 /// How many candidates there are for a program.
 const CANDIDATES: u16 = 1000;
 
-/// A port that is free now. It is below those that systems give to outgoing connections: one of
-/// these could take the port of a server that is being started again.
+/// The ports that this program may use; `EVC_PORTS=FIRST-LAST` names others. They are below those
+/// that systems give to outgoing connections: one of these could take the port of a server that is
+/// being started again.
+fn candidates() -> io::Result<RangeInclusive<u16>> {
+    let Ok(text) = std::env::var("EVC_PORTS") else {
+        // Programs that run at the same time start with different ports.
+        let first = 10_000 + u16::try_from(std::process::id() % 90).unwrap_or_default() * 100;
+        return Ok(first..=first + CANDIDATES - 1);
+    };
+    let range = |(first, last): (&str, &str)| Some(first.parse().ok()?..=last.parse().ok()?);
+    let wrong = || io::Error::other(format!("EVC_PORTS is `{text}`, not FIRST-LAST"));
+    text.split_once('-').and_then(range).ok_or_else(wrong)
+}
+
+/// A port that is free now.
 fn free() -> io::Result<TcpListener> {
-    // Programs that run at the same time start with different ports.
-    let first = 10_000 + u16::try_from(std::process::id() % 90).unwrap_or_default() * 100;
+    let ports = candidates()?;
     let mut last = io::ErrorKind::AddrInUse.into();
-    for _ in 0..CANDIDATES {
-        let port = first + NEXT.fetch_add(1, Ordering::Relaxed) % CANDIDATES;
+    for _ in ports.clone() {
+        let next = usize::from(NEXT.fetch_add(1, Ordering::Relaxed)) % ports.len();
+        let port = ports.clone().nth(next).expect("the range is longer");
         match TcpListener::bind(("127.0.0.1", port)) {
             Ok(socket) => return Ok(socket),
             Err(error) => last = error,
