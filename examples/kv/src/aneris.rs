@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
-use evc_net::{Cluster, Config, Options, Silent};
+use evc_net::{Cluster, Config, Options, RunError, Signals, Silent};
 use tokio::task::JoinSet;
 
-use crate::connection::{self, listen};
+use crate::limits::Limits;
+use crate::listener::{self, listen};
 use crate::options::{Request, Swap};
 use crate::predecessor;
 use crate::replica::{REPLICAS_MAX, Replica};
@@ -19,6 +20,9 @@ use crate::trouble::{ServiceError, Trouble};
 /// # Errors
 /// If the configuration is wrong, or the nodes cannot run.
 pub async fn serve(request: Request) -> Result<(), Trouble> {
+    // Before anything is read, which may take long: SIGHUP would kill the program.
+    let signals = request.swap.is_none().then(Signals::new).transpose();
+    let signals = signals.map_err(RunError::System)?;
     let config = match &request.config {
         Some(path) => Config::read(path)?,
         None => Config::parse("servers.toml", include_str!("../servers.toml"))?,
@@ -30,7 +34,8 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
     let locs = request.locs(&config)?;
     let nodes = locs.iter().map(|loc| Ok((*loc, service.at(*loc)?)));
     let nodes = nodes.collect::<Result<_, ServiceError>>()?;
-    let Request { metrics, data, listen: address, .. } = request;
+    let Request { metrics, data, listen: address, timeout, history_bytes, .. } = request;
+    let limits = Limits::new(&config, locs.len(), timeout);
     let options = Options { metrics, data, ..Options::watched(Arc::new(Silent)) };
     let schema = Messages::<Script>::new();
     let mut cluster = match predecessor::of(&config) {
@@ -48,12 +53,13 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
         }
         let socket = listen(&address, tasks.len()).await?;
         let client = cluster.companion(&config, at, loc)?;
-        let replica = Replica::new(at, client, replicas.clone());
+        let counters = cluster.tallies().remove(&loc).expect("the node runs here");
+        let replica = Replica::new(at, loc, client, counters, replicas.clone(), history_bytes);
         let (replica, orders) = replica.map_err(|error| Trouble::Replica(error.into()))?;
-        tokio::spawn(connection::serve(socket, orders));
+        tokio::spawn(listener::serve(socket, orders, limits.clone()));
         tasks.spawn(replica.run());
     }
-    let running = cluster.run_until_signal(&config);
+    let running = cluster.run_with_signals(&config, signals.expect("only the monitor has none"));
     let failed = async {
         // A replica without an error ends with its node, which may have something to write still.
         while let Some(ended) = tasks.join_next().await {

@@ -8,135 +8,131 @@
 //! commands. So a connection ends, as with Redis, at `POST` and at the header `Host:`, which each
 //! of these requests has before its body.
 
-use std::io::Write;
-use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
+use socket2::{SockRef, TcpKeepalive};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
-use tokio::net::{TcpListener, TcpStream};
+use tokio::net::TcpStream;
 use tokio::sync::{mpsc, oneshot};
-use tokio::time::Instant;
-use tracing::{debug, warn};
+use tokio::time::timeout;
 
+use crate::budget::Share;
 use crate::greeting;
-use crate::order::Order;
+use crate::limits::Limits;
+use crate::order::{Answer, Failure, Order, Replies};
 use crate::resp::{self, ARRAY, REQUEST_BYTES_MAX, Reply, Version};
 use crate::store::{Command, wrong_number};
 use crate::transaction::Transaction;
-use crate::trouble::Trouble;
 
 /// How many bytes are read at a time.
 const READ_BYTES: usize = 16 << 10;
 
-/// The least time between two lines of the log about HTTP, of which a page can send much.
-const WARNING_INTERVAL: Duration = Duration::from_secs(60);
+/// How many bytes of replies are gathered before they are written.
+const OUTPUT_BYTES_MAX: usize = 16 << 10;
 
-/// Listens for the clients of a replica, at so many ports behind that of `address`.
-///
-/// # Errors
-/// If the address is none, or not free.
-pub async fn listen(address: &str, number: usize) -> Result<TcpListener, Trouble> {
-    let failed = |source| Trouble::Listen { address: address.to_owned(), source };
-    let (host, port) = address.rsplit_once(':').unwrap_or((address, ""));
-    let port = port.parse::<u16>().ok().and_then(|port| port.checked_add(number as u16));
-    let port = port.ok_or_else(|| failed(std::io::ErrorKind::InvalidInput.into()))?;
-    let socket = TcpListener::bind((host, port)).await.map_err(failed)?;
-    // Standard output may be closed.
-    drop(writeln!(std::io::stdout(), "redis-cli -h {host} -p {port}"));
-    Ok(socket)
-}
+/// The silence after which the system checks that the machine of a client is still there.
+const KEEPALIVE: Duration = Duration::from_secs(300);
 
-/// Answers clients until the replica is gone.
-pub async fn serve(socket: TcpListener, orders: mpsc::Sender<Order>) {
-    let warned = Arc::new(Mutex::new(None));
-    loop {
-        tokio::select! {
-            () = orders.closed() => return,
-            accepted = socket.accept() => match accepted {
-                Ok((stream, peer)) => {
-                    let session = Session::new(stream, orders.clone());
-                    let warned = Arc::clone(&warned);
-                    tokio::spawn(async move {
-                        match session.run().await {
-                            Ok(Next::Abort) if is_due(&warned) => warn!(
-                                "connection from {peer} closed: it sends requests of HTTP, by which \
-                                 a web page may try to reach the data"
-                            ),
-                            Ok(_) => {}
-                            Err(error) => debug!("{peer}: {error}"),
-                        }
-                    });
-                }
-                Err(error) => {
-                    warn!("cannot accept clients: {error}");
-                    tokio::time::sleep(std::time::Duration::from_millis(50)).await;
-                }
-            },
-        }
-    }
-}
-
-/// Whether it is time for another warning, which is given then.
-fn is_due(warned: &Mutex<Option<Instant>>) -> bool {
-    let mut warned = warned.lock().unwrap_or_else(PoisonError::into_inner);
-    let is_due = warned.is_none_or(|last| last.elapsed() >= WARNING_INTERVAL);
-    if is_due {
-        *warned = Some(Instant::now());
-    }
-    is_due
-}
+/// The error for a request that does not fit the budget.
+const NO_MEMORY: &str = "OOM the requests of all clients take too much memory; try again later";
 
 /// Whether a connection goes on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Next {
+pub enum Next {
+    /// The client may send more.
     Read,
+    /// It ends after the replies.
     Close,
     /// It is none of a client: nothing more is said or done.
     Abort,
 }
 
-struct Session {
+/// The connection with one client.
+pub struct Session {
     stream: TcpStream,
     orders: mpsc::Sender<Order>,
+    limits: Limits,
     version: Version,
     /// The bytes that have been read and not handled.
     input: Vec<u8>,
-    /// Commands that are to be ordered.
+    /// Commands that are to be ordered, and how many they are.
     requests: Vec<u8>,
+    count: usize,
     /// Those between `MULTI` and `EXEC`.
     transaction: Option<Transaction>,
+    /// The memory for the input and the transaction.
+    share: Share,
     /// Replies that are not written.
     output: Vec<u8>,
 }
 
 impl Session {
-    fn new(stream: TcpStream, orders: mpsc::Sender<Order>) -> Self {
-        let input = Vec::new();
-        let requests = Vec::new();
-        let output = Vec::new();
-        let version = Version::default();
-        Self { stream, orders, version, input, requests, transaction: None, output }
+    /// The session of a client that has just connected.
+    pub fn new(stream: TcpStream, orders: mpsc::Sender<Order>, limits: Limits) -> Self {
+        Self {
+            stream,
+            orders,
+            share: limits.requests.share(),
+            limits,
+            version: Version::default(),
+            input: Vec::new(),
+            requests: Vec::new(),
+            count: 0,
+            transaction: None,
+            output: Vec::new(),
+        }
     }
 
     /// Answers the client until one of the two sides ends the connection.
-    async fn run(mut self) -> std::io::Result<Next> {
+    ///
+    /// # Errors
+    /// If the connection fails, the client does not read, or the replica has stopped.
+    pub async fn run(mut self) -> std::io::Result<Next> {
         self.stream.set_nodelay(true)?;
+        SockRef::from(&self.stream).set_tcp_keepalive(&TcpKeepalive::new().with_time(KEEPALIVE))?;
         loop {
-            self.input.reserve(READ_BYTES);
+            let queued = self.transaction.as_ref().map_or(0, |it| it.requests.capacity());
+            if !self.share.resize(self.input.len() + READ_BYTES + queued) {
+                self.reply(&Reply::Error(NO_MEMORY.to_owned()));
+                return self.close().await;
+            }
+            self.input.reserve_exact(READ_BYTES);
             if self.stream.read_buf(&mut self.input).await? == 0 {
                 return Ok(Next::Close);
             }
-            let next = self.handle().await?;
-            if next == Next::Abort {
-                return Ok(next);
-            }
-            self.stream.write_all(&self.output).await?;
-            self.output.clear();
-            if next == Next::Close {
-                self.stream.shutdown().await?;
-                return Ok(next);
+            match self.handle().await? {
+                Next::Read => self.flush().await?,
+                Next::Close => return self.close().await,
+                Next::Abort => return Ok(Next::Abort),
             }
         }
+    }
+
+    /// Writes the last replies, and discards input until the client closes its side. Unread input
+    /// would reset the connection before the client has seen an error.
+    async fn close(mut self) -> std::io::Result<Next> {
+        self.flush().await?;
+        let Self { mut stream, limits, input, transaction, share, .. } = self;
+        drop((input, transaction, share));
+        stream.shutdown().await?;
+        timeout(limits.timeout, tokio::io::copy(&mut stream, &mut tokio::io::sink())).await??;
+        Ok(Next::Close)
+    }
+
+    /// Writes the replies that have been gathered.
+    async fn flush(&mut self) -> std::io::Result<()> {
+        let output = std::mem::take(&mut self.output);
+        self.write(&output).await
+    }
+
+    /// Writes bytes, unless the client reads none of them within the time limit.
+    async fn write(&mut self, mut bytes: &[u8]) -> std::io::Result<()> {
+        while !bytes.is_empty() {
+            if timeout(self.limits.timeout, self.stream.write_buf(&mut bytes)).await?? == 0 {
+                return Err(std::io::ErrorKind::WriteZero.into());
+            }
+        }
+        Ok(())
     }
 
     /// Handles all requests that have come whole.
@@ -161,6 +157,9 @@ impl Session {
                     let next = self.request(&request).await?;
                     if next != Next::Read {
                         break next;
+                    }
+                    if self.output.len() > OUTPUT_BYTES_MAX {
+                        self.flush().await?;
                     }
                     rest = rest.get(length..).unwrap_or_default();
                 }
@@ -241,6 +240,7 @@ impl Session {
             self.order().await?;
             self.requests = next;
         }
+        self.count += 1;
         Ok(())
     }
 
@@ -252,9 +252,17 @@ impl Session {
             self.reply(&Reply::Error(problem.to_owned()));
             return Ok(());
         }
-        resp::put_array(count, &mut self.output);
-        self.requests = requests;
-        self.order().await
+        if count == 0 {
+            self.reply(&Reply::Array(Vec::new()));
+            return Ok(());
+        }
+        match self.ask(requests).await? {
+            Ok(replies) => {
+                resp::put_array(count, &mut self.output);
+                self.pass_on(replies).await
+            }
+            Err(failure) => self.fail(failure, 1).await,
+        }
     }
 
     /// Has the commands performed that have been gathered.
@@ -262,12 +270,44 @@ impl Session {
         if self.requests.is_empty() {
             return Ok(());
         }
-        let (answer, replies) = oneshot::channel();
         let requests = std::mem::take(&mut self.requests);
+        let count = std::mem::take(&mut self.count);
+        match self.ask(requests).await? {
+            Ok(replies) => self.pass_on(replies).await,
+            Err(failure) => self.fail(failure, count).await,
+        }
+    }
+
+    /// Gives requests to the replica, and waits for the replies within the time limit.
+    async fn ask(&self, requests: Vec<u8>) -> std::io::Result<Result<Replies, Failure>> {
+        let (sender, replies) = oneshot::channel();
+        let answer = Answer { sender, share: self.limits.replies.share() };
         let order = Order { requests, version: self.version, answer };
-        let gone = |()| std::io::Error::other("the replica has stopped");
-        self.orders.send(order).await.map_err(|_| gone(()))?;
-        self.output.extend(replies.await.map_err(|_| gone(()))?);
-        Ok(())
+        let answered = async {
+            self.orders.send(order).await.ok()?;
+            replies.await.ok()
+        };
+        match timeout(self.limits.timeout, answered).await {
+            Ok(answer) => answer.ok_or_else(|| std::io::Error::other("the replica has stopped")),
+            Err(_) => Ok(Err(Failure::Timeout)),
+        }
+    }
+
+    /// Adds replies to the output, or writes them at once if they are long.
+    async fn pass_on(&mut self, replies: Replies) -> std::io::Result<()> {
+        if replies.bytes.len() <= OUTPUT_BYTES_MAX {
+            self.output.extend_from_slice(&replies.bytes);
+            return Ok(());
+        }
+        self.flush().await?;
+        self.write(&replies.bytes).await
+    }
+
+    /// Answers so many commands with an error. It is written at once, which notices a client that
+    /// has given up.
+    async fn fail(&mut self, failure: Failure, count: usize) -> std::io::Result<()> {
+        let reply = Reply::Error(failure.to_string());
+        (0..count).for_each(|_| self.reply(&reply));
+        self.flush().await
     }
 }

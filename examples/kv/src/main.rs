@@ -12,9 +12,13 @@
 //! ```
 
 mod aneris;
+mod broadcasts;
+mod budget;
 mod bytes;
 mod connection;
 mod greeting;
+mod limits;
+mod listener;
 mod options;
 mod order;
 mod pbft;

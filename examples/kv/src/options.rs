@@ -1,7 +1,9 @@
 //! The command line.
 
+use std::num::NonZero;
 use std::path::PathBuf;
 use std::str::FromStr;
+use std::time::Duration;
 
 use evc_net::{Config, ConfigError, LevelFilter, Log};
 use evc_runtime::Loc;
@@ -27,6 +29,10 @@ Options:
   -l, --listen HOST:PORT  where Redis clients connect [default: 127.0.0.1:7381]. Further replicas
                           of this program use the following ports
       --data DIR          keep all data in this folder, and go on with it after a restart
+      --timeout MS        how long a command waits for a quorum, and a reply for its client to
+                          read it [default: 10000]
+      --history-mib N     how many MiB of commands the servers of `aneris` keep for one that is
+                          away; the smallest number of any server counts [default: 32]
       --swap N PROTOCOL   run no node, but act as the monitor of Aneris: switch the replicas to the
                           protocol `2/3` or `paxos`. N counts the switches; the first one is in
                           servers.toml
@@ -85,6 +91,10 @@ pub struct Request {
     pub metrics: Option<String>,
     /// Where the nodes keep their state.
     pub data: Option<PathBuf>,
+    /// The time limit of connections.
+    pub timeout: Duration,
+    /// How many bytes of commands servers keep for each other.
+    pub history_bytes: usize,
     /// The settings of the log.
     pub log: Log,
 }
@@ -106,6 +116,8 @@ impl Request {
             liars: Vec::new(),
             metrics: None,
             data: None,
+            timeout: Duration::from_secs(10),
+            history_bytes: 32 << 20,
             log: Log::new(LevelFilter::INFO),
         };
         while let Some(argument) = parser.next()? {
@@ -124,6 +136,14 @@ impl Request {
                 }
                 Long("liar") => request.liars.push(parser.value()?.string()?),
                 Long("data") => request.data = Some(PathBuf::from(parser.value()?)),
+                Long("timeout") => {
+                    let milliseconds: NonZero<u32> = parser.value()?.parse()?;
+                    request.timeout = Duration::from_millis(milliseconds.get().into());
+                }
+                Long("history-mib") => {
+                    let mib: NonZero<usize> = parser.value()?.parse()?;
+                    request.history_bytes = mib.get().saturating_mul(1 << 20);
+                }
                 Long("metrics") => request.metrics = Some(parser.value()?.string()?),
                 Long("quiet") | Short('q') => request.log.level = LevelFilter::ERROR,
                 Long("log-time") => request.log.time = true,

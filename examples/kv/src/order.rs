@@ -1,7 +1,8 @@
-//! The requests of a connection to the part that has the data.
+//! The requests of a connection to the part that has the data, and their answers.
 
 use tokio::sync::oneshot;
 
+use crate::budget::Share;
 use crate::resp::Version;
 
 /// How many orders of connections are taken at a time.
@@ -15,5 +16,57 @@ pub struct Order {
     /// The version of the protocol in which the replies are written.
     pub version: Version,
     /// Where the replies go.
-    pub answer: oneshot::Sender<Vec<u8>>,
+    pub answer: Answer,
+}
+
+/// The way back to a connection that waits.
+pub struct Answer {
+    /// It is closed when the connection has given up.
+    pub sender: oneshot::Sender<Result<Replies, Failure>>,
+    /// The memory for the replies.
+    pub share: Share,
+}
+
+impl Answer {
+    /// Sends the replies.
+    pub fn reply(self, bytes: Vec<u8>) {
+        // The client may be gone.
+        drop(self.sender.send(Ok(Replies { bytes, _share: self.share })));
+    }
+
+    /// Says why there are none.
+    pub fn fail(self, failure: Failure) {
+        // The client may be gone.
+        drop(self.sender.send(Err(failure)));
+    }
+}
+
+/// The replies to an order, which hold their share of the memory until they are dropped.
+pub struct Replies {
+    /// One reply for each request.
+    pub bytes: Vec<u8>,
+    _share: Share,
+}
+
+/// Why an order has no replies. The text is the error for each of its commands: after `UNKNOWN` the
+/// command may take effect, and after `UNAVAILABLE` it never does.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Failure {
+    /// The time limit is over.
+    #[error("UNKNOWN no quorum has answered in time; the outcome of the command is unknown")]
+    Timeout,
+    /// The replica has dropped out while the order was on its way.
+    #[error(
+        "UNKNOWN this server has dropped out of its cluster; the outcome of the command is unknown"
+    )]
+    Abandoned,
+    /// The replica is left behind.
+    #[error("UNAVAILABLE this server is left behind and performs no commands; use another one")]
+    LeftBehind,
+    /// The node has lost its data folder, or has an old copy.
+    #[error("UNAVAILABLE this server has lost its state and performs no commands; use another one")]
+    LostState,
+    /// The replies have come, but do not fit the budget.
+    #[error("OOM the command is performed, but the server has no memory for the reply")]
+    NoMemory,
 }

@@ -13,11 +13,12 @@ use std::sync::Arc;
 
 use evc_net::addresses::is_of_this_machine;
 use evc_net::handshake::MessageId;
-use evc_net::{Cluster, Config, Options, Silent};
+use evc_net::{Cluster, Config, Options, RunError, Signals, Silent};
 use evc_runtime::Loc;
 use tokio::task::JoinSet;
 
-use crate::connection::{self, listen};
+use crate::limits::Limits;
+use crate::listener::{self, listen};
 use crate::options::Request;
 use crate::pbft::client::Client;
 use crate::pbft::liar::Server;
@@ -29,6 +30,9 @@ use crate::trouble::Trouble;
 /// # Errors
 /// If the configuration is wrong, or the nodes cannot run.
 pub async fn serve(request: Request) -> Result<(), Trouble> {
+    // Before anything is read, which may take long: SIGHUP would kill the program.
+    let signals = request.liars.is_empty().then(Signals::new).transpose();
+    let signals = signals.map_err(RunError::System)?;
     let config = match &request.config {
         Some(path) => Config::read(path)?,
         None => demo(request.data.as_deref())?,
@@ -45,6 +49,7 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
         let server = |node| Server::new(*loc, node, liars.contains(loc));
         nodes.push((*loc, service.at(*loc)?.map(server)));
     }
+    let limits = Limits::new(&config, locs.len(), request.timeout);
     let metrics = request.metrics.clone();
     let data = request.data.clone();
     let options = Options { metrics, data, ..Options::watched(Arc::new(Silent)) };
@@ -55,17 +60,17 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
         let socket = listen(&request.listen, clients.len()).await?;
         let node = cluster.companion(&config, service.client(proxy)?, proxy)?;
         let (client, orders) = Client::new(proxy, node);
-        tokio::spawn(connection::serve(socket, orders));
+        tokio::spawn(listener::serve(socket, orders, limits.clone()));
         clients.spawn(client.run());
     }
     if request.config.is_none() && request.data.is_none() {
         // The nodes have read their keys.
         drop(std::fs::remove_dir_all(config.keys.with_file_name("")));
     }
-    match liars.is_empty() {
-        true => Ok(cluster.run_until_signal(&config).await?),
-        // No signal moves them to other addresses.
-        false => Ok(cluster.run().await?),
+    match signals {
+        Some(signals) => Ok(cluster.run_with_signals(&config, signals).await?),
+        // No signal moves liars to other addresses.
+        None => Ok(cluster.run().await?),
     }
 }
 

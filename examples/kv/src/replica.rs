@@ -5,55 +5,37 @@
 //! and gives the answer. So all clients of all replicas see one store that does one command after
 //! the other.
 //!
-//! With a data folder, the store is kept with the state of the aneris replica. A replica that is
-//! started again does not know which of its last broadcasts are on their way. It broadcasts
-//! something empty under their numbers, so that each number is delivered once, as what it is.
+//! With a data folder, the store is kept with the state of the aneris replica.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
-use std::time::Duration;
+use std::collections::VecDeque;
+use std::sync::Arc;
 
-use evc_net::Companion;
 use evc_net::companion::Turn;
+use evc_net::handshake::MessageId;
+use evc_net::{Companion, Counters, Unready};
 use evc_runtime::wire::{self, Reader, WireError};
 use evc_runtime::{Datum, Loc, Sum};
-use tokio::sync::{mpsc, oneshot};
-use tokio::time::{Instant, sleep_until};
-use tracing::{info, warn};
+use tokio::sync::mpsc;
+use tokio::time::sleep_until;
+use tracing::{error, info, warn};
 
-use crate::order::{ORDERS_MAX, Order};
-use crate::resp::{REQUEST_BYTES_MAX, Version};
+use crate::broadcasts::{Broadcasts, Delivered, Waiter};
+use crate::order::{Failure, ORDERS_MAX, Order};
 use crate::script::Script;
 use crate::service::spec::{Messages, Msg};
-use crate::store::{Command, Store};
+use crate::store::Store;
 
-/// How many bytes of a replica's broadcasts may be on their way. All that waits at all replicas is
-/// proposed in one message, which has to fit a frame.
-const FLIGHT_BYTES_MAX: usize = REQUEST_BYTES_MAX;
-
-/// How many replicas there may be, so that it does.
+/// How many replicas there may be, so that all their broadcasts together fit a frame.
 pub const REPLICAS_MAX: usize = 7;
 
-/// How many of a replica's broadcasts may be on their way.
-const FLIGHTS_MAX: usize = 64;
+/// How many bytes the replies to one order may have.
+const REPLIES_BYTES_MAX: usize = 64 << 20;
 
-/// After what time a broadcast is repeated that is not delivered.
-const REPEAT_AFTER: Duration = Duration::from_millis(250);
+/// How many segments of the history `aneris.evml` keeps.
+const SEGMENTS: usize = 8;
 
-/// A connection that waits for replies to a part of a broadcast.
-struct Waiter {
-    /// How many bytes the requests have.
-    length: usize,
-    version: Version,
-    answer: oneshot::Sender<Vec<u8>>,
-}
-
-/// A broadcast that is not delivered yet.
-struct Flight {
-    script: Script,
-    /// The connections that wait for the replies, in the order of the requests.
-    waiting: Vec<Waiter>,
-    sent: Instant,
-}
+/// The memory that a message takes in the history apart from its commands, roughly.
+const MESSAGE_BYTES: usize = 64;
 
 /// Why a replica must not go on.
 #[derive(Debug, thiserror::Error)]
@@ -70,30 +52,6 @@ pub struct Gap {
 pub struct Damaged {
     at: Loc,
     error: WireError,
-}
-
-/// Which broadcasts of a replica are delivered: all before a number, and some behind it.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-struct Delivered {
-    before: i64,
-    behind: BTreeSet<i64>,
-}
-
-impl Delivered {
-    fn add(&mut self, number: i64) {
-        self.behind.insert(number);
-        while self.behind.remove(&(self.before + 1)) {
-            self.before += 1;
-        }
-    }
-
-    fn has(&self, number: i64) -> bool {
-        number <= self.before || self.behind.contains(&number)
-    }
-
-    fn count(&self) -> i64 {
-        self.before + self.behind.len() as i64
-    }
 }
 
 /// The state that a replica keeps in the data folder.
@@ -119,51 +77,58 @@ impl Kept {
 /// A replica of the store.
 pub struct Replica {
     at: Loc,
+    /// The location of the aneris replica beside it.
+    node: Loc,
     client: Companion<Messages<Script>>,
+    /// The counters of that node, with its readiness.
+    counters: Arc<Counters>,
     /// The replicas of aneris.
     replicas: Vec<Loc>,
     orders: mpsc::Receiver<Order>,
     /// Those that are not broadcast.
     queue: VecDeque<Order>,
+    broadcasts: Broadcasts,
     store: Store,
     /// The number of the message that was delivered last.
     last: i64,
-    /// Those of its own that are delivered.
-    delivered: Delivered,
-    /// How many broadcasts there have been, and those that are on their way, by number.
-    broadcasts: i64,
-    flights: BTreeMap<i64, Flight>,
-    /// How many bytes these have.
-    flying: usize,
+    /// Whether the other servers have discarded the next message.
+    is_behind: bool,
+    /// The bytes in the current segment of the history, and in a full one.
+    segment_bytes: usize,
+    segment_bytes_max: usize,
 }
 
 impl Replica {
-    /// A replica, which is `client` at `at`, and where it takes its orders. It has the data that
-    /// are stored, if any.
+    /// A replica, which is `client` at `at` and belongs to `node`, and where it takes its orders.
+    /// It has the data that are stored, if any. Servers keep `history_bytes` of commands.
     ///
     /// # Errors
-    /// If these cannot be read.
+    /// If the data cannot be read.
     pub fn new(
         at: Loc,
+        node: Loc,
         mut client: Companion<Messages<Script>>,
+        counters: Arc<Counters>,
         replicas: Vec<Loc>,
+        history_bytes: usize,
     ) -> Result<(Self, mpsc::Sender<Order>), Damaged> {
         let (sender, orders) = mpsc::channel(ORDERS_MAX);
         let kept = client.state().map_or(Ok(Kept::default()), |state| Kept::read(&state));
         let Kept { store, last, delivered } = kept.map_err(|error| Damaged { at, error })?;
-        let flights = BTreeMap::new();
         let replica = Self {
             at,
+            node,
             client,
+            counters,
             replicas,
             orders,
             queue: VecDeque::new(),
+            broadcasts: Broadcasts::new(MessageId::begin().run, delivered),
             store,
             last,
-            delivered,
-            broadcasts: 0,
-            flights,
-            flying: 0,
+            is_behind: false,
+            segment_bytes: 0,
+            segment_bytes_max: history_bytes / SEGMENTS,
         };
         Ok((replica, sender))
     }
@@ -179,15 +144,24 @@ impl Replica {
                 None => return Ok(()),
             }
         }
-        self.resume();
+        // An earlier run has counted these messages.
+        self.segment_bytes = 0;
+        if self.client.has_run() {
+            self.broadcasts.resume();
+        }
         let mut orders = Vec::new();
         loop {
-            self.broadcast();
+            let obstacle = self.obstacle();
+            match obstacle {
+                Some(failure) => self.refuse(failure),
+                None => self.broadcast(),
+            }
+            self.rotate();
             let idle = self.queue.is_empty();
-            let oldest = self.flights.values().map(|flight| flight.sent).min();
+            let due = self.broadcasts.next_due().filter(|_| obstacle.is_none());
             let late = async {
-                match oldest {
-                    Some(sent) => sleep_until(sent + REPEAT_AFTER).await,
+                match due {
+                    Some(due) => sleep_until(due).await,
                     None => std::future::pending().await,
                 }
             };
@@ -203,7 +177,7 @@ impl Replica {
                     }
                     self.queue.extend(orders.drain(..));
                 }
-                () = late => self.repeat(),
+                () = late => {}
             }
         }
     }
@@ -211,81 +185,70 @@ impl Replica {
     fn take(&mut self, turn: Turn<Msg<Script>>) -> Result<(), Gap> {
         match turn {
             Turn::Message(Msg::Deliver(number, id, what)) => self.deliver(number, id, what)?,
+            Turn::Message(Msg::Behind(number)) => self.fall_behind(number),
             Turn::Message(msg) => warn!("{}: its node sent {msg:?}", self.at),
             Turn::Save(save) => save.with(self.kept()),
         }
         Ok(())
     }
 
-    /// Fills the numbers of broadcasts that may be on their way since an earlier run: not more than
-    /// there may be at once.
-    fn resume(&mut self) {
-        if !self.client.has_run() {
-            return;
-        }
-        self.broadcasts = self.delivered.count() + FLIGHTS_MAX as i64;
-        for number in 1 + self.delivered.before..=self.broadcasts {
-            if !self.delivered.has(number) {
-                let script = Script::new(&[]);
-                let waiting = Vec::new();
-                self.tell(number, script.clone());
-                self.flights.insert(number, Flight { script, waiting, sent: Instant::now() });
-            }
-        }
-    }
-
     /// The bytes that [`Kept::read`] reads.
     fn kept(&self) -> Vec<u8> {
         let mut out = Vec::new();
-        for number in [self.last, self.delivered.before] {
+        let delivered = self.broadcasts.delivered();
+        for number in [self.last, delivered.before] {
             wire::put_i64(number, &mut out);
         }
-        self.delivered.behind.iter().copied().collect::<Vec<i64>>().encode(&mut out);
+        delivered.behind.iter().copied().collect::<Vec<i64>>().encode(&mut out);
         self.store.encode(&mut out);
         out
     }
 
-    /// Broadcasts what is ordered, together, as far as there is room.
+    /// Broadcasts what is ordered, as far as there is room, and repeats broadcasts that are late.
     fn broadcast(&mut self) {
-        let mut requests = Vec::new();
-        let mut waiting = Vec::new();
-        while self.flights.len() < FLIGHTS_MAX
-            && let Some(order) = self.queue.pop_front_if(|next| {
-                self.flying + requests.len() + next.requests.len() <= FLIGHT_BYTES_MAX
-            })
-        {
-            requests.extend_from_slice(&order.requests);
-            let Order { requests, version, answer } = order;
-            waiting.push(Waiter { length: requests.len(), version, answer });
+        self.broadcasts.take(&mut self.queue);
+        for (number, script) in self.broadcasts.due() {
+            let msg = Msg::Broadcast((self.at, number), script);
+            for to in &self.replicas {
+                // A lost message is repeated.
+                drop(self.client.send(*to, &msg));
+            }
         }
-        if waiting.is_empty() {
+    }
+
+    /// The reason for which the replica broadcasts nothing, if there is one.
+    fn obstacle(&self) -> Option<Failure> {
+        let has_lost_state = self.counters.readiness().has(Unready::LostState);
+        has_lost_state
+            .then_some(Failure::LostState)
+            .or(self.is_behind.then_some(Failure::LeftBehind))
+    }
+
+    /// Answers all connections that wait with an error.
+    fn refuse(&mut self, failure: Failure) {
+        self.queue.drain(..).for_each(|order| order.answer.fail(failure));
+        self.broadcasts.fail(Failure::Abandoned);
+    }
+
+    /// Ends the current segment of the history if it is full.
+    fn rotate(&mut self) {
+        let is_full = self.segment_bytes >= self.segment_bytes_max;
+        if is_full && self.client.send(self.node, &Msg::Rotate).is_ok() {
+            self.segment_bytes = 0;
+        }
+    }
+
+    fn fall_behind(&mut self, number: i64) {
+        if std::mem::replace(&mut self.is_behind, true) {
             return;
         }
-        let flight = Flight { script: Script::new(&requests), waiting, sent: Instant::now() };
-        self.broadcasts += 1;
-        self.flying += flight.script.len();
-        self.tell(self.broadcasts, flight.script.clone());
-        self.flights.insert(self.broadcasts, flight);
-    }
-
-    fn tell(&mut self, number: i64, script: Script) {
-        let msg = Msg::Broadcast((self.at, number), script);
-        for to in &self.replicas {
-            // A lost message is repeated.
-            drop(self.client.send(*to, &msg));
-        }
-    }
-
-    fn repeat(&mut self) {
-        let now = Instant::now();
-        let late = self.flights.iter_mut().filter(|(_, flight)| flight.sent + REPEAT_AFTER <= now);
-        let late = late.map(|(number, flight)| {
-            flight.sent = now;
-            (*number, flight.script.clone())
-        });
-        for (number, script) in late.collect::<Vec<_>>() {
-            self.tell(number, script);
-        }
+        error!(
+            "{}: left behind: it needs message {number}, which the other servers have discarded. \
+             It proposes nothing, and answers clients with an error. A greater `history` or \
+             `--history-mib` lets a server be away for longer",
+            self.node
+        );
+        self.counters.readiness().set(Unready::LeftBehind, true);
     }
 
     fn deliver(
@@ -298,42 +261,33 @@ impl Replica {
             return Err(Gap { at: self.at, number, last: self.last });
         }
         self.last = number;
+        if std::mem::take(&mut self.is_behind) {
+            info!("{}: goes on, because message {number} was still on its way", self.node);
+            self.counters.readiness().set(Unready::LeftBehind, false);
+        }
         match what {
             Sum::Inl(protocol) => info!("{}: from now on {protocol} decides", self.at),
             Sum::Inr(script) => {
-                let own = if id.0 == self.at { self.flights.remove(&id.1) } else { None };
-                if id.0 == self.at {
-                    self.delivered.add(id.1);
-                }
-                self.perform(&script, own);
+                self.segment_bytes += MESSAGE_BYTES + script.len();
+                let is_own = id.0 == self.at;
+                let waiting = is_own.then(|| self.broadcasts.deliver(id.1, &script));
+                self.perform(&script, waiting.unwrap_or_default());
             }
         }
         Ok(())
     }
 
-    /// Performs the commands, and answers who waits for that.
-    fn perform(&mut self, script: &Script, own: Option<Flight>) {
-        let mut requests = script.requests();
-        for Waiter { mut length, version, answer } in own.into_iter().flat_map(|flight| {
-            self.flying -= flight.script.len();
-            flight.waiting
-        }) {
-            let mut replies = Vec::new();
-            while length > 0
-                && let Some((request, taken)) = requests.next()
-            {
-                if let Ok(Some(command)) = Command::read(&request) {
-                    self.store.perform(command).write(version, &mut replies);
-                }
-                length = length.saturating_sub(taken);
-            }
-            // The client may be gone.
-            drop(answer.send(replies));
+    /// Performs the commands, and answers the connections that wait: either one for each command,
+    /// or none.
+    fn perform(&mut self, script: &Script, waiting: Vec<Waiter>) {
+        if waiting.is_empty() {
+            self.store.apply(script.bytes());
         }
-        for (request, _) in requests {
-            if let Ok(Some(command)) = Command::read(&request) {
-                self.store.perform(command);
-            }
+        for Waiter { requests, version, mut answer } in waiting {
+            let requests = script.bytes().get(requests).expect("the script has the requests");
+            let fits = |bytes| bytes <= REPLIES_BYTES_MAX && answer.share.resize(bytes);
+            let replies = self.store.answer(requests, version, fits);
+            answer.reply(replies);
         }
     }
 }

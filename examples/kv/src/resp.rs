@@ -19,7 +19,8 @@ pub const REQUEST_BYTES_MAX: usize = 128 << 10;
 /// How many bytes a request may have that is a line.
 pub const LINE_BYTES_MAX: usize = 64 << 10;
 
-/// How many strings a request may have.
+/// How many strings a request may have. Replicas also read scripts with this limit, so servers
+/// with different limits would get different data.
 pub const ARGUMENTS_MAX: usize = 4096;
 
 /// How many bytes a number with its line end may have.
@@ -28,9 +29,12 @@ const NUMBER_BYTES_MAX: usize = 16;
 /// Why bytes are no request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Malformed {
-    /// The number of strings is no number, or there are too many.
+    /// The number of strings is no number.
     #[error("invalid multibulk length")]
     ArgumentCount,
+    /// There are too many strings.
+    #[error("a request has at most {ARGUMENTS_MAX} words; split the command")]
+    TooMany,
     /// A string does not begin with `$`.
     #[error("expected '$'")]
     NoString,
@@ -77,7 +81,7 @@ fn read_array(bytes: &[u8]) -> Result<Option<Request<'_>>, Malformed> {
     // Redis takes a count below zero for none.
     let count = usize::try_from(count).unwrap_or(0);
     if count > ARGUMENTS_MAX {
-        return Err(Malformed::ArgumentCount);
+        return Err(Malformed::TooMany);
     }
     // Only strings that have come take memory.
     let mut arguments = Vec::new();
@@ -161,6 +165,16 @@ pub enum Reply<'a> {
 }
 
 impl Reply<'_> {
+    /// How many bytes its strings have together.
+    pub fn string_bytes(&self) -> usize {
+        match self {
+            Self::Done(_) | Self::Error(_) | Self::Integer(_) => 0,
+            Self::String(text) => text.map_or(0, <[u8]>::len),
+            Self::Array(replies) => replies.iter().map(Self::string_bytes).sum(),
+            Self::Map(entries) => entries.iter().map(|(_, reply)| reply.string_bytes()).sum(),
+        }
+    }
+
     /// Appends the reply.
     pub fn write(&self, version: Version, out: &mut Vec<u8>) {
         match self {

@@ -30,14 +30,14 @@ impl Script {
         self.0.len()
     }
 
-    /// The strings of each request, and how many bytes the request has. It ends early at bytes that
-    /// are no request, which no server of this cluster sends.
-    pub fn requests(&self) -> impl Iterator<Item = resp::Request<'_>> {
-        requests(&self.0)
+    /// Their bytes.
+    pub fn bytes(&self) -> &[u8] {
+        &self.0
     }
 }
 
-/// The requests in some bytes.
+/// The strings of each request in some bytes, and how many bytes the request has. It ends early at
+/// bytes that are no request, which no server of this cluster sends.
 pub fn requests(mut rest: &[u8]) -> impl Iterator<Item = resp::Request<'_>> {
     std::iter::from_fn(move || {
         let (arguments, length) = resp::read(rest).ok()??;

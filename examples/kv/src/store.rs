@@ -10,13 +10,17 @@ use std::collections::BTreeMap;
 
 use evc_runtime::wire::{self, Reader, WireError};
 
-use crate::resp::{Reply, integer};
+use crate::resp::{Reply, Version, integer};
+use crate::script;
 
 /// The names of the commands on the data.
 const NAMES: [&[u8]; 11] = [
     b"get", b"set", b"mget", b"mset", b"exists", b"del", b"unlink", b"incr", b"decr", b"incrby",
     b"decrby",
 ];
+
+/// The error for a read whose reply does not fit.
+const TOO_LARGE: &str = "OOM the reply is too large for the memory that is left; read less at once";
 
 /// A command on the data.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -150,6 +154,36 @@ impl<K: Keys> Store<K> {
     /// Its keys.
     pub fn into_keys(self) -> K {
         self.0
+    }
+
+    /// Performs the commands among some requests, for which no client waits.
+    pub fn apply(&mut self, requests: &[u8]) {
+        for (request, _) in script::requests(requests) {
+            if let Ok(Some(command)) = Command::read(&request) {
+                self.perform(command);
+            }
+        }
+    }
+
+    /// Performs the commands among some requests, and returns the replies. `fits` says whether the
+    /// replies may grow to so many bytes. If not, a read gets an error in place of its values;
+    /// other replies are short.
+    pub fn answer(
+        &mut self,
+        requests: &[u8],
+        version: Version,
+        mut fits: impl FnMut(usize) -> bool,
+    ) -> Vec<u8> {
+        let mut out = Vec::new();
+        for (request, _) in script::requests(requests) {
+            let Ok(Some(command)) = Command::read(&request) else { continue };
+            let reply = self.perform(command);
+            match reply.string_bytes() {
+                bytes if bytes == 0 || fits(out.len() + bytes) => reply.write(version, &mut out),
+                _ => Reply::Error(TOO_LARGE.to_owned()).write(version, &mut out),
+            }
+        }
+        out
     }
 
     /// Performs a command.

@@ -6,6 +6,12 @@
     reason = "a test ends at what it does not expect"
 )]
 
+#[path = "talk/limits.rs"]
+mod limits;
+#[allow(dead_code, reason = "these servers get no old copies")]
+#[path = "restarts/machines.rs"]
+mod machines;
+
 use std::io::{Read, Write};
 use std::net::{Shutdown, TcpStream};
 use std::path::PathBuf;
@@ -38,6 +44,7 @@ impl Cluster {
         let start = |(nodes, address): (&[&str], &String)| {
             let mut command = Command::new(env!("CARGO_BIN_EXE_kv"));
             command.arg("--config").arg(&config).args(["--listen", address]);
+            command.args(["--timeout", &LIMIT.as_millis().to_string()]);
             for node in nodes {
                 command.args(["--node", node]);
             }
@@ -106,6 +113,16 @@ fn clients_are_answered() {
     for (request, expected) in cases {
         assert_eq!(answer_of(&cluster, request), expected, "{request:?}");
     }
+}
+
+#[test]
+fn a_request_with_too_many_words_is_told_the_limit() {
+    let cluster = Cluster::start("words");
+    let mget =
+        |keys: usize| format!("*{}\r\n$4\r\nMGET\r\n{}", keys + 1, "$1\r\nk\r\n".repeat(keys));
+    assert_eq!(answer_of(&cluster, &mget(4095)), format!("*4095\r\n{}", "$-1\r\n".repeat(4095)));
+    let error = "-ERR Protocol error: a request has at most 4096 words; split the command\r\n";
+    assert_eq!(answer_of(&cluster, &mget(5000)), error);
 }
 
 /// What a browser sends for a form or a script of any web page.

@@ -7,7 +7,7 @@
 //! cargo test -p kv --test upgrade -- --ignored --nocapture
 //! ```
 //!
-//! `KV_OLD` names the program that has written the stored clusters, if it is built already.
+//! `KV_OLD` names the old program for the stored clusters, if it is built already.
 
 #![allow(
     clippy::indexing_slicing,
@@ -15,6 +15,8 @@
     reason = "a test ends at what it does not expect"
 )]
 
+#[path = "upgrade/certificates.rs"]
+mod certificates;
 #[allow(dead_code, reason = "these servers do not restart as they were")]
 #[path = "restarts/cluster.rs"]
 mod cluster;
@@ -32,11 +34,9 @@ use std::thread::{sleep, spawn};
 use std::time::Duration;
 
 use evc_cluster::{Figures, History};
-use evc_net::config::dns_name;
-use evc_runtime::Loc;
-use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair};
 use redis::cmd;
 
+use certificates::certify;
 use cluster::{Cluster, KEYS, Work};
 use programs::{Programs, program_of};
 use store::{Reader, Worker, judge};
@@ -47,26 +47,6 @@ const CLIENTS: usize = 3;
 
 /// How many calls are answered between two kills.
 const CALLS: usize = 300;
-
-/// Makes certificates for all locations, and returns the table of the configuration for them.
-fn certify(folder: &Path) -> String {
-    let mut params = CertificateParams::default();
-    params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
-    let authority = CertifiedIssuer::self_signed(params, KeyPair::generate().unwrap()).unwrap();
-    std::fs::write(folder.join("authority.pem"), authority.pem()).unwrap();
-    for name in ["s1", "s2", "s3", "s4", "c1", "c2", "c3"] {
-        let params = CertificateParams::new([dns_name(Loc::new(name))]).unwrap();
-        let key = KeyPair::generate().unwrap();
-        let certificate = params.signed_by(&key, &authority).unwrap();
-        std::fs::write(folder.join(format!("{name}.pem")), certificate.pem()).unwrap();
-        std::fs::write(folder.join(format!("{name}.key")), key.serialize_pem()).unwrap();
-    }
-    let at = folder.display();
-    format!(
-        "[tls]\nauthority = '{at}/authority.pem'\ncertificate = '{at}/{{name}}.pem'\n\
-         key = '{at}/{{name}}.key'\n"
-    )
-}
 
 /// Waits until more calls are answered.
 fn work_goes_on(work: &Work) {
@@ -163,7 +143,9 @@ fn stored_clusters_are_upgraded_under_load() {
             work_goes_on(&work);
             History::begin().run([Reader::new(cluster.ports[number], 0, KEYS)]);
             let log = cluster.log(number);
-            assert!(log.contains("takes over from another version"), "{log}");
+            // A program of `KV_OLD` may have the same specification.
+            let is_same = std::env::var_os("KV_OLD").is_some() && log.contains("goes on after");
+            assert!(is_same || log.contains("takes over from another version"), "{log}");
         }
         work.ended.store(true, Ordering::Relaxed);
         let mut history = clients.join().unwrap();

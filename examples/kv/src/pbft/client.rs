@@ -3,15 +3,17 @@
 //! While the replicas answer, orders gather, and go together the next time.
 
 use std::collections::VecDeque;
+use std::time::Duration;
 
 use evc_net::Companion;
 use evc_net::companion::Turn;
 use evc_net::handshake::MessageId;
 use evc_runtime::Loc;
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::mpsc;
+use tokio::time::{Instant, sleep_until};
 use tracing::warn;
 
-use crate::order::{ORDERS_MAX, Order};
+use crate::order::{Answer, Failure, ORDERS_MAX, Order};
 use crate::pbft::orders::{Orders, Replies};
 use crate::pbft::service::{Messages, spec::Msg};
 
@@ -19,29 +21,34 @@ use crate::pbft::service::{Messages, spec::Msg};
 /// batches in one message when they begin another view, and it has to fit a frame.
 const BYTES_MAX: usize = 16 << 10;
 
-/// How many orders may wait: then connections do.
-const WAITING_MAX: usize = 1024;
+/// The time after which new orders replace those whose connections have given up. Replicas suspect
+/// their primary only if one request waits for long, so a short time could prevent a new view.
+const REPLACE_AFTER: Duration = Duration::from_secs(60);
 
 /// The client of a proxy.
 pub struct Client {
     proxy: Loc,
     node: Companion<Messages>,
-    /// The number that the replicas repeat in their replies: after a restart, those to an earlier
-    /// run may still come.
-    run: i64,
+    /// The nonce of the last orders. Replies to orders that have timed out may still come, and
+    /// after a restart those to an earlier run.
+    nonce: i64,
     orders: mpsc::Receiver<Order>,
     /// Those that wait until the replicas have answered.
     queue: VecDeque<Order>,
     /// Where the replies go.
-    asked: Vec<oneshot::Sender<Vec<u8>>>,
+    asked: Vec<Answer>,
+    /// When the replicas were asked.
+    since: Instant,
 }
 
 impl Client {
     /// The client `node` of a proxy, and where it takes its orders.
     pub fn new(proxy: Loc, node: Companion<Messages>) -> (Self, mpsc::Sender<Order>) {
         let (sender, orders) = mpsc::channel(ORDERS_MAX);
-        let run = MessageId::begin().run.cast_signed();
-        (Self { proxy, node, run, orders, queue: VecDeque::new(), asked: Vec::new() }, sender)
+        let nonce = MessageId::begin().run.cast_signed();
+        let queue = VecDeque::new();
+        let since = Instant::now();
+        (Self { proxy, node, nonce, orders, queue, asked: Vec::new(), since }, sender)
     }
 
     /// Works until the nodes of this program stop.
@@ -51,6 +58,8 @@ impl Client {
             if self.asked.is_empty() {
                 self.ask();
             }
+            let queued: usize = self.queue.iter().map(|order| order.requests.len()).sum();
+            let is_asking = !self.asked.is_empty();
             tokio::select! {
                 biased;
                 turn = self.node.next() => match turn {
@@ -60,9 +69,8 @@ impl Client {
                     Some(Turn::Save(save)) => save.with(Vec::new()),
                     None => return,
                 },
-                count = self.orders.recv_many(&mut orders, ORDERS_MAX),
-                    if self.queue.len() < WAITING_MAX =>
-                {
+                () = given_up(&mut self.asked, self.since), if is_asking => self.asked.clear(),
+                count = self.orders.recv_many(&mut orders, ORDERS_MAX), if queued < BYTES_MAX => {
                     if count == 0 {
                         return;
                     }
@@ -76,6 +84,7 @@ impl Client {
     fn ask(&mut self) {
         let mut orders = Vec::new();
         let mut bytes = 0;
+        self.queue.retain(|order| !order.answer.sender.is_closed());
         while let Some(order) =
             self.queue.pop_front_if(|next| bytes == 0 || bytes + next.requests.len() <= BYTES_MAX)
         {
@@ -85,7 +94,9 @@ impl Client {
         if orders.is_empty() {
             return;
         }
-        let msg = Msg::Ask(Orders::new(self.run, &orders));
+        self.nonce += 1;
+        self.since = Instant::now();
+        let msg = Msg::Ask(Orders::new(self.nonce, &orders));
         match self.node.send(self.proxy, &msg) {
             Ok(()) => self.asked = orders.into_iter().map(|order| order.answer).collect(),
             // The connections end with their orders.
@@ -95,14 +106,24 @@ impl Client {
 
     fn answer(&mut self, replies: &Replies) {
         match replies.read() {
-            Ok((run, replies)) if run == self.run && replies.len() == self.asked.len() => {
-                for (answer, replies) in self.asked.drain(..).zip(replies) {
-                    // The client may be gone.
-                    drop(answer.send(replies));
+            Ok((nonce, _)) if nonce != self.nonce || self.asked.is_empty() => {}
+            Ok((_, replies)) if replies.len() == self.asked.len() => {
+                for (mut answer, replies) in self.asked.drain(..).zip(replies) {
+                    match answer.share.resize(replies.len()) {
+                        true => answer.reply(replies),
+                        false => answer.fail(Failure::NoMemory),
+                    }
                 }
             }
-            Ok((run, _)) if run != self.run => {}
             _ => warn!("{}: the replicas do not answer what they are asked", self.proxy),
         }
     }
+}
+
+/// Waits until orders that were asked at that time may be replaced.
+async fn given_up(asked: &mut [Answer], since: Instant) {
+    for answer in asked {
+        answer.sender.closed().await;
+    }
+    sleep_until(since + REPLACE_AFTER).await;
 }

@@ -16,23 +16,26 @@ use crate::resp::Version;
 use crate::script::{COMMANDS, requests};
 use crate::store::{Command, Store};
 
+/// How many bytes of values the replies to [`Orders`] may have. They have to fit a frame.
+const REPLIES_BYTES_MAX: usize = 8 << 20;
+
 /// Orders of connections. As in a [`Script`](crate::script::Script), the number is part of the
 /// type's name, by which nodes tell whether they know the same commands.
 ///
-/// They begin with the number of the run of the server, by which it recognises the replies. Each
-/// order is the version of the protocol, and the requests.
+/// They begin with a nonce, by which the server recognises the replies. Each order is
+/// the version of the protocol, and the requests.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Orders<const VERSION: u32 = COMMANDS>(Arc<[u8]>);
 
-/// The replies to [`Orders`]: the number of the run, and the bytes for each connection.
+/// The replies to [`Orders`]: their nonce, and the bytes for each connection.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Replies(Arc<[u8]>);
 
 impl Orders {
-    /// The orders of a server in its run with that number.
-    pub fn new<'o>(run: i64, orders: impl IntoIterator<Item = &'o Order>) -> Self {
+    /// Those orders, with a nonce.
+    pub fn new<'o>(nonce: i64, orders: impl IntoIterator<Item = &'o Order>) -> Self {
         let mut out = Vec::new();
-        wire::put_i64(run, &mut out);
+        wire::put_i64(nonce, &mut out);
         for order in orders {
             wire::put_bool(order.version == Version::Three, &mut out);
             bytes::encode(&order.requests, &mut out);
@@ -64,12 +67,8 @@ impl Orders {
         let mut out = Vec::new();
         wire::put_i64(input.take_i64().unwrap_or_default(), &mut out);
         while let Ok((version, script)) = order(&mut input) {
-            let mut replies = Vec::new();
-            for (request, _) in requests(script) {
-                if let Ok(Some(command)) = Command::read(&request) {
-                    store.perform(command).write(version, &mut replies);
-                }
-            }
+            let fits = |bytes| out.len() + bytes <= REPLIES_BYTES_MAX;
+            let replies = store.answer(script, version, fits);
             bytes::encode(&replies, &mut out);
         }
         (Replies(out.into()), store.into_keys())
@@ -82,26 +81,26 @@ fn order<'a>(input: &mut Reader<'a>) -> Result<(Version, &'a [u8]), WireError> {
 }
 
 impl Replies {
-    /// The number of the run whose orders are answered, and the replies for each connection.
+    /// The nonce of the orders that are answered, and the replies for each connection.
     ///
     /// # Errors
     /// If they are not what [`Orders::perform`] has written.
     pub fn read(&self) -> Result<(i64, Vec<Vec<u8>>), WireError> {
         let mut input = Reader::new(&self.0);
-        let run = input.take_i64()?;
+        let nonce = input.take_i64()?;
         let mut replies = Vec::new();
         while input.remaining() > 0 {
             replies.push(bytes::decode(&mut input)?.to_vec());
         }
-        Ok((run, replies))
+        Ok((nonce, replies))
     }
 
     /// Others, which a replica that lies may tell.
     pub fn wrong(&self) -> Self {
         match self.read() {
-            Ok((run, replies)) => {
+            Ok((nonce, replies)) => {
                 let mut out = Vec::new();
-                wire::put_i64(run, &mut out);
+                wire::put_i64(nonce, &mut out);
                 replies.iter().for_each(|_| bytes::encode(b"$3\r\nlie\r\n", &mut out));
                 Self(out.into())
             }

@@ -23,7 +23,7 @@ pub fn read_line(bytes: &[u8]) -> Result<Option<Line>, Malformed> {
     let mut words = Vec::new();
     while !rest.is_empty() {
         if words.len() == ARGUMENTS_MAX {
-            return Err(Malformed::ArgumentCount);
+            return Err(Malformed::TooMany);
         }
         let (word, behind) = read_word(rest)?;
         words.push(word);

@@ -62,7 +62,7 @@ fn what_is_no_request_is_named() {
         (b"PING\r\n", Malformed::ArgumentCount),
         (b"*x\r\n", Malformed::ArgumentCount),
         (b"*1\n", Malformed::ArgumentCount),
-        (b"*99999999\r\n", Malformed::ArgumentCount),
+        (b"*99999999\r\n", Malformed::TooMany),
         (b"*1111111111111111111", Malformed::ArgumentCount),
         (b"*1\r\n:1\r\n", Malformed::NoString),
         (b"*1\r\n$-1\r\n", Malformed::Length),
@@ -94,7 +94,7 @@ fn what_a_line_says_can_be_said_as_an_array() {
     let (words, _) = read_line(&line).unwrap().unwrap();
     assert_eq!(read(&request(&words)).unwrap().unwrap().0, words);
     line.splice(0..0, *b"a ");
-    assert_eq!(read_line(&line), Err(Malformed::ArgumentCount));
+    assert_eq!(read_line(&line), Err(Malformed::TooMany));
 }
 
 #[test]

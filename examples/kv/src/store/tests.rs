@@ -1,7 +1,7 @@
 //! Commands one after the other, and the replies.
 
-use super::{Command, Store};
-use crate::resp::Version;
+use super::{Command, Store, TOO_LARGE};
+use crate::resp::{Version, put_request};
 
 /// What a store replies to lines of words.
 fn replies(lines: &[&str]) -> Vec<String> {
@@ -54,6 +54,18 @@ fn several_keys_are_set_at_once() {
     assert_eq!(replies(&lines), ["+OK", "*2 $1 3 $1 2", ":2"]);
     let wrong = "ERR wrong number of arguments for 'mset' command";
     assert_eq!(replies(&["MSET", "MSET a", "MSET a 1 b"]), [wrong; 3]);
+}
+
+#[test]
+fn a_read_that_does_not_fit_gets_an_error_and_other_commands_go_on() {
+    let mut requests = Vec::new();
+    for line in ["SET a 12345", "GET a", "MGET a a", "INCR a", "GET b"] {
+        put_request(&line.split(' ').map(str::as_bytes).collect::<Vec<_>>(), &mut requests);
+    }
+    let mut store: Store = Store::default();
+    let replies = store.answer(&requests, Version::Two, |bytes| bytes <= 25);
+    let expected = format!("+OK\r\n$5\r\n12345\r\n-{TOO_LARGE}\r\n:12346\r\n$-1\r\n");
+    assert_eq!(String::from_utf8(replies).unwrap(), expected);
 }
 
 #[test]

@@ -8,7 +8,7 @@ use std::time::Duration;
 use evc_cluster::linearizable::{Object, Verdict, check};
 use evc_cluster::{Client, Entry, Step};
 use evc_runtime::rng::Rng;
-use redis::{Connection, RedisResult, cmd};
+use redis::{Connection, RedisError, RedisResult, cmd};
 
 use crate::cluster::{KEYS, Work};
 
@@ -70,7 +70,17 @@ fn name(round: u64, key: u8) -> u64 {
     round * u64::from(KEYS) + u64::from(key)
 }
 
-fn connect(port: u16) -> RedisResult<Connection> {
+/// Whether a command may take effect after it has failed so.
+pub fn may_take_effect(error: &RedisError) -> bool {
+    match error.code() {
+        Some("UNAVAILABLE") => false,
+        Some("UNKNOWN") => true,
+        _ if error.is_io_error() => true,
+        _ => panic!("no fault causes this error: {error}"),
+    }
+}
+
+pub fn connect(port: u16) -> RedisResult<Connection> {
     let client = redis::Client::open(format!("redis://127.0.0.1:{port}"))?;
     let connection = client.get_connection_with_timeout(ANSWER_TIME_MAX)?;
     connection.set_read_timeout(Some(ANSWER_TIME_MAX))?;
@@ -141,9 +151,11 @@ impl Client for Worker {
                 Step::Answered((key, call))
             }
             (asked, Err(error)) => {
-                assert!(error.is_io_error(), "{asked:?}: {error}");
                 self.replica += 1;
-                if let Call::Get(_) = asked { Step::Nothing } else { Step::Unknown((key, asked)) }
+                match may_take_effect(&error) && !matches!(asked, Call::Get(_)) {
+                    true => Step::Unknown((key, asked)),
+                    false => Step::Nothing,
+                }
             }
         }
     }

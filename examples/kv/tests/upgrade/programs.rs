@@ -7,8 +7,13 @@ use std::process::Command;
 /// The released version.
 const RELEASED: &str = "780aadfc";
 
+/// The messages that the program needs, and the released version lacks.
+const MESSAGES: (&str, &str) =
+    ("input swap", "input rotate : Unit\noutput behind : Int\ninput swap");
+
 /// The changes of the new version: a message, a part, and another type for `Proposals`.
 const FORWARD: &[(&str, &str)] = &[
+    MESSAGES,
     ("input broadcast", "internal beat : Unit\ninput broadcast"),
     (
         "in State (\\slf. map-empty, add, Asked, remove, New) ;;",
@@ -25,10 +30,13 @@ const FORWARD: &[(&str, &str)] = &[
 ];
 
 /// What the old version needs to take over from the new one.
-const BACK: &[(&str, &str)] = &[(
-    "class Propose =",
-    "carry Proposals from Proposals by \\slf. \\(old, (count : Int)). old ;;\nclass Propose =",
-)];
+const BACK: &[(&str, &str)] = &[
+    MESSAGES,
+    (
+        "class Propose =",
+        "carry Proposals from Proposals by \\slf. \\(old, (count : Int)). old ;;\nclass Propose =",
+    ),
+];
 
 /// The programs, in a folder for temporary files.
 pub struct Programs {

@@ -85,6 +85,10 @@ impl Stored {
         command.args(["--config", "cluster.toml", "--data", "data"]);
         command.args(["--listen", &format!("127.0.0.1:{port}")]);
         command.args(self.layout.nodes[number].iter().flat_map(|node| ["--node", node]));
+        // Earlier versions have no time limit, and no option for it.
+        if program == Path::new(env!("CARGO_BIN_EXE_kv")) {
+            command.args(["--timeout", "120000"]);
+        }
         let mut server = Server::start(&number.to_string(), &command, &self.folder).unwrap();
         while TcpStream::connect(("127.0.0.1", port)).is_err() {
             assert!(server.is_running().unwrap(), "{}", server.log().unwrap());
