@@ -8,7 +8,8 @@
 //! cargo test --release -p kv --test restarts -- --ignored --nocapture ten_thousand
 //! ```
 //!
-//! `EVC_KILLS` is another number, and `EVC_SEED` chooses other moments.
+//! `EVC_KILLS` is another number, and `EVC_SEED` chooses other moments. In [`restores`], servers
+//! also get old copies of their folders.
 
 #![allow(
     clippy::indexing_slicing,
@@ -16,8 +17,17 @@
     reason = "a test ends at what it does not expect"
 )]
 
+#[path = "upgrade/certificates.rs"]
+mod certificates;
 #[path = "restarts/cluster.rs"]
 mod cluster;
+#[path = "restarts/load.rs"]
+mod load;
+#[allow(dead_code, reason = "these servers have no limits")]
+#[path = "restarts/machines.rs"]
+mod machines;
+#[path = "restarts/restores.rs"]
+mod restores;
 #[path = "faults/store.rs"]
 mod store;
 
