@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use evc_net::{Cluster, Config, Options, RunError, Signals, Silent};
+use evc_net::{Cluster, Config, Options, Predecessor, RunError, Signals, Silent};
 use tokio::task::JoinSet;
 
 use crate::limits::Limits;
@@ -38,10 +38,8 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
     let limits = Limits::new(&config, locs.len(), timeout);
     let options = Options { metrics, data, ..Options::watched(Arc::new(Silent)) };
     let schema = Messages::<Script>::new();
-    let mut cluster = match predecessor::of(&config) {
-        Some(old) => Cluster::bind_from(&config, schema, nodes, options, old).await?,
-        None => Cluster::bind(&config, schema, nodes, options).await?,
-    };
+    let before = own(&config).and(predecessor::of(&config));
+    let mut cluster = Cluster::bind_from(&config, schema, nodes, options, before).await?;
 
     let replicas = service.replicas();
     let mut tasks = JoinSet::new();
@@ -71,4 +69,13 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
         ended = running => Ok(ended?),
         failed = failed => failed,
     }
+}
+
+/// This version, with which a killed node repeats its events if parameters have changed.
+fn own(config: &Config) -> Predecessor {
+    let install = |config: &Config, at| {
+        let node = Service::new(config).and_then(|service| service.at(at));
+        Ok((Messages::<Script>::new(), node.map_err(|error| error.to_string())?))
+    };
+    Predecessor::new("aneris.evml", config.clone(), install).own()
 }

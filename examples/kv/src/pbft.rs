@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use evc_net::addresses::is_of_this_machine;
 use evc_net::handshake::MessageId;
-use evc_net::{Cluster, Config, Options, RunError, Signals, Silent};
+use evc_net::{Cluster, Config, Options, Predecessor, RunError, Signals, Silent};
 use evc_runtime::Loc;
 use tokio::task::JoinSet;
 
@@ -53,7 +53,8 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
     let metrics = request.metrics.clone();
     let data = request.data.clone();
     let options = Options { metrics, data, ..Options::watched(Arc::new(Silent)) };
-    let mut cluster = Cluster::bind(&config, Messages::new(), nodes, options).await?;
+    let mut cluster =
+        Cluster::bind_from(&config, Messages::new(), nodes, options, own(&config)).await?;
 
     let mut clients = JoinSet::new();
     for proxy in locs.into_iter().filter(|loc| service.has_proxy(*loc)) {
@@ -72,6 +73,15 @@ pub async fn serve(request: Request) -> Result<(), Trouble> {
         // No signal moves liars to other addresses.
         None => Ok(cluster.run().await?),
     }
+}
+
+/// This version, with which a killed node repeats its events if parameters have changed.
+fn own(config: &Config) -> Predecessor {
+    let install = |config: &Config, at| {
+        let node = Service::new(config).and_then(|service| service.at(at));
+        Ok((Messages::new(), node.map_err(|error| error.to_string())?))
+    };
+    Predecessor::new("pbft.evml", config.clone(), install).own()
 }
 
 /// Checks that all locations have addresses of this machine.

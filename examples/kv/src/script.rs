@@ -10,14 +10,13 @@ use evc_runtime::{Datum, Parameter, Value};
 
 use crate::{bytes, resp};
 
-/// Which commands there are, counted up with each change: 2 has `INCRBY`, `DECR`, `DECRBY`, `MSET`
-/// and `UNLINK`. A replica that did not know a command would get other data than the rest.
-pub const COMMANDS: u32 = 2;
+/// The version of the set of commands; increase it with each change. A replica that did not know a
+/// command would get other data than the rest, so nodes refuse peers with another version.
+pub const COMMANDS_VERSION: u32 = 1;
 
-/// Requests in the form that [`resp::put_request`] writes. The number is part of the type's name,
-/// by which nodes tell when they connect whether they mean the same by their messages.
+/// Requests in the form that [`resp::put_request`] writes.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Script<const VERSION: u32 = COMMANDS>(Arc<[u8]>);
+pub struct Script(Arc<[u8]>);
 
 impl Script {
     /// Those requests.
@@ -48,6 +47,10 @@ pub fn requests(mut rest: &[u8]) -> impl Iterator<Item = resp::Request<'_>> {
 
 /// Traces show a script as a string in which each character stands for one byte.
 impl Datum for Script {
+    // The path by which earlier programs and their folders know the type.
+    const TYPE_NAME: Option<&'static str> = Some("kv::script::Script<2>");
+    const TYPE_VERSION: u32 = COMMANDS_VERSION;
+
     fn to_value(&self) -> Value {
         bytes::to_value(&self.0)
     }

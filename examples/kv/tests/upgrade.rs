@@ -102,9 +102,10 @@ fn servers_are_upgraded_and_rolled_back_under_load() {
 
 const PROGRAM: &str = env!("CARGO_BIN_EXE_kv");
 
-/// Checks that each server has the stored data, and that it writes.
-fn has_the_stored_data(cluster: &Stored) {
-    for (port, count) in cluster.ports.iter().zip(21..) {
+/// Checks that each server has the stored data, and that it writes: `count` becomes `first` and so
+/// on.
+fn has_the_stored_data(cluster: &Stored, first: i64) {
+    for (port, count) in cluster.ports.iter().zip(first..) {
         let client = redis::Client::open(format!("redis://127.0.0.1:{port}")).unwrap();
         let mut connection = client.get_connection().unwrap();
         // Only a broken program takes so long.
@@ -118,9 +119,14 @@ fn has_the_stored_data(cluster: &Stored) {
 #[test]
 fn servers_go_on_with_the_data_of_an_earlier_version() {
     for layout in [ANERIS, PBFT] {
-        let cluster = Stored::start("stored", layout, Path::new(PROGRAM));
-        has_the_stored_data(&cluster);
+        let mut cluster = Stored::start("stored", layout, Path::new(PROGRAM));
+        has_the_stored_data(&cluster, 21);
         assert!(cluster.log(0).contains("takes over from another version"), "{}", cluster.log(0));
+
+        cluster.reconfigure(1, Path::new(PROGRAM), "patience = \"", "patience = \"1 + ");
+        has_the_stored_data(&cluster, 21 + cluster.ports.len() as i64);
+        let log = cluster.log(1);
+        assert!(log.contains("with other settings") && log.contains("repeated"), "{log}");
     }
 }
 
@@ -152,6 +158,6 @@ fn stored_clusters_are_upgraded_under_load() {
         history.run(cluster.ports.iter().map(|port| Reader::new(*port, 0, KEYS)));
         judge(history.entries());
         println!("{}", Figures::of(history.entries()));
-        has_the_stored_data(&cluster);
+        has_the_stored_data(&cluster, 21);
     }
 }

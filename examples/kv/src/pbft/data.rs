@@ -230,6 +230,8 @@ impl std::hash::Hash for Data {
 }
 
 impl Datum for Data {
+    const TYPE_NAME: Option<&'static str> = Some("Data");
+
     fn to_value(&self) -> Value {
         let text = |entry: &Entry| (bytes::to_value(&entry.key), bytes::to_value(&entry.value));
         Value::Map(self.entries().into_iter().map(text).collect())

@@ -13,19 +13,18 @@ use crate::bytes;
 use crate::order::Order;
 use crate::pbft::data::Data;
 use crate::resp::Version;
-use crate::script::{COMMANDS, requests};
+use crate::script::{COMMANDS_VERSION, requests};
 use crate::store::{Command, Store};
 
 /// How many bytes of values the replies to [`Orders`] may have. They have to fit a frame.
 const REPLIES_BYTES_MAX: usize = 8 << 20;
 
-/// Orders of connections. As in a [`Script`](crate::script::Script), the number is part of the
-/// type's name, by which nodes tell whether they know the same commands.
+/// Orders of connections.
 ///
 /// They begin with a nonce, by which the server recognises the replies. Each order is
 /// the version of the protocol, and the requests.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Orders<const VERSION: u32 = COMMANDS>(Arc<[u8]>);
+pub struct Orders(Arc<[u8]>);
 
 /// The replies to [`Orders`]: their nonce, and the bytes for each connection.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -111,8 +110,11 @@ impl Replies {
 
 /// Both are bytes.
 macro_rules! data {
-    ($($Type:ty),*) => {$(
+    ($($Type:ty: $name:literal),*) => {$(
         impl Datum for $Type {
+            const TYPE_NAME: Option<&'static str> = Some($name);
+            const TYPE_VERSION: u32 = COMMANDS_VERSION;
+
             fn to_value(&self) -> Value {
                 bytes::to_value(&self.0)
             }
@@ -142,4 +144,5 @@ macro_rules! data {
     )*};
 }
 
-data!(Orders, Replies);
+// Earlier programs and their folders know the orders by this path.
+data!(Orders: "kv::pbft::orders::Orders<2>", Replies: "Replies");

@@ -73,6 +73,16 @@ impl Stored {
         self.servers[number] = self.server(number, program);
     }
 
+    /// Edits the configuration, kills a server, and starts it again.
+    pub fn reconfigure(&mut self, number: usize, program: &Path, old: &str, new: &str) {
+        let config = self.folder.join("cluster.toml");
+        let text = fs::read_to_string(&config).unwrap();
+        assert!(text.contains(old), "{text}");
+        fs::write(config, text.replace(old, new)).unwrap();
+        self.servers[number].kill().unwrap();
+        self.servers[number] = self.server(number, program);
+    }
+
     /// What a server has logged since its start.
     pub fn log(&self, number: usize) -> String {
         self.servers[number].log().unwrap()
