@@ -193,6 +193,7 @@ fn every_mistake_is_told() {
 /// Writes the example's configuration with one part replaced, to a file with this name.
 fn config(name: &str, part: &str, by: &str) -> String {
     let text = fs::read_to_string(root().join(CONFIG)).expect("the example is there");
+    let text = text.replace("only-inputs = true\n\n", "");
     assert!(text.contains(part), "the example's configuration has no {part}");
     let file = folder("configurations").with_file_name(name);
     fs::write(&file, text.replacen(part, by, 1)).expect("temporary files can be written");

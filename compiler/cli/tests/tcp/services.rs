@@ -65,7 +65,6 @@ fn a_unit_of_systemd_runs_its_node() {
     let (_, command) = unit.split_once("ExecStart=").expect("a unit has a command");
     let (command, _) = command.split_once("\n#").expect("a comment follows");
     let lines = command.lines().skip(1).map(|line| line.trim().trim_end_matches(" \\"));
-    let lines = lines.filter(|line| *line != "--only-inputs");
     let options = lines.map(|line| line.split_once(' ').expect("each option has a value"));
     let options: Vec<_> = options.map(|(name, value)| (name, value.trim_matches('"'))).collect();
     assert_eq!(options[1], ("--node", "n2"));

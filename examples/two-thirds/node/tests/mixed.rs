@@ -82,7 +82,9 @@ fn processes_of_both_kinds_decide_the_same() {
     let folder = std::env::temp_dir().join(format!("evc-mixed-two-thirds-{}", std::process::id()));
     std::fs::create_dir_all(&folder).unwrap();
     let path = folder.join("four.toml");
-    let addresses = Addresses::fresh(include_str!("../../four.toml")).unwrap();
+    // The client asks for decisions with an internal message.
+    let text = include_str!("../../four.toml").replace("only-inputs = true", "only-inputs = false");
+    let addresses = Addresses::fresh(&text).unwrap();
     std::fs::write(&path, addresses.text()).unwrap();
     let mut command = Command::new(env!("CARGO_BIN_EXE_two-thirds-node"));
     command.arg("--config").arg(&path);

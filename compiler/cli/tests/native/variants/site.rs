@@ -33,6 +33,8 @@ impl Site {
         let (text, _) = example.split_once("[[messages]]").expect("it has proposals");
         assert!(text.contains("patience = \"0\""), "{text}");
         let text = text.replace("patience = \"0\"", &format!("patience = \"{patience}\""));
+        // The tests send internal messages as a client.
+        let text = text.replace("only-inputs = true", "only-inputs = false");
         let text = (7300..=7304).fold(text, |text, port| {
             text.replace(&format!(":{port}\""), &format!(":{}\"", free_port()))
         });
