@@ -50,6 +50,8 @@ impl Cluster {
         std::fs::create_dir_all(&folder).unwrap();
         let listen = "\nx1 = \"127.0.0.1:1\"\nx2 = \"127.0.0.1:1\"\nx3 = \"127.0.0.1:1\"\n";
         let text = format!("{}#####{listen}", include_str!("../../servers.toml"));
+        // The tests of upgrades start a released program, which does not know this key.
+        let text = text.replace("only-inputs = true\n", "");
         let all = Addresses::fresh(&text).unwrap();
         let config = folder.join("servers.toml");
         std::fs::write(&config, all.text().split("#####").next().unwrap().to_owned() + tables)
