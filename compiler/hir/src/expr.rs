@@ -325,3 +325,23 @@ pub struct SelfReference {
     /// Its place.
     pub span: Span,
 }
+
+/// The name that `letrec` gives a function.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FunctionName {
+    /// That of a definition.
+    Global(DefId),
+    /// That of a local function.
+    Local(LocalId),
+}
+
+impl FunctionName {
+    /// Whether an expression is this name.
+    pub fn is(self, expr: &Expr) -> bool {
+        match expr.kind {
+            ExprKind::Global(id, _) => self == Self::Global(id),
+            ExprKind::Local(id, _) => self == Self::Local(id),
+            _ => false,
+        }
+    }
+}

@@ -23,8 +23,8 @@ pub use evc_syntax::ast::{ClassForm, Connective, Direction, PropertyKind, Quanti
 use smol_str::SmolStr;
 
 pub use crate::expr::{
-    AbstractFunction, Builtin, Component, DataFunction, Expr, ExprKind, Operation, Pat, PatKind,
-    SelfReference,
+    AbstractFunction, Builtin, Component, DataFunction, Expr, ExprKind, FunctionName, Operation,
+    Pat, PatKind, SelfReference,
 };
 pub use crate::ids::{ConstantId, DefId, IncludeId, LocalId, MessageId, ParamId, PropertyId};
 pub use crate::library::LibraryType;

@@ -13,6 +13,7 @@ mod library;
 mod number;
 mod operand;
 mod plan;
+mod tail_calls;
 
 use std::sync::Arc;
 

@@ -109,7 +109,8 @@ impl Program {
         let params = fitted.collect::<Result<Vec<_>, _>>()?;
         let compiler = Compiler::new(sources, &types, Recursion::of(&system.functions));
         let compiler = compiler.counting(branches.clone());
-        let functions = system.functions.iter().map(|function| compiler.function(function));
+        let functions = (0..).map(ir::FunctionId).zip(&system.functions);
+        let functions = functions.map(|(id, function)| compiler.function(id, function));
         let compiled = Compiled {
             guarded: params.iter().cloned().map(guarded).collect(),
             plan: compiler.plan(system).map(|plan| Plan { opens: opens(&params), ..plan }),

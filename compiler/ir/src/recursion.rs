@@ -4,9 +4,9 @@
 //! application, so each round through a cycle of functions counts once, not once for every function
 //! in it: if `f` applies `g` and `g` applies `f`, only `f` counts. The function that counts is the
 //! first of the cycle to be applied, provided that each function is declared before the functions
-//! that only it applies.
+//! that only it applies. [Tail calls](TailCalls) do not count.
 
-use crate::expr::ExprKind;
+use crate::expr::{Expr, ExprKind};
 use crate::system::{Function, FunctionId};
 use crate::visit;
 
@@ -21,8 +21,6 @@ pub struct Recursion {
 struct Known {
     recurs: bool,
     counts: bool,
-    /// Whether it applies another recursive function, directly or indirectly.
-    needs_others: bool,
 }
 
 impl Recursion {
@@ -32,25 +30,15 @@ impl Recursion {
         let mut known = vec![Known::default(); functions.len()];
         let mut circle_of = vec![usize::MAX; functions.len()];
         let (circles, repeated) = circles(&applied);
-        // The functions that a cycle applies come before it.
         for (number, circle) in circles.into_iter().enumerate() {
-            let mut needs_others = circle.len() > 1;
             circle.iter().for_each(|index| set(&mut circle_of, *index, number));
             for index in &circle {
                 for other in at(&applied, *index) {
-                    let mut callee = at(&known, other);
                     if at(&circle_of, other) == number {
-                        callee.recurs = true;
-                        callee.counts = at(&repeated, other);
-                        set(&mut known, other, callee);
-                    } else {
-                        needs_others |= callee.recurs || callee.needs_others;
+                        let counts = at(&repeated, other);
+                        set(&mut known, other, Known { recurs: true, counts });
                     }
                 }
-            }
-            for index in circle {
-                let facts = at(&known, index);
-                set(&mut known, index, Known { needs_others, ..facts });
             }
         }
         Self { functions: known }
@@ -65,11 +53,37 @@ impl Recursion {
     pub fn counts(&self, id: FunctionId) -> bool {
         at(&self.functions, id.index()).counts
     }
+}
 
-    /// Whether a function is recursive and applies no other recursive function.
-    pub fn recurs_alone(&self, id: FunctionId) -> bool {
-        let facts = at(&self.functions, id.index());
-        facts.recurs && !facts.needs_others
+/// The tail calls of a function. Engines run a function that has some as a loop.
+#[derive(Clone, Copy, Debug)]
+pub struct TailCalls<'f> {
+    id: FunctionId,
+    function: &'f Function,
+}
+
+impl<'f> TailCalls<'f> {
+    /// Those of the function with that id.
+    pub fn of(id: FunctionId, function: &'f Function) -> Self {
+        Self { id, function }
+    }
+
+    /// The arguments of an expression of the function, if it is a tail call.
+    pub fn arguments(self, expr: &Expr) -> Option<&[Expr]> {
+        let ExprKind::Invoke(callee, args) = &expr.kind else { return None };
+        (*callee == self.id && self.function.tail_calls.contains(&expr.span)).then_some(args)
+    }
+
+    /// Whether the evaluation of an expression of the function may end with a tail call.
+    pub fn may_end(self, expr: &Expr) -> bool {
+        match &expr.kind {
+            ExprKind::Let(_, _, last) | ExprKind::And(_, last) | ExprKind::Or(_, last) => {
+                self.may_end(last)
+            }
+            ExprKind::If(_, yes, no) => self.may_end(yes) || self.may_end(no),
+            ExprKind::Case(_, arms) => arms.iter().any(|(_, arm)| self.may_end(arm)),
+            _ => self.arguments(expr).is_some(),
+        }
     }
 }
 

@@ -180,6 +180,9 @@ pub struct Function {
     pub locals: Vec<Local>,
     /// Its body, which has neither state nor location.
     pub body: Expr,
+    /// The places of its tail calls. The text decides which calls these are, because inlining and
+    /// passes can move further calls to the end of the body.
+    pub tail_calls: Vec<Span>,
     /// Its documentation.
     pub doc: Option<String>,
     /// Where it is declared.

@@ -61,7 +61,15 @@ impl<'a> Lowering<'a> {
         let locals = std::mem::replace(&mut self.action, outer).locals;
         let doc = Some(format!("The value of `{}` after an upgrade.", part.short));
         let name = "carry".into();
-        Ok(self.add_function(ir::Function { name, params: 2, locals, body: body?, doc, span }))
+        Ok(self.add_function(ir::Function {
+            name,
+            params: 2,
+            locals,
+            body: body?,
+            tail_calls: Vec::new(),
+            doc,
+            span,
+        }))
     }
 }
 

@@ -414,7 +414,15 @@ impl<'a> Lowering<'a> {
                 }
                 // A header has no locals of its own.
                 let name = "header".into();
-                let function = ir::Function { name, params: 0, locals, body, doc: None, span };
+                let function = ir::Function {
+                    name,
+                    params: 0,
+                    locals,
+                    body,
+                    tail_calls: Vec::new(),
+                    doc: None,
+                    span,
+                };
                 Ok(Expr::new(ExprKind::Invoke(self.add_function(function), Vec::new()), ty, span))
             }
         }

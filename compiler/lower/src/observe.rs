@@ -115,6 +115,7 @@ impl<'a> Lowering<'a> {
             params,
             locals,
             body: body?,
+            tail_calls: Vec::new(),
             doc: None,
             span,
         }))

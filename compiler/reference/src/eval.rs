@@ -11,7 +11,7 @@ use evc_base::Span;
 use evc_hir::ty::{Con, View};
 use evc_hir::{
     AbstractFunction, ClassForm, Component, DataFunction, DefId, DefKind, Expr, ExprKind,
-    MessageId, Pat, SelfReference, TypeDefId, TypeDefKind,
+    FunctionName, MessageId, Pat, SelfReference, TypeDefId, TypeDefKind,
 };
 use evc_runtime::{Fault, FaultKind, Tok, Value};
 
@@ -63,7 +63,10 @@ impl Reference {
             ExprKind::If(condition, yes, no) => {
                 self.eval(if self.truth(condition, env)? { yes } else { no }, env)
             }
-            ExprKind::Case(value, arms) => self.case(value, arms, env, expr.span),
+            ExprKind::Case(value, arms) => {
+                let (arm, env) = self.arm(value, arms, env, expr.span)?;
+                self.eval(arm, &env)
+            }
             ExprKind::And(a, b) => Ok(Meaning::bool(self.truth(a, env)? && self.truth(b, env)?)),
             ExprKind::Or(a, b) => Ok(Meaning::bool(self.truth(a, env)? || self.truth(b, env)?)),
             ExprKind::Operation(implementation, operation) => {
@@ -213,7 +216,7 @@ impl Reference {
             DefKind::LetRec => Ok(Meaning::Closure(Arc::new(Closure {
                 code: self.program.shared(&def.body),
                 env: Env::default(),
-                recurs: true,
+                recursive: Some(FunctionName::Global(id)),
             }))),
             _ => self.eval(&def.body, &Env::default()),
         };
@@ -244,14 +247,14 @@ impl Reference {
     pub(crate) fn closure(&self, expr: &Expr, env: &Env) -> Meaning {
         let code = self.program.shared(expr);
         let env = env.clone();
-        let closure = Arc::new(Closure { code, env, recurs: false });
+        let closure = Arc::new(Closure { code, env, recursive: None });
         match expr.kind {
             ExprKind::Lambda(..) | ExprKind::ClassRec(..) => Meaning::Closure(closure),
             _ => Meaning::Proposition(closure),
         }
     }
 
-    fn truth(&self, expr: &Expr, env: &Env) -> Result<bool, Fault> {
+    pub(crate) fn truth(&self, expr: &Expr, env: &Env) -> Result<bool, Fault> {
         self.eval(expr, env)?.as_bool().ok_or_else(|| self.ill_typed(expr.span))
     }
 
@@ -266,11 +269,18 @@ impl Reference {
         }
     }
 
-    fn case(&self, value: &Expr, arms: &[(Pat, Expr)], env: &Env, span: Span) -> Evaluated {
+    /// The first arm of a `case` that matches a value, with the variables of its pattern.
+    pub(crate) fn arm<'e>(
+        &self,
+        value: &Expr,
+        arms: &'e [(Pat, Expr)],
+        env: &Env,
+        span: Span,
+    ) -> Result<(&'e Expr, Env), Fault> {
         let value = self.eval(value, env)?;
         for (pat, body) in arms {
             if let Some(env) = self.matches(pat, &value, env.clone())? {
-                return self.eval(body, &env);
+                return Ok((body, env));
             }
         }
         Err(self.ill_typed(span))
@@ -314,17 +324,17 @@ impl Reference {
             Meaning::Closure(closure) => match &closure.code.kind {
                 ExprKind::Lambda(pat, body) => {
                     let env = self.bind(pat, argument, closure.env.clone())?;
-                    match (&body.kind, closure.recurs) {
-                        (_, false) => {
+                    match (&body.kind, closure.recursive) {
+                        (_, None) => {
                             stack::applied_at(self.own_place(span), || self.eval(body, &env))
                         }
                         // The body is evaluated only when the function has all its arguments.
-                        (ExprKind::Lambda(..), true) => {
+                        (ExprKind::Lambda(..), recursive) => {
                             let code = self.program.shared(body);
-                            Ok(Meaning::Closure(Arc::new(Closure { code, env, recurs: true })))
+                            Ok(Meaning::Closure(Arc::new(Closure { code, env, recursive })))
                         }
                         // Only specifications define recursive functions.
-                        (_, true) => stack::recur(|| self.eval(body, &env))
+                        (_, Some(name)) => stack::recur(|| self.recursive_body(name, body, env))
                             .unwrap_or_else(|| Err(self.fault(FaultKind::TooDeep, span))),
                     }
                 }

@@ -27,6 +27,7 @@
 //! - **Expressions.** Arguments are evaluated before the functions applied to them; `&`, `or`, `if`
 //!   and `case` evaluate only what they need; definitions without arguments are evaluated once.
 //!   Recursive functions that are applied within each other more than 10,000 times are a fault.
+//!   Tail calls are not within each other, and more than 100,000 in a row are a fault.
 //! - **Signatures.** A message has a flag that says whether it is authentic, which only `m'sign`
 //!   and `m'bsign` can set. Messages from outside the system are not authentic.
 //! - **Propositions.** No run evaluates them: the definition of a proposition denotes the
@@ -58,6 +59,7 @@ mod past;
 mod pattern;
 pub mod process;
 pub mod records;
+mod recursion;
 pub mod run;
 pub mod schema;
 mod stack;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use evc_base::Span;
 use evc_hir::ty::TyId;
-use evc_hir::{Builtin, Component, DataFunction, Expr, LocalId, MessageId};
+use evc_hir::{Builtin, Component, DataFunction, Expr, FunctionName, LocalId, MessageId};
 use evc_runtime::record::Fields;
 use evc_runtime::value::Msg;
 use evc_runtime::{Fault, Function, Header, Loc, Tok, Value};
@@ -110,8 +110,8 @@ impl List {
 pub(crate) struct Closure {
     pub code: Arc<Expr>,
     pub env: Env,
-    /// Whether `letrec` defines the function: the depth of its recursion is limited.
-    pub recurs: bool,
+    /// The name of the function, if `letrec` defines it: then its recursion is limited.
+    pub recursive: Option<FunctionName>,
 }
 
 /// A built-in function.
@@ -271,7 +271,8 @@ impl Env {
                     Bound::Recursive(code) => {
                         let code = code.clone();
                         let env = env.clone();
-                        Meaning::Closure(Arc::new(Closure { code, env, recurs: true }))
+                        let recursive = Some(FunctionName::Local(local));
+                        Meaning::Closure(Arc::new(Closure { code, env, recursive }))
                     }
                 });
             }

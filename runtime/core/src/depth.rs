@@ -3,6 +3,10 @@
 //! Engines recurse where the specification does. A deep recursion continues on a new stack, and
 //! more than [`CALLS_MAX`] nested applications of recursive functions are a fault, so that no
 //! specification exhausts the caller's stack. All engines count the same applications.
+//!
+//! A *tail call* is an application of a function in its own body whose value is the function's
+//! result. It does not nest, but begins the next turn of a loop. More than [`TAIL_CALLS_MAX`] in a
+//! row are a fault too, so that every step ends.
 
 use std::cell::Cell;
 
@@ -14,6 +18,10 @@ mod tests;
 
 /// How many applications of recursive functions can nest.
 pub const CALLS_MAX: u32 = 10_000;
+
+/// How many tail calls can follow one application. Each may copy a list or nest a value deeper, so
+/// an endless loop has to end before that takes hours, or more stack than there is.
+pub const TAIL_CALLS_MAX: u32 = 100_000;
 
 /// The nesting limit for function values, which can recurse without a name. A recursive function
 /// may call itself through several function values.
@@ -43,8 +51,7 @@ thread_local! {
     static DEPTH: Cell<Depth> = const { Cell::new(Depth::NONE) };
 }
 
-/// The iterations of a loop that replaces a tail-recursive function: they count like calls, unless
-/// something else in the loop recurs.
+/// A counter of the tail calls of one application.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Turns(u32);
 
@@ -54,14 +61,14 @@ impl Turns {
         Self(0)
     }
 
-    /// Starts the next iteration; `site` is the place of the recursive call.
+    /// Counts a tail call; `site` is its place.
     ///
     /// # Errors
     /// If there were too many.
     #[inline]
     pub fn next(&mut self, site: Site) -> Result<(), Fault> {
         self.0 += 1;
-        match DEPTH.get().calls + self.0 < CALLS_MAX {
+        match self.0 <= TAIL_CALLS_MAX {
             true => Ok(()),
             false => Err(too_deep(site.file, site.line, site.column)),
         }

@@ -65,7 +65,7 @@ pub enum FaultKind {
     Hole,
     /// A constant that has a type but no value, with its name.
     NoValue(String),
-    /// A recursion that is too deep.
+    /// A recursion that is too deep, or has too many tail calls in a row.
     TooDeep,
     /// A parameter's function returned a value that is not of its declared type.
     IllTyped,

@@ -158,7 +158,8 @@ fn function(
     let name = own.name.text.clone();
     let span = own.name.span;
     let locals = scope.locals;
-    Some(Function { name, params: own.params.len(), locals, body, doc: None, span })
+    let tail_calls = Vec::new();
+    Some(Function { name, params: own.params.len(), locals, body, tail_calls, doc: None, span })
 }
 
 fn machine(

@@ -25,6 +25,7 @@ mod mixture;
 mod numbers;
 mod observations;
 mod scope;
+mod tail_calls;
 
 use evc_runtime::rng::Rng;
 

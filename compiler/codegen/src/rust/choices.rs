@@ -111,7 +111,7 @@ impl Scope<'_> {
         let busy: Vec<_> = arms.iter().filter(|arm| !arm.body.is_empty()).collect();
         match (&value.ty, &busy[..]) {
             (Ty::List(_), [only]) => self.one_length(value, only),
-            (_, [only]) => self.one_side(value, only),
+            (_, [only]) if arms.len() > 1 => self.one_side(value, only),
             (Ty::List(_), _) => self.by_length(value, &arms),
             _ => self.by_side(value, &arms),
         }

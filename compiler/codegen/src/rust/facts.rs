@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use evc_base::{SourceMap, Span};
 use evc_ir::ranges::Ranges;
-use evc_ir::recursion::Recursion;
+use evc_ir::recursion::{Recursion, TailCalls};
 use evc_ir::{
     Binary, Expr, ExprKind, Function, FunctionId, Header, LocalId, ParamId, Primitive, System, Ty,
     TypeKind, Unary, visit,
@@ -25,8 +25,7 @@ pub struct Known {
     pub is_placeless: bool,
     /// Whether an application of it counts as a level of recursion.
     pub counts: bool,
-    /// Whether all its recursive applications are tail calls and it applies no other recursive
-    /// function. It then becomes a loop.
+    /// Whether it has tail calls. It then becomes a loop.
     pub loops: bool,
     /// Whether it depends on parameters.
     pub reads_params: bool,
@@ -78,7 +77,7 @@ impl Facts {
             let id = FunctionId(index as u32);
             if let Some(known) = facts.functions.get_mut(index) {
                 known.counts = recursion.counts(id);
-                known.loops = recursion.recurs_alone(id) && is_last(id, &function.body);
+                known.loops = TailCalls::of(id, function).may_end(&function.body);
             }
         }
         facts.borrowed = Borrowed::new(&system.functions, |id| facts.function(id).loops);
@@ -271,20 +270,6 @@ impl Facts {
             ExprKind::Invoke(id, _) => self.function(*id).reads_params,
             _ => false,
         })
-    }
-}
-
-/// Whether all applications of a function in an expression are tail calls.
-fn is_last(id: FunctionId, expr: &Expr) -> bool {
-    let none = |expr: &Expr| {
-        !visit::any(expr, &|kind| matches!(kind, ExprKind::Invoke(callee, _) if *callee == id))
-    };
-    match &expr.kind {
-        ExprKind::Let(_, value, body) => none(value) && is_last(id, body),
-        ExprKind::If(condition, yes, no) => none(condition) && is_last(id, yes) && is_last(id, no),
-        ExprKind::Case(value, arms) => none(value) && arms.iter().all(|(_, arm)| is_last(id, arm)),
-        ExprKind::Invoke(callee, args) if *callee == id => args.iter().all(none),
-        _ => none(expr),
     }
 }
 

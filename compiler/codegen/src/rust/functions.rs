@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use evc_ir::recursion::TailCalls;
 use evc_ir::{Expr, ExprKind, Function, FunctionId, LocalId, Pat, Reason, Ty, Unary, visit};
 use proc_macro2::TokenStream;
 use quote::{format_ident, quote};
@@ -90,21 +91,32 @@ fn opened(function: &Function) -> (BTreeMap<LocalId, &Pat>, Option<&Expr>) {
     (patterns, Some(body))
 }
 
-/// Whether the body of a function does more with a parameter than pass it on to itself.
-fn is_needed(function: FunctionId, param: LocalId, expr: &Expr) -> bool {
+/// Whether the body of a function does more with a parameter than pass it on in tail calls.
+fn is_needed(tail_calls: TailCalls<'_>, param: LocalId, expr: &Expr) -> bool {
     let is_param = |expr: &Expr| expr.kind == ExprKind::Local(param);
-    let recurs = matches!(expr.kind, ExprKind::Invoke(id, _) if id == function);
+    let recurs = tail_calls.arguments(expr).is_some();
     let passes_on = |at: usize, part: &Expr| recurs && at == param.index() && is_param(part);
     let mut parts = visit::parts(expr).into_iter().enumerate();
     is_param(expr)
-        || parts.any(|(at, part)| !passes_on(at, part) && is_needed(function, param, part))
+        || parts.any(|(at, part)| !passes_on(at, part) && is_needed(tail_calls, param, part))
 }
 
 impl Scope<'_> {
-    /// One iteration of a tail-recursive function that is generated as a loop: it returns a value,
-    /// or assigns new values to its parameters, which are added to `changed`.
+    /// One iteration of the loop of a function with tail calls: it returns a value, or assigns new
+    /// values to its parameters, which are added to `changed`.
     fn turn(&self, id: FunctionId, expr: &Expr, changed: &mut BTreeSet<usize>) -> TokenStream {
+        let tail_calls = TailCalls::of(id, &self.context.system[id]);
         match &expr.kind {
+            ExprKind::And(first, last) if tail_calls.may_end(last) => {
+                let last = self.turn(id, last, changed);
+                let first = self.place(first);
+                quote!(if #first { #last } else { return Ok(false); })
+            }
+            ExprKind::Or(first, last) if tail_calls.may_end(last) => {
+                let last = self.turn(id, last, changed);
+                let first = self.place(first);
+                quote!(if #first { return Ok(true); } else { #last })
+            }
             ExprKind::Let(pat, value, body) => {
                 let body = self.turn(id, body, changed);
                 let definition = self.definition(pat, value);
@@ -120,7 +132,7 @@ impl Scope<'_> {
                 let arms = arms.iter().map(|(shape, arm)| (shape, self.turn(id, arm, changed)));
                 self.block_choice(value, arms.collect())
             }
-            ExprKind::Invoke(callee, args) if *callee == id => {
+            _ if let Some(args) = tail_calls.arguments(expr) => {
                 let next = self.next_turn(id, args, changed);
                 let site = self.context.site(expr.span);
                 quote!(turns.next(#site)?; #next)
@@ -139,13 +151,14 @@ impl Scope<'_> {
         args: &[Expr],
         changed: &mut BTreeSet<usize>,
     ) -> TokenStream {
+        let function = &self.context.system[id];
         let args = args.iter().zip((0..).map(LocalId));
         let (same, new): (Vec<_>, Vec<_>) =
             args.partition(|(arg, param)| arg.kind == ExprKind::Local(*param));
         // The next turn needs the parameters that keep their values.
         let same: Vec<_> = same.into_iter().map(|(arg, _)| arg).collect();
         let assigned = new.into_iter().map(|(arg, param)| {
-            if arg.ty != Ty::Unit && is_needed(id, param, &self.context.system[id].body) {
+            if arg.ty != Ty::Unit && is_needed(TailCalls::of(id, function), param, &function.body) {
                 changed.insert(param.index());
                 self.note(param, true);
                 let name = self.local(param);
@@ -182,7 +195,7 @@ impl Scope<'_> {
         let known = self.context.facts.function(id);
         let name = self.context.names.functions.get(id.index());
         let params = known.reads_params.then(|| self.params_ref());
-        let is_deeper = known.counts && !known.loops;
+        let is_deeper = known.counts;
         let (early, values) = match is_deeper && args.iter().any(|arg| self.is_early(arg)) {
             true => self.defined_arguments(id, args),
             false => (TokenStream::new(), self.arguments(id, args)),

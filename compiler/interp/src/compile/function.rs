@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use evc_ir::recursion::TailCalls;
 use evc_ir::{Expr, ExprKind, FunctionId, LocalId, Pat, visit};
 use evc_runtime::depth::{beneath, within, within_value};
 use evc_runtime::dynamic::Message;
@@ -15,8 +16,13 @@ use crate::execution::{Event, Frame, Pool, Scratch};
 
 impl Compiler<'_> {
     /// A function of the system.
-    pub fn function(&self, function: &evc_ir::Function) -> Function {
-        Function { locals: function.locals.len(), body: self.expr(&function.body) }
+    pub fn function(&self, id: FunctionId, function: &evc_ir::Function) -> Function {
+        let tail_calls = TailCalls::of(id, function);
+        let body = match tail_calls.may_end(&function.body) {
+            true => self.repeated(tail_calls, &function.body),
+            false => self.expr(&function.body),
+        };
+        Function { locals: function.locals.len(), body }
     }
 
     /// The application of a function of the system.

@@ -47,8 +47,10 @@ fn write(expr: &mut Expr) {
         _ => None,
     };
     // A derived condition that is replaced by a part of the user's text stands for that text.
+    // An application keeps its place, which tells whether it is a tail call.
     let mut take = |part: &mut Expr| {
-        if expr.origin == Origin::Derived && part.origin != Origin::Derived {
+        let is_application = matches!(part.kind, ExprKind::Invoke(..));
+        if is_application || expr.origin == Origin::Derived && part.origin != Origin::Derived {
             expr.span = part.span;
             expr.origin = part.origin;
         }

@@ -436,7 +436,9 @@ impl<'a> Lowering<'a> {
                 let mut env = self.instantiated(&defined, generics, args, env);
                 env.bind(id, Bound::Recursive(function, defined));
                 let local = &self.hir[id];
-                self.recursive(function, env, Named { name: &local.name, doc: None }, local.span)
+                let itself = Some(hir::FunctionName::Local(id));
+                let named = Named { name: &local.name, doc: None, itself };
+                self.recursive(function, env, named, local.span)
             }
             None => Err(self.mistaken(span, "this use of a variable")),
         }
@@ -469,8 +471,9 @@ impl<'a> Lowering<'a> {
         if is_library {
             inside.caller = env.caller.clone().or_else(|| Some(env.clone().into()));
         }
-        let named = Named { name: &def.name, doc: def.doc.as_ref() };
-        if def.kind == DefKind::LetRec {
+        let itself = (def.kind == DefKind::LetRec).then_some(hir::FunctionName::Global(id));
+        let named = Named { name: &def.name, doc: def.doc.as_ref(), itself };
+        if itself.is_some() {
             return self.recursive(&def.body, inside, named, def.span);
         }
         if self.is_computed(id, &inside)

@@ -37,6 +37,8 @@ const REPEATED_MAX: u32 = 12;
 pub(crate) struct Named<'a> {
     pub(crate) name: &'a SmolStr,
     pub(crate) doc: Option<&'a String>,
+    /// The variable by which the function can call itself, if it is recursive.
+    pub(crate) itself: Option<hir::FunctionName>,
 }
 
 /// The minimum size of a constant that is computed in only one place.
@@ -255,7 +257,7 @@ impl<'a> Lowering<'a> {
         text: String,
         code: &'a hir::Expr,
         env: &Env<'a>,
-        Named { name, doc }: Named<'a>,
+        Named { name, doc, itself }: Named<'a>,
         around: &[(SmolStr, Expr)],
         span: Span,
     ) -> Lowered<FunctionId> {
@@ -284,6 +286,7 @@ impl<'a> Lowering<'a> {
             params: count,
             locals: draft.locals,
             body: expr?,
+            tail_calls: itself.map_or_else(Vec::new, |itself| tail_calls(itself, code)),
             doc: doc.cloned(),
             span,
         };
@@ -343,6 +346,28 @@ impl<'a> Lowering<'a> {
         self.names.insert(name.clone());
         name
     }
+}
+
+/// The places of the tail calls in the lambda that defines a recursive function.
+fn tail_calls(itself: hir::FunctionName, code: &hir::Expr) -> Vec<Span> {
+    let (body, params) = code.under_lambdas();
+    let mut places = Vec::new();
+    let mut ends = vec![body];
+    while let Some(end) = ends.pop() {
+        match &end.kind {
+            ExprKind::Let(_, _, last)
+            | ExprKind::LetRec(_, _, last)
+            | ExprKind::And(_, last)
+            | ExprKind::Or(_, last) => ends.push(last),
+            ExprKind::If(_, yes, no) => ends.extend([&**yes, &**no]),
+            ExprKind::Case(_, arms) => ends.extend(arms.iter().map(|(_, arm)| arm)),
+            _ => {
+                let (function, args) = end.spine();
+                places.extend((itself.is(function) && args.len() == params).then_some(end.span));
+            }
+        }
+    }
+    places
 }
 
 /// Whether values of a type can contain any number of others.

@@ -32,7 +32,7 @@ impl Judge<'_> {
             return None;
         }
         let helper = match self.reference.eval(head, env).ok()? {
-            Meaning::Closure(helper) if !helper.recurs => helper,
+            Meaning::Closure(helper) if helper.recursive.is_none() => helper,
             _ => return None,
         };
         let mut call = Call { body: &helper.code, env: helper.env.clone(), open: Vec::new() };

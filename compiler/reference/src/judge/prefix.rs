@@ -173,7 +173,9 @@ impl Judge<'_> {
         span: Span,
     ) -> Decided<Prospect> {
         match value {
-            Meaning::Proposition(closure) | Meaning::Closure(closure) if !closure.recurs => {
+            Meaning::Proposition(closure) | Meaning::Closure(closure)
+                if closure.recursive.is_none() =>
+            {
                 return self.prospect(goal, &closure.code, &closure.env, args);
             }
             Meaning::Operator(Operator::Builtin(builtin, _), given) => {

@@ -585,7 +585,7 @@ fn properties_are_their_statements() {
 #[test]
 fn work_is_bounded() {
     let text = "specification long
-         letrec loop n = if n < 0 then 0 else loop (n + 1) ;;
+         letrec loop n = if n < 0 then 0 else loop (n + 1) + 1 ;;
          letrec twice n = if n < 1 then 0 else twice (n - 1) + twice (n - 1) ;;
          let endless = loop 1 = 0 ;;
          let slow = twice 60 = 0 ;;

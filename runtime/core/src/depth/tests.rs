@@ -1,4 +1,4 @@
-use super::{CALLS_MAX, Turns, deeper, within};
+use super::{CALLS_MAX, TAIL_CALLS_MAX, Turns, deeper, within};
 use crate::fault::{Fault, FaultKind, Site};
 
 fn count(n: u32) -> Result<u32, Fault> {
@@ -13,23 +13,20 @@ fn recursion_ends_in_a_fault_and_not_in_the_stack() {
     assert_eq!(count(3), Ok(3), "a fault leaves no trace");
 }
 
-fn sum(mut n: u32) -> Result<u32, Fault> {
+fn sum(mut n: u32) -> Result<u64, Fault> {
     let mut turns = Turns::new();
     let mut sum = 0;
     while n > 0 {
         turns.next(Site::UNKNOWN)?;
-        (n, sum) = (n - 1, sum + n);
+        (n, sum) = (n - 1, sum + u64::from(n));
     }
     Ok(sum)
 }
 
 #[test]
-fn turns_count_like_applications() {
-    assert_eq!(sum(4), Ok(10));
-    // The first application is none of the turns.
-    assert!(sum(CALLS_MAX - 1).is_ok() && count(CALLS_MAX - 1).is_ok());
-    assert!(sum(CALLS_MAX).is_err());
-    assert!(deeper(Site::UNKNOWN, || sum(CALLS_MAX - 1)).is_err(), "it may be deep already");
+fn tail_calls_have_a_limit_of_their_own() {
+    assert_eq!(deeper(Site::UNKNOWN, || sum(TAIL_CALLS_MAX)), Ok(5_000_050_000));
+    assert_eq!(sum(TAIL_CALLS_MAX + 1), Err(Fault::new(FaultKind::TooDeep, Site::UNKNOWN)));
 }
 
 /// Takes 64 KiB of the stack each time.

@@ -35,12 +35,11 @@ fn each_way_around_a_circle_counts_once() {
         let id = FunctionId(index as u32);
         let recurs = if recursion.recurs(id) { " recurs" } else { "" };
         let counts = if recursion.counts(id) { " counts" } else { "" };
-        let alone = if recursion.recurs_alone(id) { " alone" } else { "" };
-        format!("{}:{recurs}{counts}{alone}\n", system.functions[index].name)
+        format!("{}:{recurs}{counts}\n", system.functions[index].name)
     };
     expect![[r#"
         plain:
-        own: recurs counts alone
+        own: recurs counts
         one: recurs counts
         two: recurs counts
         three: recurs

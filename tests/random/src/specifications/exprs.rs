@@ -156,6 +156,10 @@ impl<'r> Writer<'r> {
         if self.loops >= LOOPS_MAX {
             return None;
         }
+        // Engines take long for it, so it is rare.
+        if self.loops == 0 && ty.is_data() && self.one_in(25) {
+            return Some(self.long_recursion(ty));
+        }
         let name = self.fresh();
         let (definition, params) = self.recursive_function(&name, ty, depth);
         let arguments: Vec<_> = params.iter().map(|param| self.expr(param, depth)).collect();
