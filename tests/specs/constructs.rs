@@ -230,7 +230,7 @@ impl Constructs {
             | ItemKind::Options(_)
             | ItemKind::TypeOf(_)
             | ItemKind::Fixity(_) => {}
-            ItemKind::Error => unreachable!("a sound tree has no error"),
+            ItemKind::Error(_) => unreachable!("a sound tree has no error"),
         }
     }
 
@@ -518,7 +518,7 @@ fn item_name(kind: &ItemKind) -> &'static str {
             PropertyKind::Progress => "progress",
             PropertyKind::Memory => "memory",
         },
-        ItemKind::Error => unreachable!("a sound tree has no error"),
+        ItemKind::Error(_) => unreachable!("a sound tree has no error"),
     }
 }
 

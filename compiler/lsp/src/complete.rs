@@ -357,7 +357,7 @@ fn in_scope(checked: &Checked, offset: u32) -> Vec<Proposal> {
 /// parsed, its variables are unknown, and most of these names are variables.
 fn unread_names(checked: &Checked, offset: u32) -> Vec<Proposal> {
     let items = checked.analysis.program.items.iter();
-    let is_error = |item: &&Item| matches!(item.kind, ItemKind::Error);
+    let is_error = |item: &&Item| matches!(item.kind, ItemKind::Error(_));
     let around = |item: &&Item| item.span.start <= offset && offset <= item.span.end + 1;
     let Some(item) = items.filter(is_error).find(around) else { return Vec::new() };
     let text = checked.text();

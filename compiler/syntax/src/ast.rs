@@ -16,6 +16,15 @@ pub struct Name {
     pub span: Span,
 }
 
+/// The names that a declaration with an error seems to declare.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Unread {
+    /// The name of a value, function, class or process.
+    pub defined: Option<SmolStr>,
+    /// The fields of its record types.
+    pub fields: Vec<SmolStr>,
+}
+
 /// A whole source text.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Program {
@@ -228,7 +237,7 @@ pub enum ItemKind {
     /// `invariant`, `ordering`, `consistency`, `convergence`, `progress`, `memory`
     Property(Property),
     /// A declaration that could not be read; its error is already reported.
-    Error,
+    Error(Unread),
 }
 
 /// One declared argument of a `constant`.

@@ -207,7 +207,7 @@ fn item_kind(kind: &ItemKind) -> Node {
         }
         ItemKind::Process(p) => process(p),
         ItemKind::Property(p) => property(p),
-        ItemKind::Error => list("error", []),
+        ItemKind::Error(_) => list("error", []),
     }
 }
 

@@ -217,7 +217,7 @@ impl<'d> Grouper<'d> {
             | ItemKind::Guarantee(_)
             | ItemKind::Options(_)
             | ItemKind::TypeOf(_)
-            | ItemKind::Error => {}
+            | ItemKind::Error(_) => {}
         }
     }
 

@@ -13,7 +13,7 @@ use evc_base::{Diagnostic, FileId, Span, codes};
 use lalrpop_util::ParseError;
 
 use crate::actions::{Builder, Part, PartKind};
-use crate::ast::{Expr, ExprKind, Item, ItemKind, Name, Program, Type, TypeKind};
+use crate::ast::{Expr, ExprKind, Item, ItemKind, Name, Program, Type, TypeKind, Unread};
 use crate::contextual;
 use crate::fixity;
 use crate::grammar::StartParser;
@@ -100,6 +100,33 @@ pub fn parse_type(file: FileId, text: &str, offset: u32) -> (Type, Vec<Diagnosti
     fixity::group_type(&mut ty, &mut diagnostics);
     sort(&mut diagnostics);
     (ty, diagnostics)
+}
+
+/// The names that the tokens of a skipped declaration seem to declare.
+fn unread(skipped: &[Spanned<'_>]) -> Unread {
+    let tokens = skipped.iter().map(|(_, token, _)| *token);
+    let tokens: Vec<_> = tokens.filter(|token| !matches!(token, Token::Doc(_))).collect();
+    let defined = match tokens[..] {
+        [
+            Token::Let
+            | Token::LetRec
+            | Token::Class
+            | Token::ClassStar
+            | Token::ClassRec
+            | Token::Process
+            | Token::Parameter,
+            Token::Ident(name),
+            ..,
+        ] => Some(name.into()),
+        _ => None,
+    };
+    let field = |window: &[Token<'_>]| match *window {
+        [Token::OpenBrace | Token::Semicolon, Token::Ident(name), Token::Colon] => {
+            Some(name.into())
+        }
+        _ => None,
+    };
+    Unread { defined, fields: tokens.windows(3).filter_map(field).collect() }
 }
 
 fn sort(diagnostics: &mut [Diagnostic]) {
@@ -307,7 +334,7 @@ impl<'s> Session<'s> {
         }
         let skipped = self.tokens.get(begin..next).unwrap_or_default();
         if let (Some(first), Some(last)) = (skipped.first(), skipped.last()) {
-            self.builder.part(first.0, PartKind::Item(ItemKind::Error), last.2);
+            self.builder.part(first.0, PartKind::Item(ItemKind::Error(unread(skipped))), last.2);
         }
         next
     }

@@ -160,7 +160,7 @@ fn in_item<'t>(item: &'t ItemKind, visit: &mut dyn FnMut(Part<'t>)) {
             bindings.iter().for_each(|binding| visit(Part::Binding(binding)));
         }
         ItemKind::Property(property) => in_property(property, visit),
-        ItemKind::Fixity(_) | ItemKind::Error => {}
+        ItemKind::Fixity(_) | ItemKind::Error(_) => {}
     }
 }
 

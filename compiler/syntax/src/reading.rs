@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use evc_base::{Diagnostic, Span};
 use smol_str::SmolStr;
 
-use crate::ast::{Expr, ExprKind, Item, Pattern, PatternKind, Program, Type, TypeKind};
+use crate::ast::{Expr, ExprKind, Item, ItemKind, Pattern, PatternKind, Program, Type, TypeKind};
 use crate::lexer::Spanned;
 use crate::parts::Part;
 use crate::token::Token;
@@ -74,6 +74,9 @@ impl Names {
         match part {
             Part::Type(Type { kind: TypeKind::Record(fields), .. }) => {
                 self.fields.extend(fields.iter().map(|field| field.name.text.clone()));
+            }
+            Part::Item(Item { kind: ItemKind::Error(unread), .. }) => {
+                self.fields.extend(unread.fields.iter().cloned());
             }
             Part::Expr(Expr { kind: ExprKind::Access(_, name), .. }) => {
                 self.accessed.insert(name.text.clone());

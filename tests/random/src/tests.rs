@@ -89,7 +89,7 @@ forms! { item, ITEMS, ItemKind:
     Refines = Refines { .. },
     AbsType = AbsType { .. },
     Property = Property(_),
-    ItemError = Error,
+    ItemError = Error(_),
 }
 
 forms! { expr, EXPRS, ExprKind:
@@ -266,4 +266,11 @@ fn every_exception_is_needed() {
         assert!(exists, "`{name}` is no form and no function");
         assert!(!USED.contains(name), "the sample uses `{name}`");
     }
+}
+
+#[test]
+fn the_sample_has_recursions_that_are_too_long_to_nest() {
+    let start = format!(" {} 0)", evc_runtime::depth::CALLS_MAX + 50);
+    let is_long = |seed: &u64| specification(&mut Rng::new(*seed)).contains(&start);
+    assert!((0..SAMPLE).filter(is_long).nth(4).is_some());
 }

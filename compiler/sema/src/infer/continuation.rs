@@ -165,7 +165,11 @@ impl Infer {
 
     fn define_asked(&mut self, value: Expr) -> DefId {
         let name = ast::Name { text: ASKED.into(), span: value.span };
-        let item = ast::Item { doc: None, kind: ItemKind::Error, span: value.span };
+        let item = ast::Item {
+            doc: None,
+            kind: ItemKind::Error(ast::Unread::default()),
+            span: value.span,
+        };
         let id = self.add_definition(&item, &name, DefKind::Let);
         self.complete_definition(id, crate::prelude::monomorphic(value.ty), value);
         id

@@ -69,7 +69,13 @@ impl Infer {
             // The parser handles fixity; exports and options have no effect here; unparsable
             // declarations have been reported.
             ItemKind::Fixity(_) | ItemKind::Export(_) | ItemKind::Options(_) => {}
-            ItemKind::Error => self.unread = true,
+            ItemKind::Error(unread) => {
+                self.unread = true;
+                // Uses of its name mean neither an earlier value nor a type of that name.
+                if let Some(name) = &unread.defined {
+                    self.scope.bind(name.clone(), Entry::Unread);
+                }
+            }
         }
         self.settle_waiting();
     }

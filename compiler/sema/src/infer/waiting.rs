@@ -128,6 +128,10 @@ impl Infer {
         if !having.is_empty() {
             return self.report(problems::unknown_record(waiting.span, &name.text, &having));
         }
+        if self.unread {
+            self.unsound.present = true;
+            return;
+        }
         let fields = self.unit.records.iter().flat_map(|record| record.fields.iter());
         let found = problems::field_of_no_record(name, evc_base::similar(&name.text, fields));
         self.report(found);

@@ -380,3 +380,18 @@ fn unknown_operators() {
         "#]],
     );
 }
+
+#[test]
+fn a_declaration_with_a_syntax_error_still_declares_its_names() {
+    for text in [
+        "type Sum = Int\nprocess Sum = ) ;;\nmain Sum",
+        "type Sum = Int\n(** A sum. *)\nclass Sum = ) ;;\nmain Sum",
+        "data D = Sum of Int\nclassrec Sum x = ) ;;\nmain Sum 1",
+        "let g = 1 ;;\nletrec g x = ) ;;\nlet y = g 1 ;;",
+        "let f = 1 ;;\nlet f x = ) ;;\nlet y = f 1 ;;",
+        "type P = Int\nparameter P : )\nlet y = P + 1 ;;",
+        "type R = {a : Int; b : }\nlet f r = r.a + r.b ;;",
+    ] {
+        check_errors_after_syntax(text, expect![""]);
+    }
+}

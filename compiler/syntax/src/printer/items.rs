@@ -54,7 +54,7 @@ impl Printer {
             | ItemKind::Include { .. }
             | ItemKind::TypeOf(_)
             | ItemKind::Fixity(_)
-            | ItemKind::Error => false,
+            | ItemKind::Error(_) => false,
         };
         if terminated { concat([doc, Doc::Space, token(";;")]) } else { doc }
     }
@@ -116,7 +116,7 @@ impl Printer {
             ItemKind::AbsType { name, ty, bindings } => self.abstype(name, ty, bindings),
             ItemKind::Process(process) => self.process(process),
             ItemKind::Property(property) => self.property(property),
-            ItemKind::Error => concat([]),
+            ItemKind::Error(_) => concat([]),
         }
     }
 
