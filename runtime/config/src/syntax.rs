@@ -18,7 +18,10 @@ pub fn tables<'t>(
         let message = format!("this is not TOML: {}", error.message().lines().next().unwrap_or(""));
         let found = Diagnostic::error(codes::CONFIG_SYNTAX, span, message).here("unexpected here");
         let written = text.get(span.start as usize..span.end as usize).unwrap_or("");
-        match copied(written) {
+        // A missing quote is reported between two characters, before the one that is wrong.
+        let rest = text.get(span.start as usize..).unwrap_or("");
+        let next = rest.get(..rest.ceil_char_boundary(1)).unwrap_or("");
+        match copied(written).or_else(|| copied(next)) {
             Some(help) => found.help(help),
             None => found.help(format!("a line is `{line}` or the head of a section, `[name]`")),
         }
@@ -40,6 +43,9 @@ fn copied(written: &str) -> Option<&'static str> {
         return Some("write straight quotes, `\"`");
     }
     let is_strange = |c: char| c.is_whitespace() && !c.is_ascii();
+    if written.contains(['\u{200b}', '\u{2060}', '\u{feff}']) {
+        return Some("remove the invisible character that stands here");
+    }
     let blank = "write an ordinary blank: this one is another character that looks like it";
     written.contains(is_strange).then_some(blank)
 }

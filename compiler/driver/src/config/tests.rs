@@ -292,6 +292,14 @@ fn not_toml() {
     assert_eq!(help("[locations]\nn1 = “127.0.0.1:7101”\n"), "write straight quotes, `\"`");
     let blank = "write an ordinary blank: this one is another character that looks like it";
     assert_eq!(help("[locations]\nn1\u{a0}= \"127.0.0.1:7101\"\n"), blank);
+    let line = "n1 = [ \"127.0.0.1:7101\" , \"b\" ] ";
+    for (at, _) in line.match_indices(' ') {
+        let (before, after) = line.split_at(at);
+        let with = |strange| format!("[locations]\n{before}{strange}{}\n", after.trim_start());
+        assert_eq!(help(&with('\u{a0}')), blank, "{before}");
+        let invisible = "remove the invisible character that stands here";
+        assert_eq!(help(&with('\u{200b}')), invisible, "{before}");
+    }
     check_after(
         "nodes = \"{}\"\n",
         expect![[r#"
