@@ -15,6 +15,9 @@ mod tests;
 /// Stands for omitted parts.
 const GAP: &str = "…";
 
+/// Follows the name of a field.
+const BECOMES: &str = " := ";
+
 /// The least width of a part that is shortened to make room for others.
 const PART_COLUMNS_MIN: usize = 7;
 
@@ -55,12 +58,18 @@ impl Contrast {
 
     /// The text of one of the values, at most `columns_max` wide.
     pub fn text(&self, value: &Value, columns_max: usize) -> String {
+        self.pruned(value, columns_max).fitted(columns_max)
+    }
+
+    /// One of the values, without as many shared parts as it takes to fit into `columns_max`. It is
+    /// wider if its other parts are.
+    fn pruned(&self, value: &Value, columns_max: usize) -> Tree {
         let whole = printable(&format!("{value:#}"));
         if columns(&whole) <= columns_max {
-            return whole;
+            return Tree::new(whole);
         }
         if self.common == Common::All {
-            return tree(value, &Common::Nothing).fitted(columns_max);
+            return tree(value, &Common::Nothing);
         }
         let tree = tree(value, &self.common);
         let mut widths = Vec::new();
@@ -75,7 +84,6 @@ impl Contrast {
         };
         let counts: Vec<usize> = (0..runs.len()).collect();
         pruned(counts.partition_point(|count| columns(&pruned(*count).text()) > columns_max))
-            .fitted(columns_max)
     }
 }
 
@@ -84,11 +92,18 @@ pub fn alone(value: &Value, columns_max: usize) -> String {
     Contrast::new(value).text(value, columns_max)
 }
 
-/// The texts of two values, each at most `columns_max` wide.
-pub fn pair(one: &Value, other: &Value, columns_max: usize) -> (String, String) {
+/// The texts of two values. Shared parts are omitted from a text wider than `columns_usual`,
+/// and differences only from one that is still wider than `columns_max`.
+pub fn pair(
+    one: &Value,
+    other: &Value,
+    columns_usual: usize,
+    columns_max: usize,
+) -> (String, String) {
     let mut contrast = Contrast::new(one);
     contrast.add(other);
-    (contrast.text(one, columns_max), contrast.text(other, columns_max))
+    let text = |value| contrast.pruned(value, columns_usual).fitted(columns_max);
+    (text(one), text(other))
 }
 
 impl Common {
@@ -221,7 +236,7 @@ fn tree(value: &Value, common: &Common) -> Tree {
             let mut whole = parts("{", record.values(), "; ", "}");
             if let Form::Parts(_, parts, ..) = &mut whole.form {
                 for (part, (field, _)) in parts.iter_mut().zip(record.entries()) {
-                    let form = Form::Parts(format!("{field} := "), vec![part.clone()], "", "");
+                    let form = Form::Parts(format!("{field}{BECOMES}"), vec![part.clone()], "", "");
                     *part = Tree { form, is_common: part.is_common };
                 }
             }
@@ -327,7 +342,15 @@ impl Tree {
         Self { form, is_common: self.is_common }
     }
 
-    /// The text, at most `columns_max` wide. The middle parts of long sequences are omitted.
+    /// The constructor with a gap for its argument, if the tree is the application of one.
+    fn constructor(&self) -> Option<String> {
+        let Form::Parts(open, _, _, close) = &self.form else { return None };
+        let is_applied = open.starts_with(char::is_alphabetic) && !open.ends_with(BECOMES);
+        is_applied.then(|| format!("{open}{GAP}{close}"))
+    }
+
+    /// The text, at most `columns_max` wide. The middle parts of long sequences are omitted. A
+    /// constructor tells more than its argument, or than the name of its field.
     fn fitted(&self, columns_max: usize) -> String {
         let whole = self.text();
         if columns(&whole) <= columns_max {
@@ -336,6 +359,15 @@ impl Tree {
         let Form::Parts(open, parts, separator, close) = &self.form else {
             return shortened(&whole, columns_max);
         };
+        if let [value] = &parts[..]
+            && open.ends_with(BECOMES)
+            && let Some(constructor) = value.constructor()
+        {
+            return match columns(open) + columns(&constructor) <= columns_max {
+                true => format!("{open}{}", value.fitted(columns_max - columns(open))),
+                false => value.fitted(columns_max),
+            };
+        }
         let texts: Vec<String> = parts.iter().map(Self::text).collect();
         let widest =
             (0..texts.len()).max_by_key(|at| texts.get(*at).map_or(0, |text| columns(text)));
@@ -361,6 +393,7 @@ impl Tree {
                 return text;
             }
         }
-        shortened(&whole, columns_max)
+        let constructor = self.constructor().filter(|text| columns(text) <= columns_max);
+        constructor.unwrap_or_else(|| shortened(&whole, columns_max))
     }
 }

@@ -19,8 +19,11 @@ mod tests;
 /// The greatest width of a state variable's value.
 const STATE_COLUMNS_MAX: usize = 1000;
 
-/// The greatest width of a value that is shown beside the previous one.
-const CHANGE_COLUMNS_MAX: usize = 32;
+/// The width of a value that is shown beside the previous one, unless the changed parts need more.
+const CHANGE_COLUMNS: usize = 32;
+
+/// The greatest width of such a value.
+const CHANGE_COLUMNS_MAX: usize = 200;
 
 /// An action of the environment, which is not an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -178,7 +181,9 @@ impl Journal {
         let changes = changes.map(|(name, value)| {
             let before = now.state.iter().find(|(other, _)| other == name);
             let (before, after) = match before {
-                Some((_, before)) => contrast::pair(before, value, CHANGE_COLUMNS_MAX),
+                Some((_, before)) => {
+                    contrast::pair(before, value, CHANGE_COLUMNS, CHANGE_COLUMNS_MAX)
+                }
                 None => (String::new(), contrast::alone(value, CHANGE_COLUMNS_MAX)),
             };
             let (name, whole) = shown(&(name.clone(), value.clone()));

@@ -7,8 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::{
-    Action, Expr, ExprKind, GroupId, Machine, MachineId, MessageId, Pat, Stmt, StmtKind, Unary,
-    VarId, visit,
+    Action, Expr, ExprKind, GroupId, Machine, MachineId, Pat, Stmt, StmtKind, Unary, VarId, visit,
 };
 
 /// The known values of conditions.
@@ -19,12 +18,8 @@ pub type Known<'k> = dyn Fn(&Expr) -> Option<bool> + 'k;
 pub struct Reach {
     /// The changed variables.
     pub changes: BTreeSet<VarId>,
-    /// The sent messages.
-    pub sends: BTreeSet<MessageId>,
     /// The spawned machines, with their groups.
     pub spawns: BTreeSet<(GroupId, MachineId)>,
-    /// Whether it does anything other than let spawned machines handle the event.
-    pub acts: bool,
 }
 
 /// Computes the possible effects of an action.
@@ -36,13 +31,6 @@ pub fn reach(action: &Action, known: &Known<'_>) -> Reach {
 
 fn block(stmts: &[Stmt], known: &Known<'_>, reach: &mut Reach) {
     for stmt in stmts {
-        for expr in visit::exprs(stmt) {
-            visit::each(expr, &mut |part| {
-                if let ExprKind::Message(id, ..) = part.kind {
-                    reach.sends.insert(id);
-                }
-            });
-        }
         match &stmt.kind {
             StmtKind::If(condition, yes, no) => {
                 let holds = holds(condition, known);
@@ -52,20 +40,16 @@ fn block(stmts: &[Stmt], known: &Known<'_>, reach: &mut Reach) {
                 if holds != Some(true) {
                     block(no, known, reach);
                 }
-                continue;
             }
             StmtKind::Set(id, _) => drop(reach.changes.insert(*id)),
-            StmtKind::Send { message, .. } => drop(reach.sends.insert(*message)),
             StmtKind::Spawn { group, machine, .. } => {
                 reach.spawns.insert((*group, *machine));
             }
-            StmtKind::Perform(_) | StmtKind::Yield(_) | StmtKind::Stop => {}
+            StmtKind::Send { .. } | StmtKind::Perform(_) | StmtKind::Yield(_) | StmtKind::Stop => {}
             StmtKind::Let(..) | StmtKind::Case(..) | StmtKind::For(..) | StmtKind::Step { .. } => {
                 visit::blocks(stmt).into_iter().for_each(|inner| block(inner, known, reach));
-                continue;
             }
         }
-        reach.acts = true;
     }
 }
 

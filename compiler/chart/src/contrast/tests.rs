@@ -81,6 +81,25 @@ fn very_long_lists_are_shortened_like_short_ones() {
         Value::List((0..40_000).map(element).collect())
     };
     assert_eq!(super::alone(&list(1), 16), "[100; 1; …; 1]");
-    let (one, other) = super::pair(&list(1), &list(2), 16);
+    let (one, other) = super::pair(&list(1), &list(2), 16, 16);
     assert_eq!([one, other], ["[…; 1; …; …; 1]", "[…; 2; …; …; 2]"]);
+}
+
+#[test]
+fn differences_may_be_wider_than_shared_parts() {
+    let view = |chain: &str| value(&format!("{{name := \"the only view\"; chain := [{chain}]}}"));
+    let first = "{node := a; since := 1}";
+    let (before, after) =
+        super::pair(&view(&format!("{first}; {{node := b; since := 1}}")), &view(first), 32, 200);
+    assert_eq!(
+        [before, after],
+        ["{…; chain := […; {node := b; since := 1}]}", "{…; chain := […]}"]
+    );
+}
+
+#[test]
+fn constructors_are_kept() {
+    let request = value("{command := inl (\"a long key\", 7)}");
+    assert_eq!(super::alone(&request, 20), "{command := inl …}");
+    assert_eq!(super::alone(&request, 12), "{inl …}");
 }

@@ -1,8 +1,42 @@
 //! Splits the machine that all locations run into parts, one for each group of locations.
 
-use evc_ir::{Action, Expr, ExprKind, Machine, MachineId, System, Trigger, visit};
+use std::cell::RefCell;
+use std::collections::BTreeSet;
 
-use crate::roles::{Constants, Reach, alternatives, reach};
+use evc_ir::{
+    Action, Expr, ExprKind, Machine, MachineId, MessageId, System, Trigger, VarId, visit,
+};
+
+use super::sending::{Analysis, Effect};
+use crate::roles::{Constants, alternatives};
+
+/// The possible effects of an action at some locations.
+#[derive(Default)]
+pub struct Effects {
+    /// The changed variables.
+    pub changes: BTreeSet<VarId>,
+    /// The sent messages.
+    pub sends: BTreeSet<MessageId>,
+    /// The spawned machines.
+    pub spawns: BTreeSet<MachineId>,
+    /// Whether it does anything other than let spawned machines handle the event.
+    pub acts: bool,
+}
+
+impl Effects {
+    fn of(all: &BTreeSet<Effect>) -> Self {
+        let mut effects = Self { acts: !all.is_empty(), ..Self::default() };
+        for effect in all {
+            match effect {
+                Effect::Set(var) => effects.changes.extend([*var]),
+                Effect::Send(sending) => effects.sends.extend([sending.message]),
+                Effect::Spawn(machine) => effects.spawns.extend([*machine]),
+                Effect::Forward | Effect::Yield | Effect::Stop => {}
+            }
+        }
+        effects
+    }
+}
 
 /// A machine, restricted to some of its locations. All locations run the same machine, but
 /// conditions on the location select different parts of it.
@@ -15,7 +49,7 @@ pub struct Part<'a> {
     pub title: String,
     /// The conditions whose values are known at these locations.
     pub known: Vec<(Expr, bool)>,
-    constants: Constants,
+    analysis: RefCell<Analysis<'a>>,
 }
 
 impl Part<'_> {
@@ -25,22 +59,19 @@ impl Part<'_> {
     }
 
     /// The possible effects of an action at these locations, including the first event.
-    pub fn reach(&self, action: &Action) -> Reach {
-        reach(action, &|condition| self.holds(condition))
+    pub fn reach(&self, action: &Action) -> Effects {
+        Effects::of(&self.analysis.borrow_mut().effects(action))
     }
 
     /// The possible effects of an action at later events. Many machines start something at their
     /// first event, whatever its message is. That start is not a reaction to the message.
-    pub fn later(&self, action: &Action) -> Reach {
-        reach(action, &|condition| match condition.kind {
-            ExprKind::First => Some(false),
-            _ => self.holds(condition),
-        })
+    pub fn later(&self, action: &Action) -> Effects {
+        Effects::of(&self.analysis.borrow_mut().later_effects(action))
     }
 
     /// The effects that actions have only at the first event.
-    pub fn start(&self) -> Reach {
-        let mut start = Reach::default();
+    pub fn start(&self) -> Effects {
+        let mut start = Effects::default();
         for action in self.actions() {
             let all = self.reach(action);
             let later = self.later(action);
@@ -51,15 +82,8 @@ impl Part<'_> {
         start
     }
 
-    /// The value of a condition at these locations, if it is known.
-    fn holds(&self, condition: &Expr) -> Option<bool> {
-        let condition = self.constants.inlined(condition);
-        let found = self.known.iter().find(|(known, _)| known.is_same(&condition));
-        found.map(|(_, holds)| *holds)
-    }
-
     /// Describes the changed variables and sent messages; empty if there are none.
-    pub fn words(&self, system: &System, reach: &Reach) -> String {
+    pub fn words(&self, system: &System, reach: &Effects) -> String {
         let changed = reach.changes.iter();
         let changed = changed.filter_map(|id| Some(&*self.machine.vars.get(id.index())?.name));
         let sent = reach.sends.iter().map(|id| &*system[*id].name);
@@ -81,16 +105,17 @@ pub fn parts<'a>(system: &'a System) -> Vec<Part<'a>> {
         if id != system.root || roles.len() < 2 {
             let title = machine.name.to_string();
             let known = Vec::new();
-            let constants = Constants::of(machine);
-            parts.push(Part { machine, id, title, known, constants });
+            let analysis = Analysis::new(system, machine, &known).into();
+            parts.push(Part { machine, id, title, known, analysis });
             continue;
         }
         for role in &roles {
             let constants = Constants::of(machine);
             let known = |other: &&Expr| (constants.inlined(other), std::ptr::eq(*other, *role));
-            let known = roles.iter().map(known).collect();
+            let known: Vec<_> = roles.iter().map(known).collect();
+            let analysis = Analysis::new(system, machine, &known).into();
             let title = format!("{} @ {}", machine.name, place(system, role));
-            parts.push(Part { machine, id, title, known, constants });
+            parts.push(Part { machine, id, title, known, analysis });
         }
     }
     parts

@@ -23,7 +23,7 @@ pub fn machines(system: &System) -> Graph {
             part.later(action).spawns.into_iter().map(move |spawned| (spawned, when.clone()))
         });
         let start = part.start().spawns.into_iter().map(|spawned| (spawned, AT_FIRST.to_owned()));
-        for ((_, spawned), when) in start.chain(later) {
+        for (spawned, when) in start.chain(later) {
             let places = parts.iter().enumerate().filter(|(_, other)| other.id == spawned);
             places.for_each(|(to, _)| graph.connect(from, to, &*when));
         }

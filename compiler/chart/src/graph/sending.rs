@@ -37,6 +37,8 @@ pub struct Sending {
 pub enum Effect {
     /// A message.
     Send(Sending),
+    /// A message that the machine has received or stored as a value.
+    Forward,
     /// A new value of a variable.
     Set(VarId),
     /// A new machine.
@@ -203,6 +205,10 @@ impl<'a> Analysis<'a> {
             StmtKind::Perform(_) | StmtKind::Set(..) | StmtKind::Spawn { .. } | StmtKind::Yield(_)
         ) {
             let value = self.parts(&visit::exprs(stmt));
+            let is_unknown = value.sendings.is_empty() && !value.places.is_empty();
+            if is_unknown && matches!(stmt.kind, StmtKind::Perform(_)) {
+                self.effects.insert(Effect::Forward);
+            }
             let unaddressed = Value::at(Place::Unknown).addressed(&value.messages);
             self.effects.extend(value.sendings.into_iter().chain(unaddressed).map(Effect::Send));
         }

@@ -112,6 +112,44 @@ fn what_begins_at_the_first_event_is_no_answer_to_a_message() {
 }
 
 #[test]
+fn a_start_that_roles_share_belongs_to_the_first_event() {
+    let text = "specification shared
+parameter master : Loc
+parameter workers : Loc Bag
+internal job : Int
+internal beat : Loc
+internal tick : Unit
+process Worker = \\slf. 0
+  on job slf n sum = sum + n
+  on tick slf () sum = {beat'send master slf; tick''send sum slf ()} ;;
+process Master = \\slf. 0
+  on beat slf worker n = (n + 1, {job'send worker n}) ;;
+class Start = Output(\\slf. {tick''send 100 slf ()}) ;;
+main (Start || Master) @ {master} || (Start || Worker) @ workers
+";
+    expect![[r#"
+        flowchart TD
+          n0["<b>at the first event</b>"]
+          n1["<b>tick</b><br>shared @ workers"]
+          n2["<b>beat</b><br>shared @ master"]
+          n3["<b>job</b><br>shared @ workers"]
+          n0 --> n1
+          n2 --> n3
+          n1 --> n2
+          n1 --> n1
+    "#]]
+    .assert_eq(&mermaid(&read(text, flow)));
+    expect![[r#"
+        digraph "shared" {
+          node [shape=box, fontname="monospace"];
+          edge [fontname="monospace"];
+          n0 [label="shared @ master\nMaster : Int\lat the first event: sends tick\lon beat: changes Master; sends job\l"];
+          n1 [label="shared @ workers\nWorker : Int\lat the first event: sends tick\lon job: changes Worker\lon tick: sends beat, tick\l"];
+        }
+    "#]].assert_eq(&dot(&read(text, machines)));
+}
+
+#[test]
 fn machines_have_states_and_actions() {
     expect![[r#"
         digraph "two" {

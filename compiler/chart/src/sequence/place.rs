@@ -20,8 +20,12 @@ const TOP: i64 = 62;
 const SPACE: i64 = 24;
 /// The margin of the picture.
 pub(super) const MARGIN: i64 = 16;
-/// The width of the column of event numbers.
-pub(super) const NUMBERS: i64 = 44;
+/// The least width of the column of event numbers.
+const NUMBERS: i64 = 44;
+/// The greatest width of a claim's names for an event, in columns.
+pub(super) const MARK_COLUMNS_MAX: usize = 24;
+/// The width of such names that fit into the narrowest column of numbers.
+const MARK_COLUMNS_FREE: usize = 6;
 /// The least distance between two lifelines.
 const GAP_MIN: i64 = 130;
 /// How far the background of external locations extends beyond their names.
@@ -100,6 +104,8 @@ pub(super) struct Placement {
     pub(super) width: i64,
     /// Its height.
     pub(super) height: i64,
+    /// The right edge of the column of event numbers.
+    pub(super) numbers: i64,
     /// The horizontal positions of the lifelines.
     pub(super) lanes: Vec<i64>,
     /// The vertical positions of the rows.
@@ -185,7 +191,11 @@ pub(super) fn banner(chart: &Chart, row: &Row) -> Option<String> {
 pub(super) fn place(chart: &Chart) -> Placement {
     let gaps = gaps(chart);
     let mut edges = gaps.iter();
-    let mut x = MARGIN + NUMBERS + edges.next().map_or(0, |gap| gap.width);
+    let marked = chart.violated.iter().flat_map(|violated| &violated.events);
+    let marks = marked.filter_map(|(event, _)| chart.mark(*event));
+    let widest = marks.map(|mark| columns(&mark).min(MARK_COLUMNS_MAX)).max().unwrap_or(0);
+    let numbers = MARGIN + NUMBERS + 7 * pixels(widest.saturating_sub(MARK_COLUMNS_FREE));
+    let mut x = numbers + edges.next().map_or(0, |gap| gap.width);
     let mut lanes = Vec::with_capacity(chart.lanes.len());
     for gap in edges {
         lanes.push(x);
@@ -202,8 +212,9 @@ pub(super) fn place(chart: &Chart) -> Placement {
     Placement {
         width: (x + MARGIN)
             .max(title + 4 * MARGIN)
-            .max(banners.map_or(0, |banner| banner + NUMBERS + 4 * MARGIN)),
+            .max(banners.map_or(0, |banner| banner + numbers + 3 * MARGIN)),
         height,
+        numbers,
         texts: texts.collect(),
         lanes,
         rows,

@@ -9,14 +9,11 @@ use std::fmt::{self, Display, Formatter};
 
 use super::colours::on_paper;
 use super::place::{
-    BANNER_COLUMNS_MAX, GROUND_EDGE, GUTTER, MARGIN, NAME_BOX, NUMBERS, Placement, ROW, Side,
-    Texts, banner, name_width, place,
+    BANNER_COLUMNS_MAX, GROUND_EDGE, GUTTER, MARGIN, MARK_COLUMNS_MAX, NAME_BOX, Placement, ROW,
+    Side, Texts, banner, name_width, place,
 };
 use super::{Arrow, Boot, Change, Chart, End, Lane, Row};
 use crate::columns::shortened;
-
-/// The greatest width of a claim's name for an event: the width of the event numbers.
-const MARK_COLUMNS_MAX: usize = 6;
 
 const STYLE: &str = "\
 text{font:12px ui-monospace,SFMono-Regular,Menlo,Consolas,'DejaVu Sans Mono',monospace;\
@@ -202,7 +199,7 @@ impl Picture<'_> {
 
     /// Draws the backgrounds of the periods in which the network was partitioned.
     fn partitions(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let left = MARGIN + NUMBERS - 8;
+        let left = self.placement.numbers - 8;
         let right = self.placement.width - MARGIN / 2;
         for (row, end) in self.chart.partitions() {
             let y = self.y_of(row);
@@ -266,7 +263,7 @@ impl Picture<'_> {
 
     /// Draws a text across all lanes.
     fn banner(&self, class: &str, words: &str, y: i64, f: &mut Formatter<'_>) -> fmt::Result {
-        let left = MARGIN + NUMBERS - 8;
+        let left = self.placement.numbers - 8;
         let top = y - ROW / 2 + 3;
         let height = ROW - 6;
         let width = self.placement.width - MARGIN / 2 - left;
@@ -282,8 +279,14 @@ impl Picture<'_> {
         )
     }
 
+    /// The horizontal position at which the numbers of events end.
+    fn numbers_end(&self) -> i64 {
+        self.placement.numbers - 14
+    }
+
     fn boots(&self, boots: &[Boot], y: i64, f: &mut Formatter<'_>) -> fmt::Result {
-        writeln!(f, "<text class=\"no\" x=\"46\" y=\"{}\">boot</text>", y + 4)?;
+        let x = self.numbers_end();
+        writeln!(f, "<text class=\"no\" x=\"{x}\" y=\"{}\">boot</text>", y + 4)?;
         for boot in boots {
             let Some(x) = self.placement.lanes.get(boot.lane) else { continue };
             let class = if boot.halted { "boot halted" } else { "boot" };
@@ -310,14 +313,15 @@ impl Picture<'_> {
             f.write_str("</text>\n")?;
         }
         if let End::Event { number, fault, .. } = &arrow.end {
+            let x = self.numbers_end();
             let mark = self.chart.mark(*number);
             let class = if mark.is_some() { "no alarm" } else { "no" };
-            writeln!(f, "<text class=\"{class}\" x=\"46\" y=\"{}\">{number}</text>", y + 4)?;
+            writeln!(f, "<text class=\"{class}\" x=\"{x}\" y=\"{}\">{number}</text>", y + 4)?;
             if let Some(mark) = mark {
                 let mark = shortened(&mark, MARK_COLUMNS_MAX);
                 let y = y + 15;
                 let mark = Escaped(&mark);
-                writeln!(f, "<text class=\"no alarm\" x=\"46\" y=\"{y}\">{mark}</text>")?;
+                writeln!(f, "<text class=\"no alarm\" x=\"{x}\" y=\"{y}\">{mark}</text>")?;
             }
             if fault.is_some()
                 && let Some((_, text)) = super::place::alarm(&Row::Arrow(arrow.clone()))

@@ -538,3 +538,13 @@ fn characters_that_confuse_are_replaced() {
     );
     assert_eq!(label.line(), "a\u{fffd}[31m \u{fffd}b");
 }
+
+#[test]
+fn the_margin_has_room_for_the_names_of_an_event() {
+    let mut chart = jumble(&["n1", "n2"], 4);
+    let narrow = place(&chart);
+    let events = vec![(3, "request".to_owned()), (3, "answer".to_owned())];
+    chart.violated = Some(Violated { title: String::new(), events });
+    assert_eq!(place(&chart).lanes[0] - narrow.lanes[0], 56);
+    assert!(svg(&chart).contains("x=\"102\" y=") && svg(&chart).contains(">request answer<"));
+}

@@ -6,7 +6,7 @@ use expect_test::expect;
 
 use crate::CONFIG;
 use crate::browser::Browser;
-use crate::command::{SPEC, folder, run};
+use crate::command::{SPEC, end_of, evc, folder, run};
 
 /// The document of the example's chart, after the browser has opened the part that `address` names.
 fn document(name: &str, address: &str) -> String {
@@ -120,4 +120,38 @@ fn a_page_marks_causes_and_effects() {
     for part in ["<h2>event 9</h2>", "34 ms", "9 events in its past", "3 in its future", "Ring"] {
         assert!(document.contains(part), "the panel does not say `{part}`:\n{document}");
     }
+}
+
+#[test]
+#[ignore = "needs Chromium"]
+fn a_narrow_page_keeps_constructors_and_the_names_of_events() {
+    let specification = r"specification store
+data Command = Get of String | Put of String
+input request : {client : Loc; id : Int; command : Command}
+internal refusal : Unit
+let served = forall the_refused_request : Event. not (refusal'base observes () @ the_refused_request) ;;
+guarantee served
+main (\slf. \m. {refusal'send slf ()}) o request'base";
+    let config = "[locations]\na = '127.0.0.1:7001'\n[[messages]]\nto = 'a'\nheader = 'request'\n\
+                  value = '{client := a; id := 2; command := Get \"k\"}'\n";
+    let folder = folder("page narrow");
+    fs::write(folder.join("store.evml"), specification).expect("a new folder");
+    fs::write(folder.join("store.toml"), config).expect("a new folder");
+    let mut command = evc(&["verify", "store.evml", "--chart", "chart.html"]);
+    let made = end_of(command.current_dir(&folder), b"");
+    assert_eq!((made.status, made.err.as_str()), (Some(1), ""));
+    let place = fs::canonicalize(folder.join("chart.html")).expect("the page is there");
+    let mut browser = Browser::start(&folder.join("browser"));
+    browser.open(&format!("file://{}", place.display()));
+    browser.wait_until("document.querySelector('.seen-as') != null");
+    assert_eq!(browser.value("document.querySelector('.seen-as').getBBox().x >= 0"), true);
+    let value = r#"'{…; id := 2; command := Get "a long key"}'"#;
+    let texts = browser
+        .value(&format!("[30, 24, 16, 10].map((most) => shortValue({value}, most)).join('\\n')"));
+    expect![[r#"
+        {…; id := 2; Get "a long key"}
+        {…; 2; Get "a long key"}
+        {…; 2; Get "a …}
+        …Get "a …}"#]]
+    .assert_eq(texts.as_str().expect("it is text"));
 }

@@ -2,8 +2,6 @@
 
 const ROW = 30;
 const GUTTER = 26;
-/** How wide the column of event numbers is. */
-const NUMBERS = 30 + 7 * Math.max(4, String(Math.max(0, ...rows.slice(-100).map((row) => row.event ?? 0))).length);
 const LETTER = 7.3;
 /** How many columns a label has at most; fewer if that brings all lanes into sight. */
 const LABELS_MAX = [44, 36, 28];
@@ -38,6 +36,31 @@ function shortened(text, most) {
   return letters.slice(0, head).join("") + "…" + letters.slice(letters.length - Math.floor(tail / half)).join("");
 }
 
+/** A long value. The names of fields go first, the longest ones before others, and its first constructor stays. */
+function shortValue(text, most) {
+  const words = text.match(/"(?:\\.|[^"\\])*"|[\w'-]+ := |[\w'-]+|./gsu) ?? [];
+  const fits = () => columns(words.join("")) <= most;
+  const at = words.findIndex((word) => /^([A-Z][\w'-]*|inl|inr)$/.test(word));
+  if (at < 0) return shortened(text, most);
+  const fields = [...words.keys()].filter((place) => words[place].endsWith(" := "));
+  for (const place of fields.sort((one, other) => words[other].length - words[one].length)) {
+    if (!fits()) words[place] = "";
+  }
+  if (fits()) return words.join("");
+  const before = words.slice(0, at + 1).join("");
+  const start = columns(before) + 6 <= most || at === 0 ? before : `…${words[at]}`;
+  return start + shortened(words.slice(at + 1).join(""), Math.max(1, most - columns(start)));
+}
+
+/** The violated claim's names for an event. */
+const seenText = (names) => shortened(names, 24);
+
+/** How wide the column of event numbers and those names is. */
+const NUMBERS = Math.max(
+  30 + 7 * Math.max(4, String(Math.max(0, ...rows.slice(-100).map((row) => row.event ?? 0))).length),
+  ...Object.values(seenAs).map((names) => 14 + 7 * columns(seenText(names))),
+);
+
 const isLaneShown = (lane) => lane !== undefined && !hidden.lanes.has(lane);
 
 function isShown(row) {
@@ -60,7 +83,7 @@ const nameOf = (row) => textOf(row.name ?? row.header);
 function labelOf(row) {
   const header = shortened(nameOf(row), layout.label);
   const room = Math.max(10, layout.label - columns(header));
-  const value = row.value === undefined ? "" : ` ${shortened(textOf(row.short ?? row.value), room)}`;
+  const value = row.value === undefined ? "" : ` ${shortValue(textOf(row.short ?? row.value), room)}`;
   const notes = (row.notes ?? []).map((note) => textOf(note));
   if (row.from !== undefined && !isLaneShown(row.from[0])) notes.push(`from ${lanes[row.from[0]].name}`);
   if (row.to !== undefined && !isLaneShown(row.to)) notes.push(`to ${lanes[row.to].name}`);
@@ -262,7 +285,7 @@ function drawNumbers(drawn, top, height, marks) {
     const seen = seenAs[row.event];
     const look = seen === undefined ? "no" : "no alarm";
     if (words !== undefined) ink(picture, "text", { class: look, x: x + NUMBERS - 8, y }, String(words));
-    if (seen !== undefined) ink(picture, "text", { class: "seen-as", x: x + NUMBERS - 8, y: y + 12 }, seen);
+    if (seen !== undefined) ink(picture, "text", { class: "seen-as", x: x + NUMBERS - 8, y: y + 12 }, seenText(seen));
   }
 }
 

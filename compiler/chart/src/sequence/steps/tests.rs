@@ -60,7 +60,7 @@ fn each_step_is_told_with_what_it_changed() {
                  Round.done: false → true
                  sends chosen [0; 1; 2; 3; 4; 5; 6; 7; …; 37; 38; 39] to client
            4  n1 receives ballot 7 from itself; sends tick (after 100 ms) to n1
-                 Seen: [] → [0; 1; 2; 3; 4; 5; …; 18; 19]
+                 Seen: [] → [0; 1; 2; 3; 4; 5; 6; 7; 8; 9; 10; 11; 12; 13; 14; 15; 16; 17; 18; 19]
               n2 crashed
               n2 recovered
         e2 5  n2 receives begin 8
