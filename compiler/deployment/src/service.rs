@@ -4,13 +4,18 @@
 //! They run the programs that `evc build` makes, with their states on disk. [`Jobs`] run the parts
 //! of a search instead.
 
+mod config_map;
 mod jobs;
 mod kubernetes;
+mod quantity;
 mod secret;
 mod systemd;
+mod yaml;
 
+pub use config_map::Size;
 pub use jobs::Jobs;
 pub use kubernetes::Pods;
+pub use quantity::{Quantity, Requests};
 pub use secret::shell_word;
 pub use systemd::{HiddenSocket, Units};
 

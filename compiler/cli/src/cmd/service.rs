@@ -1,5 +1,6 @@
 //! `evc service`
 
+mod cluster;
 mod placement;
 mod search;
 
@@ -9,7 +10,7 @@ use std::path::PathBuf;
 
 use clap::ValueEnum;
 use evc_deployment::Deployment;
-use evc_deployment::service::{File, Pods, Units, label, shell_word};
+use evc_deployment::service::{File, Pods, Requests, Units, label, shell_word};
 use evc_runtime::Loc;
 
 use crate::credentials::save;
@@ -45,6 +46,8 @@ pub struct Arguments {
     /// The container image for Kubernetes: with the program of `evc build`, or `evc` for a search
     #[arg(long, value_name = "IMAGE", required_if_eq("manager", "kubernetes"))]
     image: Option<String>,
+    #[command(flatten)]
+    resources: cluster::Resources,
     /// Run variants of the program, so that at most F nodes have the same one
     #[arg(long, value_name = "F")]
     max_alike: Option<NonZeroUsize>,
@@ -78,13 +81,19 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     if deployment.config.internal().next().is_none() {
         return Err(input("the configuration has no node to run: all locations are external"));
     }
+    let resources = &arguments.resources;
+    if arguments.manager != Manager::Kubernetes {
+        resources.check_absent()?;
+    }
     let name = &*label(&deployment.name());
     if let Some(parts) = arguments.parts {
         let Arguments { config, search: words, image, .. } = arguments;
         let search = search::Search::new(&deployment, config, words, parts)?;
         let file = match (arguments.manager, image) {
-            (Manager::Slurm, _) => search.for_slurm(),
-            (Manager::Kubernetes, Some(image)) => search.for_kubernetes(image)?,
+            (Manager::Slurm, _) => search.for_slurm()?,
+            (Manager::Kubernetes, Some(image)) => {
+                search.for_kubernetes(image, &resources.requests(Requests::of_search()))?
+            }
             _ => {
                 return Err(environment("systemd runs no parts of a search")
                     .help("add `--for kubernetes` or `--for slurm`"));
@@ -107,7 +116,9 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         Manager::Kubernetes => {
             let image = arguments.image.as_deref().expect("clap requires it for Kubernetes");
             let pods = Pods::new(&deployment, name, programs, image);
-            write(vec![pods.file()], arguments)?;
+            cluster::check_size(pods.size())?;
+            let requests = resources.requests(Requests::of_node());
+            write(vec![pods.file(&requests, &resources.storage())], arguments)?;
             if let Some(command) = pods.secret_command() {
                 writeln!(std::io::stderr(), "# The pods need this secret:\n{command}")
                     .map_err(environment)?;

@@ -392,3 +392,125 @@ fn a_pod_runs_the_variant_of_its_number() {
     assert_eq!(pod("2").out, "leader-ring-unoptimised --a=1 --b=2\n");
     assert_eq!(pod("3").status, Some(1));
 }
+
+#[test]
+fn the_name_of_a_unit_is_short_enough_for_a_file() {
+    let home = folder("long unit names");
+    let long = "A".repeat(119);
+    let nodes = format!("[locations]\n{long}A = '127.0.0.1:7108'\n{long}B = '127.0.0.1:7109'");
+    let made = service_of(&home, |ring| ring.replace("[locations]", &nodes), &[]);
+    expect![[r#"
+        ./leader-ring-x-fnv-fd05fb54a8c10042f571cdc1e3aece64.service
+        ./leader-ring-x-fnv-fd05fb5bcac10042f571cdc1e3b30a6f.service
+        ./leader-ring-n1.service
+        ./leader-ring-n2.service
+        ./leader-ring-n3.service
+    "#]]
+    .assert_eq(&(made.out + &made.err));
+}
+
+/// Runs `evc service` for a specification called `no`, whose parameter is a string of TOML.
+fn greeter(home: &Path, greeting: &str, more: &[&str]) -> Ended {
+    let specification = "specification no\nparameter greeting : String\ninput ask : Loc\n\
+                         output told : String\n\
+                         main (\\slf. \\to. {told'send to greeting}) o ask'base\n";
+    let config = format!(
+        "[locations]\nn = '127.0.0.1:7001'\n[parameters]\ngreeting = \"\\\"{greeting}\\\"\"\n"
+    );
+    fs::write(home.join("no.evml"), specification).expect("a new folder");
+    fs::write(home.join("no.toml"), config).expect("a new folder");
+    let mut command = evc(&["service", "no.evml", "--config", "no.toml", "--force"]);
+    end_of(command.args(more).current_dir(home), b"")
+}
+
+const KUBERNETES: [&str; 4] = ["--for", "kubernetes", "--image", "i\u{2028}"];
+
+#[test]
+fn names_and_texts_stay_strings_in_yaml() {
+    let home = folder("yaml strings");
+    let search = [&KUBERNETES[..], &["--parts", "2", "--", "sim", "--runs", "2"]].concat();
+    for strange in ['\u{85}', '\u{9f}', '\u{2028}', '\u{2029}', '\u{feff}', '\u{ffff}'] {
+        let greeting = format!("a{strange}  b: c");
+        for (more, file, key) in
+            [(&KUBERNETES[..], "no.yaml", "no.toml: "), (&search, "no-search.yaml", "text-1: ")]
+        {
+            let made = greeter(&home, &greeting, more);
+            assert_eq!((made.status, made.err.as_str()), (Some(0), ""));
+            let text = fs::read_to_string(home.join(file)).expect("it is written");
+            assert!(text.is_ascii() && !text.contains(": no\n"), "{text}");
+            let value = text.lines().find_map(|line| line.trim_start().strip_prefix(key));
+            let config: String = serde_json::from_str(value.expect("it is there")).expect("JSON");
+            assert!(config.contains(&greeting), "{config}");
+        }
+    }
+}
+
+#[test]
+fn options_set_the_resources_of_pods() {
+    let home = folder("resources");
+    let options = ["--cpu", "1.5", "--memory", "3Gi", "--storage", "20G"];
+    assert_eq!(greeter(&home, "", &[&KUBERNETES[..], &options].concat()).status, Some(0));
+    let text = fs::read_to_string(home.join("no.yaml")).expect("it is written");
+    for line in ["cpu: \"1.5\"", "memory: \"3Gi\"", "storage: \"20G\""] {
+        assert!(text.contains(line), "{text}");
+    }
+    let search = ["--memory", "8Gi", "--parts", "2", "--", "sim", "--runs", "2"];
+    assert_eq!(greeter(&home, "", &[&KUBERNETES[..], &search].concat()).status, Some(0));
+    let text = fs::read_to_string(home.join("no-search.yaml")).expect("it is written");
+    assert_eq!(text.matches("memory: \"8Gi\"").count(), 2, "{text}");
+    assert!(text.contains("\n  backoffLimitPerIndex: 3\n"), "{text}");
+}
+
+#[test]
+fn the_limits_of_clusters_are_checked() {
+    let home = folder("limits of clusters");
+    let mut text = String::new();
+    let mut add = |greeting: &str, line: &str| {
+        let Ended { status, err, .. } =
+            greeter(&home, greeting, &line.split(' ').collect::<Vec<_>>());
+        let first = err.lines().next().unwrap_or("nothing");
+        text += &format!("{line}\n  {}: {first}\n", status.expect("no signal ends it"));
+    };
+    let pods = "--for kubernetes --image i";
+    for parts in [1001, 1002, 4_000_002] {
+        add("", &format!("--for slurm --parts {parts} -- sim --runs 2"));
+    }
+    add("", &format!("{pods} --parts 100001 -- sim --runs 2"));
+    for option in ["--memory 512", "--memory 1m", "--cpu 0", "--storage 1.2.3Gi"] {
+        add("", &format!("{pods} {option}"));
+    }
+    add("", "--storage 1Gi");
+    // In the copy that `kubectl apply` makes, `<` takes six bytes.
+    for greeting in ["a".repeat(250_000), "<".repeat(50_000), "a".repeat(1 << 20)] {
+        add(&greeting, pods);
+    }
+    add(&"<".repeat(50_000), &format!("{pods} --parts 2 -- sim --runs 2"));
+    expect![[r#"
+        --for slurm --parts 1001 -- sim --runs 2
+          0: nothing
+        --for slurm --parts 1002 -- sim --runs 2
+          0: note: the cluster needs a `MaxArraySize` of 1002; Slurm's default is 1001
+        --for slurm --parts 4000002 -- sim --runs 2
+          2: error: expected at most 4000001 parts for Slurm, found 4000002
+        --for kubernetes --image i --parts 100001 -- sim --runs 2
+          2: error: expected at most 100000 parts for Kubernetes, found 100001
+        --for kubernetes --image i --memory 512
+          2: error: invalid value '512' for '--memory <SIZE>': expected a size with its unit, as in `512Mi` or `10Gi`
+        --for kubernetes --image i --memory 1m
+          2: error: invalid value '1m' for '--memory <SIZE>': expected a size with its unit, as in `512Mi` or `10Gi`
+        --for kubernetes --image i --cpu 0
+          2: error: invalid value '0' for '--cpu <N>': expected a number of processors, as in `2` or `500m`
+        --for kubernetes --image i --storage 1.2.3Gi
+          2: error: invalid value '1.2.3Gi' for '--storage <SIZE>': expected a size with its unit, as in `512Mi` or `10Gi`
+        --storage 1Gi
+          2: error: `--storage` is only for pods
+        --for kubernetes --image i
+          0: nothing
+        --for kubernetes --image i
+          0: note: `kubectl apply` takes 256 KiB of texts: add `--server-side` to it
+        --for kubernetes --image i
+          2: error: the texts have more than the 1 MiB that a ConfigMap holds
+        --for kubernetes --image i --parts 2 -- sim --runs 2
+          0: note: `kubectl apply` takes 256 KiB of texts: add `--server-side` to it
+    "#]].assert_eq(&text);
+}

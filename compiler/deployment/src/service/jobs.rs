@@ -2,7 +2,8 @@
 
 use std::num::NonZeroU32;
 
-use super::{File, shell_word};
+use super::yaml::quoted;
+use super::{File, Requests, shell_word};
 
 /// The folder in which a pod has the texts.
 const FOLDER: &str = "/search";
@@ -48,7 +49,9 @@ impl Jobs<'_> {
     }
 
     /// An Indexed Job for Kubernetes, with the texts that it reads. Their names are relative paths.
-    pub fn for_kubernetes(&self, image: &str, texts: &[File]) -> File {
+    /// The memory is also a limit, from which a search computes its own.
+    pub fn for_kubernetes(&self, image: &str, requests: &Requests, texts: &[File]) -> File {
+        let Requests { cpu, memory } = requests;
         let Self { name, parts, .. } = self;
         let mut data = String::new();
         let mut items = String::new();
@@ -76,6 +79,14 @@ spec:
   completionMode: Indexed
   completions: {parts}
   parallelism: {parts}
+  # A part that fails or is evicted ends no other part.
+  backoffLimitPerIndex: 3
+  podFailurePolicy:
+    rules:
+      - action: Ignore
+        onPodConditions:
+          - type: DisruptionTarget
+            status: \"True\"
   template:
     spec:
       restartPolicy: Never
@@ -92,6 +103,12 @@ spec:
             - /bin/sh
             - -c
             - {script}
+          resources:
+            requests:
+              cpu: {cpu}
+              memory: {memory}
+            limits:
+              memory: {memory}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -109,9 +126,4 @@ spec:
         );
         File { name: format!("{name}.yaml"), text }
     }
-}
-
-/// A text as a YAML scalar. YAML accepts JSON strings.
-fn quoted(text: &str) -> String {
-    serde_json::Value::from(text).to_string()
 }

@@ -3,7 +3,8 @@
 use evc_analysis::Configuration;
 
 use super::secret::{Item, Secret};
-use super::{File, METRICS};
+use super::yaml::{self, quoted};
+use super::{File, METRICS, Quantity, Requests, Size};
 use crate::Deployment;
 
 /// The port at which the nodes receive messages. Each has an address of its own.
@@ -44,9 +45,15 @@ impl<'a> Pods<'a> {
         self.secret.command()
     }
 
-    /// The file with all objects but the secret.
-    pub fn file(&self) -> File {
+    /// The size of the object with the configuration.
+    pub fn size(&self) -> Size {
+        Size::of(&[&self.configuration.to_toml()])
+    }
+
+    /// The file with all objects but the secret. `storage` is the size of each node's volume.
+    pub fn file(&self, requests: &Requests, storage: &Quantity) -> File {
         let name = self.name;
+        let label = quoted(name);
         let nodes = self.nodes();
         let mut text = self.settings();
         text += &format!(
@@ -54,39 +61,41 @@ impl<'a> Pods<'a> {
              # The addresses of the nodes: {name}-0.{name} and so on.\n\
              apiVersion: v1\n\
              kind: Service\n\
-             metadata:\n  name: {name}\n\
+             metadata:\n  name: {label}\n\
              spec:\n  \
                clusterIP: None\n  \
                publishNotReadyAddresses: true\n  \
-               selector:\n    app.kubernetes.io/name: {name}\n  \
+               selector:\n    app.kubernetes.io/name: {label}\n  \
                ports:\n    - name: nodes\n      port: {PORT}\n\
              ---\n\
              # Nodes are moved away one at a time.\n\
              apiVersion: policy/v1\n\
              kind: PodDisruptionBudget\n\
-             metadata:\n  name: {name}\n\
+             metadata:\n  name: {label}\n\
              spec:\n  \
                maxUnavailable: 1\n  \
-               selector:\n    matchLabels:\n      app.kubernetes.io/name: {name}\n\
+               selector:\n    matchLabels:\n      app.kubernetes.io/name: {label}\n\
              ---\n\
              apiVersion: apps/v1\n\
              kind: StatefulSet\n\
-             metadata:\n  name: {name}\n\
+             metadata:\n  name: {label}\n\
              spec:\n  \
-               serviceName: {name}\n  \
+               serviceName: {label}\n  \
                replicas: {nodes}\n  \
                podManagementPolicy: Parallel\n  \
-               selector:\n    matchLabels:\n      app.kubernetes.io/name: {name}\n  \
+               selector:\n    matchLabels:\n      app.kubernetes.io/name: {label}\n  \
                template:\n    \
-                 metadata:\n      labels:\n        app.kubernetes.io/name: {name}\n    \
+                 metadata:\n      labels:\n        app.kubernetes.io/name: {label}\n    \
                  spec:\n"
         );
-        for line in self.pod().lines() {
+        for line in self.pod(requests).lines() {
             text += &format!("      {line}\n");
         }
-        text += "  volumeClaimTemplates:\n    - metadata:\n        name: data\n      spec:\n        \
+        text += &format!(
+            "  volumeClaimTemplates:\n    - metadata:\n        name: data\n      spec:\n        \
                    accessModes: [ReadWriteOnce]\n        \
-                   resources:\n          requests:\n            storage: 1Gi\n";
+                   resources:\n          requests:\n            storage: {storage}\n"
+        );
         File { name: format!("{name}.yaml"), text }
     }
 
@@ -97,14 +106,11 @@ impl<'a> Pods<'a> {
     /// The object with the configuration.
     fn settings(&self) -> String {
         let name = self.name;
-        let mut text = format!(
-            "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {name}\ndata:\n  {name}.toml: |\n"
-        );
-        for line in self.configuration.to_toml().lines() {
-            text += format!("    {line}").trim_end();
-            text.push('\n');
-        }
-        text
+        let label = quoted(name);
+        let lines = yaml::lines(&self.configuration.to_toml(), "    ");
+        format!(
+            "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: {label}\ndata:\n  {name}.toml: {lines}"
+        )
     }
 
     /// The command of a container. All pods of a set have one template, and a second set would have
@@ -123,8 +129,9 @@ impl<'a> Pods<'a> {
     }
 
     /// The specification of one pod.
-    fn pod(&self) -> String {
+    fn pod(&self, Requests { cpu, memory }: &Requests) -> String {
         let name = self.name;
+        let label = quoted(name);
         let command = self.command();
         let image = quoted(self.image);
         let mut text = format!(
@@ -134,7 +141,7 @@ impl<'a> Pods<'a> {
              topologySpreadConstraints:\n  \
                - maxSkew: 1\n    topologyKey: kubernetes.io/hostname\n    \
                  whenUnsatisfiable: ScheduleAnyway\n    \
-                 labelSelector:\n      matchLabels:\n        app.kubernetes.io/name: {name}\n\
+                 labelSelector:\n      matchLabels:\n        app.kubernetes.io/name: {label}\n\
              containers:\n  \
                - name: node\n    \
                  image: {image}\n    \
@@ -151,6 +158,7 @@ impl<'a> Pods<'a> {
                  ports:\n      \
                    - name: nodes\n        containerPort: {PORT}\n      \
                    - name: metrics\n        containerPort: {METRICS}\n    \
+                 resources:\n      requests:\n        cpu: {cpu}\n        memory: {memory}\n    \
                  startupProbe:\n      httpGet:\n        path: /health\n        port: metrics\n      \
                    failureThreshold: 60\n    \
                  readinessProbe:\n      httpGet:\n        path: /ready\n        port: metrics\n    \
@@ -170,7 +178,8 @@ impl<'a> Pods<'a> {
                    subPathExpr: $(NUMBER)\n        readOnly: true\n"
             );
         }
-        text += &format!("volumes:\n  - name: configuration\n    configMap:\n      name: {name}\n");
+        text +=
+            &format!("volumes:\n  - name: configuration\n    configMap:\n      name: {label}\n");
         if !items.is_empty() {
             text += &format!(
                 "  - name: keys\n    secret:\n      \
@@ -182,9 +191,4 @@ impl<'a> Pods<'a> {
         }
         text
     }
-}
-
-/// A text between double quotes.
-fn quoted(text: &str) -> String {
-    format!("{text:?}")
 }

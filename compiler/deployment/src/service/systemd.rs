@@ -11,6 +11,9 @@ use super::{File, METRICS};
 /// The greatest length of a user's name for `useradd`.
 const USER_BYTES_MAX: usize = 32;
 
+/// The greatest length of a unit's name.
+const UNIT_BYTES_MAX: usize = 255;
+
 /// The folders that a unit hides from its node, or replaces by private ones.
 const HIDDEN: [&str; 6] = ["/tmp", "/var/tmp", "/home", "/root", "/run/user", "/var/run/user"];
 
@@ -104,7 +107,17 @@ impl Units<'_> {
              [Install]\n\
              WantedBy=multi-user.target\n"
         );
-        File { name: format!("{name}-{at}.service"), text }
+        File { name: unit_name(name, &at), text }
+    }
+}
+
+/// The name of the unit of the node whose files are called `at`. A digest replaces a name that is
+/// too long.
+fn unit_name(name: &str, at: &str) -> String {
+    let whole = format!("{name}-{at}.service");
+    match whole.len() <= UNIT_BYTES_MAX {
+        true => whole,
+        false => format!("{name}-x-fnv-{:032x}.service", evc_base::digest([at])),
     }
 }
 

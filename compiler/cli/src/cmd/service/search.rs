@@ -5,13 +5,11 @@ use std::path::{Path, PathBuf};
 
 use clap::Parser;
 use evc_deployment::Deployment;
-use evc_deployment::service::{File, Jobs, label};
+use evc_deployment::service::{File, Jobs, Requests, Size, label};
 
+use super::cluster;
 use crate::cmd::{sim, verify};
 use crate::failure::{Outcome, environment};
-
-/// The greatest number of bytes in a ConfigMap.
-const TEXTS_MAX: usize = 1 << 20;
 
 /// The commands that have parts.
 #[derive(Parser)]
@@ -88,24 +86,25 @@ impl<'s> Search<'s> {
     }
 
     /// The array job.
-    pub fn for_slurm(&self) -> File {
+    pub fn for_slurm(&self) -> Outcome<File> {
+        cluster::check_tasks(self.parts)?;
         let arguments = &self.arguments(&self.files);
-        Jobs { name: &self.name, parts: self.parts, arguments }.for_slurm()
+        Ok(Jobs { name: &self.name, parts: self.parts, arguments }.for_slurm())
     }
 
     /// The Indexed Job, which carries the files with it.
-    pub fn for_kubernetes(&self, image: &str) -> Outcome<File> {
+    pub fn for_kubernetes(&self, image: &str, requests: &Requests) -> Outcome<File> {
+        cluster::check_pods(self.parts)?;
         let paths = relative(&self.files)?;
         let mut texts = Vec::new();
         for (file, path) in self.files.iter().zip(&paths) {
             let text = evc_driver::loader::read(file).map_err(environment)?;
             texts.push(File { name: path.display().to_string(), text });
         }
-        if texts.iter().map(|file| file.text.len()).sum::<usize>() > TEXTS_MAX {
-            return Err(environment("the texts have more than the 1 MiB that a ConfigMap holds"));
-        }
+        cluster::check_size(Size::of(&texts.iter().map(|file| &*file.text).collect::<Vec<_>>()))?;
         let arguments = &self.arguments(&paths);
-        Ok(Jobs { name: &self.name, parts: self.parts, arguments }.for_kubernetes(image, &texts))
+        Ok(Jobs { name: &self.name, parts: self.parts, arguments }
+            .for_kubernetes(image, requests, &texts))
     }
 }
 

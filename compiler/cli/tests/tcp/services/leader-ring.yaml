@@ -1,7 +1,7 @@
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: leader-ring
+  name: "leader-ring"
 data:
   leader-ring.toml: |
     boot = true
@@ -48,12 +48,12 @@ data:
 apiVersion: v1
 kind: Service
 metadata:
-  name: leader-ring
+  name: "leader-ring"
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
   selector:
-    app.kubernetes.io/name: leader-ring
+    app.kubernetes.io/name: "leader-ring"
   ports:
     - name: nodes
       port: 7000
@@ -62,28 +62,28 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: leader-ring
+  name: "leader-ring"
 spec:
   maxUnavailable: 1
   selector:
     matchLabels:
-      app.kubernetes.io/name: leader-ring
+      app.kubernetes.io/name: "leader-ring"
 ---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: leader-ring
+  name: "leader-ring"
 spec:
-  serviceName: leader-ring
+  serviceName: "leader-ring"
   replicas: 3
   podManagementPolicy: Parallel
   selector:
     matchLabels:
-      app.kubernetes.io/name: leader-ring
+      app.kubernetes.io/name: "leader-ring"
   template:
     metadata:
       labels:
-        app.kubernetes.io/name: leader-ring
+        app.kubernetes.io/name: "leader-ring"
     spec:
       securityContext:
         runAsNonRoot: true
@@ -98,7 +98,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
-              app.kubernetes.io/name: leader-ring
+              app.kubernetes.io/name: "leader-ring"
       containers:
         - name: node
           image: "registry.example/ring:1"
@@ -119,6 +119,10 @@ spec:
               containerPort: 7000
             - name: metrics
               containerPort: 9101
+          resources:
+            requests:
+              cpu: "100m"
+              memory: "256Mi"
           startupProbe:
             httpGet:
               path: /health
@@ -145,7 +149,7 @@ spec:
       volumes:
         - name: configuration
           configMap:
-            name: leader-ring
+            name: "leader-ring"
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -153,4 +157,4 @@ spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests:
-            storage: 1Gi
+            storage: "1Gi"

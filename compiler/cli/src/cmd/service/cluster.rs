@@ -1,0 +1,97 @@
+//! The options and limits of Kubernetes and Slurm.
+
+use std::io::Write;
+use std::num::NonZeroU32;
+
+use evc_deployment::service::{Quantity, Requests, Size};
+
+use crate::failure::{Outcome, environment};
+
+/// The greatest number of pods of an Indexed Job.
+const PODS_MAX: u32 = 100_000;
+
+/// The default of Slurm's `MaxArraySize`.
+const TASKS_USUAL: u32 = 1001;
+
+/// The greatest value of `MaxArraySize`.
+const TASKS_MAX: u32 = 4_000_001;
+
+// The resources of each pod.
+#[derive(Debug, clap::Args)]
+pub struct Resources {
+    /// The processors that each pod requests [default: 100m, or 1 for a search]
+    #[arg(long, value_name = "N", value_parser = Quantity::processors)]
+    cpu: Option<Quantity>,
+    /// The memory that each pod requests; for a search also its limit [default: 256Mi, or 2Gi]
+    #[arg(long, value_name = "SIZE", value_parser = Quantity::bytes)]
+    memory: Option<Quantity>,
+    /// The size of each node's volume [default: 1Gi]
+    #[arg(long, value_name = "SIZE", value_parser = Quantity::bytes, conflicts_with = "parts")]
+    storage: Option<Quantity>,
+}
+
+impl Resources {
+    /// The requests of each pod, with defaults for the missing options.
+    pub fn requests(&self, defaults: Requests) -> Requests {
+        Requests {
+            cpu: self.cpu.clone().unwrap_or(defaults.cpu),
+            memory: self.memory.clone().unwrap_or(defaults.memory),
+        }
+    }
+
+    /// The size of each volume.
+    pub fn storage(&self) -> Quantity {
+        self.storage.clone().unwrap_or_else(|| Quantity::bytes("1Gi").expect("it is a size"))
+    }
+
+    /// Fails if there is an option, for a manager without pods.
+    pub fn check_absent(&self) -> Outcome {
+        let options = [("cpu", &self.cpu), ("memory", &self.memory), ("storage", &self.storage)];
+        match options.iter().find(|(_, value)| value.is_some()) {
+            Some((name, _)) => Err(environment(format!("`--{name}` is only for pods"))
+                .help("remove it, or add `--for kubernetes`")),
+            None => Ok(()),
+        }
+    }
+}
+
+/// Fails if Kubernetes refuses a ConfigMap, and prints a note if `kubectl apply` does.
+pub fn check_size(size: Size) -> Outcome {
+    match size {
+        Size::Small => Ok(()),
+        Size::Large => note("`kubectl apply` takes 256 KiB of texts: add `--server-side` to it"),
+        Size::TooLarge => {
+            Err(environment("the texts have more than the 1 MiB that a ConfigMap holds"))
+        }
+    }
+}
+
+/// Fails if an Indexed Job cannot have so many parts.
+pub fn check_pods(parts: NonZeroU32) -> Outcome {
+    check_parts(parts, PODS_MAX, "Kubernetes")
+}
+
+/// Fails if no array job can have so many parts, and prints a note if few clusters allow them.
+pub fn check_tasks(parts: NonZeroU32) -> Outcome {
+    check_parts(parts, TASKS_MAX, "Slurm")?;
+    match parts.get() > TASKS_USUAL {
+        true => note(&format!(
+            "the cluster needs a `MaxArraySize` of {parts}; Slurm's default is {TASKS_USUAL}"
+        )),
+        false => Ok(()),
+    }
+}
+
+fn check_parts(parts: NonZeroU32, parts_max: u32, manager: &str) -> Outcome {
+    match parts.get() <= parts_max {
+        true => Ok(()),
+        false => Err(environment(format!(
+            "expected at most {parts_max} parts for {manager}, found {parts}"
+        ))
+        .help("give `--parts` the number of machines or cores that you have")),
+    }
+}
+
+fn note(text: &str) -> Outcome {
+    writeln!(std::io::stderr(), "note: {text}").map_err(environment)
+}
