@@ -68,6 +68,34 @@ fn all_nodes_in_one_process_elect_and_stop() {
 }
 
 #[test]
+fn the_warning_about_a_message_that_is_too_long_names_it() {
+    let home = folder("too long");
+    let specification = format!(
+        "specification big\nimport from-upto\nparameter client : Loc\n\
+         output snapshot : String List\noutput done : Unit\n\
+         main Output (\\slf. {{snapshot'send client [\"{}\" | n in from-upto 0 17000]; \
+         done'send client ()}})\n",
+        "a".repeat(1000)
+    );
+    let config = format!(
+        "[locations]\nn = '127.0.0.1:{}'\nc = '127.0.0.1:{}'\n\
+         [groups]\nexternal = ['c']\n[parameters]\nclient = 'c'\n",
+        free_port(),
+        free_port()
+    );
+    fs::write(home.join("big.evml"), specification).expect("a new folder");
+    fs::write(home.join("big.toml"), config).expect("a new folder");
+    let mut command = evc(&["run", "big.evml", "--config", "big.toml", "--until", "done"]);
+    let mut node = Node::start(command.current_dir(&home), &home, "n");
+    assert_eq!(node.end(), Some(0), "{}", node.log());
+    assert!(
+        node.log().contains("n: a message `snapshot` to c is lost: a frame of"),
+        "{}",
+        node.log()
+    );
+}
+
+#[test]
 fn three_processes_elect_in_two_epochs() {
     let mut ring = Ring::new("three processes");
     let nodes = NODES.map(|node| start(&ring, node));

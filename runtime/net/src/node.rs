@@ -637,7 +637,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             return Ok(());
         }
         let Some(destination) = self.destinations.get_mut(to) else {
-            self.lost(to, &Loss::NoPlace, sent);
+            self.lost(to, Some(self.schema.header(&msg)), &Loss::NoPlace, sent);
             return Ok(());
         };
         if destination.external {
@@ -655,8 +655,13 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         // Only logs and traces need the number of a message, and nodes with either use no shortcuts
         // to other nodes.
         let from = (self.watch.at, self.message_id);
+        // The header of a message that is lost because of its content.
+        let mut refused = None;
         let posted = match (signed, &mut destination.shortcut) {
-            (Err(error), _) => Err(Loss::Signature(error)),
+            (Err(error), _) => {
+                refused = Some(self.schema.header(&msg).clone());
+                Err(Loss::Signature(error))
+            }
             (Ok(()), Some(Shortcut::Client(client))) => {
                 let delivery = Delivery { from: Some(from), msg, unverified: None };
                 let is_delivered = client.push(delivery);
@@ -671,7 +676,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
                     None => frame::write(&mut self.frame, encode),
                 };
                 match (written, shortcut) {
-                    (Err(error), _) => Err(Loss::TooLong(error)),
+                    (Err(error), _) => {
+                        refused = Some(self.schema.header(&msg).clone());
+                        Err(Loss::TooLong(error))
+                    }
                     // The frame only gives the message's length, so that the limits of links apply.
                     (Ok(()), Some(Shortcut::Node(node))) => {
                         match node.push(from, msg, self.frame.len()) {
@@ -692,7 +700,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         match posted {
             Ok(()) => {}
             Err(Loss::QueueFull) => return Err(Blocked { to, sent, msg: None }.into()),
-            Err(loss) => self.lost(to, &loss, sent),
+            Err(loss) => self.lost(to, refused.as_ref(), &loss, sent),
         }
         self.stop_if_last();
         Ok(())
@@ -721,7 +729,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             (Destination { link, .. }, _) => link.send(&self.frame).await,
         };
         if let Err(loss) = posted {
-            self.lost(to, &loss, sent);
+            self.lost(to, None, &loss, sent);
         }
         self.stop_if_last();
     }
@@ -734,8 +742,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
         }
     }
 
-    fn lost(&self, to: Loc, loss: &Loss, sent: Sent) {
-        self.watch.lost(to, loss);
+    fn lost(&self, to: Loc, header: Option<&Header>, loss: &Loss, sent: Sent) {
+        self.watch.lost_named(to, header, loss);
         if let Some(destination) = self.destinations.get(to) {
             destination.link.skip();
         }

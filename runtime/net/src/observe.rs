@@ -216,14 +216,20 @@ impl Watch {
     }
 
     pub fn lost(&self, to: Loc, loss: &Loss) {
+        self.lost_named(to, None, loss);
+    }
+
+    /// Reports a lost message, with its header if that is known.
+    pub fn lost_named(&self, to: Loc, header: Option<&Header>, loss: &Loss) {
         if let Some(suppressed) = self.count(loss.cause(), Some(to)) {
             let suppressed = Suppressed(suppressed);
+            let named = header.map(|header| format!(" `{header}`")).unwrap_or_default();
             match loss {
                 // Messages that a stopping run or an upgrade leaves out are not an error.
                 Loss::Stopped | Loss::Version(_) => {
                     info!("{}: a message to {to} is not sent: {loss}{suppressed}", self.at)
                 }
-                _ => warn!("{}: a message to {to} is lost: {loss}{suppressed}", self.at),
+                _ => warn!("{}: a message{named} to {to} is lost: {loss}{suppressed}", self.at),
             }
         }
         self.observer.lost(self.at, to, loss);
