@@ -50,7 +50,7 @@ pub use mapping::Mapping;
 pub use merge::merge;
 pub use model::{Kind, Model, Setting};
 pub use precedence::Precedence;
-pub use reader::{Reader, Totals};
+pub use reader::{Reader, Totals, UnknownLine};
 pub use refusal::{Certainty, Refusal, Split};
 pub use search::{Options, Search};
 pub use text::Unreadable;

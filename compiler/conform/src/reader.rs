@@ -35,6 +35,17 @@ pub struct Reader<'m> {
     usage: Usage,
     totals: Totals,
     unlisted: BTreeSet<String>,
+    /// The first unknown line with each name, and the first one without a name.
+    unknown: Vec<UnknownLine>,
+}
+
+/// A skipped line that the mapping neither lists nor skips.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct UnknownLine {
+    /// Its place.
+    pub origin: Origin,
+    /// Its name, if the mapping finds one in it.
+    pub name: Option<String>,
 }
 
 impl<'m> Reader<'m> {
@@ -48,6 +59,7 @@ impl<'m> Reader<'m> {
             usage: Usage::default(),
             totals: Totals::default(),
             unlisted: BTreeSet::new(),
+            unknown: Vec::new(),
         }
     }
 
@@ -64,6 +76,11 @@ impl<'m> Reader<'m> {
     /// The names of lines for which the mapping has no entry.
     pub fn unlisted(&self) -> Vec<&String> {
         self.unlisted.iter().collect()
+    }
+
+    /// The first unknown line with each name, and the first one without a name, in order.
+    pub fn unknown(&self) -> &[UnknownLine] {
+        &self.unknown
     }
 
     /// The indexes of the files that have content, and no line that was understood.
@@ -118,6 +135,9 @@ impl<'m> Reader<'m> {
             // A line with a name of its own may mention another name.
             self.check_skipped(text, name.as_deref().unwrap_or(&plain))?;
             self.totals.first_unknown.get_or_insert(origin);
+            if self.unknown.len() < UNLISTED_MAX && self.unknown.iter().all(|it| it.name != name) {
+                self.unknown.push(UnknownLine { origin, name });
+            }
         }
         self.files.extend(is_known.then_some((file, true)));
         let total =

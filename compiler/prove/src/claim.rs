@@ -252,6 +252,10 @@ impl Translation {
                 Atom::Earlier(self.event(a, scope)?, self.event(b, scope)?),
                 false,
             )),
+            _ if evc_hir::semantics::is_linearizable(&self.hir, head) => refuse(
+                expr.span,
+                "proofs do not support `linearizable`: check it with `evc verify`",
+            ),
             _ => match self.reduct(expr, scope) {
                 Some((body, scope)) => self.proposition(&body, truth, &scope),
                 None => refuse(

@@ -232,16 +232,20 @@ impl Findings {
         }
         self.found = found;
         self.limit.hit(limit, coverage);
+        // A search that begins when the time is up visits nothing, and must not hide earlier ones.
+        let is_wider = self.coverage.states < coverage.states;
+        let counts = limit.is_none() || self.found.is_some();
         match role {
             Role::Aside => {}
             Role::Refinement { is_free_of_faults } => {
-                self.coverage = coverage;
+                if is_wider || counts {
+                    self.coverage = coverage;
+                }
                 self.is_free_of_faults = is_free_of_faults;
             }
             Role::Safety(remarks) => {
                 // A proof visits fewer states than the search for a refinement before it.
-                if environment != Environment::AnyNetwork || self.coverage.states < coverage.states
-                {
+                if is_wider || counts && environment != Environment::AnyNetwork {
                     self.coverage = coverage;
                 }
                 self.remarks = remarks;

@@ -106,7 +106,7 @@ impl fmt::Display for Round {
             Question::Causal => "one property, with the causes of events",
             Question::Forgetting => "faults and properties, without what may be forgotten",
             Question::Zeno => "runs in which no time passes",
-            Question::Values => "values that occur",
+            Question::Values => "whether new values need another search",
             Question::RandomRuns => "random runs",
         })?;
         if let Some(states) = self.trial {

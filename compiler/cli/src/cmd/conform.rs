@@ -11,7 +11,7 @@ use std::path::{Path, PathBuf};
 
 use evc_base::{SourceMap, counted, listed};
 use evc_conform::{Certainty, Inferred, Mapping, Model, Options, Precedence, Reader, Refusal};
-use evc_conform::{Search, Split, Totals};
+use evc_conform::{Search, Split, Totals, UnknownLine};
 use evc_reference::judge::Obstacle;
 use evc_reference::partial::Gap;
 use evc_runtime::Record;
@@ -31,6 +31,9 @@ use log::Log;
 
 /// The number of inferred events that are listed, unless all are asked for.
 const LISTED_MAX: usize = 10;
+
+/// The number of skipped lines that a refusal names.
+const SKIPPED_MAX: usize = 5;
 
 /// Check that the log of a program follows a specification
 #[derive(Debug, clap::Args)]
@@ -247,10 +250,27 @@ fn refused(
         false => log.place(other),
     };
     format!(
-        "{}: {bad}{verdict}{bad:#}\n{}{note}",
+        "{}: {bad}{verdict}{bad:#}\n{}{note}{}",
         log.place(origin),
-        refusal.report(model, "the log", &place)
+        refusal.report(model, "the log", &place),
+        skipped(log.reader.unknown(), &place)
     )
+}
+
+/// A sentence for each of the first unknown lines, which may be what a run lacks.
+fn skipped(unknown: &[UnknownLine], place: &dyn Fn(evc_conform::Origin) -> String) -> String {
+    let sentence = |UnknownLine { origin, name }: &UnknownLine| {
+        let reason = match name {
+            Some(name) => format!("the mapping has no `{}`", name.escape_debug()),
+            None => "it has no member that is read".to_owned(),
+        };
+        format!("  {} was skipped: {reason}\n", place(*origin))
+    };
+    let mut text: String = unknown.iter().take(SKIPPED_MAX).map(sentence).collect();
+    if unknown.len() > SKIPPED_MAX {
+        text.push_str("  further kinds of lines were skipped\n");
+    }
+    text
 }
 
 /// The sentence about two lines of a node that nothing orders.

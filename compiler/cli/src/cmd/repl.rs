@@ -7,6 +7,7 @@
 mod dialogue;
 mod editor;
 mod line;
+mod placement;
 mod shown;
 mod watched;
 
@@ -59,7 +60,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         Some(config) => {
             let deployment = deploy(analysis, config, output)?;
             let mut dialogue = Dialogue::new(&Disk, &deployment.analysis, *output);
-            dialogue.configure(&deployment);
+            dialogue.configure(&deployment)?;
             dialogue
         }
     };

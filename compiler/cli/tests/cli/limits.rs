@@ -266,3 +266,28 @@ fn little_address_space_is_enough_or_said_to_be_too_little() {
     .assert_eq(&ended.err);
     assert_eq!(ended.status, Some(2));
 }
+
+/// The search for linearizability takes all the time, and the search for faults gets none.
+#[test]
+fn the_first_line_counts_the_states_that_the_last_line_has_covered() {
+    let endless = r"specification endless
+import linearizable
+parameter node : Loc
+parameter client : Loc
+input go : Int
+internal tick : Unit
+class Calls = (\slf. \id. {(id, ())}) o go'base ;;
+process Clock = \slf. 0
+  on tick slf () n = (n + 1, {tick'send slf (); tick'send slf ()})
+  on go slf id n = {tick'send slf ()} ;;
+let atomic = linearizable Calls Calls 0 (\(). \s. ((), s)) ;;
+guarantee atomic
+main Clock @ {node}";
+    let folder = folder("no time left");
+    for search in ["breadth", "swarm"] {
+        let out = verify(&folder, endless, &[1, 2], &["--time", "1", "--search", search]).out;
+        let number = |start| out.split_once(start).and_then(|(_, rest)| rest.split(' ').next());
+        assert!(number("Covered ").is_some(), "{out}");
+        assert_eq!(number("endless: "), number("Covered "), "{out}");
+    }
+}

@@ -369,3 +369,33 @@ fn a_terminal_has_a_prompt_and_a_history() {
     let history = fs::read_to_string(state.join("evc/history")).expect("there is a history");
     assert!(history.contains("20 + 3"), "{history}");
 }
+
+#[test]
+fn a_class_begins_at_a_node_that_runs_it() {
+    let [specification, config] = counter("repl placement");
+    let roles =
+        "process Count = \\slf. 0 on add slf n sum = (sum + n, {total'send client (slf, n)}) ;;
+        class Others = Count @ {node | node in nodes, node <> client} ;;
+        main Report @ {client} || Others";
+    fs::write(&specification, COUNTER.replace("main Report @ nodes", roles)).expect("it is there");
+    fs::write(&config, CONFIG.replace("client = \"desk\"", "client = \"n1\""))
+        .expect("it is there");
+    for (class, node) in [
+        ("Count", "n2"),
+        ("Count'state", "n2"),
+        ("Prior (Count'memory)", "n2"),
+        ("Count at n1", "n1"),
+        ("Report", "n1"),
+        ("Last", "n1"),
+        ("", "n1"),
+    ] {
+        let script = format!(":class {class}\n");
+        let ended = evc_reading(script.as_bytes(), &["repl", &specification, "-c", &config]);
+        assert!(
+            ended.out.contains(&format!("no events at {node}\n")),
+            "{class}: {}{}",
+            ended.out,
+            ended.err
+        );
+    }
+}

@@ -14,12 +14,13 @@ use evc_syntax::ast::Item;
 use smol_str::SmolStr;
 
 use super::line::{self, Command};
+use super::placement::Placement;
 use super::shown;
 use super::watched::Watched;
 use crate::failure::{Outcome, input};
 use crate::output::{Output, print};
 
-/// The default location of a class.
+/// The default location of a class without a configuration.
 const HERE: &str = "here";
 
 /// A specification, the declarations entered so far, and the selected class.
@@ -27,8 +28,9 @@ pub struct Dialogue<'l> {
     toplevel: Toplevel<'l>,
     /// The values of the specification's parameters, if there is a configuration.
     values: Vec<Value>,
-    /// The default location of classes.
-    home: SmolStr,
+    /// The nodes of the configuration, in order.
+    nodes: Vec<Loc>,
+    placement: Placement,
     is_configured: bool,
     /// The external locations of the configuration.
     outside: Vec<SmolStr>,
@@ -51,25 +53,29 @@ impl<'l> Dialogue<'l> {
         let mut toplevel = Toplevel::new(loader, analysis);
         toplevel.add_location(HERE);
         let values = Vec::new();
-        let home = HERE.into();
+        let nodes = Vec::new();
+        let placement = Placement::default();
         let is_configured = false;
         let outside = Vec::new();
         let watched = None;
-        Self { toplevel, values, home, is_configured, outside, watched, output }
+        Self { toplevel, values, nodes, placement, is_configured, outside, watched, output }
     }
 
     /// Brings the locations of a configuration into scope, and the values of parameters.
-    pub fn configure(&mut self, deployment: &Deployment) {
+    pub fn configure(&mut self, deployment: &Deployment) -> Outcome {
         let configuration = &deployment.configuration;
         self.toplevel.configure(configuration);
         self.values.clone_from(&deployment.values);
-        let mut locations = configuration.places.locations.iter();
-        if let Some(first) = locations.find(|location| !location.external) {
-            self.home = first.name.as_str().into();
-        }
+        self.nodes = deployment.config.internal().collect();
+        let hir = &deployment.analysis.hir;
+        let values: Vec<_> = self.values.iter().cloned().map(Some).collect();
+        let reference = Reference::definitions(hir, &deployment.analysis.sources, &values);
+        self.placement =
+            Placement::of(&reference.map_err(input)?, &self.nodes.iter().copied().collect());
         let outside = configuration.places.locations.iter().filter(|location| location.external);
         self.outside = outside.map(|location| location.name.as_str().into()).collect();
         self.is_configured = true;
+        Ok(())
     }
 
     /// The declarations in scope for the next entry.
@@ -186,22 +192,16 @@ impl<'l> Dialogue<'l> {
     /// `:class [CLASS] [at LOCATION]`
     fn choose(&mut self, typed: &Typed<'_>) -> Outcome {
         let (class, location) = line::place(typed.text, typed.start..typed.end);
-        let location = match location {
-            Some(name) => {
-                self.know(name)?;
-                name.into()
-            }
-            None => self.home.clone(),
-        };
+        location.into_iter().try_for_each(|name| self.know(name))?;
         let (question, sources) = self.question(self.class(typed, class)?)?;
+        let loc = location.map_or_else(|| self.home(&question), Loc::new);
         let types = &question.hir.types;
         let ty = question.hir[question.asked].scheme.ty;
         let View::Con(Con::Class, [element]) = types.view(ty) else {
             return Err(input(format!("this is not a class: its type is `{}`", question.ty())));
         };
         let element = *element;
-        let loc = Loc::new(&location);
-        let is_outside = self.outside.contains(&location);
+        let is_outside = self.outside.iter().any(|name| name == loc.name());
         let start = self.reference(&question, &sources)?.watch(question.asked, loc, is_outside);
         let start = start.map_err(fault)?.ok_or_else(|| input("this is not a class"))?;
         let shown = question.ty();
@@ -209,6 +209,13 @@ impl<'l> Dialogue<'l> {
         let text = format!("{shown}, {}", watched.situation());
         self.watched = Some(watched);
         print(&text)
+    }
+
+    /// The default location of a class: the first node that runs it, or else the first node.
+    fn home(&self, question: &Question) -> Loc {
+        let runs = |node: &&Loc| self.placement.runs(**node, &question.hir, question.asked);
+        let first = self.nodes.iter().find(runs).or(self.nodes.first());
+        first.copied().unwrap_or_else(|| Loc::new(HERE))
     }
 
     fn class(&self, typed: &Typed<'_>, class: Range<usize>) -> Outcome<Answer<Question>> {
