@@ -257,8 +257,8 @@ fn a_project_is_never_built_from_an_old_text() {
     let part = "specification part\nparameter client : Loc\ninput ask : Int\noutput told : Int\n\
                 let reply slf n = {told'send client (n + n)} ;;\nmain reply o (ask'base)\n";
     script.write("part.evml", part);
-    let include = "include part where client = client\n\nmain (part_main || ";
-    script.write("hello.evml", &text.replace("main (", include));
+    let include = "include part where client = client\n\nmain part_main || ";
+    script.write("hello.evml", &text.replace("main ", include));
     refuses("hello.evml");
     let told = accepts(true);
     for path in ["hello.evml", "part.evml", "src/spec.rs"] {
