@@ -137,6 +137,20 @@ fn the_history_is_bounded_by_bytes() {
 }
 
 #[test]
+fn paxos_discards_what_all_have_learned() {
+    let mut machines = start("learned", &[&PATIENT[..], &["--history-mib", "8"]].concat());
+    rewrite(&mut client(&machines, "s1"), 40);
+    for name in REPLICAS.into_iter().rev() {
+        get(&mut client(&machines, name)).unwrap();
+        machines.await_ticks(name, 3);
+    }
+    machines.await_ticks("s1", 3);
+    machines.stop("s1");
+    let states = states(&machines, "s1");
+    assert!(matches!(states[..], [..2_500_000]), "{states:?}");
+}
+
+#[test]
 fn a_replica_that_is_left_behind_says_so_and_proposes_nothing() {
     for (history, writes) in [("30000", 30), ("2", 6)] {
         let options = [&PATIENT[..], &["--history-mib", "1"]].concat();
