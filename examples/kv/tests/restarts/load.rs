@@ -1,7 +1,7 @@
 //! A light load on each replica, and the judgement of its answers.
 
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread::{JoinHandle, sleep, spawn};
 use std::time::Duration;
 
@@ -43,8 +43,8 @@ struct Ledger {
 }
 
 impl Ledger {
-    /// Sets new keys at one replica until the work ends.
-    fn write(work: &Work) -> Self {
+    /// Sets new keys at one replica until the work ends, and counts those that are acknowledged.
+    fn write(work: &Work, writes: &AtomicUsize) -> Self {
         let port = work.ports[0];
         let mut ledger = Self::default();
         let mut connection = None;
@@ -55,6 +55,7 @@ impl Ledger {
             match cmd("SET").arg(&key).arg(1).query::<()>(&mut open) {
                 Ok(()) => {
                     ledger.acknowledged.push(key);
+                    writes.fetch_add(1, Ordering::Relaxed);
                     connection = Some(open);
                 }
                 Err(error) if may_take_effect(&error) => {}
@@ -94,6 +95,7 @@ pub struct Load {
     works: Vec<Arc<Work>>,
     history: Option<JoinHandle<History<(u8, Call)>>>,
     ledgers: Vec<JoinHandle<Ledger>>,
+    writes: Arc<AtomicUsize>,
 }
 
 impl Load {
@@ -109,8 +111,20 @@ impl Load {
             history.run(workers);
             history
         });
-        let ledgers = works.iter().cloned().map(|work| spawn(move || Ledger::write(&work)));
-        Self { ledgers: ledgers.collect(), works, history: Some(history) }
+        let writes = Arc::new(AtomicUsize::new(0));
+        let write = |work: &Arc<Work>| {
+            let work = Arc::clone(work);
+            let writes = Arc::clone(&writes);
+            spawn(move || Ledger::write(&work, &writes))
+        };
+        Self { ledgers: works.iter().map(write).collect(), works, history: Some(history), writes }
+    }
+
+    /// Waits until a write is acknowledged that begins after this call.
+    pub fn await_write(&self) {
+        // Each client may have begun one already.
+        let enough = self.writes.load(Ordering::Relaxed) + self.ledgers.len() + 1;
+        until("writes are acknowledged", || self.writes.load(Ordering::Relaxed) >= enough);
     }
 
     fn end(&self) {

@@ -243,6 +243,8 @@ fn play(seed: u64, situation: Situation, addresses: &Addresses) -> String {
         round.back_up();
         round.disturb();
     }
+    // These copies lack an acknowledged write, so there is something to lose.
+    load.await_write();
     match (situation, absent) {
         (Situation::Absence, Some(absent)) => round.restore_in_absence(absent),
         (_, Some(absent)) => round.restore_unwitnessed(absent),
@@ -265,6 +267,7 @@ fn play(seed: u64, situation: Situation, addresses: &Addresses) -> String {
         is_refused = round.machines.is_unready(restored, LOST);
         is_refused || round.machines.is_ready(restored) && port.is_none_or(answers)
     });
+    load.await_write();
     let left: Vec<u16> = ports.into_iter().filter(|it| !is_refused || Some(*it) != port).collect();
     let answered = load.judge(&left);
     for name in &round.peers {
