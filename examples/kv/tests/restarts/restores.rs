@@ -41,8 +41,9 @@ enum Situation {
     /// One peer is down from before the copies until the restore, and then all witnesses are down.
     /// The copy is always a new folder.
     Unwitnessed,
-    /// The same with a rollback. Nothing that runs can notice it, so acknowledged writes can be
-    /// lost. Only `EVC_UNNOTICED=1` plays this situation, to show that rounds find such losses.
+    /// The same with a rollback of s3, and s2 as the absent peer. The two are a quorum of Paxos and
+    /// cannot notice it, so acknowledged writes are lost. Only `EVC_UNNOTICED=1` plays this
+    /// situation, to show that rounds find such losses.
     Unnoticed,
 }
 
@@ -200,14 +201,17 @@ impl Round {
         self.wait(500);
     }
 
-    fn restore_unwitnessed(&mut self, absent: &'static str) {
+    fn restore_unwitnessed(&mut self, absent: &'static str, load: &Load) {
         self.await_witnesses();
         self.wait(1000);
         self.machines.kill(self.restored);
         self.peers.iter().for_each(|name| self.machines.kill(name));
         self.restore();
         self.machines.start(absent);
-        self.wait(2500);
+        match self.is_rollback {
+            true => load.await_write(),
+            false => self.wait(2500),
+        }
         self.bring_back_peers();
     }
 }
@@ -215,11 +219,13 @@ impl Round {
 /// Plays the round of a seed, and returns its description.
 fn play(seed: u64, situation: Situation, addresses: &Addresses) -> String {
     let mut chance = Rng::new(seed);
-    let is_paxos = chance.below(4) > 0;
+    let is_unnoticed = situation == Situation::Unnoticed;
+    let is_paxos = is_unnoticed || chance.below(4) > 0;
     let mut peers = SERVERS.to_vec();
-    let restored = peers.remove(chance.below(4) as usize);
+    let restored = peers.remove(if is_unnoticed { 2 } else { chance.below(4) as usize });
     let has_absence = !matches!(situation, Situation::Witnessed | Situation::Recent);
-    let absent = has_absence.then(|| peers.remove(chance.below(3) as usize));
+    let absent =
+        has_absence.then(|| peers.remove(if is_unnoticed { 1 } else { chance.below(3) as usize }));
     let is_rollback = match situation {
         Situation::Unwitnessed => false,
         Situation::Unnoticed => true,
@@ -237,7 +243,12 @@ fn play(seed: u64, situation: Situation, addresses: &Addresses) -> String {
     }
 
     let load = Load::start(&ports, seed);
-    absent.inspect(|absent| round.take_down(absent));
+    match absent {
+        // A paused peer would later read the messages that its system has received.
+        Some(absent) if is_unnoticed => round.machines.kill(absent),
+        Some(absent) => round.take_down(absent),
+        None => {}
+    }
     for _ in 0..round.chance.within(1, 3) {
         round.wait(300);
         round.back_up();
@@ -247,7 +258,7 @@ fn play(seed: u64, situation: Situation, addresses: &Addresses) -> String {
     load.await_write();
     match (situation, absent) {
         (Situation::Absence, Some(absent)) => round.restore_in_absence(absent),
-        (_, Some(absent)) => round.restore_unwitnessed(absent),
+        (_, Some(absent)) => round.restore_unwitnessed(absent, &load),
         (Situation::Witnessed, None) => round.restore_witnessed(),
         (_, None) => round.restore_recent(),
     }
