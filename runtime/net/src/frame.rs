@@ -9,7 +9,7 @@
 //! The documentation of [`signing`](crate::signing) describes payloads with a signature.
 //!
 //! A *gap* stands for messages that a node with a data folder has lost, so that later messages keep
-//! the numbers that they have in the folder. Its payload is 0x81 0, which is no number of a message,
+//! the numbers that they have in the folder. Its payload is 0x81 0, with which no message begins,
 //! and their count in 8 bytes.
 //!
 //! A frame that is too long is refused as soon as its length is read.

@@ -40,8 +40,8 @@
 //! accepting side answers again. Frames have the numbers and the fingerprint of the accepting side.
 //!
 //! In version 5, a challenge follows (`challenge`), which an old copy of a data folder fails. An
-//! inquiry ends with it. Lost messages then keep their numbers: [gaps](crate::frame) stand for them.
-//! A node tries version 4 if a peer refuses version 5.
+//! inquiry ends with it. Lost messages then keep their numbers: [gaps](crate::frame) stand for
+//! them. A node tries version 4 if a peer refuses version 5.
 //!
 //! The *plain* handshake of the versions 2 and 3 has no purpose, introductions or tables. Nodes
 //! accept a plain handshake with their own fingerprint or with that of their

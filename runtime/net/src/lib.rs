@@ -25,7 +25,7 @@
 //! |---|---|
 //! | reconnecting with back-off, and the bounded queue of a destination | `link`, `queue` |
 //! | refusing a node that has lost its state | `handshake::restart_guard` |
-//! | recognising one's own folder as an old copy, and staying out | `starts`, `inquiry`; `standing` |
+//! | staying out with an old copy of the data folder | `starts`, `inquiry`; `standing` |
 //! | keeping the order of messages across the connections of a peer | `listener::order` |
 //! | limits for unfinished frames, and for decoded messages | `listener::reassembly`, `inbox` |
 //! | timers and messages to oneself; actions | `timers`; `actions` |

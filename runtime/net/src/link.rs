@@ -404,7 +404,7 @@ impl Worker {
         self.queue.resized(self.pending.len());
     }
 
-    /// Removes the pending gaps for a peer with an older evc. The next connection starts behind them.
+    /// Removes the pending gaps for an older evc. The next connection starts behind them.
     fn remove_gaps(&mut self) {
         let frames = self.pending.get(self.begin..).unwrap_or_default();
         let lost = frame::whole(frames).lost;

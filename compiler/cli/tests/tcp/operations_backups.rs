@@ -49,7 +49,12 @@ impl Site {
     }
 
     fn start(&self, node: &str) -> Node {
+        self.start_with(node, &[])
+    }
+
+    fn start_with(&self, node: &str, options: &[&str]) -> Node {
         let mut command = self.evc("run");
+        command.args(options);
         command.args(["--node", node, "--data", "data"]);
         if node == "a" {
             command.args(["--metrics", &format!("127.0.0.1:{}", self.metrics)]);
@@ -157,7 +162,11 @@ fn a_copy_runs_without_its_peer_and_a_wrong_mark_is_removed() {
 #[test]
 fn each_alert_is_a_metric() {
     let site = Site::new("alerts");
-    let _a = site.start("a");
+    site.shell(&format!(
+        "'{}' certs --config tickets.toml >>tickets.toml",
+        env!("CARGO_BIN_EXE_evc")
+    ));
+    let _a = site.start_with("a", &["--gateway", &format!("127.0.0.1:{}", free_port())]);
     let metrics = site.page("/metrics", "evc_unready");
     let manual = fs::read_to_string(root().join("stdlib/doc/reference/operations.md"));
     let manual = manual.expect("the page is there");
