@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use evc_runtime::Loc;
 use evc_store::Note;
@@ -50,6 +50,8 @@ struct Answers {
     accepts: BTreeMap<Loc, bool>,
     /// The peers that know what the node has forgotten.
     witnesses: BTreeSet<Loc>,
+    /// The reason for the node's exclusion, as soon as there are enough witnesses.
+    verdict: Option<String>,
 }
 
 impl Standing {
@@ -70,7 +72,7 @@ impl Standing {
         };
         if let Some(folder) = &standing.folder {
             standing.counters.readiness().set(Unready::Unconfirmed, true);
-            folder.refusal.iter().for_each(|reason| _ = standing.exclude(reason));
+            folder.refusal.iter().for_each(|reason| standing.exclude(reason));
         }
         standing
     }
@@ -112,8 +114,9 @@ impl Standing {
 
     /// Ends the inquiry.
     pub async fn admit(&self) {
-        if self.is_excluded() {
-            return;
+        // The time for the inquiry may have ended while the mark was being written.
+        if let Some(reason) = self.answers().verdict.as_deref() {
+            return self.exclude(reason);
         }
         if let Some(OwnFolder { copied: Some(origin), notebook, .. }) = &self.folder
             && let Err(error) = notebook.write(Note::Origin, origin.clone()).await
@@ -131,8 +134,8 @@ impl Standing {
             Ok(()) | Err(_) => None,
         };
         let lost_state = refusal.and_then(|error| error.lost_state());
-        let is_witnessed = {
-            let mut answers = self.answers.lock().unwrap_or_else(PoisonError::into_inner);
+        let reason = {
+            let mut answers = self.answers();
             match result.is_ok() || refusal.is_some() {
                 true => answers.accepts.insert(peer, result.is_ok()),
                 false => answers.accepts.remove(&peer),
@@ -140,27 +143,29 @@ impl Standing {
             // One peer with a wrong configuration refuses all others, which have to stay ready.
             let accepting = answers.accepts.values().filter(|accepts| **accepts).count();
             self.counters.readiness().set(Unready::Refused, 2 * accepting < answers.accepts.len());
-            answers.witnesses.extend(lost_state.is_some().then_some(peer));
-            answers.witnesses.len() >= self.witnesses_needed
+            let Some(lost_state) = lost_state else { return };
+            answers.witnesses.insert(peer);
+            if answers.witnesses.len() < self.witnesses_needed {
+                return;
+            }
+            answers.verdict.insert(format!("`{peer}` shows that {lost_state}")).clone()
         };
-        let Some(reason) = lost_state.filter(|_| is_witnessed) else { return };
-        let reason = format!("`{peer}` shows that {reason}");
-        let Some(folder) = self.folder.as_ref().filter(|_| !self.is_excluded()) else {
-            self.exclude(&reason);
-            return;
-        };
-        // The exclusion cancels this task, but not a write that has begun.
-        let marking = folder.notebook.write(Note::Refusal, reason.clone().into_bytes());
-        let (marked, _) = tokio::join!(biased; marking, async { self.exclude(&reason) });
-        if let Err(error) = marked {
+        // The mark comes first, so a node that has reported its exclusion cannot forget it.
+        if let Some(folder) = self.folder.as_ref().filter(|_| !self.is_excluded())
+            && let Err(error) = folder.notebook.write(Note::Refusal, reason.clone().into()).await
+        {
             error!("{}: cannot mark its folder as refused: {error}", self.at);
         }
+        self.exclude(&reason);
     }
 
-    /// Excludes the node. Returns whether that is news.
-    fn exclude(&self, reason: &str) -> bool {
-        let is_news = self.exclusion.set(()).is_ok();
-        if is_news {
+    fn answers(&self) -> MutexGuard<'_, Answers> {
+        self.answers.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Excludes the node, and reports that once.
+    fn exclude(&self, reason: &str) {
+        if self.exclusion.set(()).is_ok() {
             let readiness = self.counters.readiness();
             readiness.set(Unready::LostState, true);
             readiness.set(Unready::Unconfirmed, false);
@@ -173,6 +178,5 @@ impl Standing {
             });
             error!("{}: handles no messages: {reason}{}", self.at, remedy.collect::<String>());
         }
-        is_news
     }
 }
