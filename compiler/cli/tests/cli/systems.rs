@@ -4,7 +4,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use crate::command::{Ended, folder, run};
+use crate::command::{Ended, end_of, evc, folder, run};
 
 /// An example with its configuration and the options of its simulation.
 struct System {
@@ -62,6 +62,49 @@ fn what_the_systems_promise_holds_in_storms() {
         assert_eq!(status, Some(0), "{}: {out}", system.name);
         assert!(err.lines().all(|line| line.contains("applies to no event")), "{err}");
         assert!(out.contains(&format!("held in {runs}")), "{}: {out}", system.name);
+    }
+}
+
+/// Clients end a segment with each broadcast, so Aneris discards its history while a leader and its
+/// replica are cut off: for a short time, and for so long that the replica is left behind.
+#[test]
+#[ignore = "slow"]
+fn aneris_keeps_one_order_while_it_discards() {
+    let folder = folder("discards");
+    let lossy = fs::read_to_string(examples().join("aneris/lossy.toml")).expect("it is there");
+    let (nodes, _) = lossy.split_once("[[messages]]").expect("it has messages");
+    let message = |to: &str, header: &str, value: &str, at: &str| {
+        format!("[[messages]]\nto = '{to}'\nheader = '{header}'\nvalue = '{value}'\nat = '{at}'\n")
+    };
+    let mut config = nodes.to_owned();
+    for number in 1..15 {
+        let at = format!("{}..{}", 60 * number, 60 * (number + 1));
+        for (replica, client) in [("s1", "c1"), ("s2", "c2")] {
+            config += &message(replica, "broadcast", &format!("(({client}, {number}), 0)"), &at);
+            config += &message(replica, "rotate", "()", &at);
+        }
+    }
+    config += &message("s1", "swap", "(1, `paxos`)", "0..900");
+    fs::write(folder.join("config.toml"), config + "signed = true\n").expect("a new folder");
+    let mut traces = String::new();
+    for heals in [400, 1000] {
+        let network = format!(
+            "[network]\ndelay = '1..10'\n[[links]]\nfrom = ['s1', 's2', 's3', 's4']\ndrop = 0.1\n\
+             duplicate = 0.1\nreorder = 0.1\nhold = '1..200'\n[[partitions]]\n\
+             sides = [['s2'], ['s1', 's3', 's4']]\nbegins = 200\nheals = {heals}\n"
+        );
+        fs::write(folder.join("network.toml"), network).expect("a new folder");
+        for seed in ["1", "2", "3", "4"] {
+            let mut command = evc(&["sim", "--config", "config.toml", "--network", "network.toml"]);
+            command.arg(examples().join("aneris/aneris.evml")).current_dir(&folder);
+            command.args(["--duration", "1400", "--json", "--seed", seed]);
+            let Ended { status, out, err } = end_of(&mut command, b"");
+            assert_eq!(status, Some(0), "seed {seed}, {heals} ms: {err}");
+            traces += &out;
+        }
+    }
+    for header in [r#"["paxos","discard"]"#, r#"["two_thirds","discard"]"#, r#"["behind"]"#] {
+        assert!(traces.contains(header), "no run has {header}");
     }
 }
 
