@@ -96,7 +96,8 @@ fn a_huge_reply_is_an_error() {
     client.send_packed_command(&transaction.get_packed_pipeline()).unwrap();
     let replies: Vec<Value> = (0..7).map(|_| client.recv_response().unwrap()).collect();
     let Some(Value::Array(replies)) = replies.last() else { panic!("{replies:?}") };
-    let is_refused = |reply| matches!(reply, Value::ServerError(error) if error.code() == "OOM");
+    let is_refused =
+        |reply: &Value| matches!(reply, Value::ServerError(error) if error.code() == "OOM");
     assert!(replies[..4].iter().all(is_refused));
     assert_eq!(replies[4], Value::Int(1));
     assert!(get(&mut client).unwrap() == value);
