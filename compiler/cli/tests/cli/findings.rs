@@ -217,7 +217,7 @@ fn simulate(config: &str, wanted: &[Found], human: Expect) {
 fn a_configuration_that_names_a_missing_location() {
     simulate(
         &config("message.toml", "to = \"n2\"", "to = \"n4\""),
-        &[at("EV0402", [29, 6, 29, 10])],
+        &[at("EV0402", [27, 6, 27, 10])],
         expect![[r#"
             error[EV0402]: unknown location `n4`
                ┌─ CONFIG:27:6
@@ -263,7 +263,7 @@ fn a_configuration_that_names_a_missing_location() {
 fn a_configuration_that_does_not_fit() {
     simulate(
         &config("missing.toml", "client = \"client\"", ""),
-        &[at("EV0403", [13, 2, 13, 12])],
+        &[at("EV0403", [11, 2, 11, 12])],
         expect![[r#"
             error[EV0403]: the parameter `client` has no value
                ┌─ CONFIG:11:2
