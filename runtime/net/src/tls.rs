@@ -1,9 +1,9 @@
 //! Mutual TLS: certificates prove the locations of both ends.
 //!
 //! Certificates contain locations as DNS names, so that the standard rules for comparing names
-//! apply, and any tool can make them: see [`dns_name`]. Only TLS 1.3 is supported, without session
-//! resumption: connections are long, and new ones must not accept an expired certificate or one of
-//! a replaced authority.
+//! apply, and any tool can make them: see [`crate::config::dns_name`]. Only TLS 1.3 is supported,
+//! without session resumption: connections are long, and new ones must not accept an expired
+//! certificate or one of a replaced authority.
 //!
 //! Reading order: `certificate` reads one certificate, and `keyring` all files of a location;
 //! this module secures connections with them; `expiry` reports their end.
