@@ -56,7 +56,7 @@ fn every_changed_byte_is_found() {
             world.edit(name, |bytes| bytes[place] ^= 0x10);
             match read(&world) {
                 Err(StoreError::Damaged { path, .. }) => assert_eq!(path, *name),
-                Err(StoreError::Version { path, found: 19 }) => assert_eq!(path, *name),
+                Err(StoreError::Version { path, found: 20 }) => assert_eq!(path, *name),
                 Err(error) => panic!("{error}"),
                 // Only the last batch can be one that a crash has interrupted.
                 Ok(mut found) => {
