@@ -7,12 +7,12 @@ mod leader_ring;
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
-use evc_check::{
+use evc_interp::Machine;
+use evc_runtime::{Fault, Fixed, Loc, Process, Schema, Value};
+use evc_search::{
     Counterexample, Coverage, Faults, Invariant, Model, Network, Options, Outputs, Report, State,
     System, Verdict, Violation, explore,
 };
-use evc_interp::Machine;
-use evc_runtime::{Fault, Fixed, Loc, Process, Schema, Value};
 use evc_tests::{Spec, ring};
 use expect_test::expect;
 

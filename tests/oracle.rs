@@ -1,6 +1,6 @@
 //! The checker and stateright agree on models of the same systems.
 //!
-//! Each system is there twice: as a specification, explored by `evc-check` without reductions, and
+//! Each system is there twice: as a specification, explored by `evc-search` without reductions, and
 //! as a model that was written by hand for stateright. Verdicts and numbers of different states are
 //! the same. That is only so if both mean the same network: messages are delivered in any order, or
 //! in that of each link, and once; a delivered message is gone whatever comes of it, equal messages
@@ -17,12 +17,12 @@ use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 use std::path::Path;
 
-use evc_check::{
-    Invariant, Links, Model, Network, Options, Outputs, State, System, Verdict, explore,
-};
 use evc_interp::Machine;
 use evc_net::Config;
 use evc_runtime::{Process as _, Value};
+use evc_search::{
+    Invariant, Links, Model, Network, Options, Outputs, State, System, Verdict, explore,
+};
 use evc_tests::{Spec, root};
 use stateright::Checker;
 

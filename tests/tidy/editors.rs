@@ -33,7 +33,7 @@ fn what_tools_make_is_ignored() {
 
 /// The reserved words of the language, as the lexer has them.
 fn words() -> BTreeSet<String> {
-    let lexer = read(&root().join("compiler/syntax/src/token.rs"));
+    let lexer = read(&root().join("compiler/language/syntax/src/token.rs"));
     let tokens = lexer.split("#[token(\"").skip(1).filter_map(|rest| rest.split('"').next());
     let words = tokens.filter(|token| token.chars().all(|c| c.is_ascii_alphabetic()));
     words.map(str::to_owned).collect()

@@ -23,8 +23,8 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("evc-claims", &["evc-base", "evc-hir", "evc-reference", "evc-runtime"]),
     ("evc-interp", &["evc-base", "evc-ir", "evc-runtime"]),
     ("evc-codegen", &["evc-base", "evc-ir"]),
-    ("evc-check", &["evc-runtime"]),
-    ("evc-analysis", &["evc-base", "evc-syntax", "evc-hir", "evc-ir", "evc-lower", "evc-config"]),
+    ("evc-search", &["evc-runtime"]),
+    ("evc-spec", &["evc-base", "evc-syntax", "evc-hir", "evc-ir", "evc-lower", "evc-config"]),
     (
         "evc-driver",
         &[
@@ -34,7 +34,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "evc-sema",
             "evc-ir",
             "evc-lower",
-            "evc-analysis",
+            "evc-spec",
             "evc-config",
             "evc-runtime",
             "evc-stdlib",
@@ -49,7 +49,7 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "evc-ir",
             "evc-reference",
             "evc-interp",
-            "evc-analysis",
+            "evc-spec",
             "evc-chart",
             "evc-config",
             "evc-runtime",
@@ -63,9 +63,9 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "evc-ir",
             "evc-lower",
             "evc-interp",
-            "evc-analysis",
+            "evc-spec",
             "evc-deployment",
-            "evc-check",
+            "evc-search",
             "evc-runtime",
         ],
     ),
@@ -79,10 +79,10 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "evc-reference",
             "evc-claims",
             "evc-interp",
-            "evc-analysis",
+            "evc-spec",
             "evc-chart",
             "evc-deployment",
-            "evc-check",
+            "evc-search",
             "evc-liars",
             "evc-config",
             "evc-runtime",
@@ -105,12 +105,12 @@ const MAY_USE: &[(&str, &[&str])] = &[
             "evc-reference",
             "evc-claims",
             "evc-interp",
-            "evc-analysis",
+            "evc-spec",
             "evc-deployment",
             "evc-runtime",
         ],
     ),
-    ("evc-prove", &["evc-base", "evc-hir", "evc-ir", "evc-lower", "evc-analysis"]),
+    ("evc-prove", &["evc-base", "evc-hir", "evc-ir", "evc-lower", "evc-spec"]),
     ("evc-allocator", &[]),
     (
         "evc-machine",
@@ -195,12 +195,12 @@ fn packages_use_only_what_their_layer_may() {
 fn a_use_against_the_layers_is_found() {
     let mut allowed = table();
     allowed.remove("evc-base");
-    allowed.insert("evc-check".to_owned(), BTreeSet::new());
+    allowed.insert("evc-search".to_owned(), BTreeSet::new());
     allowed.insert("evc-nothing".to_owned(), BTreeSet::new());
     let found = violations(&packages(), &allowed);
     let wanted = [
         "evc-base is in no layer",
-        "evc-check must not use evc-runtime",
+        "evc-search must not use evc-runtime",
         "evc-nothing is in a layer, but there is no such package",
     ];
     assert_eq!(found, wanted);

@@ -11,11 +11,11 @@ use std::process::Command;
 use std::time::Duration;
 
 use evc_bench::{children_time, in_turn, processor_time, program, table, time};
-use evc_check::{Limit, Model, Network, Options, Outputs, Report, System, Verdict, explore};
 use evc_driver::Disk;
 use evc_interp::Program;
 use evc_net::Config;
 use evc_runtime::{Fault, Fixed, Loc, Process, Schema, Value};
+use evc_search::{Limit, Model, Network, Options, Outputs, Report, System, Verdict, explore};
 use stateright::Checker;
 
 /// The election in a ring, compiled to Rust.

@@ -6,10 +6,10 @@ use std::sync::Arc;
 
 use clap::ValueEnum;
 use evc_base::{FileId, Span};
-use evc_check::{Coverage, Delays, Disk, Keeping, Network, Strategy};
 use evc_config::{Byzantine, Failures, Limits};
 use evc_driver::Analysis;
 use evc_reference::Claim;
+use evc_search::{Coverage, Delays, Disk, Keeping, Network, Strategy};
 use evc_verify::{ReductionKind, Resources, Scope, Settings};
 
 use crate::answer::Answer;

@@ -3,7 +3,7 @@
 use include_dir::{Dir, DirEntry, include_dir};
 
 /// The sources of the crates.
-static BASE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../base/src");
+static BASE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../runtime/base/src");
 static CONFIG: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../runtime/config/src");
 static CORE: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../runtime/core/src");
 static NET: Dir<'static> = include_dir!("$CARGO_MANIFEST_DIR/../../runtime/net/src");

@@ -2,9 +2,9 @@
 
 use std::ops::ControlFlow;
 
-use evc_check::{Limit, Model, Network, Options, Outputs, Verdict, explore};
 use evc_driver::Disk;
 use evc_runtime::Schema;
+use evc_search::{Limit, Model, Network, Options, Outputs, Verdict, explore};
 
 use crate::batching::Batching;
 use crate::runs::Run;
@@ -93,7 +93,7 @@ fn search(times: i64) {
         network: Network::RELIABLE,
         outputs: Outputs::Forgotten,
     };
-    let system = evc_check::System::new(model).expect("the model makes sense");
+    let system = evc_search::System::new(model).expect("the model makes sense");
     let options = Options { depth_max: Some(22), ..Options::SAFE };
     for _ in 0..times {
         let report = explore(&system, &[], &options, &mut |_| ControlFlow::Continue(()));

@@ -3,8 +3,8 @@
 //! evc checks only their agreement, not the properties. It compares the unmodified output of
 //! `evc build`, uses no reductions, and counts a step that faults in both engines as agreement.
 
-use evc_check::{Faults, Options, Progress, Report, Verdict, Violation};
 use evc_net::remote::Remote;
+use evc_search::{Faults, Options, Progress, Report, Verdict, Violation};
 use evc_verify::{End, EnginePair, Length, Meter as _, Replayed, Scope, Setup, Unhandled};
 
 use super::Arguments;
@@ -45,7 +45,7 @@ pub fn agree(
         let options = Options { faults: Faults::Violations, ..bounds.options() };
         let mut meter = Meter::new(watch);
         let mut progress = |progress: &Progress| meter.watch(progress);
-        let report = evc_check::explore(&system, &[], &options, &mut progress);
+        let report = evc_search::explore(&system, &[], &options, &mut progress);
         let mut report = report.map_err(input)?;
         if let Verdict::Incomplete(limit) = &mut report.verdict {
             *limit = meter.reason(*limit);

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 
 use evc_base::counted;
-use evc_check::{Coverage, Delays, Limit, Links, Network, Stops};
 use evc_deployment::Deployment;
 use evc_runtime::Loc;
 use evc_runtime::sim::Recovery;
+use evc_search::{Coverage, Delays, Limit, Links, Network, Stops};
 use evc_verify::listed;
 
 use crate::answer::Answer;

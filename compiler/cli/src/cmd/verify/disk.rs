@@ -4,7 +4,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use evc_check::{Disk, File};
+use evc_search::{Disk, File};
 
 use crate::failure::{Outcome, environment};
 

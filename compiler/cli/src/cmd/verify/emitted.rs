@@ -7,12 +7,12 @@
 
 use std::collections::BTreeSet;
 
-use evc_check::{Choice, Delays, DeliveryConstraint, Flight, Links, Network};
 use evc_deployment::Deployment;
 use evc_driver::config;
 use evc_interp::Messages;
 use evc_runtime::Schema;
 use evc_runtime::trace::{Happening, Posted, Record};
+use evc_search::{Choice, Delays, DeliveryConstraint, Flight, Links, Network};
 use evc_verify::Found;
 
 use crate::cmd::build;

@@ -5,10 +5,10 @@
 //! shared by its address.
 
 use evc_chart::sequence;
-use evc_check::{Choice, DeliveryConstraint, Network, State, System, Taken};
 use evc_interp::{Message, Program};
 use evc_reference::{Claim, Reference, Run, Verdict};
 use evc_runtime::{Loc, Process, Schema, Value};
+use evc_search::{Choice, DeliveryConstraint, Network, State, System, Taken};
 use evc_verify::{DifferentialProcess, End, Findings, Found, Replayed, Setup, Unhandled, is_due};
 use serde_json::{Value as Json, json};
 

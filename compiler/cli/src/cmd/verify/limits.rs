@@ -7,7 +7,7 @@
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
-use evc_check::{Limit, Progress};
+use evc_search::{Limit, Progress};
 
 use super::memory;
 use crate::interruption;

@@ -6,13 +6,13 @@ use evc_base::counted;
 use evc_chart::Palette;
 use evc_chart::history::{Deed, Incident, Journal};
 use evc_chart::sequence::{self, Chart, Scene, Violated};
-use evc_check::{Coverage, Faults, Keeping, Limit};
 use evc_claims::Samples;
 use evc_deployment::Deployment;
 use evc_reference::judge::Violation;
 use evc_reference::{Claim, Reference};
 use evc_runtime::Loc;
 use evc_runtime::trace::Trace;
+use evc_search::{Coverage, Faults, Keeping, Limit};
 use evc_verify::{
     Conclusion, End, Environment, Findings, Found, Judgement, Length, Scope, Status, listed,
 };

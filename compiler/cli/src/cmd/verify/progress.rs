@@ -5,7 +5,7 @@ use std::ops::ControlFlow;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-use evc_check::{Coverage, Limit, Progress};
+use evc_search::{Coverage, Limit, Progress};
 use evc_verify::{Bounds, Round, Supervisor};
 
 use super::limits::{Limits, now};

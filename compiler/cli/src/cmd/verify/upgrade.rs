@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use evc_check::Network;
 use evc_reference::Reference;
 use evc_runtime::Header;
+use evc_search::Network;
 use evc_verify::{Findings, Scope, Upgrade};
 
 use super::Arguments;

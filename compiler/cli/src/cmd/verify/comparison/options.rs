@@ -21,7 +21,7 @@ const NOT_DRAWN: [(&str, &str); 9] = [
     ("agree", "it builds generated Rust, which `.ci/campaign rust` compares with the definition"),
     ("engine", "the same; the search itself steps the interpreter with both engines"),
     ("time", "timing would decide the test; `--max-states` and `--depth` draw limits"),
-    ("disk", "only large searches use it; the tests of `evc-check` spill small ones"),
+    ("disk", "only large searches use it; the tests of `evc-search` spill small ones"),
     ("explore", "it serves a page after the search"),
     ("trace", "it writes the counterexample after the search"),
     ("chart", "it writes the counterexample after the search"),

@@ -5,7 +5,6 @@
 
 use std::collections::BTreeSet;
 
-use evc_check::{Delays, Links, Network, Stops};
 use evc_deployment::{Client, Deployment, machines};
 use evc_interp::{Machine, Message, Messages, Program};
 use evc_reference::{Claim, Reference, Run, Vacuity, Verdict};
@@ -13,6 +12,7 @@ use evc_runtime::rng::Rng;
 use evc_runtime::sim::{Options, Pending, Schedule, Step, World};
 use evc_runtime::trace::{Choice, Incident, Trace};
 use evc_runtime::{Header, Loc, Record, Schema, Value};
+use evc_search::{Delays, Links, Network, Stops};
 
 use crate::failure::{Outcome, input};
 

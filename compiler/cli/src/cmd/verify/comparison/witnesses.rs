@@ -1,11 +1,11 @@
 //! Comparisons of verdicts with those that the definition of the language gives on single runs.
 
-use evc_check::{Choice, Keeping, Lie, Network, Stops};
 use evc_driver::Analysis;
 use evc_interp::Message;
 use evc_prove::{Program, Solver, Task, Verdict, prove};
 use evc_reference::{Claim, Reference};
 use evc_runtime::rng::Rng;
+use evc_search::{Choice, Keeping, Lie, Network, Stops};
 use evc_verify::{End, Environment, Findings, Length, Scope, Status};
 
 use super::case::{Case, Compared};

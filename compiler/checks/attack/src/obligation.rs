@@ -1,0 +1,277 @@
+//! The oldest obligation of a liveness claim, and the outcome that fulfils it.
+//!
+//! An obligation is a residual of `evc_claims` that violates the claim if nothing more happens.
+//! Colours follow the causes of events, so that `before` is the causal order.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::rc::Rc;
+
+use evc_claims::{Automaton, Formula, Letter, Refused, Renaming, Samples, Seen, Statement, Truth};
+use evc_deployment::{Deployment, DeploymentError, machines};
+use evc_hir::{Direction, Selection};
+use evc_interp::{Machine, Message, Messages, Program};
+use evc_lower::observe::Observation;
+use evc_reference::datum::Universe;
+use evc_reference::{Claim, Output, Reference};
+use evc_runtime::value::Msg;
+use evc_runtime::{Header, Loc, Schema, Send, Value};
+
+/// The values that a claim observes in the step that fulfils an obligation.
+///
+/// Outcomes are equal if their values are: it does not matter which node learns a decision first,
+/// or whether a client does.
+#[derive(Clone, Debug)]
+pub struct Outcome {
+    /// The values, each with the name of its class or message.
+    values: BTreeMap<Value, String>,
+}
+
+impl PartialEq for Outcome {
+    fn eq(&self, other: &Self) -> bool {
+        self.values.keys().eq(other.values.keys())
+    }
+}
+
+impl fmt::Display for Outcome {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let shown = self.values.iter().map(|(value, name)| format!("`{name} {value}`"));
+        match self.values.is_empty() {
+            true => f.write_str("an event without a value"),
+            false => f.write_str(&shown.collect::<Vec<_>>().join(" with ")),
+        }
+    }
+}
+
+/// The state of the oldest obligation in a run.
+#[derive(Clone, Debug)]
+pub(crate) enum Obligation {
+    /// There is none yet. These are the residuals of the claim.
+    Absent(Rc<[Formula]>),
+    /// It is open as long as one of these residuals is left.
+    Open(Rc<[Formula]>),
+    /// A step has fulfilled it.
+    Fulfilled(Outcome),
+}
+
+/// A claim under attack, with processes that make its observations.
+pub struct Target {
+    program: Program,
+    /// The processes without observations, which tell the faults of the protocol from those of
+    /// classes that only the claim observes.
+    pub(crate) plain: BTreeMap<Loc, Option<Machine>>,
+    /// Whether a step has faulted. From then on, new runs also step the plain processes.
+    pub(crate) has_faults: bool,
+    pub(crate) schema: Messages,
+    automaton: Automaton,
+    /// The number of declared messages. Observations are numbered after them.
+    declared: usize,
+    /// The names of the observed classes.
+    classes: Vec<String>,
+    /// The headers of the messages that the claim observes.
+    headers: BTreeSet<Header>,
+    external: BTreeSet<Loc>,
+    letters: BTreeMap<Seen, Option<Letter>>,
+    /// For each residual, whether it is an obligation.
+    obliges: BTreeMap<Formula, bool>,
+}
+
+impl Target {
+    /// Prepares a claim of a deployment for attacks.
+    ///
+    /// # Errors
+    /// Why the attacker cannot work on this claim or specification.
+    pub fn new(
+        deployment: &Deployment,
+        reference: &Reference,
+        claim: Claim,
+    ) -> Result<Self, Refused> {
+        let analysis = &deployment.analysis;
+        let declared = &analysis.hir.messages;
+        if let Some(action) = declared.iter().find(|message| message.direction == Direction::Action)
+        {
+            let reason = format!(
+                "`{}` is an action, and the attacker chooses only deliveries: use `evc verify`",
+                action.name
+            );
+            return Err(Refused::at(reference, action.span, reason));
+        }
+        let schema = reference.schema();
+        let inputs = deployment.inputs(&schema).map_err(Refused::new)?;
+        let inputs: Vec<Msg> = inputs.iter().map(|(_, msg)| told(msg, &schema)).collect();
+        let universe = Universe::new(reference, &inputs);
+        let automaton = Automaton::new(reference, universe, claim, Statement::Violation, &[])?;
+        if !automaton.form.is_liveness {
+            return Err(Refused::new(
+                "it does not say that something eventually happens: use `evc verify`",
+            ));
+        }
+        if automaton.form.has_causes && automaton.form.needs_order {
+            return Err(Refused::new(
+                "its hypothesis depends on `before`: state it for single events, or use `l-before`",
+            ));
+        }
+        // Outcomes differ also in the fields that the claim does not read.
+        let observed = automaton.observed.iter().map(|observed| Observation {
+            class: &observed.class,
+            before: observed.before,
+            selection: &Selection::Whole,
+        });
+        let install = |observed: &[Observation<'_>]| {
+            let system = evc_spec::lower_observed(analysis, observed).map_err(|found| {
+                let first = found.first().expect("what cannot be lowered has a diagnostic");
+                Refused::at(reference, first.primary.span, &first.message)
+            })?;
+            let program = deployment.program(&system).map_err(Refused::new)?;
+            match machines(&program, deployment.config.internal()) {
+                Ok(processes) => Ok((program, processes)),
+                Err(DeploymentError::Process { fault, .. }) => Err(Refused::new(fault)),
+                Err(error) => Err(Refused::new(error)),
+            }
+        };
+        let (_, plain) = install(&[])?;
+        let (program, _) = install(&observed.collect::<Vec<_>>())?;
+        let texts =
+            automaton.observed.iter().map(|observed| analysis.sources.text(observed.class.span));
+        Ok(Self {
+            schema: program.schema(),
+            program,
+            plain: plain.into_iter().collect(),
+            has_faults: false,
+            declared: declared.len(),
+            classes: texts.map(|text| text.trim_end_matches("'base").to_owned()).collect(),
+            headers: reference.observed_headers(claim),
+            external: deployment.config.external().collect(),
+            automaton,
+            letters: BTreeMap::new(),
+            obliges: BTreeMap::new(),
+        })
+    }
+
+    /// The specification with the observations of the claim. [`crate::attack`] needs its processes.
+    pub fn program(&self) -> &Program {
+        &self.program
+    }
+
+    /// The obligation before any event.
+    pub(crate) fn initial(&mut self) -> Result<Obligation, Refused> {
+        let residuals = self.automaton.initial();
+        self.first_of(residuals)
+    }
+
+    /// The obligation after a step; `None` if the step makes no difference to the claim. `colours`
+    /// returns the colours of the causes of its events at each location.
+    pub(crate) fn after(
+        &mut self,
+        obligation: &Obligation,
+        seen: &Seen,
+        colours: impl Fn(Loc) -> u64,
+    ) -> Result<Option<Obligation>, Refused> {
+        let (Obligation::Absent(residuals) | Obligation::Open(residuals)) = obligation else {
+            return Ok(None);
+        };
+        let Some(letter) = self.letter(seen)? else { return Ok(None) };
+        let mut after = Vec::new();
+        for residual in residuals.iter() {
+            after.extend(self.automaton.after_coloured(*residual, letter, &colours).iter());
+        }
+        after.sort_unstable();
+        after.dedup();
+        if let Obligation::Absent(_) = obligation {
+            return self.first_of(after).map(Some);
+        }
+        let open = self.obligations(after)?;
+        Ok(Some(match open.is_empty() {
+            true => Obligation::Fulfilled(self.outcome(seen.clone())),
+            false => Obligation::Open(open.into()),
+        }))
+    }
+
+    /// Gives an obligation as few colours as possible, and returns their renaming. `places` has the
+    /// colours at each location and in each message.
+    pub(crate) fn recolour(
+        &mut self,
+        obligation: &mut Obligation,
+        places: &[u64],
+    ) -> Result<Option<Renaming>, Refused> {
+        let (Obligation::Absent(residuals) | Obligation::Open(residuals)) = obligation else {
+            return Ok(None);
+        };
+        let recoloured = self.automaton.all_recoloured(residuals, places);
+        let (recoloured, renaming) =
+            recoloured.ok_or_else(|| Refused::new("it depends on too many causes"))?;
+        *residuals = recoloured.into();
+        Ok(Some(renaming))
+    }
+
+    /// Removes the observations from the sends of a step, and returns what the claim sees of it.
+    pub(crate) fn observe(&self, loc: Loc, sends: &mut Vec<Send<Message>>) -> Seen {
+        let mut values = vec![Vec::new(); self.classes.len()];
+        let class = |send: &Send<Message>| (send.msg.index? as usize).checked_sub(self.declared);
+        for send in sends.extract_if(.., |send| class(send).is_some()) {
+            values[class(&send).expect("only observations are extracted")].push(send.msg.body);
+        }
+        let output = |send: &Send<Message>| {
+            self.headers.contains(self.schema.header(&send.msg)).then(|| Output {
+                to: send.to,
+                msg: told(&send.msg, &self.schema),
+                is_delayed: send.delay_ms > 0,
+            })
+        };
+        let outputs = sends.iter().filter(|send| self.external.contains(&send.to));
+        Seen { loc, values, outputs: outputs.filter_map(output).collect() }
+    }
+
+    fn letter(&mut self, seen: &Seen) -> Result<Option<Letter>, Refused> {
+        if let Some(known) = self.letters.get(seen) {
+            return Ok(*known);
+        }
+        let letter = self.automaton.letter(seen)?;
+        self.letters.insert(seen.clone(), letter);
+        Ok(letter)
+    }
+
+    /// The first obligation among the residuals, for a run that has had no obligation so far.
+    fn first_of(&mut self, residuals: Vec<Formula>) -> Result<Obligation, Refused> {
+        Ok(match self.obligations(residuals.clone())?.first() {
+            Some(first) => Obligation::Open([*first].into()),
+            None => Obligation::Absent(residuals.into()),
+        })
+    }
+
+    /// The residuals that violate the claim if nothing more happens.
+    fn obligations(&mut self, mut residuals: Vec<Formula>) -> Result<Vec<Formula>, Refused> {
+        for residual in &residuals {
+            if !self.obliges.contains_key(residual) {
+                match self.automaton.is_true_at_end(*residual, &mut Samples::new()) {
+                    Truth::Unknown(reason) => return Err(reason),
+                    known => self.obliges.insert(*residual, known == Truth::True),
+                };
+            }
+        }
+        residuals.retain(|residual| self.obliges[residual]);
+        Ok(residuals)
+    }
+
+    fn outcome(&self, seen: Seen) -> Outcome {
+        let mut values = BTreeMap::new();
+        for Output { msg, .. } in seen.outputs {
+            values.insert(msg.body, name(&msg.header));
+        }
+        for (class, observed) in self.classes.iter().zip(seen.values) {
+            values.extend(observed.into_iter().map(|value| (value, class.clone())));
+        }
+        Outcome { values }
+    }
+}
+
+/// A message as the definition of the language represents it.
+fn told<S: Schema>(msg: &S::Msg, schema: &S) -> Msg {
+    let header = schema.header(msg).clone();
+    Msg { header, body: schema.body(msg), authentic: schema.authentic(msg) }
+}
+
+/// The short name of a message: the last token of its header.
+pub(crate) fn name(header: &Header) -> String {
+    header.tokens().last().map_or_else(|| header.to_string(), |last| last.as_str().to_owned())
+}

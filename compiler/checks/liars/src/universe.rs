@@ -1,0 +1,223 @@
+//! The values of the messages that can exist, and the lies that can be made of them.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use evc_deployment::{Deployment, DeploymentError, MessageFilter, machines};
+use evc_interp::{Message, Messages};
+use evc_ir::{Direction, System};
+use evc_runtime::sim::{Options, Schedule, Step, World};
+use evc_runtime::{Header, Loc, Schema, Value};
+use evc_search::Lie;
+
+use crate::domain::small::{Supply, predefined};
+use crate::domain::{Common, Domain};
+use crate::filtered::Filtered;
+use crate::listeners::Listeners;
+use crate::listing::Listing;
+use crate::lying::Tried;
+use crate::signed::signatures;
+
+/// The number of simulated runs without liars, which give liars their first values.
+const RUNS: u64 = 12;
+
+/// The number of steps of each of them.
+const STEPS: usize = 300;
+
+pub(crate) type Outcome<T> = Result<T, DeploymentError>;
+
+/// The known values of the messages that can exist.
+pub(crate) struct Universe<'a> {
+    pub(crate) deployment: &'a Deployment,
+    system: &'a System,
+    pub(crate) schema: Messages,
+    /// For each message of the system, the domain of its bodies.
+    domains: Vec<Domain>,
+    /// The messages that liars send, by index: inputs, internal messages, and others that their
+    /// nodes send to other nodes.
+    sent: BTreeSet<usize>,
+    common: Common<'a>,
+    /// The signed values of others that come from outside to the liars.
+    pub(crate) given: BTreeSet<Value>,
+    /// The responses of the processes to which liars send.
+    pub(crate) listeners: Option<Listeners<'a>>,
+}
+
+/// The lies that can be made of some values.
+pub(crate) struct Repertoire {
+    pub(crate) lies: Vec<Lie<Message>>,
+    /// The bodies of each header that liars send.
+    pub(crate) bodies: Vec<Tried>,
+}
+
+impl<'a> Universe<'a> {
+    /// The values that occur in some runs without liars, and small ones for other messages.
+    pub(crate) fn new(
+        deployment: &'a Deployment,
+        system: &'a System,
+        listeners: Option<Listeners<'a>>,
+    ) -> Outcome<Self> {
+        let honest = deployment.without_liars();
+        let program = honest.program(system)?;
+        let is_sent = |index: &usize| {
+            matches!(system.messages[*index].direction, Direction::Input | Direction::Internal)
+        };
+        let mut universe = Self {
+            deployment,
+            system,
+            schema: program.schema(),
+            domains: vec![Domain::default(); system.messages.len()],
+            sent: (0..system.messages.len()).filter(is_sent).collect(),
+            common: Common::new(system, &deployment.liars),
+            given: BTreeSet::new(),
+            listeners,
+        };
+        let inputs = honest.inputs(&program.schema())?;
+        let followed = MessageFilter::new(&honest, program.schema())?;
+        let nodes = machines(&program, honest.config.internal())?.into_iter();
+        let filtered = |machine| Filtered::new(machine, followed.clone());
+        let nodes: Vec<_> = nodes.map(|(loc, machine)| (loc, machine.map(filtered))).collect();
+        for seed in 0..RUNS {
+            let schedule = if seed == 0 { Schedule::Fifo } else { Schedule::Random };
+            let options = Options { seed, schedule, ..Options::calm(honest.config.boot) };
+            let external = honest.config.external().collect();
+            let mut world = World::new(program.schema(), nodes.clone(), external, options);
+            for (to, msg) in &inputs {
+                world.post(*to, msg.clone());
+            }
+            for _ in 0..STEPS {
+                let Some(step) = world.step() else { break };
+                let Step::Event(record) = step else { continue };
+                universe.add(&record.header, &record.value);
+                record.sends.iter().for_each(|send| universe.add(&send.header, &send.value));
+            }
+        }
+        for (to, msg) in &inputs {
+            universe.add(program.schema().header(msg), &msg.body);
+            if deployment.liars.contains(to) {
+                universe.given.extend(signatures(&msg.body, &deployment.liars, true));
+            }
+        }
+        universe.add_small_values();
+        Ok(universe)
+    }
+
+    /// Gives a domain to each message that liars send and that has not occurred.
+    fn add_small_values(&mut self) {
+        let configuration = &self.deployment.configuration;
+        let hir = &configuration.hir;
+        let types = configuration.types.iter();
+        let types = types.filter_map(|(id, ty)| Some((&*hir[*id].name, predefined(hir, *ty)?)));
+        let supply = Supply {
+            locations: self.deployment.config.places.iter().map(|place| place.loc).collect(),
+            parameters: &self.deployment.values,
+            types: types.collect(),
+        };
+        for index in &self.sent {
+            if self.domains[*index] == Domain::default() {
+                let ty = &self.system.messages[*index].ty;
+                self.domains[*index] = Domain::of_type(ty, &mut self.common, &supply, &[]);
+            }
+        }
+    }
+
+    /// The index of a message; `None` for the boot message, which is not declared.
+    fn index(&self, header: &Header) -> Option<usize> {
+        self.schema.headers().iter().position(|other| *other == header)
+    }
+
+    /// Adds a message that occurs.
+    pub(crate) fn add(&mut self, header: &Header, body: &Value) {
+        let Some(index) = self.index(header) else { return };
+        self.domains[index].add(body, &self.system.messages[index].ty, &mut self.common);
+    }
+
+    /// Adds a message that the node of a liar sends to another node when it is honest.
+    pub(crate) fn add_own(&mut self, header: &Header, body: &Value) {
+        self.sent.extend(self.index(header));
+        self.add(header, body);
+    }
+
+    /// The lies with at most `bodies_max` bodies for each header.
+    pub(crate) fn repertoire(&self, bodies_max: usize) -> Outcome<Repertoire> {
+        let followed = MessageFilter::new(self.deployment, self.schema.clone())?;
+        // A claim may observe messages at a node that has no process.
+        let honest: Vec<Loc> = self.deployment.config.internal().collect();
+        // With a filter, equivalent lies must not be merged: the representative might be filtered
+        // out.
+        let listeners = self.listeners.as_ref().filter(|_| followed.is_none());
+        let mut repertoire = Repertoire { lies: Vec::new(), bodies: Vec::new() };
+        for index in &self.sent {
+            let bodies = self.bodies(*index, &honest, listeners, bodies_max);
+            let (bodies, gap) = bodies.parts();
+            let mut count = 0;
+            for (body, nodes) in bodies {
+                let msg =
+                    Message { index: Some(*index as u32), body: body.clone(), authentic: false };
+                if followed.as_ref().is_some_and(|followed| !followed.follows(&msg)) {
+                    continue;
+                }
+                count += 1;
+                for to in nodes {
+                    let told = |msg| Lie { by: self.teller(&msg), to: *to, msg };
+                    repertoire.lies.push(told(msg.clone()));
+                    if self.schema.authenticates() {
+                        repertoire.lies.push(told(self.schema.mark(msg.clone(), true)));
+                    }
+                }
+            }
+            let header = Header::clone(self.schema.headers()[*index]);
+            repertoire.bodies.push(Tried { header, count, gap });
+        }
+        followed.iter().try_for_each(|followed| followed.check())?;
+        Ok(repertoire)
+    }
+
+    /// At most `most` bodies of a message, each with the nodes to which liars send it. The list is
+    /// complete if it has all that make a difference.
+    fn bodies(
+        &self,
+        index: usize,
+        honest: &[Loc],
+        listeners: Option<&Listeners>,
+        most: usize,
+    ) -> Listing<(Value, Vec<Loc>)> {
+        let domain = &self.domains[index];
+        let bodies = domain.values(&self.common, most).map(|body| (body, honest.to_vec()));
+        let listener = |to: &Loc| listeners.and_then(|listeners| listeners.at(*to, index));
+        let listening: Option<Vec<_>> = honest.iter().map(listener).collect();
+        let is_needed = bodies.gap().is_some() && !self.schema.authenticates();
+        let Some(listening) = listening.filter(|_| is_needed) else { return bodies };
+        // There are too many bodies, but processes ignore most of them.
+        let found = listening.iter().map(|listener| domain.effective(&self.common, most, listener));
+        let effective = found.collect::<Listing<Vec<Value>>>().and_then(|found| {
+            let mut nodes = BTreeMap::<Value, Vec<Loc>>::new();
+            for (to, bodies) in honest.iter().zip(found) {
+                bodies.into_iter().for_each(|body| nodes.entry(body).or_default().push(*to));
+            }
+            Listing::all(nodes)
+        });
+        let is_worse = effective.gap().is_some() && effective.count() < bodies.count();
+        if is_worse { bodies } else { effective }
+    }
+
+    /// The liar that sends a message: one that the message mentions, if there is such.
+    fn teller(&self, msg: &Message) -> Loc {
+        let liars = &self.deployment.liars;
+        let named = liars.iter().find(|liar| mentions(&msg.body, **liar));
+        *named.or(liars.first()).expect("there are liars")
+    }
+}
+
+/// Whether a value contains a location.
+fn mentions(value: &Value, loc: Loc) -> bool {
+    match value {
+        Value::Loc(other) => *other == loc,
+        Value::Signed(signed) => *signed.signer() == loc || mentions(signed.content(), loc),
+        Value::Tuple(parts) | Value::List(parts) | Value::Bag(parts) => {
+            parts.iter().any(|part| mentions(part, loc))
+        }
+        Value::Record(record) => record.values().iter().any(|part| mentions(part, loc)),
+        Value::Inl(inner) | Value::Inr(inner) | Value::Data(_, inner) => mentions(inner, loc),
+        _ => false,
+    }
+}

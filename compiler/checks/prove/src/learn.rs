@@ -1,0 +1,150 @@
+//! Learns the invariants of a proof, so that the user need not write them.
+//!
+//! The types of a specification suggest predicates about messages, states and parameters. The front
+//! end translates their text, and a search finds universal clauses over them. The result is the
+//! text of a proof. Nothing here is trusted: [`prove`] checks that text like a written one.
+//!
+//! | term | is |
+//! |---|---|
+//! | predicate | a boolean expression of evml with parameters |
+//! | cube | a conjunction of predicates and their negations, over variables |
+//! | diagram | the cube of all that a model says of some values |
+//! | lemma | the statement that a cube holds for no values |
+//! | sample | a state that counts as reachable |
+//! | target | the states that a claim or a lemma excludes |
+//!
+//! Reading order: `predicates` and `cube` are the vocabulary; `language` takes it from the types,
+//! and `abstraction` has its terms; `session` talks to the solver; `simulation` makes `samples`;
+//! `consecution` finds counterexamples to induction; `search` finds the lemmas; `names` and `text`
+//! write them.
+
+mod abstraction;
+mod consecution;
+mod cube;
+mod language;
+mod names;
+mod predicates;
+mod samples;
+mod search;
+mod session;
+mod simulation;
+mod text;
+
+use std::io;
+
+use evc_spec::Analysis;
+
+use self::abstraction::Abstraction;
+use self::cube::Cube;
+use self::language::{Language, language};
+use self::names::Names;
+use self::search::Search;
+use self::session::Session;
+use self::text::{LIBRARY, Writer};
+use crate::problem::{Goal, Problem, Task};
+use crate::process::{Program, Solver};
+use crate::proof::{ProveError, Verdict, prove};
+
+/// The maximum number of predicates.
+const PREDICATES_MAX: usize = 200;
+
+/// Searches for a proof of the claims with some names; of all guarantees if there are no names.
+/// `analyse` analyses the specification with the text of a proof.
+///
+/// Returns the text of a proof with which [`prove`] has proved at least one of the claims. Its
+/// first line names these claims. There is no text if the search gives up on all claims that need a
+/// lemma, or if the solver is not z3. The search is limited in the solver's own units of work, so
+/// the result does not depend on the speed of the machine.
+///
+/// # Errors
+/// If the specification cannot be lowered, has no such claim, or the solver fails.
+pub fn learn(
+    selected: &[String],
+    analyse: &dyn Fn(&str) -> Analysis,
+    solver: &mut Solver,
+) -> Result<Option<String>, ProveError> {
+    if solver.program() != Program::Z3 {
+        return Ok(None);
+    }
+    let plain = analyse("");
+    let problem = Problem::new(&task(&plain, &[])?).map_err(ProveError::NotLowered)?;
+    let claims = claims(&problem.goals, selected)?;
+    let names = &Names::of(&plain.sources);
+    let can_import = |name: &&str| analyse(&format!("import {name}")).is_sound();
+    let missing = LIBRARY.into_iter().filter(can_import).collect();
+    let Language { predicates, helpers } =
+        language(&plain.hir, names, &problem.translation.classes);
+    let writer = Writer { names, helpers: &helpers, missing };
+
+    let can_change = predicates.iter().any(|predicate| !predicate.kind.is_rigid());
+    if claims.is_empty() || !can_change || predicates.len() > PREDICATES_MAX {
+        return Ok(None);
+    }
+    let stated = analyse(&writer.statements(&predicates));
+    // The specification may hide a name that a predicate needs, or have a state without a theory.
+    let Some(problem) = task(&stated, &[]).ok().and_then(|task| Problem::new(&task).ok()) else {
+        return Ok(None);
+    };
+    let Some(abstraction) = Abstraction::new(&problem, &predicates, &claims, solver)? else {
+        return Ok(None);
+    };
+    let Learned { claims, cubes } = search(&abstraction, solver)?;
+    if cubes.is_empty() {
+        return Ok(None);
+    }
+
+    let text = writer.proof(&claims, &abstraction.predicates, &cubes);
+    let findings = prove(&task(&analyse(&text), &claims)?, solver)?;
+    let is_proved =
+        findings.judgements.iter().all(|judgement| matches!(judgement.verdict, Verdict::Proved));
+    Ok(is_proved.then_some(text))
+}
+
+/// The task for a specification with a proof.
+fn task<'t>(analysis: &'t Analysis, selected: &'t [String]) -> Result<Task<'t>, ProveError> {
+    let Analysis { hir, sources, file, included, diagnostics, .. } = analysis;
+    if !analysis.is_sound() {
+        return Err(ProveError::NotLowered(diagnostics.clone()));
+    }
+    let proof = included.last().expect("the proof is the last of the included files");
+    Ok(Task { hir, sources, file: *file, proof: Some(*proof), selected })
+}
+
+/// The names of the claims to be proved.
+fn claims(goals: &[Goal], selected: &[String]) -> Result<Vec<String>, ProveError> {
+    let known: Vec<String> = goals.iter().map(|goal| goal.name.clone()).collect();
+    if let Some(name) = selected.iter().find(|name| !known.contains(name)) {
+        return Err(ProveError::UnknownClaim { name: name.clone(), known });
+    }
+    let is_selected = |goal: &&Goal| match selected {
+        [] => !goal.is_local,
+        _ => selected.contains(&goal.name),
+    };
+    let stated = goals.iter().filter(is_selected).filter(|goal| goal.claim.is_ok());
+    Ok(stated.map(|goal| goal.name.clone()).collect())
+}
+
+/// The result of the searches for some claims.
+struct Learned {
+    /// The names of the claims that follow from the lemmas.
+    claims: Vec<String>,
+    /// The cubes of the lemmas.
+    cubes: Vec<Cube>,
+}
+
+/// Searches for the lemmas of one claim after the other.
+fn search(abstraction: &Abstraction, solver: &mut Solver) -> io::Result<Learned> {
+    let samples = simulation::simulate(abstraction, solver)?;
+    let mut session = Session::open(solver, &abstraction.background, false)?;
+    let mut search = Search::new(abstraction, &mut session, samples);
+    let mut established = Vec::new();
+    for claim in 0..abstraction.claims.len() {
+        if search.establish(claim)? {
+            established.push(claim);
+        }
+    }
+    let claims = established.iter().map(|claim| abstraction.claims[*claim].name.clone()).collect();
+    let cubes = search.minimised(&established)?;
+    session.close()?;
+    Ok(Learned { claims, cubes })
+}

@@ -1,0 +1,258 @@
+//! Tests the theory against the interpreter, on the steps of random runs.
+//!
+//! The theory has to allow the next state and the messages of each step. The tests also count the
+//! steps for which the solver cannot exclude other messages: the theory only bounds the size of a
+//! set, knows few folds, and is not told the state of spawned machines.
+
+use std::collections::BTreeSet;
+use std::fmt::Write;
+use std::fs;
+
+use evc_deployment::Deployment;
+use evc_driver::Disk;
+use evc_interp::{Machine, Message};
+use evc_ir::{Direction, MessageId, System};
+use evc_runtime::rng::Rng;
+use evc_runtime::{Effects, Loc, Process, Value};
+use expect_test::expect;
+
+use self::kit::{root, solver};
+use self::literals::Literals;
+use crate::moment::Runs;
+use crate::reply::Satisfiability;
+use crate::symbols::Declared;
+use crate::term::Term;
+use crate::theory::Theory;
+use crate::{Program, Solver};
+
+#[path = "../tests/kit/solver.rs"]
+mod kit;
+mod literals;
+
+/// The number of steps after which a run begins again.
+const RUN_MAX: usize = 50;
+
+/// A step of the interpreter.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Receipt {
+    loc: Loc,
+    is_first: bool,
+    message: Message,
+    before: Vec<Value>,
+    after: Vec<Value>,
+    sent: Vec<(Loc, Message)>,
+}
+
+/// A specification with a configuration in its folder.
+fn deployment(path: &str, config: &str) -> Deployment {
+    let file = root().join(format!("{path}.evml"));
+    let config = file.with_file_name(format!("{config}.toml")).display().to_string();
+    let analysis = evc_driver::analyse(&Disk, &file.display().to_string()).expect("it is there");
+    let text = fs::read_to_string(&config).expect("the configuration is there");
+    let mut sources = analysis.sources.clone();
+    let (configuration, found) =
+        evc_driver::config::read(&mut sources, &analysis.hir, &config, &text);
+    Deployment::prepare(analysis, configuration, sources, found).deployment.expect("they match")
+}
+
+/// Some steps of random runs, without duplicates. A message in flight may stay there, and so
+/// arrives twice.
+fn simulate(deployment: &Deployment, system: &System, count: usize) -> BTreeSet<Receipt> {
+    let program = deployment.program(system).expect("the parameters fit");
+    let boot = Message { index: None, body: Value::Unit, authentic: false };
+    let mut inputs = deployment.inputs(&program.schema()).expect("the messages fit");
+    inputs.extend(deployment.config.internal().map(|loc| (loc, boot.clone())));
+    let installed = |loc| Some((loc, program.at(loc).expect("no process faults at first")?));
+    let first: Vec<(Loc, Machine)> = deployment.config.internal().filter_map(installed).collect();
+
+    let mut rng = Rng::new(1);
+    let mut receipts = BTreeSet::new();
+    let mut steps = 0;
+    while steps < count {
+        let mut machines = first.clone();
+        let mut begun = BTreeSet::new();
+        let mut flight = inputs.clone();
+        for _ in 0..RUN_MAX.min(count - steps) {
+            let is_running =
+                |to: &Loc| machines.iter().any(|(loc, own)| loc == to && !own.halted());
+            flight.retain(|(to, _)| is_running(to));
+            let mut choices = flight.clone();
+            for (_, machine) in &machines {
+                let mut offered = Effects::new();
+                machine.offer(&mut offered).expect("no offer faults");
+                choices.extend(offered.drain().map(|own| (own.to, own.msg)));
+            }
+            if choices.is_empty() {
+                break;
+            }
+            let chosen = rng.below(choices.len() as u64) as usize;
+            if chosen < flight.len() && rng.below(5) > 0 {
+                flight.remove(chosen);
+            }
+            let (loc, message) = choices.swap_remove(chosen);
+            let (_, machine) = machines.iter_mut().find(|own| own.0 == loc).expect("it runs");
+            let before = machine.variables().to_vec();
+            let mut effects = Effects::new();
+            machine.step(message.clone(), &mut effects).expect("no step faults");
+            let after = machine.variables().to_vec();
+            let sent: Vec<_> = effects.drain().map(|own| (own.to, own.msg)).collect();
+            flight.extend(sent.iter().cloned());
+            receipts.insert(Receipt {
+                loc,
+                is_first: begun.insert(loc),
+                message,
+                before,
+                after,
+                sent,
+            });
+            steps += 1;
+        }
+    }
+    receipts
+}
+
+/// The formulas about a step.
+struct Comparison {
+    /// Its process, state and message.
+    cause: Term,
+    /// Its action was enabled, and it has this next state and at least these messages.
+    effect: Term,
+    /// It sends exactly these messages.
+    exactly: Term,
+}
+
+fn comparison(
+    theory: &mut Theory<'_>,
+    runs: &Runs,
+    literals: &mut Literals,
+    receipt: &Receipt,
+) -> Comparison {
+    let Receipt { loc, is_first, message, before, after, sent } = receipt;
+    let Theory { script, machine, .. } = theory;
+    let system = script.system;
+    let id = message.index.map(MessageId);
+    let step = runs.steps.iter().find(|own| own.message == id).expect("each message has a step");
+    let own = &step.loc;
+
+    let mut cause = vec![
+        own.equals(&literals.location(script, *loc)),
+        runs.before.has_begun(own).equals(&Term::new(!is_first)),
+        step.event.clone(),
+    ];
+    let mut effect = Vec::new();
+    if let Some((id, body)) = id.zip(step.body.as_ref()) {
+        cause.push(body.equals(&literals.term(script, &system[id].ty, &message.body)));
+        effect.extend((system[id].direction == Direction::Action).then(|| step.guard.clone()));
+    }
+    for (index, variable) in machine.vars.iter().enumerate() {
+        let [before, after] =
+            [before, after].map(|own| literals.term(script, &variable.ty, &own[index]));
+        cause.push(runs.before.variable(index, own).equals(&before));
+        effect.push(step.after.variable(index, own).equals(&after));
+    }
+    let mut exactly = Vec::new();
+    for (declared, id) in system.messages.iter().zip(0..) {
+        let any = [script.variable("to", &evc_ir::Ty::Loc), script.variable("body", &declared.ty)];
+        let [any_to, any_body] = any.each_ref().map(|own| &own.name);
+        let mut ways = vec![runs.before.sent(MessageId(id), any_to, any_body)];
+        for (to, message) in sent.iter().filter(|(_, own)| own.index == Some(id)) {
+            let to = literals.location(script, *to);
+            let body = literals.term(script, &declared.ty, &message.body);
+            effect.push(runs.before.sent(MessageId(id), &to, &body).not());
+            effect.push(step.after.sent(MessageId(id), &to, &body));
+            ways.push(any_to.equals(&to).and(&any_body.equals(&body)));
+        }
+        let is_sent = step.after.sent(MessageId(id), any_to, any_body);
+        exactly.push(Term::forall(&any, &is_sent.equals(&Term::any(ways))));
+    }
+    Comparison { cause: Term::all(cause), effect: Term::all(effect), exactly: Term::all(exactly) }
+}
+
+/// Checks that the theory allows some steps of a specification. Returns a line with the number of
+/// distinct steps, and the number of steps whose messages the theory does not determine.
+fn compare(path: &str, config: &str, count: usize, solver: &mut Solver) -> String {
+    let deployment = deployment(path, config);
+    let system = &evc_spec::lower(&deployment.analysis).expect("it can be lowered");
+    let receipts = simulate(&deployment, system, count);
+    let theory = &mut Theory::new(system, system.messages.len());
+    let runs = &theory.runs();
+    let mut literals = Literals::default();
+    let comparisons: Vec<Comparison> =
+        receipts.iter().map(|own| comparison(theory, runs, &mut literals, own)).collect();
+    let background = literals.background(&mut theory.script, &deployment.values);
+
+    let terms = comparisons.iter().flat_map(|own| [&own.cause, &own.effect, &own.exactly]);
+    let declarations =
+        theory.script.symbols.commands(terms.chain([&background]), &mut Declared::default());
+    let options = "(set-option :smt.auto_config false) (set-option :smt.mbqi false)";
+    let text = format!("(reset) {options}\n{declarations}(assert {background})\n");
+    solver.exchange(&text).and_then(|reply| reply.nothing()).expect("the solver reads the theory");
+    let mut undetermined = 0;
+    for (Comparison { cause, effect, exactly }, receipt) in comparisons.iter().zip(&receipts) {
+        let mut text = format!("(push) (assert {cause})\n");
+        for formula in [effect, &exactly.not()] {
+            let check = "(set-option :rlimit 20000) (check-sat) (set-option :rlimit 0)";
+            writeln!(text, "(push) (assert {formula}) {check} (pop)").expect("a string takes it");
+        }
+        let answers = solver.exchange(&(text + "(pop)\n")).expect("the solver answers").split();
+        let refuted = answers.map(|reply| reply.satisfiability().unwrap() == Satisfiability::Unsat);
+        let Receipt { loc, message, before, .. } = receipt;
+        assert!(!refuted[0], "{path} cannot receive {message:?} at {loc} in {before:?}");
+        undetermined += usize::from(!refuted[1]);
+    }
+    format!("{path}: {} different steps, {undetermined} not determined\n", receipts.len())
+}
+
+#[test]
+fn two_phase_commit_sends_what_the_theory_says() {
+    let Some(solver) = &mut solver() else { return };
+    expect![[r#"
+        tests/specs/two_phase_commit: 613 different steps, 26 not determined
+    "#]]
+    .assert_eq(&compare("tests/specs/two_phase_commit", "two_phase_commit", 10_000, solver));
+}
+
+#[test]
+fn byzantine_paxos_has_only_steps_of_the_theory() {
+    let Some(solver) = &mut solver() else { return };
+    expect![[r#"
+        examples/byzantine-paxos/byzantine: 796 different steps, 558 not determined
+    "#]]
+    .assert_eq(&compare("examples/byzantine-paxos/byzantine", "byzantine", 1000, solver));
+}
+
+#[test]
+fn the_other_specifications_with_proofs_have_only_steps_of_the_theory() {
+    let Some(solver) = &mut solver() else { return };
+    let paths = [
+        ("examples/byzantine-paxos/consensus", "consensus"),
+        ("examples/byzantine-paxos/pcon", "pcon"),
+        ("examples/byzantine-paxos/voting", "voting"),
+        ("examples/commit/commit", "four"),
+        ("examples/leader-ring/leader-ring", "five"),
+        ("examples/ring-automaton/automaton", "automaton"),
+        ("examples/ring-automaton/election", "election"),
+        ("tests/specs/bakery", "bakery"),
+        ("tests/specs/paxos_synod", "paxos_synod"),
+        ("tests/specs/ping_pong", "ping_pong"),
+        ("tests/specs/raft_election", "raft_election"),
+        ("tests/specs/ricart_agrawala", "ricart_agrawala"),
+        ("tests/specs/token_ring", "token_ring"),
+    ];
+    expect![[r#"
+        examples/byzantine-paxos/consensus: 11 different steps, 0 not determined
+        examples/byzantine-paxos/pcon: 695 different steps, 0 not determined
+        examples/byzantine-paxos/voting: 870 different steps, 0 not determined
+        examples/commit/commit: 217 different steps, 0 not determined
+        examples/leader-ring/leader-ring: 96 different steps, 0 not determined
+        examples/ring-automaton/automaton: 35 different steps, 0 not determined
+        examples/ring-automaton/election: 31 different steps, 0 not determined
+        tests/specs/bakery: 304 different steps, 127 not determined
+        tests/specs/paxos_synod: 254 different steps, 91 not determined
+        tests/specs/ping_pong: 89 different steps, 38 not determined
+        tests/specs/raft_election: 750 different steps, 47 not determined
+        tests/specs/ricart_agrawala: 253 different steps, 0 not determined
+        tests/specs/token_ring: 115 different steps, 0 not determined
+    "#]]
+    .assert_eq(&paths.map(|(path, config)| compare(path, config, 1000, solver)).concat());
+}

@@ -1,0 +1,357 @@
+//! Counterexamples: the simulator replays the run that a search has found, and the definition of
+//! the language confirms that it violates the claim.
+
+use std::collections::BTreeSet;
+
+use evc_chart::history::Journal;
+use evc_claims::Refused;
+use evc_interp::Message;
+use evc_reference::judge::{Shown, Violation};
+use evc_reference::{Claim, Run, Verdict};
+use evc_runtime::Loc;
+use evc_runtime::trace::{Happening, Incident, Summary, Trace};
+use evc_search::{Breach, Choice, Delays, Network};
+
+use crate::error::{Outcome, VerifyError, input};
+use crate::replay::{Replayed, is_needed};
+use crate::task::Task;
+
+/// The maximum number of ways that a replay tries to deliver equal messages with different causes.
+const VARIANTS_MAX: usize = 256;
+
+/// Why a claim has no verdict if all its counterexamples were due to merged messages.
+pub(crate) const MERGED: &str =
+    "it depends on the number of equal messages in flight, which has no bound: set `--copies`";
+
+/// How a violating run continues.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum End {
+    /// In any way; it remains a violation.
+    Any,
+    /// It ends: no message is in flight, except to nodes that have stopped.
+    Over,
+    /// Its last steps repeat for ever.
+    Repeated {
+        /// How many steps repeat.
+        steps: usize,
+        /// The number of the first of them in the trace.
+        first: u64,
+        /// Whether other steps could fulfil the property at any time.
+        could_keep: bool,
+    },
+}
+
+/// How short a violating run is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Length {
+    /// No shorter run violates anything.
+    Shortest,
+    /// Each of its steps is necessary for the violation.
+    Needed,
+    /// There was no time to remove unnecessary steps.
+    Any,
+}
+
+/// A violating run, replayed by the simulator.
+pub struct Found {
+    /// The network on which it happens.
+    pub network: Network,
+    /// The choices of the environment.
+    pub choices: Vec<Choice<Message>>,
+    /// The run.
+    pub trace: Trace,
+    /// The states of the processes during the run.
+    pub journal: Journal,
+    /// How short the run is.
+    pub length: Length,
+    /// How the run continues.
+    pub end: End,
+    /// The nodes that stop for good. The trace has a crash for each.
+    pub stopped: Vec<Loc>,
+    /// The violated claim, with the reason; `None` if a step faults.
+    pub claim: Option<(Claim, Violation)>,
+}
+
+impl Found {
+    /// The shorter of two counterexamples, or the first if they are equally long.
+    pub(crate) fn shorter(first: Option<Self>, second: Self) -> Option<Self> {
+        first.into_iter().chain([second]).min_by_key(|found| found.choices.len())
+    }
+}
+
+/// A run that seems to violate something.
+pub(crate) struct Suspect<'c> {
+    pub(crate) network: Network,
+    /// The claim that it seems to violate, unless it ends in a fault.
+    pub(crate) claim: Option<Claim>,
+    pub(crate) end: End,
+    pub(crate) choices: &'c [Choice<Message>],
+    /// Whether no shorter run violates anything.
+    pub(crate) is_shortest: bool,
+}
+
+/// Why a suspect is no counterexample.
+pub(crate) enum Refuted {
+    /// The definition of the language does not confirm it, for this reason.
+    Judged(Refused),
+    /// It is infinite, but no time passes in it although messages wait for a later time.
+    Zeno,
+    /// It is complete only because the search has merged equal messages.
+    Merged,
+}
+
+impl From<Refuted> for Refused {
+    fn from(refuted: Refuted) -> Self {
+        match refuted {
+            Refuted::Judged(reason) => reason,
+            Refuted::Zeno => Self::new("no time passes in the run that could violate it"),
+            Refuted::Merged => Self::new(MERGED),
+        }
+    }
+}
+
+impl Task<'_> {
+    /// The run of a trace. As in a search, the values of the first messages occur from the start.
+    pub(crate) fn run(&self, trace: &Trace) -> Outcome<Run> {
+        let upgrade = self.upgrade.map(|upgrade| upgrade.of_trace(trace)).transpose()?;
+        let run = Run::of_upgrade(trace, &upgrade.unwrap_or_default()).map_err(input)?;
+        Ok(run.among(self.deployment.config.internal()).knowing(self.messages()?))
+    }
+
+    /// Why a run violates a claim, according to the definition of the language; otherwise why it
+    /// does not.
+    pub(crate) fn judge(&self, claim: Claim, run: &Run) -> Result<Violation, Refused> {
+        match self.reference.judge(run, &[claim]).pop().expect("each claim gets a verdict") {
+            Verdict::Violated(violation) => Ok(violation),
+            Verdict::NotEvaluated(obstacle) => Err(Refused::new(obstacle)),
+            verdict => Err(Refused::new(format!(
+                "a run has the events that could violate it, but for this run it is {verdict}"
+            ))),
+        }
+    }
+
+    /// Replays and shortens a finite run that violates a claim or ends in a fault.
+    pub(crate) fn confirm(&self, suspect: &Suspect<'_>) -> Outcome<Result<Found, Refused>> {
+        let name =
+            |claim| format!("the {} {}", self.reference.kind(claim), self.reference.name(claim));
+        self.supervisor
+            .suspect(Some(suspect.claim.map_or_else(|| "that no step faults".into(), name)));
+        let found = self.shortened(suspect);
+        self.supervisor.suspect(None);
+        found
+    }
+
+    fn shortened(&self, suspect: &Suspect<'_>) -> Outcome<Result<Found, Refused>> {
+        let Suspect { network, claim, end, choices, is_shortest } = *suspect;
+        let setup = self.setup(network);
+        let judged = |trace: &Trace| {
+            let run = self.run(trace)?;
+            let judged = claim.map(|claim| Ok((claim, self.judge(claim, &run)?)));
+            Ok::<_, VerifyError>(judged.transpose())
+        };
+        if let Err(reason) = judged(&setup.replay(choices)?.trace)? {
+            return Ok(Err(reason));
+        }
+        // The choices that are possible, if these still violate the claim.
+        let violates = |choices: &[Choice<Message>]| {
+            if self.supervisor.is_over() {
+                return Ok(None);
+            }
+            let replayed = setup.try_replay(choices, &[])?;
+            let mut records = replayed.trace.records().iter();
+            let is_wrong = match claim {
+                Some(_) => {
+                    let is_over = || self.bounds.stops.allow(&self.waiting(&replayed));
+                    (end != End::Over || is_over()) && judged(&replayed.trace)?.is_ok()
+                }
+                None => {
+                    records.any(|record| record.fault.is_some() || record.offer_fault.is_some())
+                }
+            };
+            Ok::<_, VerifyError>(is_wrong.then_some(replayed.choices))
+        };
+        // A breadth-first search makes no unnecessary choices, but may duplicate a message
+        // needlessly.
+        let mut choices = match is_shortest {
+            true => choices.to_vec(),
+            false => evc_search::shorten(choices.to_vec(), violates)?,
+        };
+        for at in 0..choices.len() {
+            let Choice::Duplicate(flight) = &choices[at] else { continue };
+            let mut calmer = choices.clone();
+            calmer[at] = Choice::Deliver(flight.clone());
+            if violates(&calmer)?.is_some_and(|made| made.len() == choices.len()) {
+                choices = calmer;
+            }
+        }
+        let replayed = setup.replay(&choices)?;
+        let waiting = self.waiting(&replayed);
+        // The replay of a cut run shows only the violations that the definition knows to be final.
+        let prefix = self.run(&replayed.trace)?.with_cut(true);
+        let is_final = |claim| self.judge(claim, &prefix).is_ok();
+        let is_cut = end == End::Any && !waiting.is_empty() && claim.is_none_or(is_final);
+        let stopped: Vec<Loc> = waiting.into_iter().filter(|_| end == End::Over).collect();
+        let Replayed { trace, journal, .. } = replayed;
+        let length = match is_shortest {
+            true => Length::Shortest,
+            false if self.supervisor.is_over() => Length::Any,
+            false => Length::Needed,
+        };
+        Ok(judged(&trace)?.map(|claim| {
+            let trace = with_stops(&trace, &stopped, steps(&trace)).with_cut(is_cut);
+            Found { network, choices, trace, journal, length, end, stopped, claim }
+        }))
+    }
+
+    /// The nodes at which something still has to happen at the end of a run.
+    fn waiting(&self, replayed: &Replayed) -> BTreeSet<Loc> {
+        replayed.next.iter().filter(|choice| self.is_due(choice)).map(Choice::loc).collect()
+    }
+
+    /// Replays a run through the state graph. A search does not say which of several equal messages
+    /// arrives, so each is tried in turn.
+    pub(crate) fn confirm_breach(
+        &self,
+        claim: Claim,
+        breach: &Breach<Message>,
+        network: Network,
+    ) -> Outcome<Result<Found, Refuted>> {
+        let cycle = &breach.choices[breach.choices.len() - breach.repeated..];
+        self.confirm_lasso(claim, breach, cycle, network)
+    }
+
+    /// Confirms a run on `network`, which may merge equal messages. Its cycle has the choices
+    /// `again` when it is taken a second time.
+    pub(crate) fn confirm_lasso(
+        &self,
+        claim: Claim,
+        breach: &Breach<Message>,
+        again: &[Choice<Message>],
+        network: Network,
+    ) -> Outcome<Result<Found, Refuted>> {
+        let Breach { choices, is_complete, repeated, could_keep, stopped } = breach;
+        let lossy = self.bounds.lossy();
+        let setup = self.setup(lossy);
+        let twice = [choices, again].concat();
+        let merges = network.duplicate == Network::ANY || network.copies < lossy.copies;
+        if merges && !self.is_real(breach, &setup.try_replay(&twice, &[])?, again) {
+            return Ok(Err(Refuted::Merged));
+        }
+        let mut copies = Vec::new();
+        let mut first_reason = None;
+        for _ in 0..VARIANTS_MAX {
+            let Replayed { trace, journal, waits, first_steps, choices: made, .. } =
+                setup.replay_with(choices, &copies)?;
+            let longer = setup.replay_with(&twice, &copies)?;
+            let time = |trace: &Trace| trace.records().last().map(|record| record.time_ms);
+            let is_timed = network.delays == Delays::Timed && *repeated > 0;
+            if is_timed && waits && time(&longer.trace) == time(&trace) {
+                return Ok(Err(Refuted::Zeno));
+            }
+            let judged = match self.reference.is_convergence(claim) {
+                true => {
+                    let run = self.run(&trace)?;
+                    self.judge(claim, &run.ended(stopped.iter().copied()))
+                }
+                false => self.judge_again(claim, &trace, &longer.trace)?,
+            };
+            match judged {
+                Ok(violation) => {
+                    let cycle = first_steps.get(choices.len() - repeated).copied();
+                    let cycle = cycle.unwrap_or_else(|| steps(&trace));
+                    let first = cycle + stopped.len() as u64;
+                    return Ok(Ok(Found {
+                        network: lossy,
+                        choices: made,
+                        trace: with_stops(&trace, stopped, cycle),
+                        journal,
+                        length: Length::Shortest,
+                        end: match *repeated {
+                            0 if *is_complete => End::Over,
+                            0 => End::Any,
+                            steps => End::Repeated { steps, first, could_keep: *could_keep },
+                        },
+                        stopped: stopped.clone(),
+                        claim: Some((claim, violation)),
+                    }));
+                }
+                Err(reason) => first_reason.get_or_insert(reason),
+            };
+            let Some(next) = longer.next_copies() else { break };
+            copies = next;
+        }
+        Ok(Err(Refuted::Judged(first_reason.expect("one way was tried"))))
+    }
+
+    /// Whether a run of a search that merges equal messages is possible without that, and as
+    /// complete. `replayed` has taken its choices, and then the `cycle` again.
+    fn is_real(
+        &self,
+        breach: &Breach<Message>,
+        replayed: &Replayed,
+        cycle: &[Choice<Message>],
+    ) -> bool {
+        let is_left = |choice: &Choice<Message>| match choice {
+            Choice::Deliver(flight) => {
+                self.is_due(choice)
+                    && !breach.stopped.contains(&flight.to)
+                    && !is_needed(flight, cycle)
+            }
+            _ => false,
+        };
+        let is_prefix = !breach.is_complete && cycle.is_empty();
+        replayed.choices.len() == breach.choices.len() + cycle.len()
+            && (is_prefix || !replayed.next.iter().any(is_left))
+    }
+
+    /// Judges a run whose last steps repeat, given the run that takes them a second time. An
+    /// obligation that was open before the repetition, and still is, stays open forever.
+    fn judge_again(
+        &self,
+        claim: Claim,
+        once: &Trace,
+        twice: &Trace,
+    ) -> Outcome<Result<Violation, Refused>> {
+        let steps = steps(once);
+        let is_late =
+            |(_, value): &(String, Shown)| matches!(value, Shown::Event(at) if at.step >= steps);
+        Ok(self.judge(claim, &self.run(twice)?).and_then(|violation| {
+            match violation.variables.iter().any(is_late) {
+                true => Err(Refused::new("a run that repeats forever fulfils it late each time")),
+                false => Ok(violation),
+            }
+        }))
+    }
+}
+
+/// The number of steps of a run.
+fn steps(trace: &Trace) -> u64 {
+    (trace.records().len() + trace.incidents().len()) as u64
+}
+
+/// The run in which `nodes` crash just before the step with the number `before`. Nothing happens at
+/// these nodes afterwards.
+fn with_stops(trace: &Trace, nodes: &[Loc], before: u64) -> Trace {
+    let count = nodes.len() as u64;
+    let mut records = trace.records().to_vec();
+    let mut incidents = trace.incidents().to_vec();
+    let events = records.iter_mut().map(|record| (&mut record.step, record.time_ms));
+    let others = incidents.iter_mut().map(|incident| (&mut incident.step, incident.time_ms));
+    let mut time_ms = 0;
+    for (step, own_ms) in events.chain(others) {
+        match *step < before {
+            true => time_ms = time_ms.max(own_ms),
+            false => *step += count,
+        }
+    }
+    let stop = |(node, step): (&Loc, u64)| Incident {
+        step,
+        time_ms,
+        happening: Happening::Crashed(*node),
+    };
+    incidents.extend(nodes.iter().zip(before..).map(stop));
+    incidents.sort_by_key(|incident| incident.step);
+    let summary = Summary { crashed: trace.summary().crashed + count, ..trace.summary() };
+    let stopped = Trace::new(records, summary).with_incidents(incidents);
+    stopped.with_liars(trace.liars().to_vec()).with_posted(trace.posted().to_vec())
+}

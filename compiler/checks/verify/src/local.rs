@@ -1,0 +1,178 @@
+//! The analysis of single processes, which proves claims and finds reductions before a search.
+//!
+//! It only shortens the search, so it gives up if it takes too much effort; the search then finds
+//! the same results without it.
+
+use std::collections::BTreeSet;
+use std::ops::ControlFlow;
+use std::rc::Rc;
+
+use evc_search::{
+    Ample, BadTransition, Bisimulation, Faults, LocalReachability, Network, Observer, Options,
+    Progress, Reduction, System, Verdict,
+};
+
+use crate::bounds::{Bounds, ReductionKind};
+use crate::monitor::ClaimMonitor;
+use crate::process::DifferentialProcess;
+use crate::supervisor::Meter;
+use crate::task::Observable;
+use crate::task::Unobserving;
+
+/// The limits of the analysis.
+#[derive(Clone, Copy)]
+struct Effort {
+    /// The number of process steps.
+    steps: u64,
+    /// The number of steps between residuals for each claim.
+    work: u64,
+    bytes: u64,
+}
+
+/// The usual limits. A larger analysis costs more than it saves.
+const USUAL: Effort = Effort { steps: 8_000, work: 200_000, bytes: BYTES_MAX };
+
+/// The limits if the system has at most [`FEW_STATES`] states.
+const SMALL: Effort = Effort { steps: 500, work: 10_000, bytes: 4 << 20 };
+
+/// The usual memory limit of an analysis before a search.
+pub(crate) const BYTES_MAX: u64 = 128 << 20;
+
+/// Visiting this many states is faster than analysing the processes.
+const FEW_STATES: u64 = 500;
+
+/// The local reachability of each process, with the observations of claims there.
+pub(crate) struct Local {
+    pub(crate) reachability: Rc<LocalReachability<DifferentialProcess>>,
+    pub(crate) monitor: ClaimMonitor,
+}
+
+/// Says whether an analysis that only shortens a search may continue, given its memory.
+pub(crate) fn within(
+    bounds: &Bounds,
+    bytes_max: u64,
+    meter: &mut dyn Meter,
+) -> impl FnMut(u64) -> ControlFlow<()> {
+    let bytes_max = bytes_max.min(bounds.memory_max_bytes / 4);
+    move |bytes| if bytes > bytes_max { ControlFlow::Break(()) } else { meter.poll() }
+}
+
+impl Local {
+    /// Analyses each process, and marks the claims that hold whatever messages arrive, in any order
+    /// and number. Returns `None` if this takes too much effort.
+    pub(crate) fn analyse(
+        bounds: &Bounds,
+        Observable { system, ledger, .. }: &Observable,
+        monitor: &mut ClaimMonitor,
+        meter: &mut dyn Meter,
+    ) -> Option<Self> {
+        if bounds.reductions.is_empty() {
+            return None;
+        }
+        let effort = match bounds.local_max {
+            Some(steps) => Effort { steps, work: steps.max(USUAL.work), bytes: u64::MAX },
+            None if has_few_states(bounds, system, monitor, meter) => SMALL,
+            None => USUAL,
+        };
+        let proves = bounds.reductions.contains(&ReductionKind::Proof);
+        let mut goes_on = within(bounds, effort.bytes, meter);
+        let mut observers =
+            [monitor.for_proof(effort.work), monitor.for_proof(effort.work)].into_iter();
+        let mut analyse = |is_exact: bool, monitor: &mut ClaimMonitor| {
+            let mut observer = observers.next().expect("there are two analyses");
+            let explore = if is_exact { LocalReachability::exact } else { LocalReachability::new };
+            let explore = || explore(system, &mut observer, effort.steps, &mut goes_on);
+            let reachability = ledger.attempt(explore)?.into();
+            let mut local = Self { reachability, monitor: observer };
+            if proves {
+                local.prove(monitor);
+            }
+            Some(local)
+        };
+        let local = analyse(false, monitor);
+        match &local {
+            Some(analysis) if proves && monitor.claims.iter().all(|claim| claim.is_proved) => {
+                monitor.is_proved = analysis.monitor.observations.fault.is_none()
+                    && (analysis.reachability.faults() == 0 || bounds.faults == Faults::Allowed);
+                local
+            }
+            // The exact analysis proves more, but only for the budgets of this network.
+            _ => analyse(true, monitor).or(local),
+        }
+    }
+
+    /// Marks the claims that this analysis proves.
+    fn prove(&mut self, monitor: &mut ClaimMonitor) {
+        self.monitor.prepare();
+        let rules = self.monitor.rules();
+        // The sights that prevent an alarm if one of them comes first, provided that nothing else
+        // can prevent the alarm.
+        let excuses = |alarm: &BadTransition| {
+            let mark = &rules.marks()[alarm.after?];
+            (mark.is_first && mark.from.is_empty()).then_some((alarm.at, &mark.until))
+        };
+        let alarms = rules.all_alarms();
+        let excusable: Vec<_> = alarms.iter().filter_map(excuses).collect();
+        let excused = evc_search::excused(&self.reachability, &excusable);
+        let is_excused =
+            |alarm: &&BadTransition| excuses(alarm).is_some() && excused.contains(&alarm.at);
+        let claim_of = |alarm: &BadTransition| self.monitor.alarmed(*alarm);
+        let possible: BTreeSet<usize> =
+            alarms.iter().filter(|alarm| !is_excused(alarm)).map(claim_of).collect();
+        let at_one_node: BTreeSet<usize> =
+            self.reachability.alarms(rules).iter().map(claim_of).collect();
+        for (number, (claim, analysed)) in
+            monitor.claims.iter_mut().zip(&self.monitor.claims).enumerate()
+        {
+            let residuals = &analysed.violation;
+            let form = residuals.automaton.form;
+            // Several nodes can send outputs to one location.
+            let is_local = form.is_single || form.is_local && !residuals.automaton.has_outputs();
+            let is_safe = !possible.contains(&number) || is_local && !at_one_node.contains(&number);
+            let is_proved = is_safe
+                && analysed.obstacle.is_none()
+                && analysed.is_read_exactly(Network::RELIABLE)
+                && !residuals.first().iter().any(|first| residuals.is_alarm(first))
+                && !residuals.all.iter().any(|residual| residual.recurs);
+            if is_proved && !claim.is_proved {
+                claim.is_proved = true;
+                claim.violation.samples.clone_from(&residuals.samples);
+            }
+            claim.postpone(analysed.needs_complete_runs());
+        }
+    }
+
+    /// The processes with the same future behaviour, as far as the claims of a monitor can tell.
+    pub(crate) fn quotient(&self, monitor: &ClaimMonitor) -> Rc<Bisimulation<DifferentialProcess>> {
+        Bisimulation::new(&self.reachability, &self.monitor.visibility(&monitor.claims)).into()
+    }
+
+    /// Partial-order reduction, if it is enabled and sound.
+    pub(crate) fn ample(
+        &self,
+        bounds: &Bounds,
+        quotient: Option<Rc<Bisimulation<DifferentialProcess>>>,
+        monitor: &ClaimMonitor,
+    ) -> Option<Ample<DifferentialProcess>> {
+        // If a message is not sent because an equal one is in flight, the time of delivery matters.
+        let is_free = bounds.network.copies == u32::MAX;
+        let is_wanted = is_free && bounds.reductions.contains(&ReductionKind::Order);
+        let visibility = self.monitor.visibility(&monitor.claims);
+        is_wanted.then(|| Ample::new(&self.reachability, quotient, visibility))?
+    }
+}
+
+/// Whether a system has at most [`FEW_STATES`] states.
+fn has_few_states(
+    bounds: &Bounds,
+    system: &System<DifferentialProcess>,
+    monitor: &ClaimMonitor,
+    meter: &mut dyn Meter,
+) -> bool {
+    let memory_max_bytes = BYTES_MAX.min(bounds.memory_max_bytes);
+    let few = Options { states_max: Some(FEW_STATES), memory_max_bytes, ..Options::SAFE };
+    let mut blind = Unobserving::new(Some(monitor.observations.clone()));
+    let mut on = |_: &Progress| meter.poll();
+    let report = evc_search::watch(system, &mut blind, Reduction::NONE, &few, &mut on);
+    report.is_ok_and(|report| report.verdict == Verdict::Verified)
+}

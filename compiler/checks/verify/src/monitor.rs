@@ -1,0 +1,295 @@
+//! Judges claims by what a search observes.
+//!
+//! Each distinct step that makes a difference to a claim is a sight. `evc_claims` computes the
+//! residual after the step: what the rest of a run has to satisfy to violate the claim. Each
+//! residual from which a violation can follow is a mark of the search, and each violation is an
+//! alarm.
+
+use evc_claims::{Refused, Seen};
+use evc_interp::Message;
+use evc_reference::Claim;
+use evc_runtime::{Loc, Send};
+use evc_search::{BadTransition, Monitor, Network, Observer, SightId, Stops, Visibility};
+
+use crate::error::{Outcome, input};
+use crate::evidence::Evidence;
+use crate::observations::{Observations, Occurring};
+use crate::observed_fault::{first_fault, has_report};
+use crate::process::DifferentialProcess;
+use crate::task::{Observable, Task};
+pub(crate) use claim::{Application, MonitoredClaim};
+pub(crate) use residuals::Goal;
+
+mod claim;
+mod residuals;
+
+/// The minimum number of states that a search visits before it starts again with new marks.
+const FIRST_STATES: u64 = 20_000;
+
+/// The factor by which this number grows each time.
+const GROWTH: u64 = 8;
+
+/// Judges claims during a search.
+#[derive(Clone)]
+pub(crate) struct ClaimMonitor {
+    pub(crate) observations: Observations,
+    pub(crate) claims: Vec<MonitoredClaim>,
+    /// The claims that cannot be observed, each with the reason.
+    refused: Vec<(Claim, Refused)>,
+    /// The claims that a search for alarms leaves out, because only complete runs violate them.
+    postponed: Vec<Claim>,
+    /// For each sight, the index of its claim; `None` for the sight of observed faults.
+    sights: Vec<Option<usize>>,
+    rules: Monitor,
+    /// The marks that complete runs must not have, each with the index of its claim.
+    due: Vec<(usize, usize)>,
+    /// The nodes that may stop for good in complete runs.
+    stops: Stops,
+    /// Whether there are violations that the current search cannot detect, because it has no marks
+    /// for them.
+    pub(crate) wants_more: bool,
+    /// The number of states after which it is worthwhile to start again because of such violations.
+    enough: u64,
+    /// Whether no step can be a violation on any network, so that a search may end as soon as no
+    /// claim is vacuous.
+    pub(crate) is_proved: bool,
+}
+
+impl ClaimMonitor {
+    /// A monitor for some claims, and the processes that make the observations, on a network.
+    pub(crate) fn new(
+        task: &Task<'_>,
+        claims: &[Claim],
+        goal: Goal,
+        network: Network,
+    ) -> Outcome<(Self, Observable)> {
+        let mut open = Vec::new();
+        let mut refused = Vec::new();
+        let mut postponed = Vec::new();
+        for claim in claims {
+            match MonitoredClaim::new(task, *claim, goal)? {
+                Ok(monitored) if monitored.is_postponed => postponed.push(*claim),
+                Ok(monitored) => open.push(monitored),
+                Err(reason) => refused.push((*claim, reason)),
+            }
+        }
+        let observe = |claims: &[MonitoredClaim]| {
+            let observed: Vec<_> = claims.iter().flat_map(|claim| claim.observed.clone()).collect();
+            task.observe(&observed, network)
+        };
+        let observable = match observe(&open)? {
+            Ok(observable) => observable,
+            Err(_) => {
+                for claim in std::mem::take(&mut open) {
+                    match task.observe(&claim.observed, network)? {
+                        Ok(_) => open.push(claim),
+                        Err(reason) => refused.push((claim.claim, reason)),
+                    }
+                }
+                observe(&open)?.map_err(|_| input("the properties cannot be observed together"))?
+            }
+        };
+        let mut count = 0;
+        for claim in &mut open {
+            claim.first = count;
+            count += claim.observed.len();
+        }
+        let monitor = Self {
+            observations: observable.observations.clone(),
+            claims: open,
+            refused,
+            postponed,
+            sights: Vec::new(),
+            rules: Monitor::default(),
+            due: Vec::new(),
+            stops: task.bounds.stops.clone(),
+            wants_more: false,
+            enough: FIRST_STATES,
+            is_proved: false,
+        };
+        Ok((monitor, observable))
+    }
+
+    /// A monitor for the analysis of single processes, which computes at most `work` steps between
+    /// residuals for each claim. `self` must not have observed anything.
+    pub(crate) fn for_proof(&self, work: u64) -> Self {
+        Self {
+            claims: self.claims.iter().map(|claim| claim.for_proof(work)).collect(),
+            ..self.clone()
+        }
+    }
+
+    /// The evidence about each claim: `judge` returns it for those that are observed.
+    pub(crate) fn evidence(
+        &self,
+        judge: impl Fn(&MonitoredClaim) -> Evidence,
+    ) -> Vec<(Claim, Evidence)> {
+        let refused =
+            self.refused.iter().map(|(claim, why)| (*claim, Evidence::Unknown(why.clone())));
+        let postponed = self.postponed.iter().map(|claim| (*claim, Evidence::NeedsCompleteRuns));
+        self.claims
+            .iter()
+            .map(|claim| (claim.claim, judge(claim)))
+            .chain(refused)
+            .chain(postponed)
+            .collect()
+    }
+
+    /// The claims that read a class with an observed fault, each with that fault; `None` if there
+    /// was no such fault.
+    pub(crate) fn faulting(
+        &self,
+        task: &Task<'_>,
+        network: Network,
+    ) -> Outcome<Option<Vec<(Claim, Refused)>>> {
+        let Some(found) = &self.observations.fault else { return Ok(None) };
+        let mut faulting = Vec::new();
+        for claim in &self.claims {
+            let alone = task.observe(&claim.observed, network)?.map_err(input)?;
+            let process = alone.system.initial().process(found.history.loc);
+            let process = process.and_then(|process| process.machine().cloned());
+            let fault = first_fault(process, &found.history);
+            faulting.extend(fault.map(|fault| (claim.claim, Refused::new(fault))));
+        }
+        if faulting.is_empty() {
+            // The classes exceed a limit only together.
+            let all = self.claims.iter().map(|claim| (claim.claim, Refused::new(&found.fault)));
+            faulting.extend(all);
+        }
+        Ok(Some(faulting))
+    }
+
+    /// Runs an analysis that takes steps which no run may have. They show neither an observed fault
+    /// nor that a claim applies to a run.
+    pub(crate) fn speculate<T>(&mut self, analyse: impl FnOnce(&mut Self) -> T) -> T {
+        let fault = self.observations.fault.clone();
+        let witnessed: Vec<bool> = self.claims.iter().map(|claim| claim.is_witnessed).collect();
+        let result = analyse(self);
+        self.observations.fault = fault;
+        self.claims.iter_mut().zip(witnessed).for_each(|(claim, was)| claim.is_witnessed = was);
+        result
+    }
+
+    /// The claims that may apply to a run of `observable`, although no such run is known.
+    pub(crate) fn applications(&self, observable: &Observable) -> Vec<Application> {
+        self.claims.iter().filter_map(|claim| claim.application(observable)).collect()
+    }
+
+    /// The messages and class values that were observed.
+    pub(crate) fn occurring(&self, task: &Task<'_>) -> Occurring {
+        let mut occurring = self.observations.occurring();
+        for seen in self.observations.seen.iter().flatten() {
+            for claim in &self.claims {
+                let Seen { values, outputs, .. } = claim.part_of(seen);
+                let classes = claim.observed.iter().zip(values);
+                for (observed, mut values) in
+                    classes.filter(|(it, _)| task.counts_values(&it.class))
+                {
+                    values.extend(observed.sent(&task.reference, &outputs));
+                    occurring.produced.extend(values.into_iter().map(|it| (observed.class.ty, it)));
+                }
+            }
+        }
+        occurring
+    }
+
+    /// The index of the claim that an alarm belongs to.
+    pub(crate) fn alarmed(&self, alarm: BadTransition) -> usize {
+        self.sights[alarm.at.index()].expect("only claims have alarms")
+    }
+
+    /// The index of the claim that a complete run violates if a mark is set.
+    pub(crate) fn unkept(&self, mark: usize) -> usize {
+        let due = self.due.iter().find(|(other, _)| *other == mark);
+        due.expect("only marks of open liveness properties are due").1
+    }
+
+    /// The visibility of each sight. `claims` are the same claims, some of which may be proved.
+    pub(crate) fn visibility(&self, claims: &[MonitoredClaim]) -> Vec<Visibility> {
+        let visibility = |(claim, other): (&MonitoredClaim, &MonitoredClaim)| match other.is_proved
+        {
+            false if other.is_postponed => Visibility::Unseen,
+            false => claim.visibility(),
+            true if other.applies() || !claim.applies() => Visibility::Unseen,
+            // Only whether it is vacuous is still open.
+            true => Visibility::Free,
+        };
+        let of_claims: Vec<Visibility> = self.claims.iter().zip(claims).map(visibility).collect();
+        self.sights
+            .iter()
+            .map(|claim| claim.map_or(Visibility::Global, |at| of_claims[at]))
+            .collect()
+    }
+
+    /// Takes into account all values that have occurred. New marks may then be needed.
+    pub(crate) fn refresh(&mut self) {
+        for claim in &mut self.claims {
+            self.wants_more |= claim.refresh(&self.observations);
+        }
+    }
+
+    /// Creates the marks and alarms for all violations that are known, for another search.
+    pub(crate) fn prepare(&mut self) {
+        self.refresh();
+        if std::mem::replace(&mut self.wants_more, false) {
+            self.enough = self.enough.saturating_mul(GROWTH);
+        }
+        let mut marks = Vec::new();
+        self.due.clear();
+        for (number, claim) in self.claims.iter_mut().enumerate() {
+            claim.refine();
+            if claim.is_open() {
+                let due = claim.violation.add_marks(&mut marks);
+                self.due.extend(due.into_iter().map(|mark| (mark, number)));
+            }
+        }
+        self.rules = Monitor::new(marks);
+        self.rules.let_stop(self.stops.clone());
+        self.due.iter().for_each(|(mark, _)| self.rules.due(*mark));
+        (0..self.sights.len() as u32).for_each(|sight| self.add_rules(SightId::new(sight)));
+        assert!(!self.wants_more, "there are marks for all that is known");
+    }
+
+    fn add_rules(&mut self, sight: SightId) {
+        let Some(number) = self.sights[sight.index()] else { return };
+        let claim = &self.claims[number];
+        self.wants_more |= claim.is_open() && !claim.violation.add_rules(sight, &mut self.rules);
+    }
+}
+
+impl Observer<DifferentialProcess> for ClaimMonitor {
+    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<SightId> {
+        let is_reported = has_report(sends);
+        let seen = self.observations.take(loc, msg, sends);
+        if is_reported {
+            // The sight keeps reductions from leaving the step out.
+            let known = self.sights.iter().position(Option::is_none);
+            self.sights.extend(known.is_none().then_some(None));
+            return vec![SightId::new(known.unwrap_or(self.sights.len() - 1) as u32)];
+        }
+        let mut sights = Vec::new();
+        for number in 0..self.claims.len() {
+            let next = SightId::new(self.sights.len() as u32);
+            let Some(sight) = self.claims[number].sight(&seen, next) else { continue };
+            if sight == next {
+                self.sights.push(Some(number));
+                self.add_rules(sight);
+            }
+            sights.push(sight);
+        }
+        sights
+    }
+
+    fn is_fair(&self, action: &Message) -> bool {
+        self.observations.is_fair(action)
+    }
+
+    fn rules(&self) -> &Monitor {
+        &self.rules
+    }
+
+    fn has_enough(&self, states: u64) -> bool {
+        let is_over = self.is_proved && self.claims.iter().all(MonitoredClaim::applies);
+        is_over || self.observations.fault.is_some() || self.wants_more && states >= self.enough
+    }
+}

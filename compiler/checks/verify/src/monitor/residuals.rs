@@ -1,0 +1,335 @@
+//! The residuals of a claim that can follow each other, given the steps that were observed.
+//!
+//! Each step is tried after each residual, whether or not a run has both. So it is known before a
+//! search from which residuals a violation can follow, and only those residuals need a mark. Most
+//! claims that hold have no such residual.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use evc_claims::{Automaton, Formula, Letter, Refused, Samples, Truth};
+use evc_search::{BadTransition, Monitor, MonitorState, SightId};
+
+/// The maximum number of residuals of a claim.
+const RESIDUALS_MAX: usize = 10_000;
+
+/// The number of residuals that a claim may have before they are refined.
+const MANY: usize = 32;
+
+/// The residual of a claim after some steps.
+#[derive(Clone)]
+pub(crate) struct Residual {
+    formula: Formula,
+    /// Whether the run violates the claim, whatever follows.
+    pub(crate) now: Truth,
+    /// Whether it violates the claim if nothing more happens.
+    pub(crate) at_end: Truth,
+    /// Whether an infinite run can violate the claim from here although no prefix of the run does.
+    pub(crate) recurs: bool,
+    /// The sights that change it, with the residuals after them, by index.
+    pub(crate) after: BTreeMap<SightId, Vec<usize>>,
+    /// The residuals that lead here, by index.
+    before: BTreeSet<usize>,
+    /// Whether a goal can follow.
+    is_live: bool,
+    /// Whether the verdicts depend on which values occur.
+    is_sampled: bool,
+    /// How the current search follows it.
+    mark: Mark,
+}
+
+/// How a search follows a residual.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Mark {
+    /// It does not.
+    None,
+    /// Every state has it.
+    Always,
+    /// By the mark with that number.
+    At(usize),
+}
+
+/// Which runs a search looks for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Goal {
+    /// Those that violate the claim whatever follows.
+    Alarm,
+    /// Also complete ones that violate it.
+    Complete,
+    /// Also runs that would violate the claim if they were complete. The analysis of single
+    /// processes does not know which runs are complete.
+    Prefix,
+}
+
+/// The residuals of a claim.
+#[derive(Clone)]
+pub(crate) struct Residuals {
+    pub(crate) automaton: Automaton,
+    pub(crate) all: Vec<Residual>,
+    numbers: BTreeMap<Formula, usize>,
+    /// The number of residuals before any event.
+    first: usize,
+    letters: Vec<(Letter, SightId)>,
+    pub(crate) goal: Goal,
+    /// How many steps may still be computed.
+    work: u64,
+    /// The number of residuals above which refining them is worthwhile.
+    many: usize,
+    /// The types of which only some values were tried.
+    pub(crate) samples: Samples,
+}
+
+impl Residuals {
+    /// The residuals before any event.
+    pub(crate) fn new(automaton: Automaton, goal: Goal, work: u64) -> Self {
+        let mut residuals = Self {
+            automaton,
+            all: Vec::new(),
+            numbers: BTreeMap::new(),
+            first: 0,
+            letters: Vec::new(),
+            goal,
+            work,
+            many: MANY,
+            samples: Samples::new(),
+        };
+        residuals.begin();
+        residuals
+    }
+
+    fn begin(&mut self) {
+        self.all.clear();
+        self.numbers.clear();
+        for formula in self.automaton.initial() {
+            self.number(formula);
+        }
+        self.first = self.all.len();
+    }
+
+    /// The residuals before any event.
+    pub(crate) fn first(&self) -> &[Residual] {
+        &self.all[..self.first]
+    }
+
+    /// The sights that make a difference to some quantifier.
+    pub(crate) fn sights(&self) -> impl Iterator<Item = SightId> {
+        self.letters.iter().map(|(_, sight)| *sight)
+    }
+
+    /// Adds the letter of a sight, and all residuals to which it leads.
+    pub(crate) fn add(&mut self, letter: Letter, sight: SightId) -> Result<(), Refused> {
+        self.close(letter, sight)?;
+        if self.all.len() > self.many { self.refine() } else { Ok(()) }
+    }
+
+    fn close(&mut self, letter: Letter, sight: SightId) -> Result<(), Refused> {
+        let mut number = self.all.len();
+        (0..number).try_for_each(|known| self.step(known, letter, sight))?;
+        self.letters.push((letter, sight));
+        while number < self.all.len() {
+            for (letter, sight) in self.letters.clone() {
+                self.step(number, letter, sight)?;
+            }
+            number += 1;
+        }
+        Ok(())
+    }
+
+    /// Begins again if more values are known, among which a violation can choose. Then there is a
+    /// residual for each value rather than for each set of values.
+    pub(crate) fn refine(&mut self) -> Result<(), Refused> {
+        while !self
+            .automaton
+            .initial()
+            .iter()
+            .eq(self.first().iter().map(|residual| &residual.formula))
+        {
+            self.begin();
+            for (letter, sight) in std::mem::take(&mut self.letters) {
+                self.close(letter, sight)?;
+            }
+        }
+        self.many = 2 * self.all.len() + MANY;
+        Ok(())
+    }
+
+    fn step(&mut self, number: usize, letter: Letter, sight: SightId) -> Result<(), Refused> {
+        // A violation stays one.
+        if self.all[number].now != Truth::False {
+            return Ok(());
+        }
+        self.work = self.work.saturating_sub(1);
+        if self.work == 0 || self.all.len() > RESIDUALS_MAX {
+            return Err(Refused::new("it has too many different observations to compare them all"));
+        }
+        let formula = self.all[number].formula;
+        let after = self.automaton.after(formula, letter);
+        if after[..] == [formula] {
+            return Ok(());
+        }
+        let after: Vec<usize> = after.iter().map(|next| self.number(*next)).collect();
+        for next in &after {
+            self.all[*next].before.insert(number);
+            if self.all[*next].is_live {
+                self.enliven(number);
+            }
+        }
+        self.all[number].after.insert(sight, after);
+        Ok(())
+    }
+
+    /// The index of a residual, which is added if it is new.
+    fn number(&mut self, formula: Formula) -> usize {
+        let number = *self.numbers.entry(formula).or_insert(self.all.len());
+        if number == self.all.len() {
+            self.all.push(Residual {
+                formula,
+                now: Truth::False,
+                at_end: Truth::False,
+                recurs: self.automaton.recurs(formula),
+                after: BTreeMap::new(),
+                before: BTreeSet::new(),
+                is_live: false,
+                is_sampled: false,
+                mark: Mark::None,
+            });
+            self.judge(number);
+        }
+        number
+    }
+
+    /// Determines whether a residual is a violation. Returns whether that has changed.
+    fn judge(&mut self, number: usize) -> bool {
+        let residual = &mut self.all[number];
+        let mut samples = Samples::new();
+        let now = self.automaton.is_true_now(residual.formula, &mut samples);
+        let at_end = self.automaton.is_true_at_end(residual.formula, &mut samples);
+        let is_changed = now != residual.now || at_end != residual.at_end;
+        let is_goal = now != Truth::False || self.goal != Goal::Alarm && at_end != Truth::False;
+        residual.is_sampled = !samples.is_empty() || matches!(at_end, Truth::Unknown(_));
+        residual.now = now;
+        residual.at_end = at_end;
+        self.samples.extend(samples);
+        if is_goal {
+            self.enliven(number);
+        }
+        is_changed
+    }
+
+    /// Whether the statement is true of each run that ends in a step with this letter.
+    pub(crate) fn is_satisfied_by(&mut self, letter: Letter) -> bool {
+        let Self { automaton, all, first, .. } = self;
+        // The outputs of a step are in order, but need not be causes of each other.
+        !automaton.form.has_causes
+            && all[..*first].iter().any(|residual| {
+                automaton.is_lasting(residual.formula)
+                    && automaton.after(residual.formula, letter).iter().any(|after| {
+                        automaton.is_true_at_end(*after, &mut Samples::new()) != Truth::False
+                    })
+            })
+    }
+
+    /// Whether some verdicts depend on which values occur.
+    pub(crate) fn is_sampled(&self) -> bool {
+        self.all.iter().any(|residual| residual.is_sampled)
+    }
+
+    /// Judges again each residual whose verdicts depend on which values occur. Returns whether a
+    /// verdict has changed.
+    pub(crate) fn judge_again(&mut self) -> bool {
+        let mut is_changed = false;
+        for number in 0..self.all.len() {
+            is_changed |= self.all[number].is_sampled && self.judge(number);
+        }
+        is_changed
+    }
+
+    /// Records that a goal can follow a residual, and those before it.
+    fn enliven(&mut self, number: usize) {
+        let mut left = vec![number];
+        while let Some(number) = left.pop() {
+            let residual = &mut self.all[number];
+            if !std::mem::replace(&mut residual.is_live, true) {
+                left.extend(&residual.before);
+            }
+        }
+    }
+
+    /// Whether a search ends when it reaches a residual.
+    pub(crate) fn is_alarm(&self, residual: &Residual) -> bool {
+        residual.now != Truth::False || self.goal == Goal::Prefix && residual.at_end != Truth::False
+    }
+
+    /// Whether a sight ends a residual. That does not matter if the sight is an alarm.
+    pub(crate) fn ends(&self, number: usize, after: &[usize]) -> bool {
+        after.iter().all(|next| *next != number && self.all[*next].now == Truth::False)
+    }
+
+    /// Adds a mark for each residual that a search has to follow, and returns the marks that
+    /// complete runs must not have.
+    pub(crate) fn add_marks(&mut self, marks: &mut Vec<MonitorState>) -> Vec<usize> {
+        let mut due = Vec::new();
+        for number in 0..self.all.len() {
+            let residual = &self.all[number];
+            let is_first = number < self.first;
+            let stays = residual.after.values().all(|after| !self.ends(number, after));
+            self.all[number].mark =
+                if is_first && stays && self.automaton.is_lasting(residual.formula) {
+                    Mark::Always
+                } else if residual.is_live && !self.is_alarm(residual) {
+                    if self.goal == Goal::Complete && residual.at_end != Truth::False {
+                        due.push(marks.len());
+                    }
+                    marks.push(MonitorState { is_first, ..MonitorState::default() });
+                    Mark::At(marks.len() - 1)
+                } else {
+                    Mark::None
+                };
+        }
+        due
+    }
+
+    /// Adds what a sight does to the marks. Returns whether the marks suffice to find every
+    /// violation.
+    pub(crate) fn add_rules(&self, sight: SightId, rules: &mut Monitor) -> bool {
+        let mut suffice = true;
+        for (number, residual) in self.all.iter().enumerate() {
+            let from = match residual.mark {
+                _ if !residual.is_live || self.is_alarm(residual) => continue,
+                Mark::None => {
+                    suffice = false;
+                    continue;
+                }
+                Mark::Always => None,
+                Mark::At(mark) => Some(mark),
+            };
+            let Some(after) = residual.after.get(&sight) else { continue };
+            match from {
+                _ if !self.ends(number, after) => {}
+                Some(mark) => rules.end(mark, sight),
+                None => suffice = false,
+            }
+            for next in after.iter().filter(|next| **next != number).map(|next| &self.all[*next]) {
+                match next.mark {
+                    _ if self.is_alarm(next) => {
+                        rules.alarm(BadTransition { after: from, at: sight })
+                    }
+                    Mark::At(mark) => rules.enter(from, sight, mark),
+                    Mark::None | Mark::Always => {}
+                }
+            }
+        }
+        suffice
+    }
+
+    /// A monitor with all marks and rules for this claim alone.
+    pub(crate) fn monitor(&mut self) -> Monitor {
+        let mut marks = Vec::new();
+        let due = self.add_marks(&mut marks);
+        let mut rules = Monitor::new(marks);
+        due.into_iter().for_each(|mark| rules.due(mark));
+        for sight in self.sights() {
+            assert!(self.add_rules(sight, &mut rules), "there are marks for all that is known");
+        }
+        rules
+    }
+}

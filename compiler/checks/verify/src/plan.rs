@@ -1,0 +1,502 @@
+//! The plan of a verification: a list of rounds, and the loop that takes them.
+//!
+//! Nothing else repeats a search. A round ends with evidence about its claims, or with the reason
+//! for which it has to be repeated; [`Plan::follow`] decides what comes next.
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+
+use evc_claims::{Automaton, Linearizable, Refused};
+use evc_deployment::Deployment;
+use evc_interp::Program;
+use evc_liars::Liars;
+use evc_reference::{Claim, Reference};
+use evc_search::{Coverage, Delays, Limit, Strategy};
+
+use crate::confirmation::{affordable_work, confirm};
+use crate::error::{Outcome, VerifyError};
+use crate::evidence::Evidence;
+use crate::findings::{Conclusion, Ending, Findings, Searched, Status};
+use crate::growth::{self, Probing};
+use crate::honest::HonestRuns;
+use crate::instances::Instances;
+use crate::monitor::Application;
+use crate::observations::Occurring;
+use crate::refinement::Refinement;
+use crate::round::{Method, Question, Reason, Round};
+use crate::safety::Safety;
+use crate::scope::Scope;
+use crate::supervisor::Meter;
+use crate::task::{Engines, Task, observation};
+use crate::{causal, convergence, forgetting, hypotheses, liveness, random_runs};
+
+/// The number of states of a trial with liars. The trial finds most values that occur. It also
+/// finds shortest counterexamples, which a search in transactions does not.
+const TRIAL_WITH_LIARS: u64 = 100_000;
+
+/// The number of states of a trial for a refinement. Visiting this many states is faster than
+/// exploring large processes alone.
+const TRIAL_OF_REFINEMENT: u64 = 10_000;
+
+/// How often a search in transactions is corrected before it gives way to one in single steps.
+const MISLED_MAX: usize = 8;
+
+/// Why refinements and convergences are not judged with `[verify.forget]`.
+const NEEDS_WHOLE_STATES: &str = "it needs whole states, and `[verify.forget]` forgets a part";
+
+/// Searches for runs that violate claims in a scope. Also returns the compiled program.
+///
+/// # Errors
+/// If no result is possible, for a reason that the user can correct.
+///
+/// # Panics
+/// If the scope has liars, and is not one of [`Scope::cases`].
+pub fn verify(
+    engines: &Engines<'_>,
+    scope: &Scope,
+    reference: &Reference,
+    claims: &[Claim],
+) -> Outcome<(Findings, Program)> {
+    assert!(scope.is_case(), "a search has one set of liars");
+    let deployment = &scope.deployment;
+    let upgrade = scope.upgrade.as_ref();
+    let system = evc_spec::lower(&deployment.analysis).map_err(VerifyError::NotLowered)?;
+    reference.at_ease(|reference| {
+        let whole = Task::new(engines, scope, reference.clone(), &system)?;
+        let obstacle = |claim| upgrade.and_then(|upgrade| upgrade.obstacle(reference, claim));
+        let judged: Vec<Claim> =
+            claims.iter().copied().filter(|it| obstacle(*it).is_none()).collect();
+        let has_lies = !deployment.liars.is_empty() && whole.bounds.network.lies > 0;
+        let liars = has_lies.then(|| liars(&whole, deployment, &system, &judged));
+        let mut plan = Plan::new(whole, liars.transpose()?, &judged)?;
+        let mut meter = engines.supervisor.begin();
+        while let Some(round) = plan.rounds.pop_front() {
+            if !plan.needs(&round) {
+                continue;
+            }
+            meter.round(&round);
+            if let Some(ending) = plan.take(&round, &mut *meter)? {
+                plan.follow(round, ending, &mut *meter)?;
+            }
+        }
+        plan.confirm()?;
+        plan.explain_limit(&mut *meter)?;
+        if let Some(reason) = upgrade.and_then(|upgrade| upgrade.doubted()) {
+            plan.findings.withdraw(&reason);
+        }
+        for (place, claim) in claims.iter().enumerate() {
+            obstacle(*claim).iter().for_each(|reason| plan.findings.refuse(place, *claim, reason));
+        }
+        Ok((plan.findings, plan.whole.plain))
+    })
+}
+
+/// The liars of a deployment, who know which differences its claims can observe.
+fn liars<'a>(
+    task: &Task<'_>,
+    deployment: &'a Deployment,
+    system: &'a evc_ir::System,
+    claims: &[Claim],
+) -> Outcome<Liars<'a>> {
+    let classes = claims.iter().map(|claim| match is_refinement(&task.reference, *claim) {
+        true => Refinement::observed(&task.reference, *claim).ok(),
+        false => Some(Automaton::of_violation(&task.reference, *claim).ok()?.observed.to_vec()),
+    });
+    let classes: Option<Vec<_>> = classes.collect();
+    let observed: Option<Vec<_>> =
+        classes.as_ref().map(|all| all.iter().flatten().map(observation).collect());
+    Ok(Liars::new(deployment, system, observed.as_deref(), task.bounds.bodies)?)
+}
+
+/// Whether a deterministic automaton decides a claim.
+fn is_refinement(reference: &Reference, claim: Claim) -> bool {
+    matches!(claim, Claim::Refinement(_)) || Linearizable::is(reference, claim)
+}
+
+/// The state of a verification.
+struct Plan<'a> {
+    /// The rounds that are still to be taken, in order.
+    rounds: VecDeque<Round>,
+    findings: Findings,
+    /// The specification as the user has written it.
+    whole: Task<'a>,
+    instances: Instances,
+    /// The specification with instances for general claims, if there are any.
+    instantiated: Option<Task<'a>>,
+    liars: Option<Liars<'a>>,
+    new_lies: NewLies,
+    honest: HonestRuns,
+    /// The values that have occurred since the plan began.
+    occurring: Occurring,
+    /// The parts that grow, if a search was large.
+    growth: Option<Outcome<Vec<String>>>,
+    /// The claims that may apply to a run, although no search knows such a run.
+    applications: BTreeMap<Claim, Application>,
+    kept: Kept,
+}
+
+/// How often the liars have got new values from each source.
+#[derive(Default)]
+struct NewLies {
+    trials: usize,
+    /// Whole searches, since the last values from runs without liars.
+    searches: usize,
+    honest_runs: usize,
+}
+
+/// The data that the rounds for one question share.
+#[derive(Default)]
+struct Kept {
+    refinement: Option<Refinement>,
+    safety: Option<Safety>,
+    liveness: Option<Searched>,
+    /// The coverage of the trial that has given way to the current round.
+    trial: Option<Coverage>,
+    /// How often a reduction was wrong.
+    misled: usize,
+}
+
+impl<'a> Plan<'a> {
+    fn new(mut whole: Task<'a>, liars: Option<Liars<'a>>, claims: &[Claim]) -> Outcome<Self> {
+        let instances = Instances::new(&whole, claims);
+        whole.observes_whole_values = instances.has_general();
+        let mut plan = Self {
+            rounds: VecDeque::new(),
+            findings: Findings::default(),
+            instances,
+            whole,
+            instantiated: None,
+            liars,
+            new_lies: NewLies::default(),
+            honest: HonestRuns::default(),
+            occurring: Occurring::default(),
+            growth: None,
+            applications: BTreeMap::new(),
+            kept: Kept::default(),
+        };
+        plan.begin(Reason::First)?;
+        Ok(plan)
+    }
+
+    fn task(&self) -> &Task<'a> {
+        self.instantiated.as_ref().unwrap_or(&self.whole)
+    }
+
+    /// Forgets all verdicts, and lists the rounds for the current lies and instances.
+    fn begin(&mut self, reason: Reason) -> Outcome {
+        self.whole.bounds.lies = self.liars.as_ref().map(Liars::lies);
+        self.instantiated = self.instances.instantiate(&self.whole)?;
+        let claims = self.instances.claims();
+        self.findings = Findings::new(&claims);
+        self.occurring = Occurring::default();
+        self.kept = Kept::default();
+        self.applications.clear();
+        self.whole.recordings.take();
+        let reference = self.task().reference.clone();
+        let (refinements, others): (Vec<_>, Vec<_>) =
+            claims.iter().partition(|claim| is_refinement(&reference, **claim));
+        let (convergences, others) =
+            others.into_iter().partition(|claim| reference.is_convergence(*claim));
+        let questions = refinements.into_iter().map(|claim| (Question::Refinement, vec![claim]));
+        let questions = questions.chain([
+            (if self.whole.forgets() { Question::Forgetting } else { Question::Safety }, others),
+            (Question::Liveness, Vec::new()),
+            (Question::Convergence, convergences),
+            (Question::Zeno, Vec::new()),
+            (Question::Values, Vec::new()),
+            (Question::RandomRuns, Vec::new()),
+        ]);
+        self.rounds = questions.map(|(question, claims)| self.round(question, claims)).collect();
+        self.rounds[0].reason = reason;
+        Ok(())
+    }
+
+    /// The first round for a question.
+    fn round(&self, question: Question, claims: Vec<Claim>) -> Round {
+        let bounds = &self.task().bounds;
+        let method = bounds.route.map_or(Method::Reduced, |(way, seed)| Method::Route(way, seed));
+        let trial = match question {
+            Question::Safety if bounds.route.is_some() => None,
+            Question::Safety | Question::Refinement if self.liars.is_some() => {
+                Some(TRIAL_WITH_LIARS)
+            }
+            Question::Refinement if Refinement::merges(self.task()) => Some(TRIAL_OF_REFINEMENT),
+            _ => None,
+        };
+        let trial = trial.filter(|states| bounds.states_max.is_none_or(|max| max > *states));
+        Round { question, claims, reason: Reason::First, method, trial, due: 1 }
+    }
+
+    /// Whether a round can still change the findings.
+    fn needs(&self, round: &Round) -> bool {
+        let findings = &self.findings;
+        match round.question {
+            Question::Values => true,
+            _ if findings.found.is_some() => false,
+            Question::Refinement | Question::Causal | Question::Forgetting => true,
+            Question::Safety => !(round.claims.is_empty() && findings.is_free_of_faults),
+            Question::Liveness | Question::Convergence => !round.claims.is_empty(),
+            Question::Zeno => {
+                self.whole.bounds.network.delays == Delays::Timed && findings.needs_time()
+            }
+            Question::RandomRuns => findings.limit.is_none() && !findings.claims.is_empty(),
+        }
+    }
+
+    /// Takes a round. If the round was a search for violations, returns how it has ended.
+    fn take(&mut self, round: &Round, plain: &mut dyn Meter) -> Outcome<Option<Ending>> {
+        let task = self.instantiated.as_ref().unwrap_or(&self.whole);
+        let Kept { refinement, safety, liveness, .. } = &mut self.kept;
+        let meter = &mut Probing { meter: plain, task, growth: &mut self.growth };
+        Ok(Some(match round.question {
+            Question::Refinement | Question::Convergence if task.forgets() => {
+                Searched::refused(&round.claims, &Refused::new(NEEDS_WHOLE_STATES)).into()
+            }
+            Question::Refinement => Refinement::round(refinement, task, round, meter)?,
+            Question::Safety => Safety::round(safety, task, round, meter)?,
+            Question::Liveness | Question::Convergence if let Some(reason) = task.cuts_runs() => {
+                Searched::refused(&round.claims, &reason).into()
+            }
+            Question::Liveness if task.bounds.route.is_some() => {
+                Safety::round(safety, task, round, meter)?
+            }
+            Question::Liveness => liveness::round(liveness, task, round, meter)?,
+            Question::Convergence => convergence::round(task, round, meter)?,
+            Question::Forgetting => forgetting::round(task, round, meter)?,
+            Question::Causal => causal::round(task, round, meter)?.into(),
+            Question::Zeno => {
+                self.findings.miss(task.standstill(meter)?);
+                return Ok(None);
+            }
+            Question::Values => return self.close(plain).map(|()| None),
+            Question::RandomRuns => {
+                return random_runs::round(&self.whole, &mut self.findings).map(|()| None);
+            }
+        }))
+    }
+
+    /// Decides what follows a search.
+    fn follow(&mut self, round: Round, ending: Ending, meter: &mut dyn Meter) -> Outcome {
+        let mut searched = match ending {
+            Ending::Again(Reason::Apart) => {
+                let alone = |claim: &Claim| Round { claims: vec![*claim], ..round.clone() };
+                for round in round.claims.iter().rev().map(alone) {
+                    self.repeat(round, Reason::Apart);
+                }
+                return Ok(());
+            }
+            Ending::Without(faulting) => {
+                self.leave_out(round, faulting);
+                return Ok(());
+            }
+            Ending::Again(reason) => {
+                self.repeat(round, reason);
+                return Ok(());
+            }
+            Ending::Done(searched) => *searched,
+        };
+        self.occurring.extend(&searched.occurring);
+        let is_cut = matches!(searched.limit, Some(Limit::States(_))) && searched.found.is_none();
+        if round.trial.is_some() && is_cut {
+            if self.has_new_lies(true)? {
+                return self.begin(Reason::NewValues);
+            }
+            self.kept.trial = Some(searched.coverage);
+            self.repeat(Round { trial: None, ..round }, Reason::ManyStates);
+            return Ok(());
+        }
+        let needs_copies =
+            searched.claims.iter().any(|(_, it)| matches!(it, Evidence::NeedsCopies));
+        if needs_copies && searched.limit.is_none() && round.due < self.whole.bounds.due_max {
+            self.repeat(Round { due: 2 * round.due, ..round }, Reason::MoreCopies);
+            return Ok(());
+        }
+        meter.end(&searched.coverage);
+        if searched.limit.is_some() && searched.found.is_none() {
+            // The limit may have come before this round got as far as its trial.
+            let trial = self.kept.trial.filter(|trial| trial.states > searched.coverage.states);
+            searched.coverage = trial.unwrap_or(searched.coverage);
+        }
+        self.kept = Kept::default();
+        self.pass_on(&searched);
+        for (claim, _) in &searched.claims {
+            self.applications.remove(claim);
+        }
+        let applications = searched.applications.drain(..);
+        self.applications.extend(applications.map(|open| (open.claim.claim, open)));
+        self.findings.record(searched);
+        Ok(())
+    }
+
+    /// Repeats a round without the claims that read a class with a fault. A run without that fault
+    /// may still violate them, so each gets a search of its own.
+    fn leave_out(&mut self, mut round: Round, faulting: Vec<(Claim, Refused)>) {
+        round.claims.retain(|claim| faulting.iter().all(|(other, _)| other != claim));
+        let evidence = |(claim, fault)| match round.question {
+            Question::Forgetting => (claim, Evidence::Unknown(fault)),
+            _ => (claim, Evidence::NeedsCauses(Some(fault))),
+        };
+        let searched = Searched {
+            claims: faulting.into_iter().map(evidence).collect(),
+            ..Searched::default()
+        };
+        self.kept = Kept::default();
+        self.pass_on(&searched);
+        self.findings.record(searched);
+        let again = self.round(round.question, round.claims);
+        self.rounds.push_front(Round { reason: Reason::ObservedFault, ..again });
+    }
+
+    /// Adds the round that repeats another one.
+    fn repeat(&mut self, round: Round, reason: Reason) {
+        let has_transactions = self.task().has_transactions();
+        self.kept.misled += usize::from(reason == Reason::Misled);
+        let method = match (reason, round.method) {
+            (Reason::ManyStates, _) if has_transactions => Method::Transactions,
+            (Reason::Misled, Method::Transactions) if self.kept.misled >= MISLED_MAX => {
+                Method::Reduced
+            }
+            (Reason::ManyStates | Reason::NoTransactions, _) => Method::Reduced,
+            (Reason::Shorter, _) => Method::AllOrders,
+            (Reason::AnyRun, _) => Method::Route(Strategy::Swarm, 0),
+            // The search for a run to another violation is over.
+            (Reason::NewResiduals | Reason::Refuted, Method::AllOrders | Method::Route(..)) => {
+                self.round(round.question, Vec::new()).method
+            }
+            (_, method) => method,
+        };
+        self.rounds.push_front(Round { reason, method, ..round });
+    }
+
+    /// Gives the claims that a search could not decide to the rounds that can.
+    fn pass_on(&mut self, searched: &Searched) {
+        let position = |rounds: &VecDeque<Round>, question| {
+            let position = rounds.iter().position(|round| round.question == question);
+            position.expect("it comes after those that pass claims on")
+        };
+        for (claim, evidence) in &searched.claims {
+            match evidence {
+                Evidence::NeedsCompleteRuns => {
+                    let liveness = position(&self.rounds, Question::Liveness);
+                    self.rounds[liveness].claims.push(*claim);
+                }
+                Evidence::NeedsCauses(_) if searched.limit.is_none() => {
+                    let round = self.round(Question::Causal, vec![*claim]);
+                    self.rounds.insert(position(&self.rounds, Question::Zeno), round);
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Begins again if liars or instances have new values. Otherwise completes the findings.
+    fn close(&mut self, meter: &mut dyn Meter) -> Outcome {
+        let has_new_instances =
+            self.instances.revise(&self.whole, &self.findings, &self.occurring)?;
+        if self.has_new_lies(false)? || has_new_instances || self.imitates_more(meter)? {
+            return self.begin(Reason::NewValues);
+        }
+        self.decide_applications(meter)?;
+        self.instances.gather(&self.whole, &mut self.findings)?;
+        hypotheses::require_runs(&self.whole, &mut self.findings)?;
+        if let Some(liars) = &self.liars {
+            self.findings.record_lies(liars.lying());
+        }
+        self.findings.lies.clone_from(&self.whole.bounds.lies);
+        Ok(())
+    }
+
+    /// Takes back the verdict `held` from the claims that apply to no run. For a claim with
+    /// instances, a run for one instance suffices.
+    fn decide_applications(&mut self, meter: &mut dyn Meter) -> Outcome {
+        let mut open: BTreeMap<Claim, Vec<Application>> = BTreeMap::new();
+        let mut witnessed = BTreeSet::new();
+        for judgement in &self.findings.claims {
+            let origin = self.instances.origin(judgement.claim);
+            match (&judgement.status, self.applications.remove(&judgement.claim)) {
+                (Status::Held(_), Some(question)) => open.entry(origin).or_default().push(question),
+                (Status::Held(_), None) => witnessed.extend([origin]),
+                _ => {}
+            }
+        }
+        let task = self.instantiated.as_ref().unwrap_or(&self.whole);
+        for (_, instances) in open.iter().filter(|(origin, _)| !witnessed.contains(*origin)) {
+            for (claim, obstacle) in causal::without_application(task, instances, meter)? {
+                let status = self.findings.status(claim);
+                *status = match obstacle {
+                    Some(reason) => Status::NotEvaluated(reason.to_string()),
+                    None => Status::Vacuous(status.samples().expect("it has held").clone()),
+                };
+            }
+        }
+        Ok(())
+    }
+
+    /// Lets the definition of the language take the steps on which the findings depend.
+    fn confirm(&mut self) -> Outcome {
+        let findings = &mut self.findings;
+        let recordings = self.whole.recordings.take();
+        let found = findings.found.as_ref();
+        let run =
+            found.map(|found| self.whole.record(found.network, &found.choices)).transpose()?;
+        let confirmed = confirm(run.as_slice(), u64::MAX).and_then(|_| {
+            let searches = [Some(findings.coverage), findings.liveness_coverage].into_iter();
+            let transitions = searches.flatten().map(|coverage| coverage.transitions).sum();
+            let confirm = || confirm(&recordings, affordable_work(transitions));
+            findings.depends_on_searches().then(confirm).transpose()
+        });
+        match confirmed {
+            Ok(confirmed) => findings.confirmation = confirmed.map(Ok),
+            Err(miscompilation) => findings.reject(miscompilation),
+        }
+        Ok(())
+    }
+
+    /// Adds what grows to the findings, if the system was too large for the limits.
+    fn explain_limit(&mut self, meter: &mut dyn Meter) -> Outcome {
+        let Conclusion::Cut(limit, _) = self.findings.conclusion() else { return Ok(()) };
+        if !matches!(limit, Limit::Endless | Limit::Standstill) {
+            let known = self.growth.take();
+            self.findings.growth = known.unwrap_or_else(|| growth::find(&self.whole, meter))?;
+        }
+        Ok(())
+    }
+
+    /// Whether liars can send more with the values that have occurred, and another search is due.
+    fn has_new_lies(&mut self, is_trial: bool) -> Outcome<bool> {
+        let is_over = self.is_over();
+        let Some(liars) = &mut self.liars else { return Ok(false) };
+        liars.hear(&self.occurring.messages)?;
+        let NewLies { trials, searches, .. } = &mut self.new_lies;
+        let count = if is_trial { trials } else { searches };
+        Ok(!is_over && tries_more(liars, count, self.whole.bounds.new_lies_max))
+    }
+
+    /// Whether the nodes of the liars can send more when they are honest than the liars have tried,
+    /// and another search is due.
+    fn imitates_more(&mut self, meter: &mut dyn Meter) -> Outcome<bool> {
+        let is_over = self.is_over();
+        let liars = self.liars.as_mut().filter(|liars| !is_over && !liars.have_more());
+        let Some(liars) = liars else { return Ok(false) };
+        liars.imitate(&self.honest.messages(&self.whole, &self.occurring.to_liars, meter)?)?;
+        self.new_lies.searches = 0;
+        Ok(tries_more(liars, &mut self.new_lies.honest_runs, self.whole.bounds.new_lies_max))
+    }
+
+    /// Whether another search would not improve the findings.
+    fn is_over(&self) -> bool {
+        self.findings.found.is_some()
+            || self.findings.limit.is_some()
+            || self.whole.supervisor.is_over()
+    }
+}
+
+/// Lets liars try the new lies that they have, unless they have done so too often. Returns whether
+/// they do.
+fn tries_more(liars: &mut Liars<'_>, count: &mut usize, count_max: usize) -> bool {
+    let is_due = liars.have_more() && *count < count_max;
+    if is_due {
+        liars.try_more();
+        *count += 1;
+    }
+    is_due
+}

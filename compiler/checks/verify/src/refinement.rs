@@ -1,0 +1,367 @@
+//! The rounds for a claim that a deterministic automaton decides: that every run is also a run of
+//! another specification, or is linearizable.
+//!
+//! A search visits the pairs of a state of the system and one of the automaton. A step that the
+//! automaton refuses is a violation. Usually the other specification is one process, whose steps
+//! are the values of classes of the refining specification. That process is explored on its own
+//! first. The states of a distributed specification, and the histories of calls, are computed when
+//! the search reaches them.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+
+use evc_claims::{Linearizable, Observed, Refused, Samples, Seen};
+use evc_hir as hir;
+use evc_interp::Message;
+use evc_reference::{Claim, Reference};
+use evc_runtime::{Header, Loc, Send};
+use evc_search::{
+    Automaton, Bisimulation, Endless, Faults, Limit, LocalReachability, Monitor, Observer, Options,
+    Progress, Report, SightId, Verdict, Visibility,
+};
+
+use crate::bounds::ReductionKind;
+use crate::counterexample::{End, Suspect};
+use crate::distributed::Distributed;
+use crate::error::{Outcome, input};
+use crate::evidence::Evidence;
+use crate::findings::{Ending, Role, Searched};
+use crate::local::within;
+use crate::observations::Observations;
+use crate::observed_fault::has_report;
+use crate::process::DifferentialProcess;
+use crate::refined_step::{RefinedStep, taken};
+use crate::round::{Method, Reason, Round};
+use crate::supervisor::Meter;
+use crate::task::{Observable, Task};
+
+/// The maximum number of states of a refined specification.
+const STATES_MAX: u64 = 4_000_000;
+
+/// The maximum number of steps for which the processes of a system are explored alone.
+const ALONE_MAX: u64 = 400_000;
+
+/// The same limit in a trial.
+const ALONE_MAX_OF_TRIAL: u64 = 4_000;
+
+/// The maximum memory for exploring processes alone, in bytes.
+const ALONE_BYTES_MAX: u64 = 512 << 20;
+
+/// The data that the rounds share.
+pub(crate) struct Refinement {
+    observable: Observable,
+    steps: Steps,
+}
+
+/// Sees the steps that a system takes in an automaton.
+struct Steps {
+    reference: Reference,
+    observations: Observations,
+    /// The headers of the outputs that the claim observes.
+    headers: BTreeSet<Header>,
+    /// The distinct steps, indexed by sight, and the sight of each step.
+    seen: Vec<Seen>,
+    sights: BTreeMap<Seen, SightId>,
+    /// For each sight, the steps that it takes in a refined specification, or why they are unknown.
+    taken: Vec<Result<Vec<RefinedStep>, Refused>>,
+    /// `None` if the steps are only numbered.
+    specification: Option<Specification>,
+    rules: Monitor,
+    /// Why the automaton cannot go on, if so.
+    obstacle: Option<Refused>,
+}
+
+/// The numbers of the actions of an automaton, with their values.
+type ActionNumbers = BTreeMap<Message, u32>;
+
+/// The specification of the allowed steps.
+enum Specification {
+    /// One process, whose automaton is in the monitor: the index of the refinement, and the numbers
+    /// of the actions.
+    Single(usize, ActionNumbers),
+    /// The index of the refinement, and its processes.
+    Distributed(usize, Box<Distributed>),
+    Linearizable(Box<Linearizable>),
+}
+
+impl Refinement {
+    /// The classes that a claim observes.
+    pub(crate) fn observed(reference: &Reference, claim: Claim) -> Result<Vec<Observed>, Refused> {
+        let Claim::Refinement(at) = claim else {
+            return Ok(Linearizable::new(reference, claim)?.observed.into());
+        };
+        let steps = reference.hir().refinements[at as usize].steps.iter();
+        Ok(steps.map(|step| Observed::whole(step.class.clone().into())).collect())
+    }
+
+    /// Whether a search merges processes with the same future behaviour.
+    pub(crate) fn merges(task: &Task<'_>) -> bool {
+        // There are three exceptions. A single process is the whole system. A crash undoes what a
+        // process has done. Processes that count as one can send different values, which liars
+        // could use.
+        task.bounds.reductions.contains(&ReductionKind::Alike)
+            && task.deployment.config.internal().nth(1).is_some()
+            && task.bounds.network.crash == 0
+            && task.bounds.lies.is_none()
+    }
+
+    /// Takes a round.
+    pub(crate) fn round(
+        kept: &mut Option<Self>,
+        task: &Task<'_>,
+        round: &Round,
+        meter: &mut dyn Meter,
+    ) -> Outcome<Ending> {
+        let claim = round.claims[0];
+        let search = match kept {
+            Some(search) => search,
+            None => match Self::new(task, claim, meter)? {
+                Ok(search) => kept.insert(search),
+                Err(reason) => return Ok(Searched::refused(&[claim], &reason).into()),
+            },
+        };
+        let quotient = Self::merges(task).then(|| search.quotient(task, round, meter)).flatten();
+        let Self { observable, steps } = search;
+        let options = round.options(&task.bounds);
+        let transactions = round.method == Method::Transactions;
+        let mut progress = |progress: &Progress| meter.watch(progress);
+        let report = evc_search::refine(
+            &observable.system,
+            quotient.as_ref(),
+            transactions,
+            steps,
+            &options,
+            &mut progress,
+        );
+        let Report { verdict, coverage } = report.map_err(input)?;
+        observable.check()?;
+        let mut searched =
+            Searched { coverage, occurring: steps.observations.occurring(), ..Searched::default() };
+        let fault = steps.observations.obstacle();
+        let evidence = match verdict {
+            _ if let Some(obstacle) = steps.obstacle.take() => Evidence::Unknown(obstacle),
+            Verdict::Verified if let Some(fault) = &fault => Evidence::Unknown(fault.clone()),
+            Verdict::Violated(run)
+                if let Some(fault) = &fault
+                    && observable.has_observed_fault(&run.choices) =>
+            {
+                Evidence::Unknown(fault.clone())
+            }
+            Verdict::Verified if let Some(doubt) = steps.doubt() => Evidence::Unknown(doubt),
+            Verdict::Verified => {
+                Evidence::Unviolated { applies: steps.apply(), samples: Samples::new() }
+            }
+            Verdict::Incomplete(Limit::Reduced) => {
+                return Ok(Ending::Again(Reason::NoTransactions));
+            }
+            Verdict::Incomplete(limit) | Verdict::Unshown(_, limit) => {
+                searched.limit = Some(meter.reason(limit));
+                Evidence::Unknown(fault.unwrap_or_else(|| Refused::new("a limit ended its search")))
+            }
+            Verdict::Violated(run) => {
+                let suspect = Suspect {
+                    network: task.bounds.network,
+                    claim: Some(claim),
+                    end: End::Any,
+                    choices: &run.choices,
+                    is_shortest: run.is_shortest,
+                };
+                task.confirm(&suspect)?.map_or_else(Evidence::Unknown, |found| {
+                    searched.found = Some(found);
+                    Evidence::Violated
+                })
+            }
+        };
+        let has_all =
+            matches!(evidence, Evidence::Unviolated { .. }) && task.bounds.route.is_none();
+        searched.role = Role::Refinement { is_free_of_faults: has_all && coverage.faults == 0 };
+        searched.claims = vec![(claim, evidence)];
+        Ok(searched.into())
+    }
+
+    fn new(task: &Task<'_>, claim: Claim, meter: &mut dyn Meter) -> Outcome<Result<Self, Refused>> {
+        let observable = match Self::observed(&task.reference, claim) {
+            Ok(observed) => task.observe(&observed, task.bounds.network)?,
+            Err(reason) => Err(reason),
+        };
+        let observable = match observable {
+            Ok(observable) => observable,
+            Err(reason) => return Ok(Err(reason)),
+        };
+        let mut steps = Steps::new(task, claim, observable.observations.clone());
+        steps.rules = Monitor::lazy();
+        let specification = match claim {
+            Claim::Refinement(at) => {
+                let refinement = &task.deployment.analysis.hir.refinements[at as usize];
+                match refinement.is_distributed() {
+                    true => Distributed::new(task, at as usize)?
+                        .map(|spec| Specification::Distributed(at as usize, spec.into())),
+                    false => explore(task, at as usize, meter)?.map(|(automaton, actions)| {
+                        steps.rules = Monitor::refining(automaton);
+                        Specification::Single(at as usize, actions)
+                    }),
+                }
+            }
+            _ => Linearizable::new(&task.reference, claim)
+                .map(|spec| Specification::Linearizable(spec.into())),
+        };
+        Ok(specification
+            .map(|spec| Self { observable, steps: Steps { specification: Some(spec), ..steps } }))
+    }
+
+    /// The processes with the same future behaviour, if they can be explored alone.
+    fn quotient(
+        &self,
+        task: &Task<'_>,
+        round: &Round,
+        meter: &mut dyn Meter,
+    ) -> Option<Bisimulation<DifferentialProcess>> {
+        let steps_max = if round.trial.is_some() { ALONE_MAX_OF_TRIAL } else { ALONE_MAX };
+        let Observable { system, ledger, .. } = &self.observable;
+        let mut steps = Steps::new(task, round.claims[0], self.observable.observations.clone());
+        let mut goes_on = within(&task.bounds, ALONE_BYTES_MAX, meter);
+        let analyses = [LocalReachability::new, LocalReachability::exact];
+        let reachability = analyses.into_iter().find_map(|explore| {
+            ledger.attempt(|| explore(system, &mut steps, steps_max, &mut goes_on))
+        })?;
+        // Each sight takes other steps, so none stands for another.
+        Some(Bisimulation::new(&Rc::new(reachability), &vec![Visibility::Global; steps.seen.len()]))
+    }
+}
+
+impl Steps {
+    fn new(task: &Task<'_>, claim: Claim, observations: Observations) -> Self {
+        Self {
+            reference: task.reference.clone(),
+            observations,
+            headers: task.reference.observed_headers(claim),
+            taken: Vec::new(),
+            seen: Vec::new(),
+            sights: BTreeMap::new(),
+            specification: None,
+            rules: Monitor::default(),
+            obstacle: None,
+        }
+    }
+
+    /// Why a run that the automaton has not refused may still violate the claim.
+    fn doubt(&self) -> Option<Refused> {
+        match &self.specification {
+            Some(Specification::Linearizable(calls)) => calls.doubt.clone(),
+            _ => None,
+        }
+    }
+
+    /// Whether the claim says something of the steps so far.
+    fn apply(&self) -> bool {
+        match &self.specification {
+            Some(Specification::Linearizable(calls)) => calls.has_answers,
+            _ => self.taken.iter().flatten().any(|steps| !steps.is_empty()),
+        }
+    }
+
+    /// The sight of a step that has none yet.
+    fn add(&mut self, seen: Seen) -> SightId {
+        if let Some(Specification::Single(index, _) | Specification::Distributed(index, _)) =
+            &self.specification
+        {
+            self.taken.push(taken(&self.reference, *index, &seen));
+        }
+        if let Some(Specification::Single(_, numbers)) = &self.specification {
+            let number = |step: &RefinedStep| numbers.get(&step.msg).copied();
+            self.rules.take(match self.taken.last().expect("it was just added") {
+                Ok(steps) => steps.iter().map(number).collect(),
+                // The search ends there, and the obstacle takes the place of the violation.
+                Err(reason) => {
+                    self.obstacle = Some(reason.clone());
+                    vec![None]
+                }
+            });
+        }
+        let sight = SightId::new(self.seen.len() as u32);
+        self.seen.push(seen.clone());
+        self.sights.insert(seen, sight);
+        sight
+    }
+}
+
+impl Observer<DifferentialProcess> for Steps {
+    fn see(&mut self, loc: Loc, msg: &Message, sends: &mut Vec<Send<Message>>) -> Vec<SightId> {
+        // The sight of an observed fault takes no steps, but keeps processes apart.
+        let is_reported = has_report(sends);
+        let mut seen = self.observations.take(loc, msg, sends);
+        seen.outputs.retain(|output| self.headers.contains(&output.msg.header));
+        if !is_reported && seen.outputs.is_empty() && seen.values.iter().all(Vec::is_empty) {
+            return Vec::new();
+        }
+        vec![self.sights.get(&seen).copied().unwrap_or_else(|| self.add(seen))]
+    }
+
+    fn extend(&mut self, stage: u32, sight: SightId) {
+        if self.rules.knows_step(stage, sight) {
+            return;
+        }
+        let seen = &self.seen[sight.index()];
+        let after = match &mut self.specification {
+            Some(Specification::Distributed(_, processes)) => {
+                let taken = self.taken[sight.index()].as_ref().map_err(Refused::clone);
+                taken.and_then(|steps| processes.after(stage, steps))
+            }
+            Some(Specification::Linearizable(calls)) => calls.after(stage, seen),
+            Some(Specification::Single(..)) | None => panic!("its monitor is not lazy"),
+        };
+        // The search ends at a step that is refused, and the obstacle takes the place of the
+        // violation.
+        let after = after.unwrap_or_else(|reason| {
+            self.obstacle = Some(reason);
+            None
+        });
+        self.rules.add_step(stage, sight, after);
+    }
+
+    fn rules(&self) -> &Monitor {
+        &self.rules
+    }
+}
+
+/// The automaton of a refined specification that is one process, and the numbers of its actions; or
+/// why it has none.
+fn explore(
+    task: &Task<'_>,
+    index: usize,
+    meter: &mut dyn Meter,
+) -> Outcome<Result<(Automaton, ActionNumbers), Refused>> {
+    let loc = Loc::new(&task.deployment.analysis.hir.refinements[index].name);
+    let process = match task.refined(index, as_one_process, [loc].into_iter())? {
+        Ok(mut nodes) => nodes.remove(&loc).flatten().expect("its main class is everywhere"),
+        Err(reason) => return Ok(Err(reason)),
+    };
+    let states_max = Some(task.bounds.states_max.map_or(STATES_MAX, |limit| limit.min(STATES_MAX)));
+    let options =
+        Options { states_max, depth_max: None, faults: Faults::Allowed, ..task.bounds.options() };
+    let mut progress = |progress: &Progress| meter.watch(progress);
+    let explored = evc_search::alone(loc, process, &options, &mut progress);
+    // Without merging, each state of a system that forgets something would be paired with many
+    // equivalent states of the refined specification.
+    let merges = task.bounds.reductions.contains(&ReductionKind::Alike);
+    Ok(match explored {
+        Ok((automaton, actions)) => {
+            Ok((if merges { automaton.merged() } else { automaton }, actions))
+        }
+        Err(Endless::Fault(fault)) => Err(Refused::new(fault)),
+        Err(Endless::Limit(_, states)) => {
+            Err(Refused::new(format!("a limit ended the search of `{loc}` after {states} states")))
+        }
+    })
+}
+
+/// A refined specification as one process, wherever its main class would place processes.
+fn as_one_process(refinement: &hir::Refinement) -> hir::Hir {
+    let mut spec = hir::Hir::clone(&refinement.spec);
+    if let Some(main) = &mut spec.main {
+        let nothing = hir::Expr { kind: hir::ExprKind::Null, ..main.clone() };
+        // A class that does not halt.
+        main.kind = hir::ExprKind::Form(hir::ClassForm::Prior, nothing.into());
+    }
+    spec
+}

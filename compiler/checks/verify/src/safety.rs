@@ -1,0 +1,385 @@
+//! The rounds that look for a step that faults, or violates a claim whatever follows.
+//!
+//! Most specifications need only one round. If a new sequence of sights violates a claim, the
+//! search may lack the marks to detect it; then it ends early, so that the next round finds the
+//! violation soon.
+
+use std::rc::Rc;
+
+use evc_claims::{Refused, Truth};
+use evc_interp::Message;
+use evc_runtime::Fault;
+use evc_search::{
+    Ample, Bisimulation, Counterexample, Coverage, Limit, Options, Orders, Progress, Reduction,
+    Report, Strategy, Symmetry, Verdict, Violation,
+};
+
+use crate::bounds::{Bounds, ReductionKind};
+use crate::counterexample::{End, Found, Length, Suspect};
+use crate::error::{Outcome, input};
+use crate::evidence::Evidence;
+use crate::findings::{Ending, Environment, Remarks, Role, Searched};
+use crate::local::{BYTES_MAX, Local, within};
+use crate::monitor::{ClaimMonitor, Goal};
+use crate::process::DifferentialProcess;
+use crate::round::{Method, Question, Reason, Round};
+use crate::supervisor::Meter;
+use crate::symmetry_report;
+use crate::task::{Observable, Task};
+
+/// The maximum number of states visited to find out whether proved claims are vacuous.
+const VACUITY_STATES_MAX: u64 = 2_000;
+
+/// The data that the rounds share.
+pub(crate) struct Safety {
+    observable: Observable,
+    monitor: ClaimMonitor,
+    local: Option<Local>,
+    quotient: Option<Rc<Bisimulation<DifferentialProcess>>>,
+    ample: Option<Ample<DifferentialProcess>>,
+    symmetry: Option<Symmetry<DifferentialProcess>>,
+    /// The report of a known violation. The current round looks for a run to it, or for a shorter
+    /// run.
+    pending: Option<Report<Message>>,
+    /// A counterexample of a round that could not detect all violations.
+    nearest: Option<Found>,
+}
+
+impl Safety {
+    /// Takes a round. With the question of liveness, it also finds complete runs that end and
+    /// violate a claim; only a search along single runs can do that.
+    pub(crate) fn round(
+        kept: &mut Option<Self>,
+        task: &Task<'_>,
+        round: &Round,
+        meter: &mut dyn Meter,
+    ) -> Outcome<Ending> {
+        if let Some(search) = kept {
+            return search.search(task, round, meter);
+        }
+        let search = kept.insert(Self::new(task, round, meter)?);
+        if let Some(found) = search.false_initially(task)? {
+            let coverage = Coverage { states: 1, ..Coverage::default() };
+            return search.done(task, coverage, None, Some(found));
+        }
+        if let Some(coverage) = search.probe_vacuity(task, meter) {
+            return search.done(task, coverage, Some(Limit::Observer), None);
+        }
+        search.reduce(&task.bounds, round, meter);
+        search.search(task, round, meter)
+    }
+
+    fn new(task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Self> {
+        let bounds = &task.bounds;
+        let is_liveness = round.question == Question::Liveness;
+        let (mut monitor, observable) = match is_liveness {
+            true => ClaimMonitor::new(task, &round.claims, Goal::Complete, bounds.lossy())?,
+            false => ClaimMonitor::new(task, &round.claims, Goal::Alarm, bounds.network)?,
+        };
+        let local =
+            (!is_liveness).then(|| Local::analyse(bounds, &observable, &mut monitor, meter));
+        let local = local.flatten();
+        Ok(Self {
+            observable,
+            monitor,
+            local,
+            quotient: None,
+            ample: None,
+            symmetry: None,
+            pending: None,
+            nearest: None,
+        })
+    }
+
+    /// Finds the reductions, which leave out more if proved claims are known not to be vacuous.
+    fn reduce(&mut self, bounds: &Bounds, round: &Round, meter: &mut dyn Meter) {
+        // A crash undoes what a process has done, so nothing commutes with it.
+        if let Some(local) = self.local.as_ref().filter(|_| bounds.network.crash == 0) {
+            let merges = bounds.reductions.contains(&ReductionKind::Alike);
+            self.quotient = merges.then(|| local.quotient(&self.monitor));
+            self.ample = local.ample(bounds, self.quotient.clone(), &self.monitor);
+        }
+        // If no violation is possible, the search ends as soon as no claim is vacuous.
+        let is_useful = round.method == Method::Reduced && !self.monitor.is_proved;
+        if is_useful && bounds.reductions.contains(&ReductionKind::Symmetry) {
+            let mut goes_on = within(bounds, BYTES_MAX, meter);
+            let Self { observable, quotient, monitor, .. } = self;
+            self.symmetry = Some(monitor.speculate(|monitor| {
+                Symmetry::new(&observable.system, quotient.as_deref(), monitor, &mut goes_on)
+            }));
+        }
+    }
+
+    /// Finds a claim that is violated before any event.
+    fn false_initially(&mut self, task: &Task<'_>) -> Outcome<Option<Found>> {
+        let network = self.observable.system.network();
+        for monitored in &mut self.monitor.claims {
+            if monitored.violation.first().iter().any(|first| first.now == Truth::True) {
+                let claim = Some(monitored.claim);
+                let suspect =
+                    Suspect { network, claim, end: End::Any, choices: &[], is_shortest: true };
+                match task.confirm(&suspect)? {
+                    Ok(found) => return Ok(Some(found)),
+                    Err(reason) => monitored.obstacle = Some(reason),
+                }
+            }
+        }
+        Ok(None)
+    }
+
+    /// Visits a few states depth first to find out whether the proved claims are vacuous. Returns
+    /// the coverage if none is vacuous and no violation is possible, so that no search is needed.
+    fn probe_vacuity(&mut self, task: &Task<'_>, meter: &mut dyn Meter) -> Option<Coverage> {
+        let bounds = &task.bounds;
+        if !self.monitor.claims.iter().any(|claim| claim.is_proved) || bounds.route.is_some() {
+            return None;
+        }
+        let states_max = bounds.states_max.unwrap_or(VACUITY_STATES_MAX).min(VACUITY_STATES_MAX);
+        let options = Options { states_max: Some(states_max), ..bounds.options() };
+        let mut on = |_: &Progress| meter.poll();
+        let system = &self.observable.system;
+        let report = evc_search::explore_with(
+            system,
+            &mut self.monitor,
+            Reduction::NONE,
+            Strategy::Depth,
+            0,
+            &options,
+            &mut on,
+        );
+        (self.monitor.is_proved && report.verdict == Verdict::Incomplete(Limit::Observer))
+            .then_some(report.coverage)
+    }
+
+    /// Searches once.
+    fn search(&mut self, task: &Task<'_>, round: &Round, meter: &mut dyn Meter) -> Outcome<Ending> {
+        // A violation that is known keeps its numbers of marks.
+        if self.pending.is_none() {
+            self.monitor.prepare();
+        }
+        let options = round.options(&task.bounds);
+        let mut progress = |progress: &Progress| meter.watch(progress);
+        let Self { observable: Observable { system, .. }, monitor, .. } = self;
+        let mut watch = |orders, symmetry| {
+            let reduction = Reduction { quotient: self.quotient.as_deref(), symmetry, orders };
+            evc_search::watch(system, monitor, reduction, &options, &mut progress).map_err(input)
+        };
+        let report = match round.method {
+            Method::Reduced => watch(Orders::Reduced(self.ample.as_mut()), self.symmetry.as_mut())?,
+            Method::AllOrders => watch(Orders::All, self.symmetry.as_mut())?,
+            Method::Transactions => watch(Orders::Transactions, None)?,
+            Method::Route(strategy, seed) => {
+                let orders = Orders::Reduced(self.ample.as_mut());
+                let reduction =
+                    Reduction { quotient: self.quotient.as_deref(), symmetry: None, orders };
+                evc_search::explore_with(
+                    system,
+                    monitor,
+                    reduction,
+                    strategy,
+                    seed,
+                    &options,
+                    &mut progress,
+                )
+            }
+        };
+        if let Some(faulting) = self.monitor.faulting(task, self.observable.system.network())? {
+            return Ok(Ending::Without(faulting));
+        }
+        let report = match (&report.verdict, round.method) {
+            (Verdict::Incomplete(Limit::Misled), _) => return Ok(Ending::Again(Reason::Misled)),
+            (Verdict::Incomplete(Limit::Reduced) | Verdict::Unshown(..), Method::Transactions) => {
+                return Ok(Ending::Again(Reason::NoTransactions));
+            }
+            (
+                Verdict::Unshown(_, Limit::Reduced)
+                | Verdict::Violated(Counterexample { is_shortest: false, .. }),
+                Method::Reduced,
+            ) => {
+                self.pending = Some(report);
+                return Ok(Ending::Again(Reason::Shorter));
+            }
+            _ => self.with_pending(report)?,
+        };
+        let is_last = matches!(round.method, Method::Route(..)) || round.trial.is_some();
+        if matches!(report.verdict, Verdict::Unshown(..)) && !is_last && !task.supervisor.is_over()
+        {
+            self.pending = Some(report);
+            return Ok(Ending::Again(Reason::AnyRun));
+        }
+        self.conclude(task, report, meter)
+    }
+
+    /// Combines the report of a round with the pending report, if the round has looked for a run to
+    /// a known violation.
+    fn with_pending(&mut self, report: Report<Message>) -> Outcome<Report<Message>> {
+        let Some(Report { verdict: known, coverage }) = self.pending.take() else {
+            return Ok(report);
+        };
+        let verdict = match (report.verdict, known) {
+            (verdict @ (Verdict::Violated(_) | Verdict::Incomplete(Limit::Observer)), _) => verdict,
+            (Verdict::Verified, _) => return Err(input(evc_search::Unrepeatable)),
+            (
+                Verdict::Incomplete(limit) | Verdict::Unshown(_, limit),
+                Verdict::Unshown(violation, Limit::Reduced),
+            ) => Verdict::Unshown(violation, limit),
+            (_, known) => known,
+        };
+        Ok(Report { verdict, coverage })
+    }
+
+    /// Confirms the violation of a report, or says whether the search has seen everything.
+    fn conclude(
+        &mut self,
+        task: &Task<'_>,
+        Report { verdict, coverage }: Report<Message>,
+        meter: &mut dyn Meter,
+    ) -> Outcome<Ending> {
+        self.monitor.refresh();
+        let limit = match &verdict {
+            Verdict::Violated(run) => return self.confirm(task, run, coverage),
+            Verdict::Unshown(_, limit) | Verdict::Incomplete(limit @ Limit::Stopped) => {
+                Some(*limit)
+            }
+            _ if self.monitor.wants_more => return Ok(Ending::Again(Reason::NewResiduals)),
+            Verdict::Incomplete(limit) => Some(*limit),
+            Verdict::Verified => None,
+        };
+        let mut found = self.nearest.take();
+        if let Some(found) = found
+            .as_mut()
+            .filter(|found| (coverage.depth_covered as usize) + 1 < found.choices.len())
+        {
+            found.length = Length::Any;
+        }
+        let mut ending =
+            self.done(task, coverage, limit.map(|limit| meter.reason(limit)), found)?;
+        if let (Verdict::Unshown(violation, _), Ending::Done(searched)) = (verdict, &mut ending) {
+            self.report_unshown(violation, searched);
+        }
+        Ok(ending)
+    }
+
+    /// Adds a violation for which there is no run.
+    fn report_unshown(&self, violation: Violation, searched: &mut Searched) {
+        let fault: Option<Fault> = match violation {
+            Violation::Fault(fault) => Some(fault),
+            Violation::BadTransition(alarm) => {
+                let reason = "some run may violate it, and a limit ended the search for that run";
+                searched.claims[self.monitor.alarmed(alarm)].1 =
+                    Evidence::Unknown(Refused::new(reason));
+                None
+            }
+            other => panic!("a search for claims knows the run in which {other}"),
+        };
+        if let Role::Safety(remarks) = &mut searched.role {
+            remarks.unshown = fault;
+        }
+    }
+
+    /// Replays a run that seems to violate something.
+    fn confirm(
+        &mut self,
+        task: &Task<'_>,
+        run: &Counterexample<Message>,
+        coverage: Coverage,
+    ) -> Outcome<Ending> {
+        let Counterexample { violation, choices, is_shortest } = run;
+        let (number, end) = match violation {
+            Violation::BadTransition(alarm) => (Some(self.monitor.alarmed(*alarm)), End::Any),
+            Violation::Due(mark) => (Some(self.monitor.unkept(*mark)), End::Over),
+            Violation::Fault(_) => (None, End::Any),
+            other => panic!("a search for claims finds no run in which {other}"),
+        };
+        let network = self.observable.system.network();
+        let claim = number.map(|number| self.monitor.claims[number].claim);
+        let found = match task.confirm(&Suspect {
+            network,
+            claim,
+            end,
+            choices,
+            is_shortest: *is_shortest,
+        })? {
+            Ok(found) => found,
+            Err(reason) => {
+                // The search may have taken an earlier event for a cause.
+                let number = number.expect("only claims are refuted");
+                self.monitor.claims[number].obstacle = Some(reason);
+                // The next search ignores the claim, so it shows nothing about shorter runs.
+                self.nearest.iter_mut().for_each(|found| found.length = Length::Any);
+                return Ok(Ending::Again(Reason::Refuted));
+            }
+        };
+        let is_nearer =
+            self.nearest.as_ref().is_none_or(|nearest| found.choices.len() < nearest.choices.len());
+        if *is_shortest && self.monitor.wants_more && is_nearer {
+            // This round could not detect all violations, and one of them may be nearer.
+            self.nearest = Some(found);
+            return Ok(Ending::Again(Reason::NewResiduals));
+        }
+        self.done(task, coverage, None, Some(found))
+    }
+
+    /// The result of the last round. With [`Limit::Observer`], it has ended because everything is
+    /// proved.
+    fn done(
+        &self,
+        task: &Task<'_>,
+        coverage: Coverage,
+        limit: Option<Limit>,
+        found: Option<Found>,
+    ) -> Outcome<Ending> {
+        self.observable.check()?;
+        let is_proved = limit == Some(Limit::Observer);
+        assert!(!is_proved || self.monitor.is_proved, "only a proof replaces a search");
+        let network = self.observable.system.network();
+        let violated = found.as_ref().and_then(|found| Some(found.claim.as_ref()?.0));
+        let claims = self.monitor.evidence(|claim| match claim.evidence(network) {
+            _ if violated == Some(claim.claim) => Evidence::Violated,
+            _ if !network.expects && claim.obstacle.is_none() && claim.needs_complete_runs() => {
+                Evidence::NeedsCompleteRuns
+            }
+            evidence => evidence,
+        });
+        let mut occurring = self.monitor.occurring(task);
+        // Processes that count as one can send different values, which liars or instances of
+        // claims could use.
+        let hides_values =
+            self.quotient.is_some() && (task.bounds.lies.is_some() || task.observes_whole_values);
+        if let Some(local) = self.local.as_ref().filter(|_| is_proved || hides_values) {
+            // The search has not visited everything that can happen.
+            occurring.extend(&local.monitor.occurring(task));
+            occurring.is_guess = true;
+        }
+        let schema = &self.monitor.observations.schema;
+        let remarks = Remarks {
+            alone: self.local.as_ref().map(|local| local.reachability.steps()),
+            symmetry: self
+                .symmetry
+                .as_ref()
+                .and_then(|symmetry| symmetry_report::said(symmetry, schema, coverage.states)),
+            unshown: None,
+        };
+        let (environment, role) = match network.expects {
+            true => (Environment::CompleteRuns, Role::Liveness),
+            false if is_proved => (Environment::AnyNetwork, Role::Safety(remarks)),
+            false => (Environment::Searched, Role::Safety(remarks)),
+        };
+        // A search along single runs does not cover infinite runs, and ends at the first violation.
+        let limit = limit.filter(|_| !is_proved).or(network.expects.then_some(Limit::Endless));
+        let mut searched = Searched {
+            claims,
+            environment,
+            found,
+            limit,
+            coverage,
+            role,
+            occurring,
+            ..Default::default()
+        };
+        if searched.limit.is_none() && searched.found.is_none() {
+            searched.applications = self.monitor.applications(&self.observable);
+        }
+        Ok(searched.into())
+    }
+}

@@ -1,0 +1,50 @@
+//! Receives the progress of searches, and may end them.
+//!
+//! A search has no clock and does not know how much memory the computer has, so its caller decides
+//! when it has to end.
+
+use std::ops::ControlFlow;
+
+use evc_search::{Coverage, Limit, Progress};
+
+use crate::round::Round;
+
+/// Supervises all searches for a verdict.
+pub trait Supervisor: Sync {
+    /// Begins the supervision of the searches.
+    fn begin(&self) -> Box<dyn Meter + '_>;
+
+    /// Whether there is no time left for anything optional.
+    fn is_over(&self) -> bool;
+
+    /// Receives a description of the claim that a run seems to violate, before the run is judged,
+    /// and `None` afterwards.
+    fn suspect(&self, what: Option<String>);
+}
+
+/// Supervises one search after the other.
+pub trait Meter {
+    /// Receives a round before it begins.
+    fn round(&mut self, round: &Round);
+
+    /// Receives the progress of the search, and decides whether it continues.
+    fn watch(&mut self, progress: &Progress) -> ControlFlow<()>;
+
+    /// Whether analyses that only shorten the search may continue.
+    fn poll(&mut self) -> ControlFlow<()>;
+
+    /// Replaces the limit that ended a search by the actual reason, such as the time.
+    fn reason(&self, limit: Limit) -> Limit;
+
+    /// Receives the coverage of the last round for a question.
+    fn end(&mut self, coverage: &Coverage);
+
+    /// Whether a person has been watching the progress for some time.
+    fn is_slow(&self) -> bool;
+
+    /// Whether there is time to find out what grows, although the search may have reached a limit.
+    fn may_linger(&mut self) -> bool;
+
+    /// Receives a sentence on what grows, while the search continues.
+    fn grows(&mut self, sentence: &str);
+}

@@ -1,0 +1,71 @@
+//! Describes which locations are interchangeable, and why others are not.
+
+use evc_interp::{Message, Messages};
+use evc_runtime::{Schema, Value};
+use evc_search::{Obstacle, Symmetry};
+
+use crate::process::DifferentialProcess;
+
+/// The number of states at which users may begin to ask why a search is so large.
+const STATES_MANY: u64 = 1_000;
+
+/// Describes the symmetry that reduced a search, or for a large search why there was none.
+pub fn said(
+    symmetry: &Symmetry<DifferentialProcess>,
+    schema: &Messages,
+    states: u64,
+) -> Option<String> {
+    let locations = symmetry.locations();
+    let mut groups: Vec<Vec<String>> =
+        locations.iter().map(|group| group.iter().map(ToString::to_string).collect()).collect();
+    if groups.is_empty() {
+        let messages = symmetry.messages().into_iter();
+        groups.extend(messages.map(|group| group.iter().map(|msg| quoted(msg, schema)).collect()));
+    }
+    let mut groups = groups.iter().map(|group| listed(group));
+    let mut said: Vec<String> = Vec::new();
+    if let Some(first) = groups.next() {
+        let others = groups.map(|group| format!(", and so are {group}"));
+        said.push(format!("{first} are interchangeable{}", others.collect::<String>()));
+    }
+    let head = if said.is_empty() { "no symmetry" } else { "symmetry" };
+    if states >= STATES_MANY {
+        said.extend(symmetry.obstacle().map(|obstacle| why(&obstacle, schema)));
+    }
+    (!said.is_empty()).then(|| format!("{head}: {}", said.join("; ")))
+}
+
+/// Describes why locations are not interchangeable.
+fn why(obstacle: &Obstacle<Message>, schema: &Messages) -> String {
+    match obstacle {
+        Obstacle::Beginning(one, other) => format!("{one} and {other} start differently"),
+        Obstacle::Step { one: (one, msg), other: (other, image) } => {
+            let msg = quoted(msg, schema);
+            let image = quoted(image, schema);
+            if (one, &msg) == (other, &image) {
+                return format!("{one} tells locations apart when it handles {msg}");
+            }
+            format!("{one} handles {msg} differently from how {other} handles {image}")
+        }
+        Obstacle::Monitor(one, other) => {
+            format!("the properties treat {one} and {other} differently")
+        }
+        Obstacle::Network => "the initial messages differ".to_owned(),
+    }
+}
+
+fn quoted(msg: &Message, schema: &Messages) -> String {
+    match schema.body(msg) {
+        Value::Unit => format!("`{}`", schema.header(msg)),
+        body => format!("`{} {body}`", schema.header(msg)),
+    }
+}
+
+/// A list with commas, and "and" before the last item.
+pub fn listed(all: &[String]) -> String {
+    match all {
+        [] => String::new(),
+        [one] => one.clone(),
+        [first @ .., last] => format!("{} and {last}", first.join(", ")),
+    }
+}

@@ -1,0 +1,159 @@
+//! Creates the system of processes of a deployment.
+
+use std::sync::Arc;
+
+use evc_deployment::{Deployment, Environment, Interval, MessageFilter, installed, machines};
+use evc_interp::{Machine, Message, Program};
+use evc_net::remote::Remote;
+use evc_runtime::{Loc, Schema};
+use evc_search::{Client, Delays, Failures, Lies, Model, Network, Outputs, System};
+
+use crate::error::{Outcome, input};
+use crate::interpreted::Interpreted;
+use crate::ledger::Ledger;
+use crate::memory::Memory;
+use crate::observed_fault::FaultClassifier;
+use crate::process::{DifferentialProcess, EnginePair, Unhandled, processes};
+use crate::upgrade::{Mixed, Shadow, Upgrade};
+
+/// The processes of a program at the nodes of a deployment, in an environment.
+#[derive(Clone, Copy)]
+pub struct Setup<'a> {
+    /// The deployment.
+    pub deployment: &'a Deployment,
+    /// Its program, compiled with or without observations.
+    pub program: &'a Program,
+    /// The failures that the environment may cause.
+    pub network: Network,
+    /// The treatment of messages that no process handles.
+    pub unhandled: Unhandled,
+    /// The messages that liars can send, if there are any.
+    pub lies: Option<&'a Lies<Message>>,
+    /// The caches that several searches share, if there are several.
+    pub memory: Option<&'a Memory>,
+    /// The upgrade that the nodes go through, if any.
+    pub upgrade: Option<Upgrading<'a>>,
+}
+
+/// An upgrade, with the shadow that a search uses.
+#[derive(Clone, Copy)]
+pub struct Upgrading<'a> {
+    pub(crate) upgrade: &'a Arc<Upgrade>,
+    /// The processes that make observations, if the search needs any.
+    pub(crate) shadow: Option<&'a Arc<Shadow>>,
+}
+
+impl Upgrading<'_> {
+    /// The nodes at some locations.
+    pub(crate) fn nodes(self, locs: impl Iterator<Item = Loc>) -> Outcome<Vec<(Loc, Interpreted)>> {
+        let node = |loc| Mixed::at(self.upgrade, loc, self.shadow);
+        Ok(installed(locs, |loc| node(loc).map(|node| Interpreted::Mixed(node.into())))?)
+    }
+}
+
+impl Setup<'_> {
+    /// The transition system, with generated processes in addition if there are any, and the filter
+    /// that restricts their messages.
+    ///
+    /// # Errors
+    /// If the configuration does not describe a system.
+    pub fn system(
+        &self,
+        generated: Option<&(&Remote, Arc<EnginePair>)>,
+    ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
+        self.recorded_system(generated, None, None)
+    }
+
+    /// Like [`Self::system`], with processes that record their steps if there is a ledger, and
+    /// then report observed faults if there is a classifier.
+    pub(crate) fn recorded_system(
+        &self,
+        generated: Option<&(&Remote, Arc<EnginePair>)>,
+        ledger: Option<&Arc<Ledger>>,
+        classifier: Option<&Arc<FaultClassifier>>,
+    ) -> Outcome<(System<DifferentialProcess>, Option<Arc<MessageFilter>>)> {
+        let Self { deployment, program, network, unhandled, lies, memory, upgrade } = *self;
+        let schema = program.schema();
+        let followed = MessageFilter::new(deployment, program.schema())?;
+        let create = || processes(program, deployment.config.internal(), generated, unhandled);
+        let mixed = |(loc, node)| (loc, Some(DifferentialProcess::mixed(node, unhandled)));
+        let nodes = match (upgrade, memory.filter(|_| generated.is_none())) {
+            (Some(upgrade), _) => {
+                upgrade.nodes(deployment.config.internal())?.into_iter().map(mixed).collect()
+            }
+            (None, Some(memory)) => memory.nodes(program, create)?,
+            (None, None) => create()?,
+        };
+        let prepared = |loc, node: DifferentialProcess| match ledger {
+            Some(ledger) => node.within(&followed).recorded(loc, ledger).reporting(classifier),
+            None => node.within(&followed),
+        };
+        let model = Model {
+            nodes: nodes
+                .into_iter()
+                .map(|(loc, node)| (loc, node.map(|node| prepared(loc, node))))
+                .collect(),
+            initial: Vec::new(),
+            boot: deployment.config.boot.then(|| schema.boot()),
+            network,
+            outputs: Outputs::Forgotten,
+        };
+        let system = self.environment(System::new(model).map_err(input)?)?;
+        let system = match lies {
+            Some(lies) => system.with_lies(lies.clone()).map_err(input)?,
+            None => system,
+        };
+        Ok((system, followed))
+    }
+
+    /// The initial process of each node, without the cache of a search.
+    pub(crate) fn installed(&self) -> Outcome<Vec<(Loc, Option<Interpreted>)>> {
+        let locs = self.deployment.config.internal();
+        let plain = |(loc, machine): (Loc, Option<Machine>)| {
+            (loc, machine.map(|machine| Interpreted::Machine(machine.into())))
+        };
+        Ok(match self.upgrade {
+            Some(upgrade) => {
+                upgrade.nodes(locs)?.into_iter().map(|(loc, node)| (loc, Some(node))).collect()
+            }
+            None => machines(self.program, locs)?.into_iter().map(plain).collect(),
+        })
+    }
+
+    /// Adds the failures of single nodes and links, and the messages from outside.
+    fn environment(
+        &self,
+        system: System<DifferentialProcess>,
+    ) -> Outcome<System<DifferentialProcess>> {
+        let Environment { crashes, kept, cuts, .. } = self.deployment.environment.clone();
+        let client = |client: evc_deployment::Client<_>| Client {
+            requests: client.requests,
+            times: client.times,
+        };
+        let clients =
+            self.deployment.clients(&self.program.schema())?.into_iter().map(client).collect();
+        let system = system.with_failures(Failures { crashing: crashes.nodes, kept, cuts });
+        let system = system.with_late(self.first_messages()?).map_err(input)?;
+        system.with_clients(clients).map_err(input)
+    }
+
+    /// The first messages, each with the time at which it departs in milliseconds. Unless delays
+    /// are timed, a message may arrive at any time.
+    ///
+    /// # Errors
+    /// If delays are timed, and a message has a range of times.
+    pub fn first_messages(&self) -> Outcome<Vec<(Loc, Message, u64)>> {
+        let messages = self.deployment.messages(&self.program.schema())?;
+        let timed = |((to, msg), at): ((Loc, Message), Interval)| match self.network.delays {
+            Delays::Any => Ok((to, msg, 0)),
+            Delays::Timed if at.start() == at.end() => Ok((to, msg, *at.start())),
+            Delays::Timed => Err(input(format!(
+                "timed delays cannot be combined with `at = \"{}..{}\"`, because they do not cover \
+                 every time: give the message to `{to}` one time",
+                at.start(),
+                at.end()
+            ))),
+        };
+        messages.into_iter().zip(self.deployment.arrivals()).map(timed).collect()
+    }
+}

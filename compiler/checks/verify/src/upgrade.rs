@@ -1,0 +1,109 @@
+//! Upgrades: each node begins with an older version, and may turn to the new version at any moment.
+//!
+//! `mixed` is the process of such a node. It takes over the old state as real nodes do, with
+//! [`evc_runtime::upgrade`]. Claims observe a third machine, the `shadow`, which has only the
+//! observed classes. [`evc_reference::upgrade`] defines the meaning of the shadow. `claims` says
+//! which claims it can judge.
+
+mod claims;
+mod mixed;
+mod shadow;
+mod versions;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use evc_claims::Refused;
+use evc_interp::Program;
+use evc_reference::{Claim, Reference};
+use evc_runtime::sim::Recovery;
+use evc_runtime::trace::{Happening, Trace};
+use evc_runtime::{Effects, Header, Loc, Schema};
+use evc_spec::Novelty;
+
+use crate::error::{Outcome, input};
+use claims::expressions;
+use mixed::Handled;
+
+pub(crate) use mixed::Mixed;
+pub(crate) use shadow::Shadow;
+pub use versions::Upgrade;
+
+/// A version that runs on its own, without a takeover.
+pub(crate) struct Alone<'u> {
+    pub(crate) program: &'u Program,
+    pub(crate) reference: &'u Reference,
+    /// The number in the common table of each message that it declares.
+    pub(crate) numbers: Vec<u32>,
+}
+
+impl Upgrade {
+    /// The old version and the new one.
+    pub(crate) fn versions(&self) -> [Alone<'_>; 2] {
+        let old = self.numbers.clone();
+        let new = (0..self.declared).collect();
+        [(&self.old, old), (&self.new, new)].map(|(version, numbers)| Alone {
+            program: &version.program,
+            reference: &version.reference,
+            numbers,
+        })
+    }
+
+    /// Why a claim cannot be judged while some nodes are old, if so.
+    pub(crate) fn obstacle(&self, reference: &Reference, claim: Claim) -> Option<Refused> {
+        claims::obstacle(reference, &self.novelties, claim)
+    }
+
+    /// The classes that some claims observe only at the nodes with the new version.
+    pub fn unobserved(&self, reference: &Reference, claims: &[Claim]) -> BTreeSet<String> {
+        let hir = reference.hir();
+        let judged = claims.iter().filter(|claim| self.obstacle(reference, **claim).is_none());
+        let used = hir.definitions_in(judged.flat_map(|claim| expressions(reference, *claim)));
+        let changed = used.into_iter().filter(|id| self.novelties.contains_key(id));
+        changed.map(|id| hir[id].name.to_string()).collect()
+    }
+
+    /// The facts that the definition of the language needs besides a trace.
+    pub(crate) fn of_trace(
+        self: &Arc<Self>,
+        trace: &Trace,
+    ) -> Outcome<evc_reference::upgrade::Upgrade> {
+        let changed = self.novelties.keys().copied().collect();
+        let altered = self.novelties.iter().filter(|(_, novelty)| **novelty == Novelty::Altered);
+        let altered = altered.map(|(id, _)| *id).collect();
+        let mut found = evc_reference::upgrade::Upgrade { changed, altered, ..Default::default() };
+        let schema = self.schema();
+        let mut nodes: BTreeMap<Loc, Mixed> = BTreeMap::new();
+        let mut crashed = BTreeSet::new();
+        let mut incidents = trace.incidents().iter().peekable();
+        for record in trace.records() {
+            while let Some(incident) = incidents.next_if(|incident| incident.step < record.step) {
+                match incident.happening {
+                    Happening::Crashed(loc) => drop(crashed.insert(loc)),
+                    Happening::Recovered(loc, recovery) => {
+                        crashed.remove(&loc);
+                        nodes.retain(|node, _| *node != loc || recovery == Recovery::Kept);
+                    }
+                    Happening::Lost { .. } | Happening::Duplicated { .. } => {}
+                }
+            }
+            if record.fault.is_some() || crashed.contains(&record.loc) {
+                continue;
+            }
+            let msg = match record.header == Header::boot() {
+                true => schema.boot(),
+                false => schema.message(&record.header, &record.value).map_err(input)?,
+            };
+            let node = match nodes.remove(&record.loc) {
+                Some(node) => node,
+                None => Mixed::at(self, record.loc, None).map_err(input)?,
+            };
+            let node = nodes.entry(record.loc).or_insert(node);
+            let handled = node.handle(schema.mark(msg, record.signed), &mut Effects::new());
+            let Handled { is_event, states } = handled.map_err(input)?;
+            found.unhandled.extend((!is_event).then_some(record.event));
+            found.takeovers.extend(states.map(|states| (record.event, states)));
+        }
+        Ok(found)
+    }
+}

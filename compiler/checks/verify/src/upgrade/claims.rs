@@ -1,0 +1,301 @@
+//! The claims that can be judged although changed classes are *silent* at old nodes: they produce
+//! nothing there.
+//!
+//! Silence must not violate a claim, so changed classes may only restrict the events that it is
+//! about. And if old nodes have a class in another form, the claim must be about single events:
+//! otherwise its verdict would seem to cover the two versions together. Any form of a claim that is
+//! not known to fulfil these conditions is refused.
+
+use std::collections::BTreeMap;
+
+use evc_claims::Refused;
+use evc_hir::ty::{Con, View};
+use evc_hir::{
+    Builtin, Connective, DefId, DefKind, Expr, ExprKind, Hir, LocalId, Property, PropertyKind,
+    Quantifier,
+};
+use evc_reference::{Claim, Reference};
+use evc_spec::Novelty;
+
+/// The number of events that stands for any number above one.
+const SEVERAL: usize = 2;
+
+/// Why a claim cannot be judged with these changed classes, if so.
+pub(super) fn obstacle(
+    reference: &Reference,
+    novelties: &BTreeMap<DefId, Novelty>,
+    claim: Claim,
+) -> Option<Refused> {
+    let hir = reference.hir();
+    let used = hir.definitions_in(expressions(reference, claim));
+    let changed = novelties.iter().filter(|(id, _)| used.contains(id));
+    let (id, novelty) = changed.max_by_key(|(_, novelty)| **novelty)?;
+    let dependence = |silent: &[Novelty]| {
+        let analysis = SilenceAnalysis { hir, novelties, silent };
+        match claim {
+            _ if !reference.assumptions(claim).iter().all(|it| analysis.is_unchanged(it)) => {
+                Dependence::UNKNOWN
+            }
+            Claim::Property(id) => analysis.property(&hir[id]),
+            Claim::Refinement(_) => Dependence::UNKNOWN,
+            Claim::Guarantee(_) | Claim::Definition(_) => {
+                analysis.proposition(reference.proposition(claim).expect("it is one"), true)
+            }
+        }
+    };
+    // At the boot event, only added classes are silent.
+    let [always, at_boot] =
+        [&[Novelty::Added, Novelty::Altered][..], &[Novelty::Added]].map(dependence);
+    let name = &hir[*id].name;
+    let difference = match novelty {
+        Novelty::Added => "the old version does not have",
+        Novelty::Altered => "is another class in the old version",
+    };
+    let need = match always.events {
+        0 | 1 if always.is_safe_at_one_event && at_boot.is_safe_at_one_event => return None,
+        SEVERAL.. if *novelty == Novelty::Altered => format!("it relates events of `{name}`"),
+        _ if always.is_monotone => return None,
+        _ => format!("it needs old nodes to produce `{name}`"),
+    };
+    Some(Refused::new(format!(
+        "{need}, which {difference}: state it about messages, which both versions have"
+    )))
+}
+
+/// The expressions of a claim.
+pub(super) fn expressions(reference: &Reference, claim: Claim) -> Vec<&Expr> {
+    let hir = reference.hir();
+    match claim {
+        Claim::Property(id) => {
+            let property = &hir[id];
+            let parts = [&property.class, &property.body].into_iter();
+            parts.chain(with(property)).chain(&property.assumptions).collect()
+        }
+        Claim::Refinement(at) => {
+            hir.refinements[at as usize].steps.iter().map(|step| &step.class).collect()
+        }
+        Claim::Guarantee(_) | Claim::Definition(_) => {
+            reference.proposition(claim).into_iter().chain(reference.assumptions(claim)).collect()
+        }
+    }
+}
+
+/// The class and the condition after the `with` of a property.
+fn with(property: &Property) -> impl Iterator<Item = &Expr> {
+    property.with.iter().flat_map(|with| {
+        [&with.class].into_iter().chain(with.condition.iter().map(|(_, condition)| condition))
+    })
+}
+
+/// How a part of a claim depends on changed classes. The part is *good* if it has the truth value
+/// that helps the claim to hold.
+#[derive(Clone, Copy)]
+struct Dependence {
+    /// The number of events that it quantifies over.
+    events: usize,
+    /// Whether it is good if the classes are silent at all its events; `None` if that depends on
+    /// other things.
+    if_silent: Option<bool>,
+    /// Whether it stays good if the classes are silent at any of its events.
+    is_monotone: bool,
+    /// Whether it stays good if they are silent at all of them.
+    is_safe_at_one_event: bool,
+}
+
+impl Dependence {
+    /// A part that uses a changed class in a way that is not analysed.
+    const UNKNOWN: Self =
+        Self { events: SEVERAL, if_silent: None, is_monotone: false, is_safe_at_one_event: false };
+
+    /// A part without changed classes.
+    fn none(events: usize) -> Self {
+        Self { events, if_silent: None, is_monotone: true, is_safe_at_one_event: true }
+    }
+
+    /// The part that is good if both are, or else if either is.
+    fn join(self, other: Self, needs_both: bool) -> Self {
+        let decisive = Some(!needs_both);
+        let if_silent = match self.if_silent == decisive || other.if_silent == decisive {
+            true => decisive,
+            false => self.if_silent.and(other.if_silent),
+        };
+        Self {
+            events: self.events + other.events,
+            if_silent,
+            is_monotone: self.is_monotone && other.is_monotone,
+            is_safe_at_one_event: if_silent == Some(true)
+                || self.is_safe_at_one_event && other.is_safe_at_one_event,
+        }
+    }
+
+    /// The part that is one of two, by a condition without changed classes.
+    fn either(self, other: Self) -> Self {
+        Self {
+            if_silent: self.if_silent.filter(|_| self.if_silent == other.if_silent),
+            ..self.join(other, true)
+        }
+    }
+}
+
+/// Finds the dependence of claims on the silence of classes.
+struct SilenceAnalysis<'a> {
+    hir: &'a Hir,
+    novelties: &'a BTreeMap<DefId, Novelty>,
+    /// The kinds of classes that are silent.
+    silent: &'a [Novelty],
+}
+
+impl SilenceAnalysis<'_> {
+    /// The greatest difference from the old version among the classes that an expression uses.
+    fn novelty(&self, expr: &Expr) -> Option<Novelty> {
+        let used = self.hir.definitions_in([expr]);
+        used.iter().filter_map(|id| self.novelties.get(id).copied()).max()
+    }
+
+    fn is_unchanged(&self, expr: &Expr) -> bool {
+        self.novelty(expr).is_none()
+    }
+
+    fn property(&self, property: &Property) -> Dependence {
+        let is_with_changed = !with(property).all(|expr| self.is_unchanged(expr));
+        if property.kind == PropertyKind::Convergence || is_with_changed {
+            return Dependence::UNKNOWN;
+        }
+        let events = if property.kind == PropertyKind::Invariant { 1 } else { SEVERAL };
+        let observed = self.observation(&property.class, false);
+        Dependence { events: events + observed.events, ..observed }
+            .join(self.proposition(&property.body, true), false)
+    }
+
+    /// The dependence of a proposition that is good if its truth value is `good`.
+    fn proposition(&self, expr: &Expr, good: bool) -> Dependence {
+        if self.is_unchanged(expr) {
+            return Dependence::none(self.events_in(expr));
+        }
+        let aside = |expr: &Expr, part: Dependence| match self.is_unchanged(expr) {
+            true => Dependence { events: part.events + self.events_in(expr), ..part },
+            false => Dependence::UNKNOWN,
+        };
+        match &expr.kind {
+            ExprKind::Observes(class, value, event)
+                if matches!(event.kind, ExprKind::Local(..)) =>
+            {
+                aside(value, self.observation(class, good))
+            }
+            ExprKind::Logic(connective, a, b) => self.connective(*connective, a, b, good),
+            ExprKind::Quantified(quantifier, variables, body) => {
+                let body = self.proposition(body, good);
+                let events = body.events + self.events_among(variables);
+                // One value for all events relates them, and one event can be an old one.
+                let is_universal = (*quantifier == Quantifier::Forall) == good;
+                match is_universal || events == 0 {
+                    true => Dependence { events, ..body },
+                    false => Dependence {
+                        events: events.max(body.events * SEVERAL),
+                        ..Dependence::UNKNOWN
+                    },
+                }
+            }
+            ExprKind::Lambda(_, body) => self.proposition(body, good),
+            ExprKind::Let(_, value, body) => aside(value, self.proposition(body, good)),
+            ExprKind::If(condition, a, b) => {
+                aside(condition, self.proposition(a, good).either(self.proposition(b, good)))
+            }
+            ExprKind::Case(value, arms) => {
+                let arms = arms.iter().map(|(_, arm)| self.proposition(arm, good));
+                aside(value, arms.reduce(Dependence::either).expect("a case has an arm"))
+            }
+            _ => match expr.spine() {
+                (Expr { kind: ExprKind::Builtin(Builtin::Negation), .. }, arguments)
+                    if let [operand] = arguments[..] =>
+                {
+                    self.proposition(operand, !good)
+                }
+                (Expr { kind: ExprKind::Global(id, _), .. }, arguments)
+                    if self.hir[*id].kind != DefKind::LetRec =>
+                {
+                    let body = self.proposition(&self.hir[*id].body, good);
+                    arguments.into_iter().fold(body, |body, argument| aside(argument, body))
+                }
+                _ => Dependence::UNKNOWN,
+            },
+        }
+    }
+
+    fn connective(&self, connective: Connective, a: &Expr, b: &Expr, good: bool) -> Dependence {
+        let of_b = self.proposition(b, good);
+        match connective {
+            Connective::And | Connective::Conj => self.proposition(a, good).join(of_b, good),
+            Connective::Or | Connective::Disj => self.proposition(a, good).join(of_b, !good),
+            Connective::Implies => self.proposition(a, !good).join(of_b, !good),
+            Connective::Iff => {
+                let forward = self.proposition(a, !good).join(of_b, !good);
+                let back = self.proposition(b, !good).join(self.proposition(a, good), !good);
+                forward.join(back, good)
+            }
+        }
+    }
+
+    /// The dependence of the statement that a class produces a value at an event.
+    fn observation(&self, class: &Expr, good: bool) -> Dependence {
+        match self.novelty(class) {
+            _ if !self.is_momentary(class) => Dependence::UNKNOWN,
+            Some(novelty) if self.silent.contains(&novelty) => Dependence {
+                events: 0,
+                if_silent: Some(!good),
+                is_monotone: !good,
+                is_safe_at_one_event: !good,
+            },
+            _ => Dependence::none(0),
+        }
+    }
+
+    /// Whether the values of a class depend on changed classes only at the same event. A class of
+    /// the processes may remember more, because a takeover gives it its state.
+    fn is_momentary(&self, class: &Expr) -> bool {
+        let (head, arguments) = class.spine();
+        match &head.kind {
+            _ if self.is_unchanged(class) => true,
+            ExprKind::Global(id, _) => {
+                let def = &self.hir[*id];
+                arguments.iter().all(|argument| self.is_unchanged(argument))
+                    && (self.novelties.contains_key(id)
+                        || matches!(def.kind, DefKind::Let | DefKind::Class | DefKind::Single)
+                            && self.is_momentary(&def.body))
+            }
+            ExprKind::Compose(_, _, None)
+            | ExprKind::ComposeBags(..)
+            | ExprKind::Parallel(..)
+            | ExprKind::At(..)
+            | ExprKind::Default(..)
+            | ExprKind::Otherwise(..)
+            | ExprKind::Lambda(..) => {
+                let mut is_momentary = arguments.iter().all(|argument| self.is_unchanged(argument));
+                head.each_child(&mut |part| is_momentary &= self.is_momentary(part));
+                is_momentary
+            }
+            _ => false,
+        }
+    }
+
+    /// The number of variables for events that an expression binds, with the definitions that it
+    /// uses, each counted once.
+    fn events_in(&self, expr: &Expr) -> usize {
+        let bodies = self.hir.definitions_in([expr]).into_iter().map(|id| &self.hir[id].body);
+        let mut count = 0;
+        for expr in bodies.chain([expr]) {
+            expr.each(&mut |part| {
+                if let ExprKind::Quantified(_, variables, _) = &part.kind {
+                    count += self.events_among(variables);
+                }
+            });
+        }
+        count
+    }
+
+    /// The number of variables that are events.
+    fn events_among(&self, variables: &[LocalId]) -> usize {
+        let types = variables.iter().map(|id| self.hir.types.view(self.hir[*id].scheme.ty));
+        types.filter(|ty| matches!(ty, View::Con(Con::Event, _))).count()
+    }
+}

@@ -1,0 +1,231 @@
+//! The two versions of an upgrade, with one table of messages for both.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use evc_base::Span;
+use evc_deployment::Deployment;
+use evc_hir::ty::Con;
+use evc_hir::{self as hir, DefId, Direction, ExprKind, Hir, TypeDef, TypeDefId, TypeDefKind};
+use evc_interp::{Message, Messages, Program};
+use evc_ir::storage::Storage;
+use evc_ir::{PartName, System, Ty, VarId};
+use evc_reference::Reference;
+use evc_runtime::upgrade::{Change, Description, Layout, Plan};
+use evc_runtime::{Header, Loc, Schema, Value};
+use evc_spec::Novelty;
+
+use crate::error::{Outcome, VerifyError, input};
+
+/// An upgrade from an older version of a specification.
+pub struct Upgrade {
+    pub(super) old: Version,
+    pub(super) new: Version,
+    /// The parts that may be lost.
+    pub(super) drop: Vec<String>,
+    /// The number in the common table of each message of the old version. The messages of the new
+    /// one keep their numbers, and come first.
+    pub(super) numbers: Vec<u32>,
+    pub(super) declared: u32,
+    /// The action with which a node turns to the new version.
+    pub(super) upgraded: Message,
+    /// The messages that wait until all nodes are new.
+    pub(super) switch: Option<Switch>,
+    pub(super) novelties: BTreeMap<DefId, Novelty>,
+    /// The variables of the new version that record events.
+    pub(super) variables: Vec<Variable>,
+    /// Why observations cannot be trusted, if a step has found a reason.
+    doubt: Mutex<Option<String>>,
+}
+
+/// One of the versions.
+pub(super) struct Version {
+    pub program: Program,
+    pub reference: Reference,
+    pub layout: Layout,
+}
+
+/// Messages that a client sends when all nodes are new. A token travels along `nodes`: each node
+/// passes it on once the node is new, and the last node sends the messages.
+pub(super) struct Switch {
+    pub nodes: Vec<Loc>,
+    pub token: Message,
+    pub messages: Vec<(Loc, Message)>,
+}
+
+/// A variable of the new version's machine.
+pub(super) struct Variable {
+    pub id: VarId,
+    pub names: Vec<PartName>,
+    pub ty: Ty,
+    pub span: Span,
+    /// Whether the definition of the language finds it by its place alone.
+    pub is_placed: bool,
+    /// Whether the old version has it with the same definition.
+    pub is_unchanged: bool,
+}
+
+impl Upgrade {
+    /// Prepares the upgrade from `old` to `new`, whose states must be storable. Adds to `new` the
+    /// messages that only the old version has, and those of the upgrade itself. The initial
+    /// messages of `new` with the header `held` are sent when all nodes are new.
+    ///
+    /// # Errors
+    /// If a version cannot run, or if no initial message has the header `held` and no message with
+    /// that header can have the body `()`.
+    pub fn new(
+        old: &Deployment,
+        new: &mut Deployment,
+        held: Option<&Header>,
+    ) -> Outcome<Arc<Self>> {
+        let novelties = evc_spec::novelties(&old.analysis, &new.analysis);
+        let (before, _) = Version::of(old)?;
+        let declared = new.analysis.hir.messages.len() as u32;
+        let mut headers = new.headers();
+        let hir = &mut new.analysis.hir;
+        let mut number = |header: &Header, like: Option<&hir::Message>| {
+            if !headers.contains(header) {
+                declare(hir, header, like);
+                headers.push(header.clone());
+            }
+            headers.iter().position(|known| known == header).expect("it is declared") as u32
+        };
+        let messages = old.headers().into_iter().zip(&old.analysis.hir.messages);
+        let numbers = messages.map(|(header, message)| number(&header, Some(message))).collect();
+        let unit = |index| Message { index: Some(index), body: Value::Unit, authentic: false };
+        let upgraded = unit(number(&Header::upgraded(), None));
+        let token = held.map(|_| unit(number(&Header::new(["evc", "agreed"]), None)));
+
+        let (after, system) = Version::of(new)?;
+        let switch = held.zip(token).map(|(held, token)| Switch::take(new, &after, held, token));
+        let switch = switch.transpose()?;
+        // States are shown as variables, because the two versions have different ones.
+        new.remembered = Arc::<evc_chart::Remembered>::default().into();
+        let drop = new.config.drop.clone();
+        let changes = Plan::new(&before.layout, &after.layout, &drop).changes();
+        let variables = variables(&new.analysis.hir, &system, &changes, &novelties);
+        let old = before;
+        let new = after;
+        let doubt = Mutex::default();
+        Ok(Arc::new(Self {
+            old,
+            new,
+            drop,
+            numbers,
+            declared,
+            upgraded,
+            switch,
+            novelties,
+            variables,
+            doubt,
+        }))
+    }
+
+    /// The messages of both versions.
+    pub(super) fn schema(&self) -> Messages {
+        self.new.program.schema()
+    }
+
+    /// Notes why observations cannot be trusted.
+    pub(super) fn doubt(&self, reason: String) {
+        self.doubt.lock().unwrap_or_else(PoisonError::into_inner).get_or_insert(reason);
+    }
+
+    /// Why observations cannot be trusted, if a step has found a reason.
+    pub(crate) fn doubted(&self) -> Option<String> {
+        self.doubt.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+}
+
+impl Version {
+    fn of(deployment: &Deployment) -> Outcome<(Self, System)> {
+        let sources = &deployment.analysis.sources;
+        let system = evc_spec::lower(&deployment.analysis).map_err(VerifyError::NotLowered)?;
+        let description = Description::new(&Storage::of(&system, sources).description, &[]);
+        let program = deployment.counting_program(&system)?.stored(&system, sources);
+        let reference = deployment.reference().map_err(input)?;
+        Ok((Self { program, reference, layout: description.layout().map_err(input)? }, system))
+    }
+}
+
+impl Switch {
+    /// Takes the initial messages with a header out of a deployment. If there are none, each node
+    /// gets such a message with the body `()`.
+    fn take(
+        new: &mut Deployment,
+        version: &Version,
+        held: &Header,
+        token: Message,
+    ) -> Outcome<Self> {
+        let schema = version.program.schema();
+        let nodes: Vec<Loc> = new.config.internal().collect();
+        let mut messages = new.messages(&schema)?;
+        messages.retain(|(_, msg)| schema.header(msg) == held);
+        new.config.messages.retain(|initial| initial.header != *held);
+        if messages.is_empty() {
+            let msg = schema.message(held, &Value::Unit).map_err(input)?;
+            messages = nodes.iter().map(|to| (*to, msg.clone())).collect();
+        }
+        Ok(Self { nodes, token, messages })
+    }
+}
+
+/// Adds a message that no class of the new version handles: one like that of the old version, or
+/// else an action. Its body is opaque.
+fn declare(hir: &mut Hir, header: &Header, like: Option<&hir::Message>) {
+    let span = hir.main.as_ref().expect("a deployment has a main class").span;
+    let name = header.tokens().last().map_or("message", |token| token.as_str());
+    let id = TypeDefId(hir.type_defs.len() as u32);
+    let kind = TypeDefKind::Parameter { decider: None };
+    hir.type_defs.push(TypeDef { name: "Old".into(), arity: 0, kind, doc: None, span });
+    let ty = hir.types.atom(if like.is_some() { Con::Named(id, "Old".into()) } else { Con::Unit });
+    hir.messages.push(hir::Message {
+        name: name.into(),
+        direction: like.map_or(Direction::Action, |message| message.direction),
+        input_of: Vec::new(),
+        header: hir::Header::Literal(header.tokens().iter().map(|it| it.as_str().into()).collect()),
+        fair: like.is_some_and(|message| message.fair),
+        ty,
+        include: None,
+        doc: None,
+        span,
+    });
+}
+
+/// The variables of a system's root that record events.
+fn variables(
+    hir: &Hir,
+    system: &System,
+    changes: &[Change],
+    novelties: &BTreeMap<DefId, Novelty>,
+) -> Vec<Variable> {
+    // The states of the text, and those whose transitions may fire together and fill a bag.
+    let mut states = BTreeSet::new();
+    let mut crowded = BTreeSet::new();
+    for expr in hir.defs.iter().skip(hir.library).map(|def| &def.body).chain(&hir.main) {
+        expr.each(&mut |part| {
+            if let ExprKind::State(_, _, transitions) = &part.kind {
+                states.insert(part.span);
+                crowded.extend((transitions.len() > 1).then_some(part.span));
+            }
+        });
+    }
+    let all = &system[system.root].vars;
+    let vars = all.iter().zip(0..).filter(|(var, _)| !var.parts.is_empty());
+    let variables = vars.map(|(var, id)| {
+        let is_bag = matches!(var.ty, Ty::Bag(_)) && crowded.contains(&var.span);
+        let is_alone = all.iter().filter(|other| other.span == var.span).count() == 1;
+        let mut names = var.parts.iter().flat_map(|name| [&name.short, &name.long]);
+        let is_kept = names.any(|name| changes.contains(&Change::Kept(name.to_string())));
+        Variable {
+            id: VarId(id),
+            names: var.parts.clone(),
+            ty: var.ty.clone(),
+            span: var.span,
+            is_placed: states.contains(&var.span) && is_alone && var.parts.len() == 1 && !is_bag,
+            is_unchanged: is_kept
+                && !novelties.keys().any(|id| hir[*id].body.span.contains(var.span)),
+        }
+    });
+    variables.collect()
+}

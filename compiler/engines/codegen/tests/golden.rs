@@ -1,0 +1,123 @@
+//! The text of generated modules, and the specifications that are refused.
+//!
+//! `UPDATE_EXPECT=1` updates the expected texts. The suite `twins` compiles and runs the modules of
+//! all specifications in `tests/codegen`.
+
+use evc_base::SourceMap;
+use evc_ir::System;
+use expect_test::{expect, expect_file};
+
+/// A specification that must compile.
+fn system(name: &str, text: &str) -> (SourceMap, System) {
+    let mut memory = evc_driver::Memory::default();
+    memory.insert(name, text.to_owned());
+    let analysis = evc_driver::analyse(&memory, name).expect("the text is there");
+    let system = evc_driver::lower(&analysis).unwrap_or_else(|found| panic!("{found:#?}"));
+    (analysis.sources, system)
+}
+
+/// The module of a system that `generate` accepts.
+fn generated(system: &System, sources: &SourceMap) -> String {
+    match evc_codegen::generate(system, sources) {
+        Ok(rust) => rust.module(),
+        Err(found) => panic!("{found:#?}"),
+    }
+}
+
+macro_rules! goldens {
+    ($($name:ident)*) => {$(
+        #[test]
+        fn $name() {
+            let text = include_str!(concat!("../../../../tests/codegen/", stringify!($name), ".evml"));
+            let (sources, system) = system(concat!(stringify!($name), ".evml"), text);
+            expect_file![concat!("../../../../tests/codegen/", stringify!($name), ".rs")]
+                .assert_eq(&generated(&system, &sources));
+        }
+    )*};
+}
+
+goldens! { machines updates }
+
+/// All refusals are reported at once, with their source locations.
+#[test]
+fn refusals_name_their_places() {
+    let text = "specification wide
+import map-empty map-put
+import type Map
+parameter Item, item_eq : Type * Item Deq
+parameter steps : (Int -> Int) List
+input add : Loc Bag * Item
+input all : (Msg, Int) Map
+input wide : (Int * Int * Int * Int * Int * Int * Int * Int * Int * Int * Int * Int * Int)
+output sum : Int
+class Seen = State (\\slf. map-empty, \\slf. \\(ls, x). \\seen. map-put ls 1 seen, add'base) ;;
+main ((\\slf. \\x. \\seen. {sum'send slf 1}) o (add'base, Seen))
+  || ((\\slf. \\x. {sum'send slf 2}) o wide'base)
+";
+    let (sources, system) = system("wide.evml", text);
+    let Err(found) = evc_codegen::generate(&system, &sources) else { panic!("all is generated") };
+    let lines = found.iter().map(|found| {
+        let at = sources.position(found.primary.span);
+        format!("{}:{}: {}: {}\n", at.line, at.column, found.code, found.message)
+    });
+    expect![[r#"
+        5:11: EV0090: a parameter that holds functions in lists or the like is not generated as Rust by this version
+        7:7: EV0090: a map whose keys hold messages is not generated as Rust by this version
+        8:7: EV0090: a tuple of more than 12 components is not generated as Rust by this version
+    "#]].assert_eq(&lines.collect::<String>());
+    assert!(found.iter().all(|found| found.help.is_some()));
+}
+
+/// The lines that contain some text in the module of a hand-written automaton.
+fn lines_with(words: &str, machine: &str) -> String {
+    let text = format!(
+        "system small from \"small.evml\"\ninput ask ``ask`` : Int\noutput out ``out`` : Int\n\n\
+         machine small where true\n{machine}"
+    );
+    let system = evc_ir_reader::parse(&text).expect("it is well formed");
+    let mut sources = SourceMap::new();
+    sources.add("small.evml", text);
+    let rust = generated(&system, &sources);
+    let found = rust.lines().map(str::trim).filter(|line| line.contains(words));
+    found.map(|line| format!("{line}\n")).collect()
+}
+
+/// Unused code would be a warning in the user's project.
+#[test]
+fn signatures_are_separated_only_where_something_looks_at_messages() {
+    let signing = |on: &str| format!("  {on}\n    sign out 1 to self\n");
+    assert_eq!(lines_with("fn opened", &signing("on other")), "");
+    assert_eq!(lines_with("fn opened", &signing("on ask _")).lines().count(), 1);
+}
+
+/// When components of a state are swapped, all reads get their old values.
+#[test]
+fn a_state_that_a_branch_takes_apart_is_not_torn() {
+    let machine =
+        "  variable pair : (left : Int List, right : Int List, turns : Int) = ([1], [2], 0)
+
+  on ask n
+    if n > 0
+      let (left, right, turns) = pair
+      pair := (right, left, turns)
+";
+    expect![[r#"
+        (self.pair.left, self.pair.right) = (self.pair.right.clone(), self.pair.left.clone());
+    "#]]
+    .assert_eq(&lines_with("self.pair.", machine));
+}
+
+/// A condition that is evaluated only because it may fault does not become a conditional.
+#[test]
+fn a_branch_with_nothing_but_a_question_is_a_branch() {
+    let machine = "  on ask n
+    if n > 0
+      send out n to self
+    else
+      if 1 / n > 0
+";
+    expect![[r#"
+        let _ = num::divide(1, n, site(10, 10))? > 0;
+    "#]]
+    .assert_eq(&lines_with("let _ =", machine));
+}

@@ -1,0 +1,359 @@
+//! A specification with a configuration, as required for running or exploring it.
+//!
+//! The caller reads both (`evc_driver`), and prints the diagnostics.
+
+use std::path::Path;
+use std::sync::{Arc, OnceLock};
+
+use evc_base::{Diagnostic, SourceMap};
+use evc_chart::history::{self, Incident};
+use evc_chart::{Remembered, Setting};
+use evc_config::Failures;
+use evc_hir::{Message, ParamId};
+use evc_interp::{Machine, Program, Unusable};
+use evc_ir::System;
+use evc_net::Config;
+use evc_net::config::{ConfigError, Initial};
+use evc_reference::Reference;
+use evc_runtime::trace::Trace;
+use evc_runtime::{Fault, Function, Header, Loc, Schema, Value};
+use evc_spec::{self as spec, Analysis, Configuration};
+
+mod environment;
+mod filter;
+mod liars;
+mod nodes;
+pub mod service;
+
+pub use environment::{Client, Environment, Interval, Quota, Request, posted};
+pub use filter::MessageFilter;
+
+/// Why a specification cannot run with a configuration. The user can correct all of these.
+#[derive(Debug, thiserror::Error)]
+pub enum DeploymentError {
+    /// The configuration has errors; its diagnostics describe them.
+    #[error("the configuration has errors")]
+    Configuration,
+    /// A value, message or location of the configuration cannot be used.
+    #[error(transparent)]
+    Value(#[from] ConfigError),
+    /// There is no location with this name.
+    #[error("{error}: {help}")]
+    Location {
+        /// The name and the configuration.
+        error: ConfigError,
+        /// A hint with the existing locations.
+        help: String,
+    },
+    /// The specification cannot run with these values.
+    #[error(transparent)]
+    Program(#[from] Unusable),
+    /// A condition of `[verify.only]` cannot be used.
+    #[error("{0}")]
+    Condition(String),
+    /// These nodes or links cannot fail.
+    #[error("{0}")]
+    Failures(String),
+    /// These nodes cannot lie.
+    #[error("{0}")]
+    Liars(String),
+    /// Computing the process of a location faults.
+    #[error("cannot install a process at `{loc}`: {fault}")]
+    Process {
+        /// The location.
+        loc: Loc,
+        /// The fault.
+        fault: Fault,
+    },
+}
+
+/// A header, with a predicate on the body that decides whether a message is sent.
+pub type Condition = (Header, Function<Value, Value>);
+
+/// The result of reading a configuration.
+pub struct Reading {
+    /// The texts that the diagnostics refer to.
+    pub sources: SourceMap,
+    /// The diagnostics of the configuration, which may be usable in spite of them.
+    pub findings: Vec<Diagnostic>,
+    /// The deployment, or why there is none.
+    pub deployment: Result<Deployment, DeploymentError>,
+}
+
+/// A specification with a matching configuration.
+#[derive(Clone)]
+pub struct Deployment {
+    /// The specification.
+    pub analysis: Analysis,
+    /// The configuration, with its values as typed expressions.
+    pub configuration: Configuration,
+    /// The configuration as nodes read it, with its values as texts.
+    pub config: Config,
+    /// The values of the parameters, in order.
+    pub values: Vec<Value>,
+    /// The failures that may happen.
+    pub environment: Environment,
+    /// The initial messages of the configuration, each with its time if it has one.
+    arrivals: Vec<(Initial, Option<Interval>)>,
+    clients: Vec<Client<Initial>>,
+    /// The liars: nodes that run no process and send what they like. `config` treats them as
+    /// external.
+    pub liars: Vec<Loc>,
+    /// If there are liars, the configuration in which they are nodes.
+    pub honest: Option<Arc<Config>>,
+    /// How states are printed. Computed on first use.
+    pub remembered: OnceLock<Arc<Remembered>>,
+}
+
+impl Deployment {
+    /// Prepares a specification for running with a configuration that was checked against it.
+    /// `sources` contains the texts of both, and `findings` what the check has found.
+    pub fn prepare(
+        analysis: Analysis,
+        configuration: Configuration,
+        sources: SourceMap,
+        mut findings: Vec<Diagnostic>,
+    ) -> Reading {
+        let config = nodes::for_nodes(&configuration, &sources);
+        if !findings.iter().any(Diagnostic::is_error) {
+            findings.extend(nodes::not_for_nodes(&configuration, &config));
+        }
+        let deployment = if findings.iter().any(Diagnostic::is_error) {
+            Err(DeploymentError::Configuration)
+        } else {
+            Self::new(analysis, configuration, config, &sources)
+        };
+        Reading { sources, findings, deployment }
+    }
+
+    fn new(
+        mut analysis: Analysis,
+        configuration: Configuration,
+        config: Config,
+        sources: &SourceMap,
+    ) -> Result<Self, DeploymentError> {
+        analysis.hir.instantiate_propositions();
+        let names: Vec<_> = analysis.hir.params.iter().map(|param| param.name.as_str()).collect();
+        let initial = |message: &spec::Initial| nodes::initial(message, &configuration, sources);
+        let arrival = |message: &spec::Initial| Some((initial(message)?, message.at.clone()));
+        let client = |client: &spec::Client| Client {
+            requests: client.requests.iter().filter_map(initial).collect(),
+            times: client.times,
+            at: client.at.clone(),
+        };
+        Ok(Self {
+            values: config.values(&names)?,
+            environment: Environment::new(&configuration.environment, &config)
+                .map_err(DeploymentError::Failures)?,
+            arrivals: configuration.messages.iter().filter_map(arrival).collect(),
+            clients: configuration.clients.iter().map(client).collect(),
+            liars: Vec::new(),
+            honest: None,
+            remembered: OnceLock::new(),
+            analysis,
+            configuration,
+            config,
+        })
+    }
+
+    /// Lets these failures take precedence over those of `[environment]`.
+    ///
+    /// # Errors
+    /// If they name a location that is not a node.
+    pub fn allow(&mut self, failures: Failures) -> Result<(), DeploymentError> {
+        let failures = failures.or(&self.configuration.environment);
+        let config = self.honest.as_deref().unwrap_or(&self.config);
+        self.environment =
+            Environment::new(&failures, config).map_err(DeploymentError::Failures)?;
+        Ok(())
+    }
+
+    /// The name of the specification: its own, or that of its file.
+    pub fn name(&self) -> String {
+        let declared = self.analysis.hir.name.as_ref().map(ToString::to_string);
+        declared.unwrap_or_else(|| {
+            let file = &self.analysis.sources.source(self.analysis.file).name;
+            let stem = Path::new(file).file_stem().and_then(|stem| stem.to_str());
+            stem.unwrap_or(file).to_owned()
+        })
+    }
+
+    /// Prepares the lowered specification for the interpreter.
+    pub fn program(&self, system: &System) -> Result<Program, DeploymentError> {
+        Ok(Program::new(system, self.values.clone(), &self.analysis.sources)?)
+    }
+
+    /// Like [`Self::program`], for a program that counts the branches that its processes take.
+    pub fn counting_program(&self, system: &System) -> Result<Program, DeploymentError> {
+        Ok(Program::counting(system, self.values.clone(), &self.analysis.sources)?)
+    }
+
+    /// The definition of the language, for the specification in this deployment.
+    pub fn reference(&self) -> Result<Reference, evc_reference::Unusable> {
+        let hir = &self.analysis.hir;
+        let sources = &self.analysis.sources;
+        let reference = Reference::new(hir, sources, &self.values)?;
+        Ok(reference.at(self.config.places.iter().map(|place| place.loc)))
+    }
+
+    /// The initial messages.
+    pub fn messages<S: Schema>(&self, schema: &S) -> Result<Vec<(Loc, S::Msg)>, DeploymentError> {
+        Ok(self.config.messages(schema)?)
+    }
+
+    /// For each of the [initial messages](Self::messages), when it arrives.
+    pub fn arrivals(&self) -> Vec<Interval> {
+        // Liars and upgrades leave some messages of the configuration out.
+        let mut all = self.arrivals.iter();
+        let arrival = |message| {
+            let (_, at) =
+                all.find(|(other, _)| other == message).expect("the configuration has it");
+            at.clone().unwrap_or(0..=0)
+        };
+        self.config.messages.iter().map(arrival).collect()
+    }
+
+    /// The clients, with the nodes and messages of their requests.
+    pub fn clients<S: Schema>(
+        &self,
+        schema: &S,
+    ) -> Result<Vec<Client<Request<S>>>, DeploymentError> {
+        self.clients.iter().map(|client| Ok(client.of_engine(&self.config, schema)?)).collect()
+    }
+
+    /// The messages that can come from outside: the initial ones, and each request of a client.
+    pub fn inputs<S: Schema>(&self, schema: &S) -> Result<Vec<(Loc, S::Msg)>, DeploymentError> {
+        let mut inputs = self.messages(schema)?;
+        inputs.extend(self.clients(schema)?.into_iter().flat_map(|client| client.requests));
+        Ok(inputs)
+    }
+
+    /// The incidents of a run for its chart, in which lost messages from outside have their
+    /// content.
+    pub fn incidents(&self, trace: &Trace) -> Vec<Incident> {
+        let boots = if self.config.boot { self.config.internal().count() } else { 0 };
+        let first = self.config.messages.iter().map(|message| (&message.header, &message.text));
+        let first: Vec<_> = first
+            .chain(trace.posted().iter().map(|message| (&message.header, &message.text)))
+            .collect();
+        history::incidents(trace, |number| {
+            let (header, text) = first.get((number as usize).checked_sub(boots)?)?;
+            // A body with signed values needs keys, and is not shown.
+            let body = evc_runtime::text::eval(text, &|name| self.config.meaning(name)).ok()?;
+            Some(((*header).clone(), body))
+        })
+    }
+
+    /// The conditions of `[verify.only]`: a message with this header is sent only if the function
+    /// holds for its body.
+    pub fn only(&self) -> Result<Vec<Condition>, DeploymentError> {
+        let configuration = &self.configuration;
+        let holds = |(id, value): &(_, spec::Value)| {
+            let tokens = configuration.tokens_of(&configuration.hir[*id]);
+            let tokens = tokens.expect("the configuration names the message by its header");
+            Ok((Header::new(tokens.iter().map(|token| &**token)), self.function(value)?))
+        };
+        configuration.only.iter().map(holds).collect()
+    }
+
+    /// The function that a value of `[verify.only]` or `[verify.forget]` denotes.
+    pub fn function(&self, value: &spec::Value) -> Result<Function<Value, Value>, DeploymentError> {
+        let value = evc_runtime::text::eval(value.text.as_str(), &|name| self.config.meaning(name));
+        match value.map_err(|error| DeploymentError::Condition(error.to_string()))? {
+            Value::Function(function) => Ok(function),
+            other => Err(DeploymentError::Condition(format!("`{other}` is not a function"))),
+        }
+    }
+
+    /// The parameter with this name.
+    ///
+    /// # Errors
+    /// A hint with the existing parameters if there is none.
+    pub fn parameter(&self, name: &str) -> Result<ParamId, String> {
+        let hir = &self.configuration.hir;
+        let mut given = self.configuration.parameters.iter().map(|(id, _)| *id);
+        given.find(|id| hir[*id].name == name).ok_or_else(|| {
+            let names: Vec<_> = hir.params.iter().map(|param| param.name.as_str()).collect();
+            evc_base::alternatives(name, "parameter", "parameters", &names)
+        })
+    }
+
+    /// Replaces the value of a parameter that the configuration sets. Values that use it are
+    /// computed again.
+    ///
+    /// # Errors
+    /// If a value cannot be computed any more.
+    pub fn give(&mut self, parameter: ParamId, value: spec::Value) -> Result<(), DeploymentError> {
+        let name = self.configuration.hir[parameter].name.clone();
+        let given = self.config.parameters.iter_mut().find(|given| *given.name == *name);
+        value.text.as_str().clone_into(&mut given.expect("a node has all parameters").text);
+        let mut given = self.configuration.parameters.iter_mut();
+        let given = given.find(|(id, _)| *id == parameter);
+        given.expect("the configuration sets it").1 = value;
+        let names = self.analysis.hir.params.iter().map(|param| param.name.as_str());
+        self.values = self.config.values(&names.collect::<Vec<_>>())?;
+        self.remembered = OnceLock::new();
+        Ok(())
+    }
+
+    /// Determines how states are printed.
+    pub fn remembered(&self) -> Arc<Remembered> {
+        let of = || {
+            // A specification that cannot be lowered has no state variables.
+            let system = spec::lower(&self.analysis).ok();
+            let nodes: Vec<Loc> = self.config.internal().collect();
+            let setting = Setting {
+                hir: &self.analysis.hir,
+                sources: &self.analysis.sources,
+                values: &self.values,
+                nodes: &nodes,
+            };
+            Arc::new(
+                system.map_or_else(Remembered::default, |system| Remembered::of(setting, &system)),
+            )
+        };
+        Arc::clone(self.remembered.get_or_init(of))
+    }
+
+    /// The headers of the messages, in the order of their declarations. A header that depends on a
+    /// parameter without a value is omitted: then nothing can run.
+    pub fn headers(&self) -> Vec<Header> {
+        let hir = &self.analysis.hir;
+        let literal = |message: &Message| {
+            message.header.literal().map(|tokens| Header::new(tokens.iter().map(|token| &**token)))
+        };
+        let all: Option<Vec<Header>> = hir.messages.iter().map(literal).collect();
+        all.unwrap_or_else(|| {
+            self.reference().map_or(Vec::new(), |reference| reference.headers().to_vec())
+        })
+    }
+
+    /// The location with the given name.
+    pub fn named(&self, name: &str) -> Result<Loc, DeploymentError> {
+        self.config.named(name).map(|place| place.loc).map_err(|error| {
+            let known: Vec<_> = self.config.places.iter().map(|place| place.loc.name()).collect();
+            let help = evc_base::alternatives(name, "location", "locations", &known);
+            DeploymentError::Location { error, help }
+        })
+    }
+}
+
+/// The interpreted processes of the given locations.
+pub fn machines(
+    program: &Program,
+    locs: impl IntoIterator<Item = Loc>,
+) -> Result<Vec<(Loc, Option<Machine>)>, DeploymentError> {
+    installed(locs, |loc| program.at(loc))
+}
+
+/// The processes of any engine at the given locations.
+pub fn installed<P>(
+    locs: impl IntoIterator<Item = Loc>,
+    at: impl Fn(Loc) -> Result<P, Fault>,
+) -> Result<Vec<(Loc, P)>, DeploymentError> {
+    let place = |loc| match at(loc) {
+        Ok(process) => Ok((loc, process)),
+        Err(fault) => Err(DeploymentError::Process { loc, fault }),
+    };
+    locs.into_iter().map(place).collect()
+}

@@ -1,0 +1,103 @@
+//! Converts a configuration for nodes, which have no compiler: its values become texts.
+
+use std::path::Path;
+
+use evc_base::{Diagnostic, SourceMap, Span, codes};
+use evc_hir::{Builtin, Expr, ExprKind, ParamId};
+use evc_net::Config;
+use evc_net::config::{Initial, Parameter, Place, PublicKey, Tls};
+use evc_runtime::{Header, Loc, Value};
+use evc_spec::{self as spec, Configuration};
+
+/// Converts a configuration for nodes.
+pub fn for_nodes(configuration: &Configuration, sources: &SourceMap) -> Config {
+    let line = |span: Span| sources.position(span).line as usize;
+    let parameter = |(id, value): &(ParamId, spec::Value)| Parameter {
+        name: configuration.hir[*id].name.to_string(),
+        text: value.text.as_str().to_owned(),
+        line: line(value.text.span()),
+    };
+    let message = |message| initial(message, configuration, sources);
+    let file = sources.source(configuration.file).name.clone();
+    let folder = Path::new(&file).parent().unwrap_or(Path::new(""));
+    let signers = configuration.places.signers.iter();
+    let hir = &configuration.hir;
+    let types = configuration.types.iter();
+    let types = types.map(|(id, ty)| (hir[*id].name.to_string(), hir.types.show(*ty)));
+    Config {
+        tls: configuration.tls.as_ref().map(|tls| Tls::of_table(folder, tls)),
+        signers: signers.map(|signer| PublicKey::of(signer, line(signer.span))).collect(),
+        keys: evc_net::config::keys(folder, configuration.keys.as_deref()),
+        file,
+        boot: configuration.boot,
+        restart: configuration.restart,
+        only_inputs: configuration.only_inputs,
+        drop: configuration.drop.clone(),
+        places: configuration.places.locations.iter().map(Place::from).collect(),
+        parameters: configuration.parameters.iter().map(parameter).collect(),
+        type_parameters: types.collect(),
+        messages: configuration.messages.iter().filter_map(message).collect(),
+        constructors: spec::constructors(&configuration.hir),
+    }
+}
+
+/// Converts a message for nodes, if it has a destination.
+pub fn initial(
+    message: &spec::Initial,
+    configuration: &Configuration,
+    sources: &SourceMap,
+) -> Option<Initial> {
+    let value = message.message.as_ref().map(|(_, value)| &value.text);
+    Some(Initial {
+        to: Loc::new(message.to.as_deref()?),
+        header: Header::new(configuration.header_of(message).iter().map(String::as_str)),
+        text: value.map_or("()", |text| text.as_str()).to_owned(),
+        signed: message.signed,
+        line: sources.position(value.map_or(message.span, |text| text.span())).line as usize,
+    })
+}
+
+/// Reports values that nodes cannot compute without a compiler.
+pub fn not_for_nodes(configuration: &Configuration, config: &Config) -> Vec<Diagnostic> {
+    let names = |name: &str| {
+        let is_parameter = config.parameters.iter().any(|parameter| parameter.name == name);
+        // Only the names matter here, because nothing is computed.
+        config.meaning(name).or(is_parameter.then_some(Value::Unit))
+    };
+    let parameters = configuration.parameters.iter().map(|(_, value)| value);
+    let requests = configuration.clients.iter().flat_map(|client| {
+        // Each destination has the same values.
+        let first = client.requests.first().map(|request| &request.to);
+        client.requests.iter().filter(move |request| Some(&request.to) == first)
+    });
+    let messages = configuration.messages.iter().chain(requests);
+    let messages = messages.filter_map(|message| message.message.as_ref());
+    let only = configuration.only.iter().map(|(_, value)| value);
+    let forget = configuration.forget.iter().map(|(_, value)| value);
+    let values = parameters.chain(messages.map(|(_, value)| value)).chain(only).chain(forget);
+    let refused = values.filter_map(|value| {
+        let (span, reason) = match first_cons(&value.expr) {
+            // Nodes would read it as the access to a field.
+            Some(span) => (span, "write the list as `[a; b]`".to_owned()),
+            None => {
+                let error = evc_runtime::text::check(value.text.as_str(), &names).err()?;
+                (value.text.position(error.line, error.column), error.message)
+            }
+        };
+        let help = "write it with literals, locations, operators, functions and conditionals alone";
+        let title = "nodes cannot compute this value";
+        Some(Diagnostic::error(codes::NEEDS_COMPILER, span, title).here(reason).help(help))
+    });
+    refused.collect()
+}
+
+/// The place of the first `.` that puts an element before a list.
+fn first_cons(expr: &Expr) -> Option<Span> {
+    let mut found = None;
+    expr.each(&mut |part| {
+        if matches!(part.kind, ExprKind::Builtin(Builtin::Cons)) {
+            found.get_or_insert(part.span);
+        }
+    });
+    found
+}

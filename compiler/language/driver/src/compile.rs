@@ -1,0 +1,112 @@
+//! The phases of the compiler: load, parse, analyse, check, lower.
+//!
+//! Every phase takes the result of the previous one and returns a value and diagnostics. No phase
+//! stops at the first error, and what a phase could not understand is not passed on.
+
+use evc_base::{Diagnostic, FileId, Severity, SourceMap, codes};
+use evc_sema::Others;
+use evc_spec::{Analysis, lower};
+use evc_syntax::Fields;
+use evc_syntax::ast::Program;
+
+use crate::include::{self, Included};
+use crate::loader::{LoadError, Loader};
+use crate::{library, proof};
+
+/// Loads, parses and analyses a specification with all that it includes.
+///
+/// # Errors
+/// If the text cannot be loaded. An included text that cannot be loaded is a diagnostic.
+pub fn analyse(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
+    analyse_with(loader, path, None, |first, programs| library::needed(first, programs.into_iter()))
+}
+
+/// Like [`analyse`], with the name and the text of a proof. Its declarations follow `main`, and it
+/// is the last of the included files.
+///
+/// # Errors
+/// As [`analyse`].
+pub fn analyse_with_proof(
+    loader: &dyn Loader,
+    path: &str,
+    name: &str,
+    text: &str,
+) -> Result<Analysis, LoadError> {
+    let proof = Source { name, text };
+    analyse_with(loader, path, Some(proof), |first, programs| {
+        library::needed(first, programs.into_iter())
+    })
+}
+
+/// Like [`analyse`], but with the whole library in the typed tree, for listings of the library.
+///
+/// # Errors
+/// As [`analyse`].
+pub fn analyse_with_whole_library(loader: &dyn Loader, path: &str) -> Result<Analysis, LoadError> {
+    analyse_with(loader, path, None, |first, _| library::whole(first))
+}
+
+/// A text that is not loaded.
+struct Source<'s> {
+    name: &'s str,
+    text: &'s str,
+}
+
+fn analyse_with(
+    loader: &dyn Loader,
+    path: &str,
+    proof: Option<Source<'_>>,
+    library: impl FnOnce(FileId, Vec<&Program>) -> library::Part,
+) -> Result<Analysis, LoadError> {
+    let text = loader.load(path)?;
+    let mut sources = SourceMap::new();
+    let file = sources.add(path, text);
+    let first = library::add(&mut sources);
+    let (mut program, mut included) = include::parse(loader, &mut sources, file);
+    let mut diagnostics = included.diagnostics;
+    let proof = proof.map(|Source { name, text }| {
+        let file = sources.add(name, text);
+        included.files.push(file);
+        let fields = Fields::of(included.texts.programs().chain([&program]));
+        proof::parse(&mut sources, file, &program, &fields, &mut diagnostics)
+    });
+    let programs = std::iter::once(&program).chain(included.texts.programs()).chain(&proof);
+    let library = library(first, programs.collect());
+    program.properties.extend(proof.into_iter().flat_map(|proof| proof.items));
+    let others = Others { library: library.as_library(), includes: &included.texts };
+    let (hir, found) = evc_sema::analyse_with(&program, others);
+    diagnostics.extend(found);
+    if !diagnostics.iter().any(Diagnostic::is_error) {
+        diagnostics.extend(evc_sema::wf::check(&program, &hir));
+    }
+    diagnostics.sort_by_key(|diagnostic| diagnostic.primary.span);
+    let Included { files: included, fields, .. } = included;
+    Ok(Analysis { sources, file, included, fields, program, hir, diagnostics })
+}
+
+/// All diagnostics of a specification that is checked but not run: those of `analysis` and, if
+/// there is a main class, those of lowering. Constructs that this version cannot run are only
+/// warnings, and a missing `main` is accepted, because the text may be meant for inclusion.
+pub fn check(analysis: &Analysis) -> Vec<Diagnostic> {
+    let mut found = analysis.diagnostics.clone();
+    if analysis.is_sound() && analysis.program.main.is_some() {
+        let lowering = lower(analysis).err().into_iter().flatten();
+        let lowering = lowering.filter(|finding| finding.code != codes::CANNOT_RUN);
+        found.extend(lowering.map(|finding| match finding.code {
+            codes::NOT_YET => Diagnostic {
+                severity: Severity::Warning,
+                ..finding.note("checked, but this version cannot run it yet")
+            },
+            _ => finding,
+        }));
+        found.sort_by_key(|finding| finding.primary.span);
+    }
+    found
+}
+
+/// The warnings of a specification that is about to be run. Reasons why it cannot run are left out,
+/// because lowering reports them as errors.
+pub fn warnings_to_run(analysis: &Analysis) -> Vec<Diagnostic> {
+    let found = analysis.diagnostics.iter();
+    found.filter(|finding| finding.code != codes::CANNOT_RUN).cloned().collect()
+}

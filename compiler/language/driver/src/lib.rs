@@ -1,0 +1,30 @@
+//! The phases of the compiler, and its access to files.
+//!
+//! Start with [`compile`](mod@compile), which calls the phases in order. [`loader`] is the only
+//! module that reads files, [`config`] reads configurations, [`render`] prints diagnostics,
+//! [`report`] gives them to miette, [`dump`] prints the result of each phase, and [`toplevel`]
+//! analyses what a user enters after loading a specification.
+
+pub mod compile;
+pub mod config;
+pub mod doc;
+pub mod dump;
+pub mod explain;
+mod include;
+mod library;
+pub mod loader;
+mod proof;
+pub mod render;
+pub mod report;
+pub mod toplevel;
+
+#[cfg(test)]
+mod tests;
+
+pub use compile::{
+    analyse, analyse_with_proof, analyse_with_whole_library, check, warnings_to_run,
+};
+pub use evc_spec::{Analysis, FewerPasses, Silent, constructors, lower, lower_observed, runnable};
+pub use include::format;
+pub use library::{library_files, library_names};
+pub use loader::{Disk, LoadError, Loader, Memory};
