@@ -7,7 +7,7 @@
 use evc_runtime::trace::Trace;
 use evc_runtime::{Header, Loc};
 
-use crate::history::{Incident, Journal, Moment, Variables};
+use evc_deployment::history::{Incident, Journal, Moment, Variables};
 
 mod build;
 mod colours;

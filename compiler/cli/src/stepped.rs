@@ -8,7 +8,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
-use evc_net::remote::Remote;
+use evc_runtime::remote::Remote;
 
 use crate::failure::{Failure, Outcome, environment};
 

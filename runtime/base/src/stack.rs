@@ -8,11 +8,14 @@ pub const NO_ROOM: &str =
 
 /// Calls `act` on a new stack of `most` bytes. If there is no room for that, the stack is smaller,
 /// but has at least `least` bytes. `act` receives the size. The system provides memory only for the
-/// part that is used.
+/// part that is used. WebAssembly has no threads, and calls `act` on the stack of the module.
 ///
 /// # Panics
 /// With [`NO_ROOM`] if there is no room for `least` bytes. Also if `act` panics.
 pub fn within<T: Send>(most: usize, least: usize, act: impl FnOnce(usize) -> T + Send) -> T {
+    if cfg!(target_family = "wasm") {
+        return act(most);
+    }
     let mut act = Some(act);
     let mut bytes = most;
     while bytes >= least {

@@ -48,12 +48,14 @@
 //!
 //! Reading order: `tables` reads the text into a [`Document`], with the rules of TOML in [`syntax`]
 //! and [`Text`] for the places of characters; [`Places`] resolves the names of locations. The
-//! compiler reads another format into the same [`Document`].
+//! compiler reads another format into the same [`Document`]. A [`node::Config`] is a document without
+//! errors, which evaluates its values.
 
 mod address;
 mod document;
 mod failures;
 mod literal;
+pub mod node;
 mod places;
 pub mod syntax;
 mod tables;

@@ -12,8 +12,8 @@
 //! user's types in them. Generated code also uses [`group`], [`depth`], [`list`], [`map`] and
 //! [`num`]; deep recursion uses [`stack`].
 //!
-//! The crate needs no dependencies, so that generated code is self-contained. Nodes and the
-//! compiler enable the feature `sha2`, which adds one dependency for faster hashes.
+//! A [`specification`] is the interface of a whole generated program, and [`remote`] steps the
+//! processes of such a program from outside.
 //!
 //! - Maps are persistent trees, because the old state must exist until a step has ended without a
 //!   fault.
@@ -43,14 +43,15 @@ pub mod ordering;
 pub mod parameter;
 pub mod process;
 pub mod record;
+pub mod remote;
 pub mod rng;
 pub mod rust_type;
 pub mod saved;
 pub mod schema;
-mod sha256;
 pub mod shown;
 pub mod signed;
 pub mod sim;
+pub mod specification;
 pub mod stack;
 mod sum;
 pub mod takeover;

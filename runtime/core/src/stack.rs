@@ -7,6 +7,9 @@
 //! deep they may be nested. The usual stack of a thread is enough for a few hundred levels. The
 //! command and generated programs run on an [`ample`] stack, which is enough for every value that a
 //! specification builds.
+//!
+//! WebAssembly has no threads, so all code runs on the stack of the module. The limits are the same,
+//! and a module whose stack is too small traps.
 
 use std::cell::Cell;
 use std::sync::OnceLock;
@@ -88,6 +91,14 @@ pub fn ample<T: Send>(act: impl FnOnce() -> T + Send) -> T {
     })
 }
 
+/// Like [`ample`], but stays on the caller's stack if this module has made it.
+///
+/// # Panics
+/// As [`elsewhere`].
+pub fn ample_once<T: Send>(act: impl FnOnce() -> T + Send) -> T {
+    if OWN.get().is_some() { act() } else { ample(act) }
+}
+
 /// The nesting limit for recursive code: `usual` on the stack that a thread usually has, and
 /// `ample` on an ample stack.
 pub fn limit(usual: u32, ample: u32) -> u32 {
@@ -135,6 +146,9 @@ fn within(limit: Option<usize>) -> usize {
 
 /// Runs a function on a new stack, and passes it the size of that stack in bytes.
 fn sized<T: Send>(act: impl FnOnce(usize) -> T + Send) -> T {
+    if cfg!(target_family = "wasm") {
+        return act(BYTES_MAX);
+    }
     let mut act = Some(act);
     let mut bytes = largest();
     while bytes >= BYTES_MIN {

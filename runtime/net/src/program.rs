@@ -21,15 +21,15 @@ use tracing_subscriber::fmt::format::debug_fn;
 use crate::cluster::{self, Options, RunError};
 use crate::config::{Config, ConfigError};
 use crate::gateway::{GatewayError, Gateways};
+use crate::generated::Generated;
 use crate::handshake::VERSION;
 use crate::journal::Predecessor;
 use crate::observe::Console;
 use crate::printable::{printable, printable_lines};
 use crate::remote;
-use crate::specification::Generated;
 use crate::streams::LogWriter;
 
-pub use crate::specification::{Instance, Program, Specification};
+pub use evc_runtime::specification::{Instance, Program, Specification};
 
 /// The fallback for parameters whose module lists no constructors, either because there are none or
 /// because an older evc has generated the module.

@@ -52,7 +52,6 @@ use evc_runtime::signed::SIGNATURE_BYTES;
 use evc_runtime::{Loc, Value};
 
 use crate::config::{self, Config, ConfigError, Problem, PublicKey, file_name};
-use crate::files;
 use crate::handshake::push_name;
 use keys::{Checker, Secret};
 use scopes::{EVERY_VERSION, Scopes};
@@ -197,7 +196,7 @@ pub(crate) fn prove_external(
 
 fn read(path: &Path) -> Result<Secret, ConfigError> {
     let failed = |problem| ConfigError::Key { path: path.display().to_string(), problem };
-    let text = files::text(path).map_err(|error| failed(error.to_string()))?;
+    let text = config::read_text(path).map_err(|error| failed(error.to_string()))?;
     Secret::read(&text).map_err(failed)
 }
 

@@ -18,6 +18,7 @@ mod hostile;
 mod inputs;
 pub mod kit;
 mod reach;
+mod remote;
 mod runs;
 #[cfg(feature = "signing")]
 mod signed;

@@ -11,6 +11,7 @@
 mod certificate;
 mod expiry;
 mod keyring;
+mod pem;
 
 use std::path::Path;
 use std::sync::{Mutex, MutexGuard, PoisonError};

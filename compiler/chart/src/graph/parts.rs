@@ -8,7 +8,7 @@ use evc_ir::{
 };
 
 use super::sending::{Analysis, Effect};
-use crate::roles::{Constants, alternatives};
+use evc_deployment::roles::{Constants, alternatives};
 
 /// The possible effects of an action at some locations.
 #[derive(Default)]

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use evc_ir::{Expr, ExprKind, LocalId, Machine, Stmt, StmtKind, VarId, visit};
 
-use crate::roles::Known;
+use evc_deployment::roles::Known;
 
 /// The relevant variables of a machine at the locations where some conditions are known.
 pub fn relevant(machine: &Machine, known: &Known<'_>) -> BTreeSet<VarId> {

@@ -12,8 +12,8 @@ use evc_ir::{
 use super::relevance::relevant;
 use super::sending::{Analysis, Effect, Place, Sending};
 use super::{Block, Graph};
-use crate::columns::columns;
-use crate::roles::{Constants, alternatives};
+use evc_deployment::columns::columns;
+use evc_deployment::roles::{Constants, alternatives};
 
 /// The number of characters after which a list in a box continues on the next line.
 const LIST_COLUMNS: usize = 44;

@@ -10,7 +10,7 @@ use evc_ir::{
     Shape, Stmt, StmtKind, System, Ty, VarId, visit,
 };
 
-use crate::roles::{Constants, holds};
+use evc_deployment::roles::{Constants, holds};
 
 /// The source of a location.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -1,7 +1,7 @@
 //! The sizes of boxes and labels, in pixels.
 
 use super::Block;
-use crate::columns::{columns, printable, shortened};
+use evc_deployment::columns::{columns, printable, shortened};
 
 /// The width of a character.
 const CHARACTER: i32 = 8;

@@ -6,7 +6,7 @@ use std::fmt::Write as _;
 use super::layout::{Frame, Label, Point, Route, layout};
 use super::sizes::{LINE, LOOP, PADDING, Size, drawn};
 use super::{Arrow, Block, Graph};
-use crate::columns::printable;
+use evc_deployment::columns::printable;
 
 const STYLE: &str = "\
 text{font:13px ui-monospace,SFMono-Regular,Menlo,Consolas,'DejaVu Sans Mono',monospace;\

@@ -12,8 +12,8 @@ use evc_runtime::trace::{Cause, Record, SendRecord, Trace};
 use super::colours::{COUNT, Colours};
 use super::label::Labels;
 use super::{Arrow, Boot, Change, Chart, End, Event, Label, Lane, Point, Row, Scene, Sent};
-use crate::columns::printable;
-use crate::history::{Deed, Entry, Moment, Variables, entries, originals};
+use evc_deployment::columns::printable;
+use evc_deployment::history::{Deed, Entry, Moment, Variables, entries, originals};
 
 /// Builds the chart of a run. If `is_brief` holds, messages that are pending at the end are
 /// omitted.

@@ -6,8 +6,8 @@ use evc_runtime::header::Header;
 use evc_runtime::trace::Trace;
 use evc_runtime::value::Value;
 
-use crate::columns::{columns, printable, shortened};
-use crate::contrast::Contrast;
+use evc_deployment::columns::{columns, printable, shortened};
+use evc_deployment::contrast::Contrast;
 
 /// The greatest width of a value.
 const VALUE_COLUMNS_MAX: usize = 40;

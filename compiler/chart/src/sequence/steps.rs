@@ -5,8 +5,8 @@ use anstyle::Style;
 
 use super::colours::on_terminal;
 use super::{Arrow, Boot, Change, Chart, End, Event, Label, Row, Sent};
-use crate::columns::columns;
 use crate::palette::Palette;
+use evc_deployment::columns::columns;
 
 #[cfg(test)]
 mod tests;

@@ -1,4 +1,6 @@
 use evc_runtime::fault::{Fault, FaultKind, Site};
+mod history;
+
 use evc_runtime::header::Header;
 use evc_runtime::trace::{Cause, Record, SendRecord, Summary};
 use evc_runtime::value::Value;
@@ -6,8 +8,8 @@ use expect_test::expect;
 
 use super::place::{Label as Placed, Placement, place};
 use super::*;
-use crate::columns::{columns, shortened};
-use crate::history::Deed;
+use evc_deployment::columns::{columns, shortened};
+use evc_deployment::history::Deed;
 
 /// Builds a trace event by event.
 #[derive(Default)]

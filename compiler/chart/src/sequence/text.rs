@@ -8,8 +8,8 @@ use anstyle::Style;
 
 use super::colours::on_terminal;
 use super::{Arrow, Change, Chart, End, Label, Row};
-use crate::columns::{char_columns, columns, shortened};
 use crate::palette::Palette;
+use evc_deployment::columns::{char_columns, columns, shortened};
 
 mod canvas;
 mod list;

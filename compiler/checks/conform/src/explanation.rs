@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use evc_chart::Remembered;
-use evc_chart::history::Journal;
+use evc_deployment::Remembered;
+use evc_deployment::history::Journal;
 use evc_interp::{Machine, Message, Messages};
 use evc_runtime::sim::{Options, Step, World};
 use evc_runtime::trace::{Choice, Happening, Incident, Posted, Record, Recovery, Trace};

@@ -40,6 +40,7 @@ mod listing;
 mod lying;
 mod observations;
 mod signed;
+pub mod simulated;
 mod universe;
 
 /// The messages that the liars of a search can send.

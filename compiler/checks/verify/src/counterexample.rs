@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use evc_chart::history::Journal;
 use evc_claims::Refused;
+use evc_deployment::history::Journal;
 use evc_interp::Message;
 use evc_reference::judge::{Shown, Violation};
 use evc_reference::{Claim, Run, Verdict};

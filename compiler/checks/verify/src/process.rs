@@ -13,7 +13,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use evc_deployment::{MessageFilter, machines};
 use evc_interp::{Machine, Message, Messages, Program};
-use evc_net::remote::{self, Remote, RemoteState};
+use evc_runtime::remote::{self, Remote, RemoteState};
 use evc_runtime::{Effects, Fault, FaultKind, Loc, Process, Schema, Send, Site, Value};
 
 use crate::error::{Outcome, input};

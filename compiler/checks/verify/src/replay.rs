@@ -6,7 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use evc_chart::history::Journal;
+use evc_deployment::history::Journal;
 use evc_deployment::posted;
 use evc_interp::{Message, Messages};
 use evc_runtime::sim::{Options, Pending, Schedule, Step, World};

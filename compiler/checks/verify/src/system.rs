@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use evc_deployment::{Deployment, Environment, Interval, MessageFilter, installed, machines};
 use evc_interp::{Machine, Message, Program};
-use evc_net::remote::Remote;
+use evc_runtime::remote::Remote;
 use evc_runtime::{Loc, Schema};
 use evc_search::{Client, Delays, Failures, Lies, Model, Network, Outputs, System};
 

@@ -18,7 +18,7 @@ use evc_runtime::rng::Rng;
 use evc_runtime::wire::{Reader, WireError};
 use evc_runtime::{Effects, Fault, Fixed, Loc, Process, Schema, Signed, Storage, Value};
 
-use crate::lies::{Knowledge, Lies, answers};
+use evc_liars::simulated::{Knowledge, Lies, answers};
 
 /// How many messages with one header a liar remembers.
 const REMEMBERED: usize = 32;

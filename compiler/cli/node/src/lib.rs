@@ -1,10 +1,10 @@
 //! Interpreted nodes over TCP, as `evc run` starts them, some of which may lie.
 //!
 //! - `liar` is the process of a lying node.
-//! - `lies` determines what liars can say, here and in simulated runs.
+//! - [`service`] writes the files with which service managers and clusters start nodes.
 
 mod liar;
-mod lies;
+pub mod service;
 
 use evc_deployment::{Deployment, DeploymentError};
 use evc_interp::{Machine, Messages};
@@ -13,7 +13,6 @@ use evc_net::{Config, Options, RunError};
 use evc_runtime::Loc;
 
 use liar::Actor;
-pub use lies::{Knowledge, Lie, Lies, answers};
 
 /// The nodes that run in this program.
 pub struct Nodes {

@@ -2,7 +2,7 @@
 
 use evc_deployment::Deployment;
 use evc_ir::System;
-use evc_net::remote::Remote;
+use evc_runtime::remote::Remote;
 
 use super::build;
 use crate::failure::Outcome;

@@ -6,9 +6,9 @@ use std::path::{Path, PathBuf};
 use clap::ValueEnum;
 use evc_base::Diagnostic;
 use evc_chart::graph;
+use evc_chart::machine::{Bound, Options, Refusal, StateMachine};
 use evc_driver::config;
 use evc_ir::TypeKind;
-use evc_machine::{Bound, Options, Refusal, StateMachine};
 
 use crate::deployment::Session;
 use crate::failure::{Failure, Outcome, environment, input, write};
@@ -55,7 +55,7 @@ pub struct Arguments {
     #[arg(long, value_name = "[VARIABLE=]N")]
     bound: Vec<String>,
     /// Give up after this many states
-    #[arg(long, value_name = "N", default_value_t = evc_machine::STATES_MAX)]
+    #[arg(long, value_name = "N", default_value_t = evc_chart::machine::STATES_MAX)]
     max_states: usize,
     /// The format [default: that of the file, or text]
     #[arg(long, value_enum)]
@@ -105,12 +105,14 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         _ => {
             let machine = StateMachine::of(&deployment, &deployment.system, &options)?;
             let write = match format {
-                Format::Text => evc_machine::text,
-                Format::Svg => evc_machine::picture,
-                Format::Html => evc_machine::html,
-                Format::Dot => |machine: &_| graph::dot(&evc_machine::diagram(machine)),
-                Format::Mermaid => |machine: &_| graph::mermaid(&evc_machine::diagram(machine)),
-                Format::Json | Format::Rust => evc_machine::json,
+                Format::Text => evc_chart::machine::text,
+                Format::Svg => evc_chart::machine::picture,
+                Format::Html => evc_chart::machine::html,
+                Format::Dot => |machine: &_| graph::dot(&evc_chart::machine::diagram(machine)),
+                Format::Mermaid => {
+                    |machine: &_| graph::mermaid(&evc_chart::machine::diagram(machine))
+                }
+                Format::Json | Format::Rust => evc_chart::machine::json,
             };
             write(&machine)
         }
@@ -149,7 +151,7 @@ fn module(deployment: &Session, options: Options, output: &Output) -> Outcome<St
         output.report(&deployment.analysis.sources, &found)?;
         Err(Failure::Reported)
     })?;
-    evc_machine::rust(&machines, &rust.module(), &program.schema()).map_err(|value| {
+    evc_chart::machine::rust(&machines, &rust.module(), &program.schema()).map_err(|value| {
         input(format!("a message contains `{value}`, which cannot be written as Rust"))
     })
 }

@@ -10,7 +10,7 @@ use std::path::PathBuf;
 
 use clap::ValueEnum;
 use evc_deployment::Deployment;
-use evc_deployment::service::{File, Pods, Requests, Units, label, shell_word};
+use evc_node::service::{File, Pods, Requests, Units, label, shell_word};
 use evc_runtime::Loc;
 
 use crate::credentials::save;

@@ -71,7 +71,7 @@ fn text_area(svg: &str, element: &str) -> Area {
     let (_, text) = element.split_once('>').expect("a tag ends");
     let escapes = [("&lt;", "<"), ("&gt;", ">"), ("&quot;", "\""), ("&amp;", "&")];
     let text = escapes.iter().fold(text.to_owned(), |text, (from, to)| text.replace(from, to));
-    let width = evc_chart::columns(&text) as f64 * size * ADVANCE;
+    let width = evc_deployment::columns::columns(&text) as f64 * size * ADVANCE;
     let is_centred = matches!(class, "name" | "goal") || element.contains("anchor=\"middle\"");
     let before = match has_class(element, "left") {
         true => width,

@@ -13,9 +13,9 @@ mod states;
 
 use std::process::{Command, Stdio};
 
-use evc_net::remote::Remote;
 use evc_reference::ReferenceProcess;
 use evc_runtime::dynamic::Message;
+use evc_runtime::remote::Remote;
 use evc_runtime::rng::Probability;
 use evc_runtime::sim::{Effect, Network, Options, Schedule, World};
 use evc_runtime::{Fault, Loc, Process, Schema};

@@ -5,9 +5,9 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
+use evc_config::node::Config;
+use evc_config::node::Initial;
 use evc_config::{Failures, Order, Selection};
-use evc_net::Config;
-use evc_net::config::Initial;
 use evc_runtime::sim::Recovery;
 use evc_runtime::trace::Posted;
 use evc_runtime::{Loc, Schema};
@@ -119,7 +119,7 @@ impl Client<Initial> {
         &self,
         config: &Config,
         schema: &S,
-    ) -> Result<Client<Request<S>>, evc_net::config::ConfigError> {
+    ) -> Result<Client<Request<S>>, evc_config::node::ConfigError> {
         let mut messages = self.requests.clone();
         messages.retain(|request| config.internal().any(|node| node == request.to));
         let requests = Config { messages, ..config.clone() }.messages(schema)?;

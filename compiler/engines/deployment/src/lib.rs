@@ -1,32 +1,40 @@
 //! A specification with a configuration, as required for running or exploring it.
 //!
 //! The caller reads both (`evc_driver`), and prints the diagnostics.
+//!
+//! The crate also has the record of a run besides its trace: a [`history`] stores incidents and
+//! states. [`Remembered`] names the variables of a state, with the help of [`roles`]; [`contrast`]
+//! and [`columns`] shorten their values.
 
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
 use evc_base::{Diagnostic, SourceMap};
-use evc_chart::history::{self, Incident};
-use evc_chart::{Remembered, Setting};
 use evc_config::Failures;
+use evc_config::node::Config;
+use evc_config::node::{ConfigError, Initial};
 use evc_hir::{Message, ParamId};
 use evc_interp::{Machine, Program, Unusable};
 use evc_ir::System;
-use evc_net::Config;
-use evc_net::config::{ConfigError, Initial};
 use evc_reference::Reference;
 use evc_runtime::trace::Trace;
 use evc_runtime::{Fault, Function, Header, Loc, Schema, Value};
 use evc_spec::{self as spec, Analysis, Configuration};
 
+pub mod columns;
+pub mod contrast;
 mod environment;
 mod filter;
+pub mod history;
 mod liars;
 mod nodes;
-pub mod service;
+mod remembered;
+pub mod roles;
 
 pub use environment::{Client, Environment, Interval, Quota, Request, posted};
 pub use filter::MessageFilter;
+use history::Incident;
+pub use remembered::{Remembered, Setting, State};
 
 /// Why a specification cannot run with a configuration. The user can correct all of these.
 #[derive(Debug, thiserror::Error)]

@@ -3,9 +3,9 @@
 use std::path::Path;
 
 use evc_base::{Diagnostic, SourceMap, Span, codes};
+use evc_config::node::Config;
+use evc_config::node::{Initial, Parameter, Place, PublicKey, Tls};
 use evc_hir::{Builtin, Expr, ExprKind, ParamId};
-use evc_net::Config;
-use evc_net::config::{Initial, Parameter, Place, PublicKey, Tls};
 use evc_runtime::{Header, Loc, Value};
 use evc_spec::{self as spec, Configuration};
 
@@ -27,7 +27,7 @@ pub fn for_nodes(configuration: &Configuration, sources: &SourceMap) -> Config {
     Config {
         tls: configuration.tls.as_ref().map(|tls| Tls::of_table(folder, tls)),
         signers: signers.map(|signer| PublicKey::of(signer, line(signer.span))).collect(),
-        keys: evc_net::config::keys(folder, configuration.keys.as_deref()),
+        keys: evc_config::node::keys(folder, configuration.keys.as_deref()),
         file,
         boot: configuration.boot,
         restart: configuration.restart,

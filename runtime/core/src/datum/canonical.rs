@@ -7,10 +7,11 @@
 //! values nest. A record is the tuple of its values, so signatures stay valid when a tuple becomes
 //! a record.
 
+use sha2::{Digest as _, Sha256};
+
 use crate::datum::Datum;
 use crate::datum::any::form;
 use crate::digest::Digest;
-use crate::sha256;
 use crate::signed::Signed;
 use crate::value::Value;
 use crate::wire;
@@ -23,7 +24,7 @@ impl Digest {
     pub fn of(datum: &impl Datum) -> Self {
         let mut bytes = Vec::new();
         put(&datum.to_value(), &mut bytes);
-        Self::from(sha256::hash(&bytes))
+        Self::from(<[u8; 32]>::from(Sha256::digest(&bytes)))
     }
 }
 

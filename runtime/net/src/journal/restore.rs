@@ -6,11 +6,13 @@
 
 use std::sync::Arc;
 
+use evc_runtime::specification::{Instance, Program, Specification};
 use evc_runtime::upgrade::{Codec, Table};
 use evc_runtime::{Effects, Loc, Process, Schema, text};
 use evc_store::{Kept, Note};
 
 use crate::config::{Config, Parameter, Place, words};
+use crate::generated::Generated;
 use crate::journal::error::DataError;
 use crate::journal::head::{self, Head};
 use crate::journal::past::Past;
@@ -18,7 +20,6 @@ use crate::journal::replay::{Replay, Viewer};
 use crate::journal::takeover::{Author, Heir, Report};
 use crate::lineage::{self, ANY, Agreement, Lineage, UNKNOWN};
 use crate::renumbering::Renumbering;
-use crate::specification::{Generated, Instance, Program, Specification};
 
 /// The code that nodes take over from: the version that `--from` names, their own version with the
 /// parameters in their data folders, or both.

@@ -8,7 +8,7 @@ use evc_runtime::Header;
 use tracing::level_filters::LevelFilter;
 
 use super::{Command, Log, Request, has_colours, help, parse, serve};
-use crate::specification::Generated;
+use crate::generated::Generated;
 use crate::tests::{Players, config_with};
 
 fn command(line: &str) -> Result<Command, String> {

@@ -9,8 +9,8 @@ use der::{DateTime, Decode, ErrorKind, Reader, SliceReader, Tag, Tagged};
 use tokio_rustls::rustls::pki_types::pem::PemObject;
 use tokio_rustls::rustls::pki_types::{CertificateDer, UnixTime};
 
+use super::pem;
 use crate::config::ConfigError;
-use crate::files;
 
 /// The seconds in a day.
 pub const DAY: u64 = 24 * 60 * 60;
@@ -70,7 +70,7 @@ impl Certificate {
     /// # Errors
     /// If the file cannot be read, has no certificate, or has a malformed one.
     pub fn read(path: &Path) -> Result<Vec<Self>, ConfigError> {
-        let pem = files::pem(path).map_err(|error| unusable(path, error))?;
+        let pem = pem::read(path).map_err(|error| unusable(path, error))?;
         let mut found = Vec::new();
         for der in CertificateDer::pem_slice_iter(&pem) {
             let der = der.map_err(|error| unusable(path, error))?;

@@ -18,8 +18,8 @@ use tokio_rustls::rustls::{
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
 use super::certificate::{Certificate, Time, Validity, unusable};
+use super::pem;
 use crate::config::{ConfigError, Tls, dns_name, file_name};
-use crate::files;
 
 /// The cryptography provider, which needs only a C compiler to build. It is marked as deprecated
 /// because its key exchange is not safe from quantum computers.
@@ -90,7 +90,7 @@ impl Keyring {
         let chain = Certificate::read(&certificate_path)?;
         let own = chain.first().map(|own| &own.der);
         is_for(own, at).map_err(|error| unusable(&certificate_path, error))?;
-        let pem = files::pem(&key_path).map_err(|error| unusable(&key_path, error))?;
+        let pem = pem::read(&key_path).map_err(|error| unusable(&key_path, error))?;
         let key =
             PrivateKeyDer::from_pem_slice(&pem).map_err(|error| unusable(&key_path, error))?;
         Ok(Self { at, authority_path, certificate_path, key_path, authorities, chain, key })

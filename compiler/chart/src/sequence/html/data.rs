@@ -7,9 +7,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use evc_runtime::json::write_str;
 
-use crate::history::Variables;
 use crate::sequence::colours::COUNT;
 use crate::sequence::{Arrow, Change, Chart, End, Event, Row, Violated};
+use evc_deployment::history::Variables;
 
 /// Converts a chart to JSON that can be embedded in a script element.
 pub(super) fn json(chart: &Chart) -> String {

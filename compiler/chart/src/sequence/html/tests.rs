@@ -4,9 +4,9 @@ use evc_runtime::Value;
 use serde_json::Value as Json;
 
 use super::html;
-use crate::history::Journal;
 use crate::sequence::tests::{Run, SEVEN, all_sorts_chart, jumble, locs};
 use crate::sequence::{Chart, Scene};
+use evc_deployment::history::Journal;
 
 /// The data that the page's script reads.
 fn data(page: &str) -> Json {

@@ -4,10 +4,10 @@ use evc_runtime::{Header, Loc, Value};
 use expect_test::expect;
 
 use super::steps;
-use crate::history::{Deed, Journal};
 use crate::palette::Palette;
 use crate::sequence::tests::{Run, at, locs, lost};
 use crate::sequence::{Chart, Scene, Violated, text};
+use evc_deployment::history::{Deed, Journal};
 
 /// A run with every kind of step.
 fn chart() -> Chart {

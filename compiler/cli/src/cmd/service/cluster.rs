@@ -3,7 +3,7 @@
 use std::io::Write;
 use std::num::NonZeroU32;
 
-use evc_deployment::service::{Quantity, Requests, Size};
+use evc_node::service::{Quantity, Requests, Size};
 
 use crate::failure::{Outcome, environment};
 

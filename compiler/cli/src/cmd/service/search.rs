@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Parser;
 use evc_deployment::Deployment;
-use evc_deployment::service::{File, Jobs, Requests, Size, label};
+use evc_node::service::{File, Jobs, Requests, Size, label};
 
 use super::cluster;
 use crate::cmd::{sim, verify};

@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use evc_deployment::Deployment;
-use evc_node::{Knowledge, Lie, Lies, answers};
+use evc_liars::simulated::{Knowledge, Lie, Lies, answers};
 use evc_runtime::rng::Rng;
 use evc_runtime::sim::{Step, World};
 use evc_runtime::value::Msg;

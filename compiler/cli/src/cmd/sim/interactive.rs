@@ -8,7 +8,7 @@ use std::io::{BufRead, ErrorKind, Write};
 use std::path::Path;
 use std::sync::Arc;
 
-use evc_chart::Remembered;
+use evc_deployment::Remembered;
 use evc_runtime::sim::{Offered, Pending, Recovery, Step, World};
 use evc_runtime::trace::{Cause, Choice, Happening, Incident, Posted, Record, Trace, Written};
 use evc_runtime::{Loc, Process, Schema};

@@ -5,7 +5,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use evc_attack::Delivery;
-use evc_chart::history::Journal;
+use evc_deployment::history::Journal;
 use evc_deployment::{Deployment, posted};
 use evc_runtime::sim::{Divergence, Network, Options, Schedule, Step, World};
 use evc_runtime::trace::{Choice, Happening, Posted, Trace, Written};

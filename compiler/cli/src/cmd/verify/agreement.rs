@@ -3,7 +3,7 @@
 //! evc checks only their agreement, not the properties. It compares the unmodified output of
 //! `evc build`, uses no reductions, and counts a step that faults in both engines as agreement.
 
-use evc_net::remote::Remote;
+use evc_runtime::remote::Remote;
 use evc_search::{Faults, Options, Progress, Report, Verdict, Violation};
 use evc_verify::{End, EnginePair, Length, Meter as _, Replayed, Scope, Setup, Unhandled};
 

@@ -3,8 +3,8 @@
 use evc_chart::Palette;
 use evc_deployment::Deployment;
 use evc_interp::Program;
-use evc_net::remote::Remote;
 use evc_reference::{Claim, Reference};
+use evc_runtime::remote::Remote;
 use evc_verify::{Engines, Findings, Scope, Unhandled, VerifyError};
 
 use super::covered::all_liars;

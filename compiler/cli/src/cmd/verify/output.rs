@@ -4,10 +4,10 @@ use std::path::Path;
 
 use evc_base::counted;
 use evc_chart::Palette;
-use evc_chart::history::{Deed, Incident, Journal};
 use evc_chart::sequence::{self, Chart, Scene, Violated};
 use evc_claims::Samples;
 use evc_deployment::Deployment;
+use evc_deployment::history::{Deed, Incident, Journal};
 use evc_reference::judge::Violation;
 use evc_reference::{Claim, Reference};
 use evc_runtime::Loc;

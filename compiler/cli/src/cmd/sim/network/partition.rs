@@ -3,7 +3,7 @@
 //! A partition is not a step: it only determines which messages are lost. So traces do not contain
 //! partitions, and charts get them from the network.
 
-use evc_chart::history::{Deed, Incident};
+use evc_deployment::history::{Deed, Incident};
 use evc_runtime::Loc;
 use evc_runtime::sim::{Effect, Network};
 use evc_runtime::trace::Trace;

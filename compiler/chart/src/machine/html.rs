@@ -1,0 +1,37 @@
+//! Machines as interactive pages: the picture, a search, and the text of each state.
+//!
+//! A page is one file that loads nothing else. Without scripts, it still shows everything.
+
+use crate::machine::automaton::StateMachine;
+use crate::machine::picture::{escaped, picture};
+use crate::machine::text;
+
+const STYLE: &str = include_str!("html/page.css");
+const PROGRAM: &str = include_str!("html/page.js");
+
+/// The machine as an HTML file.
+pub fn html(machine: &StateMachine) -> String {
+    let title = escaped(&text::summary(machine));
+    let mut head = String::new();
+    text::heading(machine, &mut head);
+    text::glossary(machine, &mut head);
+    let state = |state| {
+        let mut out = String::new();
+        text::describe(machine, state, &mut out);
+        format!("<pre id=\"t{state}\">{}</pre>\n", escaped(&out))
+    };
+    let states: String = (0..machine.states.len()).map(state).collect();
+    let picture = picture(machine);
+    let head = escaped(&head);
+    format!(
+        "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n\
+         <meta name=\"viewport\" content=\"width=device-width\">\n\
+         <meta http-equiv=\"Content-Security-Policy\" content=\"default-src 'none'; \
+         style-src 'unsafe-inline'; script-src 'unsafe-inline'\">\n\
+         <title>{title}</title>\n<style>\n{STYLE}</style>\n</head>\n<body>\n<header>\n\
+         <h1>{title}</h1>\n<input id=\"find\" type=\"search\" placeholder=\"Find states: names, \
+         messages, conditions\" aria-label=\"Find states\"><output id=\"status\"></output>\n\
+         </header>\n<div id=\"picture\">\n{picture}</div>\n<main>\n<pre>{head}</pre>\n{states}\
+         </main>\n<script>\n{PROGRAM}</script>\n</body>\n</html>\n"
+    )
+}

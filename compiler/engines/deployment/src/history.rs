@@ -1,0 +1,241 @@
+//! The history of a run, in order. Only this module depends on how runs are recorded.
+//!
+//! A trace contains only events. The actions of the environment and the states of processes are
+//! observed while the world is stepped. They are merged with the trace here, by step number.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use evc_runtime::trace::{self, Cause, Happening, Record, Trace};
+use evc_runtime::{Header, Loc, Value};
+
+use crate::columns::{printable, shortened};
+use crate::contrast;
+use crate::remembered::{Remembered, State};
+
+/// The greatest width of a state variable's value.
+const STATE_COLUMNS_MAX: usize = 1000;
+
+/// The width of a value that is shown beside the previous one, unless the changed parts need more.
+const CHANGE_COLUMNS: usize = 32;
+
+/// The greatest width of such a value.
+const CHANGE_COLUMNS_MAX: usize = 200;
+
+/// An action of the environment, which is not an event.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Incident {
+    /// The number of its step.
+    pub step: u64,
+    /// The action.
+    pub deed: Deed,
+}
+
+impl Incident {
+    /// The part of a trace's incident that a chart shows. Duplicated messages are visible where
+    /// they arrive, so they have no entry.
+    pub fn of(incident: &trace::Incident) -> Option<Self> {
+        let deed = match incident.happening {
+            Happening::Lost { to, cause, .. } => Deed::Lost { to, cause },
+            Happening::Crashed(loc) => Deed::Crash(loc),
+            Happening::Recovered(loc, _) => Deed::Recovery(loc),
+            Happening::Duplicated { .. } => return None,
+        };
+        Some(Self { step: incident.step, deed })
+    }
+}
+
+/// The incidents of a trace that a chart shows. `first` maps the number of a message from outside
+/// to its header and body. The trace contains these only if the message arrives.
+pub fn incidents(trace: &Trace, first: impl Fn(u64) -> Option<(Header, Value)>) -> Vec<Incident> {
+    let originals = originals(trace);
+    let named = |incident: &trace::Incident| {
+        let Happening::Lost { message, to, cause: None } = incident.happening else { return None };
+        let (header, body) = first(originals.get(&message).copied().unwrap_or(message))?;
+        Some(Incident { step: incident.step, deed: Deed::LostFirst { to, header, body } })
+    };
+    trace
+        .incidents()
+        .iter()
+        .filter_map(|incident| named(incident).or_else(|| Incident::of(incident)))
+        .collect()
+}
+
+/// Maps the number of each duplicate to the number of the original message.
+pub fn originals(trace: &Trace) -> BTreeMap<u64, u64> {
+    let mut originals = BTreeMap::new();
+    for incident in trace.incidents() {
+        if let Happening::Duplicated { message, copy, .. } = incident.happening {
+            originals.insert(copy, originals.get(&message).copied().unwrap_or(message));
+        }
+    }
+    originals
+}
+
+/// An action of the environment.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Deed {
+    /// It lost one copy of a message.
+    Lost {
+        /// The destination of the message.
+        to: Loc,
+        /// The send that produced the message; `None` if it came from outside the system.
+        cause: Option<Cause>,
+    },
+    /// It lost one copy of a known message from outside the system.
+    LostFirst {
+        /// The destination of the message.
+        to: Loc,
+        /// Its header.
+        header: Header,
+        /// Its body.
+        body: Value,
+    },
+    /// It stopped the process at this location.
+    Crash(Loc),
+    /// It restarted the process at this location.
+    Recovery(Loc),
+    /// It separated these groups of locations: no message passes from one to another.
+    Partition(Vec<Vec<Loc>>),
+    /// It reconnected these groups.
+    Heal(Vec<Vec<Loc>>),
+    /// The rest of the run repeats forever.
+    Repeat,
+}
+
+/// State variables, each with its value in evml syntax.
+pub type Variables = Vec<(String, String)>;
+
+/// The change of a state variable by an event.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Changed {
+    /// The variable.
+    pub name: String,
+    /// The previous value, without parts that it shares with the new one.
+    pub before: String,
+    /// The new value, shortened in the same way.
+    pub after: String,
+    /// The new value in full.
+    pub whole: String,
+}
+
+/// Facts about an event that its trace does not contain.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Moment {
+    /// The virtual time, in milliseconds, if the schedule has one.
+    pub time_ms: Option<u64>,
+    /// The variables that a restart had reset before this event, with their new values.
+    pub resets: Variables,
+    /// The state variables that the event changed.
+    pub changes: Vec<Changed>,
+}
+
+/// The states of all processes during a run, stored as changes.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Journal {
+    /// The states before the first event.
+    pub starts: Vec<(Loc, Variables)>,
+    /// The facts about each event, by its number.
+    pub moments: Vec<Moment>,
+    /// The state variables that each event changed, in the form of the process.
+    pub changed: Vec<State>,
+    /// How states are printed.
+    remembered: Arc<Remembered>,
+    now: Vec<Now>,
+}
+
+/// The current state of a location, with which the next one is compared.
+#[derive(Clone, Debug, PartialEq, Eq)]
+struct Now {
+    loc: Loc,
+    /// The state in the form of the process.
+    whole: State,
+    /// The state as it is printed.
+    state: State,
+    resets: Variables,
+}
+
+impl Journal {
+    /// Starts with the initial states of the processes.
+    pub fn new(states: Vec<(Loc, State)>, remembered: Arc<Remembered>) -> Self {
+        let now = |(loc, whole): (Loc, State)| {
+            let state = remembered.shown(loc, whole.clone());
+            Now { loc, whole, state, resets: Variables::new() }
+        };
+        let now: Vec<Now> = states.into_iter().map(now).collect();
+        let starts = now.iter().map(|now| (now.loc, now.state.iter().map(shown).collect()));
+        let starts = starts.collect();
+        Self { starts, moments: Vec::new(), changed: Vec::new(), remembered, now }
+    }
+
+    /// Records an event, with the state of the process after it.
+    pub fn enter(&mut self, loc: Loc, whole: State, time_ms: Option<u64>) {
+        let state = self.remembered.shown(loc, whole.clone());
+        let now = self.now(loc);
+        let changed = whole.iter().filter(|variable| !now.whole.contains(variable));
+        let changed = changed.cloned().collect();
+        let changes = state.iter().filter(|variable| !now.state.contains(variable));
+        let changes = changes.map(|(name, value)| {
+            let before = now.state.iter().find(|(other, _)| other == name);
+            let (before, after) = match before {
+                Some((_, before)) => {
+                    contrast::pair(before, value, CHANGE_COLUMNS, CHANGE_COLUMNS_MAX)
+                }
+                None => (String::new(), contrast::alone(value, CHANGE_COLUMNS_MAX)),
+            };
+            let (name, whole) = shown(&(name.clone(), value.clone()));
+            Changed { name, before, after, whole }
+        });
+        let changes = changes.collect();
+        let resets = std::mem::take(&mut now.resets);
+        (now.whole, now.state) = (whole, state);
+        self.moments.push(Moment { time_ms, resets, changes });
+        self.changed.push(changed);
+    }
+
+    /// Records that a process has restarted in the given state, which is not an event.
+    pub fn begin_anew(&mut self, loc: Loc, whole: State) {
+        let state = self.remembered.shown(loc, whole.clone());
+        let now = self.now(loc);
+        let other = state.iter().filter(|variable| !now.state.contains(variable));
+        now.resets = other.map(shown).collect();
+        (now.whole, now.state) = (whole, state);
+    }
+
+    fn now(&mut self, loc: Loc) -> &mut Now {
+        let place = self.now.iter().position(|known| known.loc == loc).unwrap_or_else(|| {
+            let whole = State::new();
+            let state = State::new();
+            self.now.push(Now { loc, whole, state, resets: Variables::new() });
+            self.now.len() - 1
+        });
+        self.now.get_mut(place).expect("it was found or put there")
+    }
+}
+
+fn shown((name, value): &(String, Value)) -> (String, String) {
+    (printable(name), shortened(&printable(&format!("{value:#}")), STATE_COLUMNS_MAX))
+}
+
+/// An entry of a history.
+#[derive(Clone, Copy)]
+pub enum Entry<'a> {
+    /// An event.
+    Event(&'a Record),
+    /// An action of the environment.
+    Deed(&'a Deed),
+}
+
+/// Events and incidents in the order of their steps.
+pub fn entries<'a>(trace: &'a Trace, incidents: &'a [Incident]) -> Vec<Entry<'a>> {
+    let mut incidents = incidents.iter().peekable();
+    let mut entries = Vec::new();
+    for record in trace.records() {
+        while let Some(incident) = incidents.next_if(|incident| incident.step <= record.step) {
+            entries.push(Entry::Deed(&incident.deed));
+        }
+        entries.push(Entry::Event(record));
+    }
+    entries.extend(incidents.map(|incident| Entry::Deed(&incident.deed)));
+    entries
+}

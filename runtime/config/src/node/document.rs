@@ -1,0 +1,91 @@
+//! Converts a configuration for a node, which knows no types.
+
+use std::path::Path;
+
+use crate::{Content, Document, Given, Places, Reader};
+use evc_base::{Diagnostic, SourceMap, Span};
+use evc_runtime::{Header, Loc};
+
+use super::{Config, ConfigError, Finding, Initial, Parameter, Place, PublicKey, Tls, keys};
+
+/// Reads the text of a configuration file.
+pub(super) fn read(file: &str, text: &str) -> Result<Config, ConfigError> {
+    let mut sources = SourceMap::new();
+    let id = sources.add(file, text);
+    let (document, mut found) = crate::read(Reader::Node, id, text);
+    let line = |span: Span| sources.position(span).line as usize;
+    if let Some(document) = document {
+        let (places, errors) = Places::of(&document);
+        found.extend(errors);
+        for message in &document.messages {
+            found.extend(message.to.as_ref().and_then(|to| places.undeclared(to)));
+            found.extend(places.unsignable(message.signed));
+        }
+        if found.is_empty() {
+            return Ok(config(file, &document, &places, line));
+        }
+    }
+    found.sort_by_key(|finding| finding.primary.span);
+    let findings = found
+        .iter()
+        .map(|finding| Finding { line: line(finding.primary.span), text: on_one_line(finding) });
+    Err(ConfigError::Invalid { file: file.to_owned(), findings: findings.collect() })
+}
+
+/// The text of a finding, without an excerpt of the file.
+fn on_one_line(finding: &Diagnostic) -> String {
+    let notes: Vec<_> = finding.notes.iter().map(|note| note.trim()).collect();
+    let notes = if notes.is_empty() { String::new() } else { format!(": {}", notes.join(", ")) };
+    let help = finding.help.as_ref().map(|help| format!("; {help}")).unwrap_or_default();
+    format!("{}{notes}{help}", finding.message)
+}
+
+/// A document without errors as a configuration.
+fn config(
+    file: &str,
+    document: &Document,
+    places: &Places,
+    line: impl Fn(Span) -> usize,
+) -> Config {
+    const SOUND: &str = "what is missing in a configuration was reported";
+    let folder = Path::new(file).parent().unwrap_or(Path::new(""));
+    let parameter = |parameter: &crate::Parameter| {
+        let name = parameter.name.text.clone();
+        match &parameter.given {
+            Given::Type(text) | Given::Expr(text) | Given::Any(text) => {
+                Parameter { name, text: text.as_str().to_owned(), line: line(text.span()) }
+            }
+            Given::Unread => panic!("{SOUND}"),
+        }
+    };
+    let message = |message: &crate::Message| match &message.content {
+        Content::Full { header: Some(header), value: Some(value), .. } => Initial {
+            to: Loc::new(&message.to.as_ref().expect(SOUND).text),
+            header: Header::new(header.tokens.iter().map(String::as_str)),
+            text: value.as_str().to_owned(),
+            signed: message.signed.is_some(),
+            line: line(value.span()),
+        },
+        _ => panic!("{SOUND}"),
+    };
+    let parameters: Vec<Parameter> = document.parameters.iter().map(parameter).collect();
+    Config {
+        file: file.to_owned(),
+        boot: document.boot,
+        restart: document.restart,
+        only_inputs: document.only_inputs,
+        drop: document.drop.clone(),
+        places: places.locations.iter().map(Place::from).collect(),
+        type_parameters: parameters.iter().map(|it| (it.name.clone(), it.text.clone())).collect(),
+        parameters,
+        messages: document.messages.iter().map(message).collect(),
+        constructors: Vec::new(),
+        tls: document.tls.as_ref().map(|tls| Tls::of_table(folder, tls)),
+        signers: places
+            .signers
+            .iter()
+            .map(|signer| PublicKey::of(signer, line(signer.span)))
+            .collect(),
+        keys: keys(folder, document.keys.as_deref()),
+    }
+}
