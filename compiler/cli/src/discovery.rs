@@ -36,8 +36,8 @@ pub fn to_verify(path: &Path, named: Option<&Path>) -> Outcome<Vec<Pair>> {
         let pair = |config: PathBuf| match owner(&config, &specifications).or(main) {
             Some(file) => Ok(Pair::new(file, config)),
             None => Err(environment(format!(
-                "`{}` belongs to none of the specifications beside it: begin its name with that of \
-                 one of them",
+                "`{}` belongs to none of the specifications beside it: begin its name with the \
+                 name of its specification",
                 config.display()
             ))),
         };

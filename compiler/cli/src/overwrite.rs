@@ -34,7 +34,7 @@ impl Inputs {
         };
         match outputs.into_iter().find(|output| is_read(output.as_ref())) {
             Some(output) => Err(environment(format!(
-                "`{}` is read by this run: write to another file",
+                "`{}` is an input of this command: write to another file",
                 output.as_ref().display()
             ))),
             None => Ok(()),

@@ -39,9 +39,9 @@ pub enum Trouble {
     },
     /// Replicas may lie only where all nodes run on this machine.
     #[error(
-        "`{loc}` has the address {address}, which may be of another machine: replicas lie only in \
-         tests on one machine, where all addresses begin with `127.`, `[::1]`, `localhost` or \
-         `unix:/`"
+        "`{loc}` has the address {address}, which may belong to another machine: replicas lie \
+         only in tests on one machine, where all addresses begin with `127.`, `[::1]`, \
+         `localhost` or `unix:/`"
     )]
     Elsewhere {
         /// The location.

@@ -86,7 +86,9 @@ pub enum OrderingError {
 impl fmt::Display for OrderingError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Number(event) => write!(f, "event {event} is not where its number says"),
+            Self::Number(event) => {
+                write!(f, "the number of event {event} does not match its position")
+            }
             Self::NotCausal(event) => {
                 write!(f, "event {event} happens before the event that causes it")
             }

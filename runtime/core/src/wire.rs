@@ -102,7 +102,7 @@ impl fmt::Display for WireError {
             Self::UnknownVariant(index) => write!(f, "no variant has the number {index}"),
             Self::UnknownLocation(name) => write!(f, "unknown location {name:?}"),
             Self::UnknownMessage(index) => write!(f, "no message has the number {index}"),
-            Self::CarriedMessage => f.write_str("it carries a message with a wrong body"),
+            Self::CarriedMessage => f.write_str("a nested message has a body of the wrong type"),
             Self::TooMany => f.write_str("a list claims more elements than the input can hold"),
             Self::TooDeep => f.write_str("values nest too deep"),
             Self::TrailingBytes(count) => write!(f, "{count} bytes follow the value"),

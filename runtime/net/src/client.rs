@@ -434,7 +434,7 @@ async fn send_last(mut stream: Connection, frame: &[u8]) -> std::io::Result<()> 
         Ok(TAKEN) => Ok(()),
         Ok(_) => Err(std::io::ErrorKind::InvalidData.into()),
         Err(error) if error.kind() == std::io::ErrorKind::UnexpectedEof => {
-            let why = "it closed the connection; its log says why";
+            let why = "the node closed the connection; its log says why";
             Err(std::io::Error::new(error.kind(), why))
         }
         Err(error) => Err(error),

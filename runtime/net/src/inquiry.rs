@@ -65,9 +65,9 @@ async fn insist(route: Route, origin: String) {
         }
         if pause == BACK_OFF.0 {
             warn!(
-                "{}: its data folder is a copy, so it waits until {} has confirmed it: {error}. If \
-                 that node is gone for good, and this is the newest copy, remove `{origin}` and \
-                 start again",
+                "{}: its data folder is a copy, so the node waits until {} has confirmed the \
+                 copy: {error}. If that node is gone for good, and this is the newest copy, \
+                 remove `{origin}` and start again",
                 route.hello.from, route.hello.to
             );
         }

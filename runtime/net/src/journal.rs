@@ -92,7 +92,7 @@ pub(crate) struct Journal<M> {
     /// When the node started, and how long it had run before.
     began: Instant,
     age_before: u64,
-    /// The age at the last note.
+    /// The node's total running time when it was last recorded.
     age: u64,
     /// Whether states can be stored.
     is_stored: bool,
@@ -163,7 +163,7 @@ pub(crate) fn open<P: Process, S: Schema<Msg = P::Msg>>(
     if let Err(why) = &storage.shape {
         warn!(
             "{at}: its state cannot be stored, because {why}. So the node keeps all events, and \
-             takes longer to start with each"
+             each event makes its next start slower"
         );
     }
     store.notices().iter().for_each(|notice| warn!("{at}: {notice}"));

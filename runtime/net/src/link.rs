@@ -479,7 +479,10 @@ fn unexpected(end: io::Result<Option<u8>>) -> io::Error {
     use io::{Error, ErrorKind};
     match end {
         Ok(None) => Error::new(ErrorKind::UnexpectedEof, GONE),
-        Ok(Some(_)) => Error::new(ErrorKind::InvalidData, "the peer sent what it must not send"),
+        Ok(Some(_)) => Error::new(
+            ErrorKind::InvalidData,
+            "the peer sent data on a connection on which it may only receive",
+        ),
         Err(error) => error,
     }
 }

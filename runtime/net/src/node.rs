@@ -254,7 +254,8 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Node<P, S> {
             {
                 let at = self.watch.at;
                 warn!(
-                    "{at}: its client does not answer, so only its events are stored, not its state"
+                    "{at}: its client does not answer, so the node stores only its events, not \
+                     its state"
                 );
                 return false;
             }

@@ -278,7 +278,7 @@ enum ProgramError {
     Parameters { file: String, problem: String },
     #[error("cannot install a process at `{loc}`: {fault}")]
     Placement { loc: Loc, fault: Fault },
-    #[error("cannot go on with the program that steps the processes: {0}")]
+    #[error("`--stepped`: cannot communicate with evc: {0}")]
     Stepped(std::io::Error),
 }
 
@@ -459,11 +459,11 @@ fn help(name: &str, usual: Option<&str>) -> String {
       \
          --listen ADDR    listen here, not at the address of the configuration; for one node
       \
-         --data DIR       keep the state of the nodes in this folder, and go on with it\n      \
+         --data DIR       keep the state of the nodes in this folder, and restore it\n      \
          --gateway [NAME=]ADDR\n                       \
          act as this external location for programs that speak JSON lines\n                       \
          at a loopback address; repeatable\n      \
-         --only-inputs    refuse other messages from clients, as with `only-inputs = true`\n      \
+         --only-inputs    accept only inputs from clients, as with `only-inputs = true`\n      \
          --metrics ADDR   serve Prometheus metrics at http://ADDR/metrics\n      \
          --trace FILE     append a trace to a file, for `evc sim --replay`\n      \
          --log LEVEL      log this level and above: {} [default: info]\n      \

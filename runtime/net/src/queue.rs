@@ -20,7 +20,10 @@ pub const QUEUE_BYTES_MAX: usize = 64 << 20;
 #[derive(Debug, thiserror::Error)]
 pub enum Loss {
     /// The queue for that location is full.
-    #[error("{QUEUE_MAX} messages or {} MiB to it wait already", QUEUE_BYTES_MAX >> 20)]
+    #[error(
+        "the queue to that location is full ({QUEUE_MAX} messages or {} MiB)",
+        QUEUE_BYTES_MAX >> 20
+    )]
     QueueFull,
     /// The message is longer than the greatest frame.
     #[error("{0}")]
@@ -32,7 +35,7 @@ pub enum Loss {
     #[error("{0}")]
     Signature(SignatureError),
     /// The version at that location has no message with this header.
-    #[error("the version there has no message `{0}`")]
+    #[error("the receiver's version has no message `{0}`")]
     Version(evc_runtime::Header),
     /// The sender is an external location, which must not send it.
     #[error("{0}; the configuration has `only-inputs = true`")]

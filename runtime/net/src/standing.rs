@@ -121,7 +121,11 @@ impl Standing {
         if let Some(OwnFolder { copied: Some(origin), notebook, .. }) = &self.folder
             && let Err(error) = notebook.write(Note::Origin, origin.clone()).await
         {
-            warn!("{}: its next start has to wait for all peers again: {error}", self.at);
+            warn!(
+                "{}: cannot record that its folder is confirmed, so its next start waits for all \
+                 peers again: {error}",
+                self.at
+            );
         }
         self.counters.readiness().set(Unready::Unconfirmed, false);
         self.admission.set(()).expect("a start has one inquiry");

@@ -37,7 +37,7 @@ pub enum SwitchError {
         agreed: Vec<Loc>,
     },
     /// All nodes have agreed, but some have not confirmed the message.
-    #[error("{0}; all nodes have agreed, so send the message again when this one is back")]
+    #[error("{0}; all nodes have agreed, so send the message again when this node is back")]
     NotDelivered(Box<ClientError>),
 }
 

@@ -86,17 +86,18 @@ impl std::fmt::Display for Notice {
         match self {
             Self::Cut { path, bytes } => write!(
                 f,
-                "`{path}` ends in an incomplete write of {bytes} bytes, which does not count: nothing \
-                 that followed from it has left the node"
+                "`{path}` ends in an incomplete write of {bytes} bytes, which is ignored: the \
+                 node has sent no message that depends on it"
             ),
             Self::Full { path, megabytes } => write!(
                 f,
-                "the disk is full: the node goes on in the {megabytes} MiB of `{path}`. Make space now; \
-                 without it, the node will stop"
+                "the disk is full: the node now uses its reserve of {megabytes} MiB, `{path}`. \
+                 Free some space now, or the node will stop"
             ),
             Self::NoReserve { path, megabytes } => write!(
                 f,
-                "the disk is nearly full: there is no space for the {megabytes} MiB of `{path}`"
+                "the disk is nearly full: there is no space for the reserve of {megabytes} MiB, \
+                 `{path}`"
             ),
         }
     }

@@ -144,7 +144,9 @@ impl Linearizable {
             Some(Err(Stop::Conflict(_))) => *history = None,
             Some(Err(Stop::Object(reason))) => return Err(Refused::new(reason)),
             Some(Err(Stop::TooMany)) => {
-                return Err(Refused::new("too many calls are open at the same time"));
+                return Err(Refused::new(
+                    "too many calls are open at the same time: check it with fewer requests",
+                ));
             }
         }
         Ok(())

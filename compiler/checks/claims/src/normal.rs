@@ -26,8 +26,8 @@ const DEPTH_MAX: u32 = 500;
 const PARTS_MAX: u32 = 200_000;
 
 /// Why a class with variable arguments cannot be observed.
-pub(crate) const ARGUMENTS: &str = "it observes a class whose arguments are variables: begin the \
-                                    claim with `forall` for them";
+pub(crate) const ARGUMENTS: &str = "it observes a class whose arguments are variables: bind \
+                                    these variables with `forall` at the start of the claim";
 
 pub(crate) type Built<T = Formula> = Result<T, Refused>;
 

@@ -233,7 +233,10 @@ impl<'a> Driver<'a> {
             _ => false,
         };
         if !statements.iter().all(is_allowed) {
-            return Err("expected only sends, each with `to`; `does` may answer `time`".to_owned());
+            return Err(
+                "expected only sends, each with `to`; only the answer to `time` may have `does`"
+                    .to_owned(),
+            );
         }
         let all = event.into_iter().chain(statements).chain([Statement::SendsNoMore]);
         let strict =

@@ -92,7 +92,7 @@ fn check_spelling(object: &Json, member: &str, fits: impl Fn(&Json) -> bool) -> 
     };
     let is_similar = |name: &str| similar(name, [member].into_iter()).is_some();
     match members.iter().find(|(name, value)| is_similar(name) && fits(value)) {
-        Some((name, _)) => Err(format!("`{name}` means nothing here: did you mean `{member}`?")),
+        Some((name, _)) => Err(format!("unknown member `{name}`: did you mean `{member}`?")),
         None => Ok(()),
     }
 }

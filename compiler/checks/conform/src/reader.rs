@@ -153,8 +153,8 @@ impl<'m> Reader<'m> {
         }
         match self.names.iter().find(|name| text::has_value(part, name)) {
             Some(name) => Err(format!(
-                "this line has `{name}` as a value, but not in a member that is read: convert the \
-                 line, or leave it out"
+                "this line has `{name}` as a value, but not in a member that evc reads: convert \
+                 the line, or leave it out"
             )),
             None => Ok(()),
         }
@@ -173,7 +173,8 @@ impl<'m> Reader<'m> {
         let node = match meaning.node {
             Some(name) => self.model.node(&name)?,
             None => self.model.node(stem).map_err(|_| {
-                "this line does not say its node, and its file is not named like one".to_owned()
+                "this line does not name its node, and its file is not named after a node"
+                    .to_owned()
             })?,
         };
         let stamp = match self.mapping.has_time() {

@@ -205,7 +205,10 @@ fn contrast(run: &Run<'_>, line: &Line, place: &dyn Fn(Origin) -> String) -> Con
                 ));
             }
             let none = || {
-                format!("{node} sends nothing more at this event, and no action of it sends this")
+                format!(
+                    "{node} sends nothing more at this event, and none of its actions sends this \
+                     message"
+                )
             };
             or_else(all.iter().map(|sent| sends(sent)).collect(), none)
         }

@@ -26,16 +26,14 @@ impl fmt::Display for Gap {
                 "honest processes answer with values that liars have not tried: `[verify.only]` \
                  can bound them"
             }
-            Self::Bodies => {
-                "liars could send more messages than they have tried: `--bodies` lets them"
-            }
+            Self::Bodies => "liars could send more messages than they have tried: raise `--bodies`",
             Self::Type => {
-                "liars cannot make a part of some body: put a value of its type into \
-                 `[[messages]]`"
+                "liars know no value for a part of some message body: put a value of that type \
+                 into `[[messages]]`"
             }
             Self::HonestRuns => {
-                "in runs without liars, their nodes may send values that they have not tried: \
-                 `[verify.only]` can bound them"
+                "when the liars' nodes are honest, they may send values that liars have not \
+                 tried: `[verify.only]` can bound the values"
             }
         })
     }

@@ -244,9 +244,10 @@ impl Translation {
             (ExprKind::Builtin(Builtin::LocallyBefore), [a, b]) => {
                 Ok(locally_before(self.event(a, scope)?, self.event(b, scope)?, truth))
             }
-            (ExprKind::Builtin(Builtin::Before), _) if truth => {
-                refuse(expr.span, "its conclusion needs the causal order: only `l-before` is known")
-            }
+            (ExprKind::Builtin(Builtin::Before), _) if truth => refuse(
+                expr.span,
+                "its conclusion needs the causal order: proofs support only `l-before`",
+            ),
             // An event that is not earlier is no cause.
             (ExprKind::Builtin(Builtin::Before), [a, b]) => Ok(Formula::Literal(
                 Atom::Earlier(self.event(a, scope)?, self.event(b, scope)?),
@@ -298,7 +299,10 @@ impl Translation {
                 event
             } else {
                 if !is_universal && !self.has_witness(*id, quantifier, body) {
-                    return refuse(span, "it needs a witness of this type: take it from an event");
+                    return refuse(
+                        span,
+                        "it needs a witness of this type: take the witness from an event",
+                    );
                 }
                 self.new_value(ty, span, &mut made)?
             };
@@ -344,7 +348,11 @@ impl Translation {
             )
         };
         if self.hir.types.any(ty, &is_no_data) {
-            return refuse(span, "this variable ranges over no data");
+            return refuse(
+                span,
+                "the type of this variable contains events, propositions, classes, types or \
+                 functions",
+            );
         }
         let id = self.new_local(ty, span);
         let signature = self.function(&Expr { kind: ExprKind::Local(id, Vec::new()), ty, span })?;
@@ -366,7 +374,7 @@ impl Translation {
     fn event(&self, expr: &Expr, scope: &Scope) -> Built<LocalId> {
         match resolved(expr, scope).kind {
             ExprKind::Local(id, _) if self.locations.contains_key(&id) => Ok(id),
-            _ => refuse(expr.span, "this event is computed: name a variable"),
+            _ => refuse(expr.span, "this event is computed: use a variable of type `Event`"),
         }
     }
 
@@ -407,7 +415,8 @@ impl Translation {
         if self.has_events(&body) {
             return refuse(
                 expr.span,
-                "it computes with an event: use it with `observes`, `location`, `before` and `=`",
+                "it computes with an event: use events only with `observes`, `location`, `before` \
+                 and `=`",
             );
         }
         self.check_types(&body)?;

@@ -36,8 +36,9 @@ impl Mention {
         span: Span,
     ) -> Result<Self, Box<Diagnostic>> {
         if !instances::are_followed(system) {
-            let message = "a proof cannot use this: a machine simulates a location or a message";
-            return Err(Diagnostic::error(codes::NOT_YET, span, message).into());
+            let message = "a proof cannot name machines if the specification uses `Local`";
+            let help = "state the lemma with `was-sent` or `was-observed` instead";
+            return Err(Diagnostic::error(codes::NOT_YET, span, message).help(help).into());
         }
         let spawned = (0..system.machines.len() as u32).map(MachineId);
         let spawned: Vec<MachineId> = spawned.filter(|id| *id != system.root).collect();

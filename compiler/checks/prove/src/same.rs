@@ -110,7 +110,7 @@ fn compare(
     solver: &mut Solver,
 ) -> Result<Sameness, Stop> {
     if let Err(violations) = evc_ir::verify::verify(system) {
-        let reason = format!("the system is malformed: {}", violations[0]);
+        let reason = format!("the compiled program is malformed: {}", violations[0]);
         return Err(Refusal { span, reason }.into());
     }
     let (lowered, functions) = lower_with_functions(&graph.hir, file, &[], &graph.functions)
@@ -136,7 +136,7 @@ fn compare(
 /// The compiled system with the types of both sides, if they agree in what they declare.
 fn declarations(defined: &System, compiled: &System, span: Span) -> Built<System> {
     if defined.params != compiled.params || defined.messages != compiled.messages {
-        return refuse(span, "the system declares other parameters or messages");
+        return refuse(span, "the compiled program declares other parameters or messages");
     }
     let mut both = compiled.clone();
     for ty in &defined.types {

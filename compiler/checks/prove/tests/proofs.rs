@@ -328,7 +328,7 @@ fn each_form_of_claim_has_its_verdict() {
         positive: not proved
         at_nodes: proved
         answered: not proved
-        caused: its conclusion needs the causal order: only `l-before` is known
+        caused: its conclusion needs the causal order: proofs support only `l-before`
         last: it says that something exists for all events
         assumed: `absurd`
         never: never

@@ -370,5 +370,5 @@ fn a_malformed_system_is_not_checked() {
         }
     };
     let result = with_statements("a'base", &mut exchange, &mut solver);
-    assert!(result.starts_with("not checked: the system is malformed"), "{result}");
+    assert!(result.starts_with("not checked: the compiled program is malformed"), "{result}");
 }

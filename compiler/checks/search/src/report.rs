@@ -168,7 +168,7 @@ impl fmt::Display for Violation {
             Self::Invariant(name) => write!(f, "invariant `{name}` does not hold"),
             Self::Fault(fault) => write!(f, "a step faults: {fault}"),
             Self::BadTransition(alarm) => {
-                write!(f, "sight {} is an alarm there", alarm.at.number())
+                write!(f, "observation {} violates a property in this state", alarm.at.number())
             }
             Self::Refusal => f.write_str("the refined specification allows no such step"),
             Self::Due(mark) => write!(f, "mark {mark} is set at the end"),

@@ -36,7 +36,7 @@ mod application;
 const PROGRESS_STATES: usize = 256;
 
 /// Why some claims cannot be judged on infinite runs.
-const AGAIN_AND_AGAIN: &str = "it says what happens again and again: use `convergence`";
+const AGAIN_AND_AGAIN: &str = "it says that something happens infinitely often: use `convergence`";
 
 /// The sight of a step after which the run would violate the claim if it ended.
 const OPENS: SightId = SightId::new(0);
@@ -246,8 +246,8 @@ impl<'a> Search<'a> {
         // A choice that ends all residuals is still possible, which matters for fairness.
         for residual in residuals.iter().chain(residuals.is_empty().then_some(&Formula::FALSE)) {
             let recoloured = automaton.recoloured(*residual, &places);
-            let (residual, renaming) =
-                recoloured.ok_or_else(|| Refused::new("it depends on too many causes"))?;
+            let (residual, renaming) = recoloured
+                .ok_or_else(|| Refused::new("it depends on the causal order of too many events"))?;
             let mut state = state.clone();
             state.recolour(network, |colours| renaming.apply(colours));
             let colours = colours.iter().map(|(place, set)| (*place, renaming.apply(*set)));
@@ -287,7 +287,7 @@ impl<'a> Search<'a> {
             self.verdicts.remove(&residual);
             if self.verdict(residual)? != verdict {
                 return Err(Refused::new(format!(
-                    "it depends on values that occur late: {BOUND_IT}"
+                    "it depends on values that the search found too late: {BOUND_IT}"
                 )));
             }
         }

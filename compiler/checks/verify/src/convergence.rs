@@ -24,8 +24,8 @@ use crate::supervisor::Meter;
 use crate::task::{Task, Unobserving};
 
 /// Why the states of a search do not decide some convergences.
-const ABOUT_EVENTS: &str = "its body is about events, and a search knows only the states: keep \
-                            what it needs in its class";
+const ABOUT_EVENTS: &str = "its body is about events, but a search knows only states: keep the \
+                            values that the body needs in the observed class";
 
 /// The number that stands for the values of a class that faults.
 const UNKNOWN: u32 = u32::MAX;

@@ -125,7 +125,7 @@ impl Task<'_> {
             Verdict::Violated(violation) => Ok(violation),
             Verdict::NotEvaluated(obstacle) => Err(Refused::new(obstacle)),
             verdict => Err(Refused::new(format!(
-                "a run has the events that could violate it, but for this run it is {verdict}"
+                "the search found a possible counterexample, but on that run the claim is {verdict}"
             ))),
         }
     }
@@ -317,7 +317,10 @@ impl Task<'_> {
             |(_, value): &(String, Shown)| matches!(value, Shown::Event(at) if at.step >= steps);
         Ok(self.judge(claim, &self.run(twice)?).and_then(|violation| {
             match violation.variables.iter().any(is_late) {
-                true => Err(Refused::new("a run that repeats forever fulfils it late each time")),
+                true => Err(Refused::new(
+                    "the search found a run that repeats forever, but each repetition fulfils \
+                     what the one before left open",
+                )),
                 false => Ok(violation),
             }
         }))

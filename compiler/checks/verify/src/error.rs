@@ -12,7 +12,7 @@ pub enum VerifyError {
     #[error(transparent)]
     DeploymentError(#[from] DeploymentError),
     /// The specification cannot be lowered, for these reasons.
-    #[error("the specification cannot be lowered")]
+    #[error("the specification cannot be compiled")]
     NotLowered(Vec<Diagnostic>),
     /// Generated Rust and the interpreter behave differently.
     #[error("{0}")]

@@ -234,7 +234,8 @@ impl Stepper<'_> {
         self.settle(first)
     }
 
-    /// Makes the choice with an index. Returns its sights unless no process has handled a message.
+    /// Makes the choice with an index. Returns the next moment with the observations, or with
+    /// `None` if no message was handled.
     fn take(
         &mut self,
         moment: &Moment,
@@ -271,7 +272,8 @@ impl Stepper<'_> {
                 sights == Some(Vec::new()) && self.views.of(&after)? == self.views.of(&moment)?;
             if !is_idle || delivered.len() == OLD_MAX {
                 return Err(Refused::new(format!(
-                    "`[verify.forget]` forgets too much: {} has an effect although it is old",
+                    "`[verify.forget]` forgets too much: {} has an effect although all its rounds \
+                     are old",
                     self.words(&choice)
                 )));
             }
@@ -400,7 +402,8 @@ impl Stepper<'_> {
                 !cycle.is_empty() && self.views.concern(choice) && is_starved(choice)
             }) {
                 Some(action) => Err(Refused::new(format!(
-                    "a run that may violate it puts off {}, which is partly forgotten",
+                    "a possible counterexample postpones {} forever, and `[verify.forget]` \
+                     forgets a part of that action",
                     self.words(&action)
                 ))),
                 None => Ok([before, once, again]),
@@ -437,7 +440,9 @@ impl Stepper<'_> {
         for viewed in path {
             let step = self.steps(moment)?.into_iter().find(|step| step.viewed == *viewed);
             let step = step.ok_or_else(|| {
-                Refused::new("`[verify.forget]` forgets too much: a violating run is not possible")
+                Refused::new(
+                    "`[verify.forget]` forgets too much: the counterexample cannot be replayed",
+                )
             })?;
             choices.extend(step.choices);
             *moment = step.after;

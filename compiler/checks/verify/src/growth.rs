@@ -313,7 +313,7 @@ fn sentence(task: &Task<'_>, part: &Part, Grown { size, steps, is_longer }: &Gro
                 ""
             };
             let bound = match size.repeats {
-                true => "it has equal elements, which a set would have once".to_owned(),
+                true => "it contains duplicates, so use a set".to_owned(),
                 false => format!(
                     "bound it in the specification{inputs}, or name it in `[verify.forget]`"
                 ),

@@ -21,9 +21,8 @@ use crate::supervisor::Meter;
 use crate::task::Task;
 
 /// Why some claims cannot be violated by runs that end.
-const AFTER_SOME_EVENT: &str = "it says what holds after some event, which is true of every run \
-                                with a last event; use `convergence` for what holds from some \
-                                time on";
+const AFTER_SOME_EVENT: &str =
+    "every finite run satisfies this claim; use `convergence` for what holds from some time on";
 
 /// Takes a round. `kept` is the result of a reduced round that has found a violation.
 pub(crate) fn round(

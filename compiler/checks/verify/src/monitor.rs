@@ -86,7 +86,8 @@ impl ClaimMonitor {
                         Err(reason) => refused.push((claim.claim, reason)),
                     }
                 }
-                observe(&open)?.map_err(|_| input("the properties cannot be observed together"))?
+                observe(&open)?
+                    .map_err(|_| input("the properties cannot be checked in one search"))?
             }
         };
         let mut count = 0;

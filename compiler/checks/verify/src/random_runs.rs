@@ -75,8 +75,9 @@ pub(crate) fn round(task: &Task<'_>, findings: &mut Findings) -> Outcome {
                     let suspect =
                         Suspect { network, claim, end, choices: &choices, is_shortest: false };
                     let Ok(found) = task.confirm(&suspect)? else {
-                        entry.status =
-                            Status::NotEvaluated("a random run seems to violate it".into());
+                        let reason =
+                            "a random run seems to violate it, but evc cannot confirm that";
+                        entry.status = Status::NotEvaluated(reason.into());
                         continue;
                     };
                     findings.found = Some(found);

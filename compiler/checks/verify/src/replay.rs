@@ -75,7 +75,8 @@ impl Setup<'_> {
         match choices.get(replayed.choices.len()) {
             None => Ok(replayed),
             Some(_) => Err(input(
-                "a run that the search has found cannot be made again, which is a bug in evc",
+                "a run that the search found cannot be replayed; this is a bug in evc: please \
+                 report it",
             )),
         }
     }

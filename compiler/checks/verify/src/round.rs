@@ -118,7 +118,7 @@ impl fmt::Display for Round {
             Reason::NewResiduals => "; again, for violations that the last round could not see",
             Reason::MoreCopies => "; again, with more copies of equal messages",
             Reason::ManyStates => "; again, with the reductions for large systems",
-            Reason::Misled => "; again, because a reduction was wrong",
+            Reason::Misled => "; again, with a corrected reduction",
             Reason::NoTransactions => "; again, in single steps",
             Reason::Shorter => "; again, for a shortest counterexample",
             Reason::AnyRun => "; again, for any counterexample",

@@ -53,7 +53,7 @@ pub fn with_liars(
 ) -> Result<Vec<(Loc, Option<Actor>)>, DeploymentError> {
     if let Some(absent) = liars.iter().find(|liar| nodes.iter().all(|(loc, _)| loc != *liar)) {
         return Err(DeploymentError::Liars(format!(
-            "`{absent}` does not run here, so it cannot lie"
+            "`{absent}` does not run in this program, so it cannot lie"
         )));
     }
     let schema = deployment.program(system)?.schema();

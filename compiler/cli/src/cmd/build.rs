@@ -101,8 +101,10 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         arguments.emit == Emit::Crate && !arguments.no_compile && !arguments.no_confirm;
     let confirmation = is_confirmed.then(confirmation).transpose()?;
     match arguments.emit {
-        Emit::Ir | Emit::Rust if old.is_some() => Err(environment("`--from` is for programs")
-            .help("emit the old version as a module of its own, for `evc_net::Predecessor`")),
+        Emit::Ir | Emit::Rust if old.is_some() => {
+            Err(environment("`--from` cannot be combined with `--emit rust` or `--emit ir`")
+                .help("emit the old version as a module of its own, for `evc_net::Predecessor`"))
+        }
         Emit::Ir => deliver(&evc_driver::dump::ir(&system), arguments.out.as_deref()),
         Emit::Rust => {
             let rust = of_variant(rust(&system, &analysis.sources, output)?);
@@ -195,7 +197,7 @@ fn deliver(text: &str, out: Option<&Path>) -> Outcome {
 pub fn rust<'a>(system: &'a System, sources: &'a SourceMap, output: &Output) -> Outcome<Rust<'a>> {
     evc_codegen::generate(system, sources).or_else(|found| {
         output.report(sources, &found)?;
-        Err(input("the specification cannot become Rust"))
+        Err(input("the specification cannot be compiled to Rust"))
     })
 }
 

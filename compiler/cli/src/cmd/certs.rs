@@ -28,7 +28,7 @@ pub struct Arguments {
     #[arg(long, value_name = "DAYS", default_value_t = 3650,
           value_parser = clap::value_parser!(u64).range(1..=36500))]
     days: u64,
-    /// Renew all certificates now, also that of the authority, which keeps its key
+    /// Renew all certificates now, including the authority's; the authority keeps its key
     #[arg(long, conflicts_with = "force")]
     renew: bool,
     /// Replace all existing files, including the authority

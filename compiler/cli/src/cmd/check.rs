@@ -25,7 +25,7 @@ pub struct Arguments {
     /// Also say how the specification takes over from this older version
     #[arg(long, value_name = "OLD")]
     from: Option<String>,
-    /// The configuration of that upgrade, for its `drop` and for headers that are parameters
+    /// With `--from`, the configuration that gives `drop` and the headers that are parameters
     #[arg(long, short, value_name = "CONFIG", requires = "from")]
     config: Option<PathBuf>,
 }

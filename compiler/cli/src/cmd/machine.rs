@@ -28,7 +28,7 @@ enum Format {
     Dot,
     /// For documents that show Mermaid.
     Mermaid,
-    /// A module whose processes follow tables, instead of that of `evc build --emit rust`.
+    /// A table-driven Rust module that can replace the one from `evc build --emit rust`.
     Rust,
     /// For programs.
     Json,
@@ -36,7 +36,7 @@ enum Format {
 
 /// Print the finite-state machine of a process
 ///
-/// The machine has every state to which the process can come with the messages that it can get.
+/// The machine has every state that the process can reach with the messages that it can receive.
 /// Equivalent states are merged.
 #[derive(Debug, clap::Args)]
 pub struct Arguments {
@@ -60,7 +60,7 @@ pub struct Arguments {
     /// The format [default: that of the file, or text]
     #[arg(long, value_enum)]
     format: Option<Format>,
-    /// Write a file; its ending selects the format: .txt, .svg, .html, .dot, .mmd, .rs or .json
+    /// Write a file; its extension selects the format: .txt, .svg, .html, .dot, .mmd, .rs or .json
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
 }
@@ -79,8 +79,9 @@ impl Arguments {
             (None, _, Some("rs")) => Ok(Format::Rust),
             (None, _, Some("json")) => Ok(Format::Json),
             (None, Some(out), _) => {
-                let message = format!("the name `{}` does not tell the format", out.display());
-                Err(environment(message).help("give it with `--format`"))
+                let message =
+                    format!("cannot infer the format from the file name `{}`", out.display());
+                Err(environment(message).help("choose a format with `--format`"))
             }
         }
     }

@@ -52,7 +52,7 @@ pub struct Arguments {
     /// Stop after an output with this header: its tokens, separated by spaces
     #[arg(long, value_name = "HEADER")]
     until: Option<String>,
-    /// Keep the state of the nodes in this folder, and go on with it after a restart
+    /// Keep the state of the nodes in this folder, and restore it after a restart
     #[arg(long, value_name = "DIR", conflicts_with = "trace")]
     data: Option<PathBuf>,
     /// Take over from this older version of the specification
@@ -68,7 +68,7 @@ pub struct Arguments {
     /// repeatable
     #[arg(long, value_name = "[NAME=]ADDR", conflicts_with = "byzantine")]
     gateway: Vec<String>,
-    /// Refuse other messages than inputs from clients, as with `only-inputs = true`
+    /// Accept only inputs from clients, as with `only-inputs = true`
     #[arg(long)]
     only_inputs: bool,
     /// Serve Prometheus metrics at http://ADDR/metrics
@@ -110,7 +110,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     match arguments.engine {
         Engine::Interp => interpret(arguments, &deployment, old, until, &gateways),
         Engine::Native if arguments.byzantine.is_some() => {
-            Err(environment("the interpreter runs liars: leave out `--engine`"))
+            Err(environment("only the interpreter runs liars: leave out `--engine`"))
         }
         Engine::Native => native(arguments, &deployment, old.as_ref(), output),
     }

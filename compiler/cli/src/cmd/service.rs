@@ -60,7 +60,7 @@ pub struct Arguments {
     /// Replace existing files
     #[arg(long)]
     force: bool,
-    /// Run the search after `--` in so many parts, instead of the nodes
+    /// Run the search after `--` in N parts, instead of the nodes
     #[arg(
         long,
         value_name = "N",

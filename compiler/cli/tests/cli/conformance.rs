@@ -291,7 +291,7 @@ fn lines_without_a_meaning_are_all_reported() {
                log:3: `halve` is an action: write `does`
                log:4: the value of `add`: expected an integer, found true
                log:5: this line is not JSON at column 13
-               log:6: this line does not say its node, and its file is not named like one
+               log:6: this line does not name its node, and its file is not named after a node
     "#]]
     .assert_eq(&ended.err);
 }
@@ -310,12 +310,12 @@ fn a_misspelt_member_is_an_error_and_a_foreign_one_is_not() {
     let ended = relay("misspelt", &log.join("; ")).run("conform log");
     assert_eq!(ended.status, Some(1));
     expect![[r#"
-        error: log:2: `recieves` means nothing here: did you mean `receives`?
-               log:3: `valu` means nothing here: did you mean `value`?
-               log:4: `form` means nothing here: did you mean `from`?
-               log:5: `send` means nothing here: did you mean `sends`?
-               log:6: `State` means nothing here: did you mean `state`?
-               log:7: `restart` means nothing here: did you mean `restarts`?
+        error: log:2: unknown member `recieves`: did you mean `receives`?
+               log:3: unknown member `valu`: did you mean `value`?
+               log:4: unknown member `form`: did you mean `from`?
+               log:5: unknown member `send`: did you mean `sends`?
+               log:6: unknown member `State`: did you mean `state`?
+               log:7: unknown member `restart`: did you mean `restarts`?
     "#]]
     .assert_eq(&ended.err);
 }
@@ -378,7 +378,7 @@ fn a_growing_file_is_followed_up_to_a_line_that_does_not_fit() {
     expect![[r#"
         log:4: no run of `s` explains this line
           the log:            b sends sum 3
-          the specification:  b sends nothing more at this event, and no action of it sends this
+          the specification:  b sends nothing more at this event, and none of its actions sends this message
           the latest event of b (line 2): it receives pass 3 from a
           the state of b since line 2:
             Sum = {total := 3; count := 1}

@@ -251,7 +251,7 @@ fn why_a_convergence_is_not_evaluated() {
     );
     let out = verify(&folder, &afterwards, &[("a", 1)], &[]);
     expect![[r#"
-        guarantee ends: not evaluated: it says what holds after some event, which is true of every run with a last event; use `convergence` for what holds from some time on
+        guarantee ends: not evaluated: every finite run satisfies this claim; use `convergence` for what holds from some time on
         incomplete: every state was visited, with messages delayed or lost; liveness properties hold if no message is lost and no node stops, but some properties were not evaluated
     "#]].assert_eq(&said(&out));
     let few = verify(&folder, &same, &[("a", 1), ("b", 2)], &["--max-states", "5"]);

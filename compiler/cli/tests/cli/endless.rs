@@ -51,7 +51,7 @@ fn a_search_that_reaches_a_limit_says_what_grows() {
         growth: equal messages `s ask` to `b` pile up, 512 in a run of 512 steps: `--copies 1` bounds them
     "#]].assert_eq(&growth("endless-pile", REPEATS, &first("a", "go", "()")));
     expect![[r#"
-        growth: `Seen` at `a` (s.evml:5) grows, to 513 values in a run of 512 steps: it has equal elements, which a set would have once
+        growth: `Seen` at `a` (s.evml:5) grows, to 513 values in a run of 512 steps: it contains duplicates, so use a set
         growth: `Sum` at `a` (s.evml:4) grows, to the number 774 in a run of 512 steps: bound it in the specification or with `times` in `[[clients]]`, or name it in `[verify.forget]`
     "#]].assert_eq(&growth("endless-variable", COUNTS, CLIENT));
     expect![[r#"

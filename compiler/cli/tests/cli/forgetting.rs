@@ -137,7 +137,7 @@ fn nothing_is_verified_if_what_is_forgotten_makes_a_difference() {
         lines(&retries(name, accepts).ends(3, "verify --promises possible"), "guarantee ends")
     });
     expect![[r#"
-        guarantee ends: not evaluated: `[verify.forget]` forgets too much: `s answer 0` to `a` has an effect although it is old
+        guarantee ends: not evaluated: `[verify.forget]` forgets too much: `s answer 0` to `a` has an effect although all its rounds are old
         guarantee ends: not evaluated: `[verify.forget]` forgets too much: what `s answer 25` to `a` does, or what a property observes of it, depends on what is forgotten
     "#]].assert_eq(&reasons.concat());
 }

@@ -106,8 +106,8 @@ fn the_name_of_a_file_selects_the_format() {
     let ended = commit(&["--out", "machine.pdf"]);
     assert_eq!(ended.status, Some(2));
     expect![[r#"
-        error: the name `machine.pdf` does not tell the format
-          help: give it with `--format`
+        error: cannot infer the format from the file name `machine.pdf`
+          help: choose a format with `--format`
     "#]]
     .assert_eq(&ended.err);
 }

@@ -91,7 +91,7 @@ eight = "receives put {up := $a + 1}"
         map.toml:1:1: error[EV0401]: there is no key `nod`
         map.toml:2:11: error[EV0405]: there is no message `putt`
         map.toml:3:9: error[EV0401]: expected a table, such as `{ a = "b" }`, found a TOML integer
-        map.toml:5:15: error[EV0201]: this pattern has another type
+        map.toml:5:15: error[EV0201]: this pattern has the wrong type
         map.toml:7:1: error[EV0101]: there is no state `Lats`
         map.toml:8:2: error[EV0401]: the mapping does not say which member names a line
         map.toml:9:8: error[EV0010]: expected `receives`, `does`, `sends` or `restarts`, found `gets`
@@ -118,7 +118,7 @@ fn a_member_that_no_line_has_is_a_warning_and_unknown_names_are_listed() {
     let ended = conform("unlisted", &mapping.replace("$length", "$lenght"), log);
     assert_eq!(ended.status, Some(1));
     expect![[r#"
-        map.toml:4:14: warning[EV0302]: no line that this text applies to has a member `lenght`
+        map.toml:4:14: warning[EV0302]: no log line that this entry applies to has a member `lenght`
         error: no line of the log says anything about the specification
           help: the lines are named `start`: list them under `[lines]`
     "#]]

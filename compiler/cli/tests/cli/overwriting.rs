@@ -44,7 +44,8 @@ fn an_output_that_is_an_input_is_refused() {
         let before = read();
         let words: Vec<&str> = line.split(' ').chain([file]).collect();
         let ended = end_of(evc(&words).current_dir(&sketch.folder), b"");
-        let message = format!("error: `{file}` is read by this run: write to another file\n");
+        let message =
+            format!("error: `{file}` is an input of this command: write to another file\n");
         assert!(ended.err.ends_with(&message), "{line} {file}: {}", ended.err);
         assert_eq!(ended.status, Some(2), "{line} {file}");
         assert_eq!(read(), before, "{line} {file}");

@@ -90,7 +90,7 @@ fn a_proof_names_its_lemmas_and_assumptions() {
     expect![[r#"
         compiled as defined: proved
         memory asked: proved
-        guarantee leaders_lead: not evaluated: p.evml:168:27: its conclusion needs the causal order: only `l-before` is known
+        guarantee leaders_lead: not evaluated: p.evml:168:27: its conclusion needs the causal order: proofs support only `l-before`
         links: all may delay, reorder, lose and duplicate messages; only inputs come from outside
         nodes: each may stop; none lies, or restarts without its state
         faults: not excluded; a step that faults, as by an overflow, has no effect

@@ -242,7 +242,7 @@ fn what_cannot_be_evaluated_says_why_and_where() {
     let protocol = protocol.check("impossible pairs faults long", "").with("--check faults");
     expect![[r#"
         let impossible: not evaluated: t.evml:7:33: it depends on all values of the type `Int`: take the variable from an observation, or bound it on both sides; instead of a final value, compare the values at any two events
-        let pairs: not evaluated: t.evml:8:73: it computes an event: name it with `exists` or `forall`
+        let pairs: not evaluated: t.evml:8:73: it computes an event: bind the event with `exists` or `forall`
         let faults: not evaluated: t.evml:9:83: division by zero
         let long: not evaluated: t.evml:11:38: it computes a proposition about events, with recursion or a fold: write it with `forall` and `exists`
         [--check faults] let faults: not evaluated: t.evml:9:83: division by zero

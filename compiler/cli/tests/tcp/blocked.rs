@@ -173,7 +173,7 @@ fn a_node_in_an_endless_step_is_healthy_and_ends() {
     wait_for("the step", || echo.page("/metrics").filter(has_begun));
     assert!(echo.is_healthy());
     node.ends_at_the_first_signal();
-    assert!(echo.log().contains("ends as if it were killed"), "{}", echo.log());
+    assert!(echo.log().contains("exits without a clean stop"), "{}", echo.log());
 }
 
 #[test]

@@ -193,7 +193,7 @@ fn nothing_is_renewed_without_the_authority_that_made_it() {
         assert!(fs::read(used.join("n1.pem")).expect("it is there") == before);
     };
     copy(&other, &used, |name| name == "authority.key");
-    is_refused("has not made it with the key");
+    is_refused("did not make the authority's certificate with the key");
     for file in ["authority.pem", "authority.key"] {
         fs::remove_file(used.join(file)).expect("it is there");
         is_refused("cannot sign new ones");

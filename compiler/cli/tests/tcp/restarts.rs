@@ -52,7 +52,7 @@ fn a_killed_node_goes_on_with_its_state() {
         let path = entry.expect("it can be read").path();
         let file = path.to_str().expect("a path is text");
         let refused = run(&["log", data, spec, "--config", config, "--trace", file]);
-        assert!(refused.err.contains("is read by this run"), "{file}: {}", refused.err);
+        assert!(refused.err.contains("is an input of this command"), "{file}: {}", refused.err);
     }
     assert_eq!(run(&["log", data, spec, "--config", config]).out, shown.out);
 }

@@ -507,10 +507,10 @@ fn the_limits_of_clusters_are_checked() {
         --for kubernetes --image i
           0: nothing
         --for kubernetes --image i
-          0: note: `kubectl apply` takes 256 KiB of texts: add `--server-side` to it
+          0: note: `kubectl apply` takes 256 KiB of texts: add `--server-side` to that command
         --for kubernetes --image i
           2: error: the texts have more than the 1 MiB that a ConfigMap holds
         --for kubernetes --image i --parts 2 -- sim --runs 2
-          0: note: `kubectl apply` takes 256 KiB of texts: add `--server-side` to it
+          0: note: `kubectl apply` takes 256 KiB of texts: add `--server-side` to that command
     "#]].assert_eq(&text);
 }

@@ -34,7 +34,7 @@ fn each_rule_has_its_words() {
         New: status 0
         state      3 parts kept; `Latest` is carried from `Last`; `Sum` is carried from `Sum`; `Writes : Int` begins with its initial value; `Frozen` is gone: once it has changed, that needs a `carry` or drop = ["Frozen"]
         messages   14 the same; `switch : Unit` is new: old nodes do not get it; `bank audit : Int` is new: old nodes do not get it; `written : Int * Int * Int` is new: old nodes do not get it; `freeze : Unit` is gone: new nodes do not get it; `bank gossip : Int` is gone: new nodes do not get it, and a node at which one waits is refused
-        way back   closed, until `old.evml` says more: `Sum : Int * Int` has become `Sum : Int`. Say how: `carry Sum from Sum by \slf. \(old : Int * Int). … ;;`
+        way back   closed, until `old.evml` says more: `Sum : Int * Int` has become `Sum : Int`. To convert it: `carry Sum from Sum by \slf. \(old : Int * Int). … ;;`
         way back   closed, until `old.evml` says more: `Latest` is gone and `Last` is new, with the same type. If this is a new name: `carry Last from Latest ;;`. If not: drop = ["Latest"] in the configuration
         Retyped: status 1
         messages   16 the same

@@ -37,7 +37,7 @@ fn a_message_that_the_other_side_lacks_is_counted_and_not_sent() {
         let refused = site.evc(&["send"], New, &["--to", "a", "switch"]);
         assert_eq!(refused.status, Some(2));
         assert!(
-            refused.err.contains("the version there has no message `switch`"),
+            refused.err.contains("the receiver's version has no message `switch`"),
             "{}",
             refused.err
         );

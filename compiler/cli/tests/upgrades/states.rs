@@ -66,10 +66,7 @@ fn only_the_old_version_repeats_its_events() {
         let (site, mut node) = used(&format!("killed {before:?} {after:?}"), before, &[]);
         node.kill();
         let refusal = site.refusal(after, New, None);
-        assert!(
-            refusal.contains("Name the version that has handled them with `--from`"),
-            "{refusal}"
-        );
+        assert!(refusal.contains("Name the version that handled them with `--from`"), "{refusal}");
         // It needs the old parameters, which the folder has.
         site.configure("", "{a}");
         let mut node = site.start("a", after, New, Some(Old));
@@ -109,25 +106,25 @@ fn a_refusal_names_what_does_not_fit_and_the_old_version_goes_on() {
         let refusal = |version: Version| site.refusal(after, version, None);
         // The message of the timer may be on its way to the node itself.
         let refusals = [Retyped, Reduced, Bodies].map(refusal).concat();
-        said.insert(refusals.replace("the node has sent itself", "a timer waits with"));
+        said.insert(refusals.replace("the node has sent itself", "a pending timer carries"));
         let node = site.start("a", before, Old, None);
         site.send(Old, "a", &["close 7"]);
         assert_eq!(output(&node, "closed"), "(7, 32)");
     }
     expect![[r#"
         a: the state in the folder `data/a` does not fit this version of the specification:
-        - `Sum : Int` has become `Sum : Int List`. Say how: `carry Sum from Sum by \slf. \(old : Int). … ;;`
+        - `Sum : Int` has become `Sum : Int List`. To convert it: `carry Sum from Sum by \slf. \(old : Int). … ;;`
         - `Last` is gone and `Latest` is new, with the same type. If this is a new name: `carry Latest from Last ;;`. If not: drop = ["Last"] in the configuration
-        The folder is as it was
+        The folder is unchanged
         a: the state in the folder `data/a` does not fit this version of the specification:
         - `Frozen` is gone, but may have changed since the start. To keep it: `carry … from Frozen`. To lose it: drop = ["Frozen"] in the configuration
         - `Last` contains a constructor that is gone. Keep the constructor for one more version
         - a running sub-process `Account` cannot go on: it has no value for `limit`. Wait until it has ended, or end it with drop = ["Accounts"] in the configuration
-        - a timer waits with `bank wake : Unit`, which this version does not have. Keep the message for one more version
-        The folder is as it was
+        - a pending timer carries `bank wake : Unit`, which this version does not have. Keep the message for one more version
+        The folder is unchanged
         a: the state in the folder `data/a` does not fit this version of the specification:
-        - a timer waits with `bank wake : Unit`, which this version has with another body. Declare a second message beside it
-        The folder is as it was
+        - a pending timer carries `bank wake : Unit`, which this version has with another body. Declare a second message beside it
+        The folder is unchanged
     "#]].assert_eq(&Vec::from_iter(said).join("but another engine says:\n"));
 }
 

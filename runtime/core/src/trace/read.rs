@@ -237,7 +237,10 @@ fn head(text: &str) -> Result<Head, TraceError> {
 /// A posted message.
 fn message(number: usize, json: &Json) -> Result<Posted, TraceError> {
     let step = |wanted| TraceError::Step(number, wanted);
-    let name = json.get("posted").and_then(Json::as_str).ok_or(step("where it was `posted`"))?;
+    let name = json
+        .get("posted")
+        .and_then(Json::as_str)
+        .ok_or(step("the location at which its message was `posted`"))?;
     let to = Loc::lookup(name).ok_or_else(|| TraceError::Location(number, name.to_owned()))?;
     let text = json.get("text").and_then(Json::as_str).ok_or(step("the `text` of its body"))?;
     let header = header(json).ok_or(step("its `header`"))?;
@@ -277,20 +280,22 @@ fn line<'t>(
         }
         None => Ok(None),
     };
-    let choice = if let Some(place) = message("action", "the place of its `action`")? {
+    let choice = if let Some(place) = message("action", "the number of its `action`")? {
         let at = loc("loc", "the `loc` of its action")?.ok_or(step("the `loc` of its action"))?;
-        let place = usize::try_from(place).map_err(|_| step("the place of its `action`"))?;
+        let place = usize::try_from(place).map_err(|_| step("the number of its `action`"))?;
         Choice::Act(at, place)
     } else if json.get("event").is_some() {
         let received = message("message", "the number of its `message`")?;
         Choice::Deliver(received.ok_or(step("the number of its `message`"))?)
     } else if let Some(lost) = message("lost", "the number of the message that was `lost`")? {
         Choice::Lose(lost)
-    } else if let Some(original) = message("duplicated", "the number of what was `duplicated`")? {
+    } else if let Some(original) =
+        message("duplicated", "the number of the message that was `duplicated`")?
+    {
         Choice::Duplicate(original)
-    } else if let Some(loc) = loc("crashed", "the name of who `crashed`")? {
+    } else if let Some(loc) = loc("crashed", "the name of the node that `crashed`")? {
         Choice::Crash(loc)
-    } else if let Some(loc) = loc("recovered", "the name of who `recovered`")? {
+    } else if let Some(loc) = loc("recovered", "the name of the node that `recovered`")? {
         let recovery = match json.get("state").and_then(Json::as_str) {
             Some("fresh") => Recovery::Fresh,
             Some("kept") => Recovery::Kept,
@@ -298,7 +303,9 @@ fn line<'t>(
         };
         Choice::Recover(loc, recovery)
     } else {
-        return Err(step("what happened"));
+        return Err(step(
+            "a member `event`, `action`, `lost`, `duplicated`, `crashed` or `recovered`",
+        ));
     };
     let line = Line { number, version, time_ms, choice, is_lie: json.get("liar").is_some(), text };
     match line.is_lie && line.lie().is_none() {

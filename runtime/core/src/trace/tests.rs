@@ -124,7 +124,7 @@ fn posted_messages_are_read_as_they_were_written() {
     assert!(text.starts_with("{\"trace\":{\"version\":4}}\n{\"posted\":\"p\","), "{text}");
     let read = Written::read(&text).unwrap();
     assert_eq!((read.posted, read.lines.len()), (posted, 8));
-    lacks_in_head("{\"posted\":1}", "where it was `posted`");
+    lacks_in_head("{\"posted\":1}", "the location at which its message was `posted`");
     lacks_in_head("{\"posted\":\"p\"}", "the `text` of its body");
     lacks_in_head("{\"posted\":\"p\",\"text\":\"1\",\"header\":[1]}", "its `header`");
 }
@@ -145,9 +145,12 @@ fn what_is_no_step_is_refused() {
     lacks("{\"time\":0,\"event\":0}", "the number of its `message`");
     lacks("{\"time\":0,\"event\":0,\"message\":-1}", "the number of its `message`");
     lacks("{\"time\":0,\"lost\":\"n1\"}", "the number of the message that was `lost`");
-    lacks("{\"time\":0,\"duplicated\":0.5}", "the number of what was `duplicated`");
-    lacks("{\"time\":0,\"crashed\":7}", "the name of who `crashed`");
-    lacks("{\"time\":0}", "what happened");
+    lacks("{\"time\":0,\"duplicated\":0.5}", "the number of the message that was `duplicated`");
+    lacks("{\"time\":0,\"crashed\":7}", "the name of the node that `crashed`");
+    lacks(
+        "{\"time\":0}",
+        "a member `event`, `action`, `lost`, `duplicated`, `crashed` or `recovered`",
+    );
     let loc = Loc::new("n1");
     let recovered = format!("{{\"time\":0,\"recovered\":\"{loc}\",\"state\":\"old\"}}");
     lacks(&recovered, "a `state`, `fresh` or `kept`");

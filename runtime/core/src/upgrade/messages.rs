@@ -268,8 +268,8 @@ impl fmt::Display for Conflict {
                 write!(
                     f,
                     "the message `{}` has the body `{one}` in one version and `{other}` in the \
-                     other. Declare a second message beside it, and remove the first one version \
-                     later",
+                     other. Declare a second message beside it, and remove the old message in the \
+                     next version",
                     here.header
                 )
             }

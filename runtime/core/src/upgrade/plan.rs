@@ -214,7 +214,7 @@ impl Matcher<'_> {
         if part.role == Role::Constant {
             return match namesake.filter(|_| !self.is_root() && part.initial.is_none()) {
                 Some(old) => Source::Old(old),
-                None => self.initial(part, "it would have to compute a value anew"),
+                None => self.initial(part, "it would have to recompute a constant"),
             };
         }
         if let Some(old) = namesake.filter(|old| self.takes(part, part.typed.as_ref(), *old)) {

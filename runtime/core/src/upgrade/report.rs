@@ -164,19 +164,19 @@ impl fmt::Display for Refusal {
             Self::Type { part, old, new } if old == new => write!(
                 f,
                 "a constructor in `{part} : {old}` has another argument. Give the constructor a \
-                 new name, or begin anew with drop = [{part:?}] in the configuration"
+                 new name, or reset the value with drop = [{part:?}] in the configuration"
             ),
             Self::Type { part, old, new } => write!(
                 f,
-                "`{part} : {old}` has become `{part} : {new}`. Say how: `carry {part} from {} by \
-                 {} ;;`",
+                "`{part} : {old}` has become `{part} : {new}`. To convert it: `carry {part} from \
+                 {} by {} ;;`",
                 source(part),
                 function(old)
             ),
             Self::Converted { old, ty, new } => write!(
                 f,
-                "`{old}` was carried from `{new}`, which would now begin anew. Say how: `carry \
-                 {new} from {} by {} ;;`. To lose it: drop = [{old:?}] in the configuration",
+                "`{old}` was carried from `{new}`, which would now be reset. To convert it back: \
+                 `carry {new} from {} by {} ;;`. To lose it: drop = [{old:?}] in the configuration",
                 source(old),
                 function(ty)
             ),

@@ -51,12 +51,12 @@ fn parts_are_matched_by_their_names() {
         refused: `A` is gone and `B` is new, with the same type. If this is a new name: `carry B from A ;;`. If not: drop = ["A"] in the configuration
         0 parts kept; `B : Int` begins with 1; `A` is dropped
         0 parts kept; `B` is carried from `A`
-        refused: `A : Int` has become `A : Int * Int`. Say how: `carry A from A by \slf. \(old : Int). … ;;`
-        refused: `A : Int * Int` has become `A : Int`. Say how: `carry A from A by \slf. \(old : Int * Int). … ;;`
+        refused: `A : Int` has become `A : Int * Int`. To convert it: `carry A from A by \slf. \(old : Int). … ;;`
+        refused: `A : Int * Int` has become `A : Int`. To convert it: `carry A from A by \slf. \(old : Int * Int). … ;;`
         refused: `A` is gone and `Count (X || Y)` is new, with the same type. If they are the same, define the new one as a class `X`, with `carry X from A ;;`. If not: drop = ["A"] in the configuration
         0 parts kept; `A` is carried from `A`
         refused: the `carry` of `A` takes a value of type `Bool`, but the old version has `A : Int`. Convert it with `by \slf. \(old : Int). …`
-        refused: `B` was carried from `A`, which would now begin anew. Say how: `carry A from B by \slf. \(old : Int * Int). … ;;`. To lose it: drop = ["B"] in the configuration
+        refused: `B` was carried from `A`, which would now be reset. To convert it back: `carry A from B by \slf. \(old : Int * Int). … ;;`. To lose it: drop = ["B"] in the configuration
         0 parts kept; `A : Int` begins with 0; `B` is dropped
     "#]].assert_eq(&said.concat());
 }
@@ -94,8 +94,8 @@ fn messages_are_matched_by_their_headers() {
         table(6, &[("get", "Int")]),
     ];
     expect![[r#"
-        the message `put` has the body `Int` in one version and `Bool` in the other. Declare a second message beside it, and remove the first one version later
-        the message `s size` has the body `T; T = A of Int` in one version and `T; T = A of Int | B of Int * Int` in the other. Declare a second message beside it, and remove the first one version later
+        the message `put` has the body `Int` in one version and `Bool` in the other. Declare a second message beside it, and remove the old message in the next version
+        the message `s size` has the body `T; T = A of Int` in one version and `T; T = A of Int | B of Int * Int` in the other. Declare a second message beside it, and remove the old message in the next version
         the specifications have different names, so the message `s ask` is `t ask` in the other. Keep the name
         the two specifications have no message in common
     "#]].assert_eq(&others.iter().map(conflicts).collect::<String>());

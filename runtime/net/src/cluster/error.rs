@@ -44,8 +44,8 @@ pub enum RunError {
     },
     /// Nodes may lie only on a cluster whose nodes all run on this machine.
     #[error(
-        "`{loc}` has the address {address}, which may be of another machine: nodes lie only in \
-         tests on one machine, where all addresses begin with `127.`, `[::1]`, `localhost` or \
+        "`{loc}` has the address {address}, which may belong to another machine: nodes lie only \
+         in tests on one machine, where all addresses begin with `127.`, `[::1]`, `localhost` or \
          `unix:/`"
     )]
     Elsewhere {

@@ -56,6 +56,6 @@ fn read_again(file: &str, addresses: &Addresses, check: Check) {
     };
     info!("`{file}` is read again: {moved}; other changes need a restart");
     for loc in unknown {
-        warn!("`{loc}` is not known before the nodes start again");
+        warn!("the new location `{loc}` is ignored until the nodes restart");
     }
 }

@@ -68,7 +68,7 @@ async fn forward(
     tokio::select! {
         () = forward_until_end(&mut source, &sender) => sleep(EXIT_TIME_MAX).await,
         () = stop_time(&stopper) => warn!(
-            "the program ends as if it were killed: a step, the start or a write takes too long"
+            "the program exits without a clean stop: a step, the start or a write takes too long"
         ),
     }
     std::process::exit(0);
@@ -158,7 +158,7 @@ impl Source {
 
     async fn next(&mut self) -> Signal {
         if let Err(error) = tokio::signal::ctrl_c().await {
-            tracing::warn!("a run cannot be interrupted: {error}");
+            tracing::warn!("cannot listen for Ctrl-C: {error}");
             std::future::pending::<()>().await;
         }
         Signal::End("interrupted")

@@ -97,7 +97,9 @@ fn store<S: Schema>(shared: &Shared<S>, message: &Reply<'_>) {
         shared.news.send_replace(());
     } else {
         let limit = BACKLOG_BYTES_MAX >> 20;
-        let problem = format_args!("a message is lost: {limit} MiB wait for the gateway's client");
+        let problem = format_args!(
+            "a message is lost: the gateway's client has {limit} MiB of unread messages"
+        );
         shared.warn("lost: backlog full", problem);
     }
 }
@@ -142,6 +144,6 @@ fn refuse<S: Schema>(shared: &Shared<S>, stream: TcpStream, peer: SocketAddr) {
     // The buffer of a new socket has room for the line, so this does not wait.
     let line = Reply::Closed { reason: &reason }.text();
     if let Err(error) = stream.into_std().and_then(|mut stream| stream.write_all(line.as_bytes())) {
-        debug!("{}: {peer} is not told why: {error}", shared.at);
+        debug!("{}: cannot tell {peer} why its connection is closed: {error}", shared.at);
     }
 }

@@ -141,7 +141,7 @@ impl<'a> Reader<'a> {
             let [key, value] = pair.expect("there is a component for each type");
             match entries.insert(key, value) {
                 None => Ok(()),
-                Some(_) => Err(Mismatch::new("expected a new key, found an earlier one".into())),
+                Some(_) => Err(Mismatch::new("expected a new key, found a duplicate".into())),
             }
         })?;
         Ok(Value::Map(entries))

@@ -27,6 +27,6 @@ pub(super) fn reason(error: &std::io::Error) -> Option<String> {
         },
         Error::NoCertificatesPresented => "the peer sent no certificate".to_owned(),
         Error::InvalidCertificate(why) => format!("the peer's certificate is not accepted: {why}"),
-        other => format!("no agreement on TLS: {other}"),
+        other => format!("the TLS handshake failed: {other}"),
     })
 }

@@ -30,7 +30,7 @@ pub enum DataError {
     /// The folder does not name the parts of its state, and the parts differ from this version's.
     #[error(
         "the state in the folder `{folder}` does not fit this version of the specification:\n\
-         {difference}\nName the old version with `--from`, or start that one"
+         {difference}\nName the old version with `--from`, or start the old version"
     )]
     Shape {
         /// The folder.
@@ -40,8 +40,8 @@ pub enum DataError {
     },
     /// The rules for upgrades refuse what is in the folder.
     #[error(
-        "the state in the folder `{folder}` does not fit this version of the specification:\n- {}\n\
-         The folder is as it was",
+        "the state in the folder `{folder}` does not fit this version of the specification:\n\
+         - {}\nThe folder is unchanged",
         reasons.join("\n- ")
     )]
     Refused {
@@ -53,7 +53,7 @@ pub enum DataError {
     /// The node has agreed to refuse this version.
     #[error(
         "the node with the folder `{0}` has left this version of the specification for good: \
-         `evc send --when-upgraded` has closed the way back"
+         `evc send --when-upgraded` made the upgrade permanent"
     )]
     Retired(String),
     /// The version after `--from` cannot be installed.
@@ -66,10 +66,10 @@ pub enum DataError {
     },
     /// The events were handled by another version of the specification.
     #[error(
-        "the folder `{folder}` contains events that were handled with {what}. With these, the node \
-         could come to another state than the one that others know. Name the version that \
-         has handled them with `--from`; or start that one once more, and stop it with SIGTERM or \
-         Ctrl-C"
+        "the folder `{folder}` contains events that were handled with {what}. Replaying them \
+         could give the node a state other than the one that its peers know. Name the version \
+         that handled them with `--from`; or start that version once more, and stop it with \
+         SIGTERM or Ctrl-C"
     )]
     Changed {
         /// The folder.

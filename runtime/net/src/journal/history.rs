@@ -131,7 +131,8 @@ pub fn list<S: Schema>(
     let table = Table::of(schema);
     for log in kept.logs.iter().filter(|log| !log.batches.is_empty()) {
         if !Head::read(&log.head).map_err(unreadable)?.has_messages(&table) {
-            let problem = "it has other messages: name the specification that has written it";
+            let problem = "its log has other messages than this specification: name the \
+                           specification that wrote the folder";
             return Err(DataError::unreadable(&name, problem));
         }
         for mut input in log.batches.iter().map(|batch| Reader::trusting(batch)) {

@@ -45,8 +45,10 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
     pub fn batch(&mut self, batch: &[u8], numbers: Option<&Renumbering>) -> Result<(), String> {
         let mut input = Reader::trusting(batch);
         while input.remaining() > 0 {
-            let (pause, entry) = entry::take(self.schema, numbers, &mut input)
-                .map_err(|error| format!("event {} is not one: {error}", self.past.events))?;
+            let (pause, entry) =
+                entry::take(self.schema, numbers, &mut input).map_err(|error| {
+                    format!("event {} cannot be decoded: {error}", self.past.events)
+                })?;
             self.past.age = self.past.age.saturating_add(pause);
             self.event(entry)?;
         }
@@ -56,7 +58,7 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Replay<'_, '_, P, S> {
     fn event(&mut self, entry: Entry<P::Msg>) -> Result<(), String> {
         let origin = self.see.is_some().then(|| self.origin(&entry)).transpose()?;
         let past = &mut self.past;
-        let absent = format!("event {} receives a message that nothing sent", past.events);
+        let absent = format!("event {} receives a message that was never sent", past.events);
         let msg = match entry {
             Entry::Initial(msg) => {
                 past.contacts.initial += 1;

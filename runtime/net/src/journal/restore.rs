@@ -231,7 +231,9 @@ impl<P: Process, S: Schema<Msg = P::Msg>> Installed for Old<P, S> {
         let Self { schema, process, at, config, signs } = self;
         let refused =
             |reason| DataError::Refused { folder: folder.to_owned(), reasons: vec![reason] };
-        let absent = || refused("the version after `--from` has no process here".to_owned());
+        let absent = || {
+            refused("the version named with `--from` has no process at this location".to_owned())
+        };
         let process = process.clone().ok_or_else(absent)?;
         let unstorable = |why| refused(format!("in the old version, {why}"));
         process.storage().shape.map_err(unstorable)?;
@@ -311,7 +313,10 @@ impl Folder<'_> {
         let difference = match [only(first, now, '-'), only(now, first, '+')].concat() {
             lines if !lines.is_empty() => lines.join("\n"),
             _ if first.shape != now.shape => "the parts are in another order".to_owned(),
-            _ if has_twins => "it has several uses of one class, and does not name them".to_owned(),
+            _ if has_twins => {
+                "the state has several uses of one class, and the folder does not name them"
+                    .to_owned()
+            }
             _ => {
                 let knows_parameters = first.has_parameters_of(now);
                 return Ok(Author { head: now.clone(), is_same_version: false, knows_parameters });

@@ -33,8 +33,8 @@ impl Report {
     pub fn warnings(&self) -> impl Iterator<Item = String> {
         self.missed.iter().map(|class| {
             format!(
-                "`{class}` acts at the first event, which is long past here; to act after a \
-                 takeover, declare `input upgraded, ``evc upgraded`` : Unit`"
+                "`{class}` acts at the first event, which this node has already handled; to act \
+                 after a takeover, declare `input upgraded, ``evc upgraded`` : Unit`"
             )
         })
     }
@@ -189,7 +189,7 @@ impl<S: Schema> Heir<'_, S> {
     /// Why waiting messages cannot be taken over. An output that this version lacks is not given
     /// to its clients.
     fn unfit_messages(&self, author: &Author, stored: &Stored<'_>) -> Vec<String> {
-        let timers = stored.timers.values().map(|timer| ("a timer waits with", &timer.msg));
+        let timers = stored.timers.values().map(|timer| ("a pending timer carries", &timer.msg));
         let own = stored.own.iter().map(|msg| ("the node has sent itself", msg));
         let outputs = stored.outputs.values().flatten().map(|msg| (OUTPUT, msg));
         let reasons = timers.chain(own).chain(outputs).filter_map(|(what, msg)| {

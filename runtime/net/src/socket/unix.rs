@@ -50,7 +50,7 @@ impl Acceptor {
 /// there.
 async fn make_room(path: &str, in_use: io::Error) -> io::Result<()> {
     if !std::fs::symlink_metadata(path)?.file_type().is_socket() {
-        let why = "there is a file that is no socket";
+        let why = "the path exists and is not a socket";
         return Err(io::Error::new(ErrorKind::AlreadyExists, why));
     }
     match UnixStream::connect(path).await {

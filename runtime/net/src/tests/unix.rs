@@ -88,7 +88,7 @@ async fn nothing_else_is_replaced() {
 
     fs::write(&path, "important").unwrap();
     let text = refused(&config, "a").await.to_string();
-    assert_eq!(text, start + "there is a file that is no socket");
+    assert_eq!(text, start + "the path exists and is not a socket");
     assert_eq!(fs::read_to_string(&path).unwrap(), "important");
 }
 

@@ -196,7 +196,8 @@ impl Translation<'_> {
             true => Ok(expr),
             false => self.refuse(
                 expr.span,
-                "it computes with an event: use it with `observes`, `location`, `before` and `=`",
+                "it computes with an event: use events only with `observes`, `location`, `before` \
+                 and `=`",
             ),
         }
     }

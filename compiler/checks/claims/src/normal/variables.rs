@@ -138,7 +138,10 @@ impl Translation<'_> {
     pub(super) fn event(&self, expr: &Expr, scope: &Scope) -> Built<LocalId> {
         match resolved(expr, scope).kind {
             ExprKind::Local(id, _) if self.events.contains(&id) => Ok(id),
-            _ => self.refuse(expr.span, "it computes an event: name it with `exists` or `forall`"),
+            _ => self.refuse(
+                expr.span,
+                "it computes an event: bind the event with `exists` or `forall`",
+            ),
         }
     }
 

@@ -35,7 +35,7 @@ impl Usage {
             !self.0.values().any(|(other, is_found)| *is_found && other == *path)
         });
         let warning = |(path, span)| {
-            let message = format!("no line that this text applies to has a member `{path}`");
+            let message = format!("no log line that this entry applies to has a member `{path}`");
             let found = Diagnostic::warning(codes::UNUSED, span, message).here("not compared");
             found.help("correct the name, or write `_`")
         };
@@ -301,7 +301,7 @@ fn wrong_type(span: Span, ty: &Ty) -> Box<Diagnostic> {
         Ty::Sum(..) => "inl $…".to_owned(),
         _ => "$…".to_owned(),
     };
-    let found = Diagnostic::error(codes::TYPE_MISMATCH, span, "this pattern has another type");
+    let found = Diagnostic::error(codes::TYPE_MISMATCH, span, "this pattern has the wrong type");
     found.here(format!("expected `{ty}`")).help(format!("write a pattern such as `{form}`")).into()
 }
 

@@ -231,7 +231,7 @@ fn nothing_is_expected_of_liars() {
     let system = system(Network { expects: true, ..Network::RELIABLE }, &[(7, &[])]);
     let mut blind = Blind(Monitor::default());
     let mut liveness = LivenessCheck::new(&system, &mut blind, None, &Options::SAFE, &mut on);
-    // Somebody sees something that only a lie could show.
+    // The monitor waits for an observation that only a lie can cause.
     let mut promise = Monitor::new(vec![MonitorState { is_first: true, ..Default::default() }]);
     promise.due(0);
     let breach = liveness.runs.breach(&promise, Keeping::Always).expect("a run ends without it");

@@ -147,7 +147,7 @@ impl Search<'_> {
         };
         limit.map_or(Ok(()), |limit| {
             Err(Refused::new(format!(
-                "no run violates it, but it may be vacuous: evc has looked for a run to which it \
+                "no run violates it, but it may be vacuous: evc has found no run to which it \
                  applies, and {limit}"
             )))
         })

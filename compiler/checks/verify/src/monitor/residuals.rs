@@ -159,7 +159,9 @@ impl Residuals {
         }
         self.work = self.work.saturating_sub(1);
         if self.work == 0 || self.all.len() > RESIDUALS_MAX {
-            return Err(Refused::new("it has too many different observations to compare them all"));
+            return Err(Refused::new(
+                "its classes produce too many different values to compare them all",
+            ));
         }
         let formula = self.all[number].formula;
         let after = self.automaton.after(formula, letter);

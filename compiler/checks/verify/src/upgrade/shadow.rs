@@ -82,8 +82,8 @@ impl Shadow {
     ) -> Result<(), String> {
         if machine.has_children() && self.novelties.iter().any(Option::is_some) {
             return Err(
-                "a claim observes sub-processes, and a class that the old version does not \
-                        have in this form: check the claims about each with `--check`"
+                "a claim observes sub-processes, and a class that the old version does not have \
+                 in this form: check the claims about these two separately with `--check`"
                     .to_owned(),
             );
         }
@@ -99,7 +99,7 @@ impl Shadow {
                 let name = &variable.names[0].short;
                 return Err(format!(
                     "the takeover changes `{name}`, and claims can follow that only for a `State` \
-                     or `Memory` that is used once: give it a class of its own"
+                     or `Memory` that is used once: give `{name}` a class of its own"
                 ));
             }
         }

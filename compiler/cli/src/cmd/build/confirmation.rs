@@ -79,7 +79,11 @@ impl<'a> Confirmation<'a> {
                 Ok(stepped) => stepped,
                 Err(error) if self.is_required => return Err(cannot_run(program, error)),
                 // Cargo may have compiled it for another machine.
-                Err(error) => return unconfirmed(&format!("it does not start here: {error}")),
+                Err(error) => {
+                    return unconfirmed(&format!(
+                        "the program does not start on this machine: {error}"
+                    ));
+                }
             };
             let compared = stepped.with(|remote| {
                 let install = |loc| remote.at(loc);
@@ -93,7 +97,7 @@ impl<'a> Confirmation<'a> {
             total = Exercised { runs: total.runs + runs, steps: total.steps + steps };
         }
         if total.steps == 0 {
-            let why = "its nodes take no step that the definition can afford";
+            let why = "its nodes take no step that the definition can evaluate within its limits";
             return match self.is_required {
                 true => Err(environment(format!("cannot confirm `{}`: {why}", program.display()))
                     .help("name a configuration with smaller values with `--config`")),

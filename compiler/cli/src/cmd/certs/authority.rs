@@ -50,7 +50,10 @@ impl Authority {
         let own = found.iter().filter(|certificate| certificate.has_subject_of(&expected));
         let has_others = own.clone().count() < found.len();
         let end = own.map(Certificate::end).max().ok_or_else(|| {
-            format!("`evc certs` has not made it with the key `{}`", key.display())
+            format!(
+                "`evc certs` did not make the authority's certificate with the key `{}`",
+                key.display()
+            )
         })?;
         Ok(Self { path: path.to_owned(), pair, end, has_others })
     }

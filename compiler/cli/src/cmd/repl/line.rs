@@ -40,7 +40,7 @@ const COMMANDS: &[(Command, &str, &str, &str, &str)] = &[
         "event",
         "e",
         "MESSAGE [VALUE]",
-        "send it a message; prints its bag and its states",
+        "send the class a message; prints its bag and states",
     ),
     (Command::Signed, "signed", "", "MESSAGE [VALUE]", "the same with a signed message"),
     (Command::Events, "events", "", "", "list the events so far"),

@@ -59,7 +59,9 @@ impl Resources {
 pub fn check_size(size: Size) -> Outcome {
     match size {
         Size::Small => Ok(()),
-        Size::Large => note("`kubectl apply` takes 256 KiB of texts: add `--server-side` to it"),
+        Size::Large => {
+            note("`kubectl apply` takes 256 KiB of texts: add `--server-side` to that command")
+        }
         Size::TooLarge => {
             Err(environment("the texts have more than the 1 MiB that a ConfigMap holds"))
         }

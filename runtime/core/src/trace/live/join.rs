@@ -285,7 +285,7 @@ impl File<'_> {
             return Ok(());
         }
         let time_ms = member("time").ok_or(self.line(number, "the `time`"))?;
-        let origin = origin(json).ok_or(self.line(number, "where a message comes from"))?;
+        let origin = origin(json).ok_or(self.line(number, "the origin of the message"))?;
         let outcome = outcome(text).ok_or(self.line(number, "a `header`"))?;
         let Some(Json::Array(sends)) = json.get("sends") else {
             return Err(self.line(number, "the `sends`"));

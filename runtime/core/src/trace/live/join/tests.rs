@@ -195,7 +195,7 @@ fn what_is_wrong_with_files() {
     let lines = [
         (r#"{"loc":"c","time":1}"#, "the name of a node"),
         (r#"{"loc":"a","from":null}"#, "the `time`"),
-        (r#"{"loc":"a","time":1}"#, "where a message comes from"),
+        (r#"{"loc":"a","time":1}"#, "the origin of the message"),
         (r#"{"loc":"a","time":1,"from":null}"#, "a `header`"),
         (r#"{"loc":"a","time":1,"from":null,"header":[]}"#, "the `sends`"),
         ("{\"loc\"\n{}", "the form of JSON"),
