@@ -35,10 +35,10 @@ pub enum BuildError {
         source: std::io::Error,
     },
     /// The program is no build script.
-    #[error("cargo sets no OUT_DIR: `evc_build::compile` is for build scripts")]
+    #[error("OUT_DIR is not set: `evc_build::compile` works only in build scripts")]
     NoOutDir,
     /// The instructions for cargo cannot be written.
-    #[error("cannot give orders to cargo: {0}")]
+    #[error("cannot write the instructions for cargo: {0}")]
     Cargo(std::io::Error),
 }
 
@@ -46,7 +46,9 @@ impl Diagnostic for BuildError {
     fn help(&self) -> Option<Box<dyn Display + '_>> {
         match self {
             Self::Load(error) => error.help(),
-            Self::NoOutDir => Some(Box::new("other programs call `evc_build::try_compile`")),
+            Self::NoOutDir => {
+                Some(Box::new("outside a build script, call `evc_build::try_compile`"))
+            }
             Self::Path(_) | Self::Specification { .. } | Self::Write { .. } | Self::Cargo(_) => {
                 None
             }

@@ -308,7 +308,7 @@ fn a_node_can_be_chosen_by_number_and_listen_elsewhere() {
     let listens = format!("n2: listening at {address}");
     wait_for("the line about it", || node.log().contains(&listens).then_some(()));
     let refused = run(&["run", SPEC, "--config", config, "--node-number", "3"]);
-    let said = "there is no node number 3: the 3 nodes have the numbers from 0";
+    let said = "there is no node number 3: the 3 nodes are numbered from 0";
     assert!(refused.status == Some(1) && refused.err.contains(said), "{}", refused.err);
     let refused = run(&["run", SPEC, "--config", config, "--listen", &address]);
     let said = format!("only one node can listen at {address}: choose it with `--node`");

@@ -44,13 +44,13 @@ use lsp_server::Connection;
 #[derive(Debug, thiserror::Error)]
 pub enum LspError {
     /// Standard input or output failed, or a message violated the protocol.
-    #[error("the connection to the editor fails: {0}")]
+    #[error("the connection to the editor failed: {0}")]
     Transport(#[from] std::io::Error),
     /// The editor disconnected without `shutdown` and `exit`.
-    #[error("the connection to the editor is closed without `shutdown`")]
+    #[error("the editor closed the connection without `shutdown`")]
     Closed,
     /// The editor sent `exit` without `shutdown`.
-    #[error("the editor asks to exit without `shutdown`")]
+    #[error("the editor sent `exit` without `shutdown`")]
     ExitWithoutShutdown,
 }
 

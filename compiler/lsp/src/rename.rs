@@ -107,16 +107,16 @@ pub enum Refused {
     #[error("there is nothing to rename here")]
     Nothing,
     /// The language or its library defines it.
-    #[error("`{0}` belongs to the language and its library")]
+    #[error("`{0}` belongs to the language or its library, so it cannot be renamed")]
     NotOwn(String),
     /// The name is derived from another one.
-    #[error("`{0}` has its name from the included specification: rename that")]
+    #[error("`{0}` is named after the included specification: rename the specification")]
     Derived(String),
     /// The new name is not a valid name.
     #[error("`{0}` is not a valid name here")]
     NoName(String),
     /// The change would alter the meaning of the specification.
-    #[error("renaming it to `{name}` would change the meaning of the specification: {why}")]
+    #[error("renaming to `{name}` would change the meaning of the specification: {why}")]
     Clash {
         /// The new name.
         name: String,

@@ -63,7 +63,7 @@ fn module(input: Input, call: Call<'_>) -> syn::Result<TokenStream> {
             all.combine(error);
             all
         });
-        all.unwrap_or_else(|| shown.at_all("the specification cannot become Rust"))
+        all.unwrap_or_else(|| shown.at_all("the specification cannot be compiled to Rust"))
     };
     let system = evc_driver::lower(&analysis).map_err(refused)?;
     let items = evc_codegen::generate(&system, &analysis.sources).map_err(refused)?.tokens();
@@ -159,7 +159,8 @@ impl Files<'_> {
             let source = std::io::Error::new(kind, why);
             LoadError::Io { path: path.to_owned(), source }
         };
-        let unknown = "it is relative to CARGO_MANIFEST_DIR, which is not set: build with cargo";
+        let unknown =
+            "the path is relative to CARGO_MANIFEST_DIR, which is not set: build with cargo";
         let root = self.root.ok_or_else(|| failed(std::io::ErrorKind::Other, unknown))?;
         let whole = root.join(path);
         let no_text = || failed(std::io::ErrorKind::InvalidFilename, "the path is not UTF-8 text");

@@ -198,10 +198,13 @@ impl Writer {
     fn name(&mut self, name: &Ident) {
         let text = name.to_string();
         if let Some(word) = text.strip_prefix("r#") {
-            let message = format!("words of Rust are ordinary names here: write `{word}`");
+            let message = format!("keywords of Rust are ordinary names here: write `{word}`");
             self.refuse(name.span(), &message);
         } else if text.len() > 1 && text.starts_with('_') {
-            self.refuse(name.span(), "names of evml begin with a letter; `_` alone has no name");
+            self.refuse(
+                name.span(),
+                "a name in evml must begin with a letter; write `_` alone for an unused value",
+            );
         } else {
             self.write(spelling::to_evml(&text), name.span());
         }
@@ -250,8 +253,8 @@ impl Writer {
         let is_star = |tree: &TokenTree| is_mark(tree, '*');
         match trees.as_slice() {
             [first, .., last] if open == "(" && is_star(first) && is_star(last) => {
-                let message = "comments in Rust are comments of Rust: write `// …` or `/* … */`, \
-                               and `/// …` for documentation";
+                let message = "use Rust's comments inside the macro: write `// …` or \
+                               `/* … */`, and `/// …` for documentation";
                 self.refuse(group.span(), message);
             }
             // `[set]` and `[map]` are single tokens of evml, not lists with one element.
@@ -275,7 +278,7 @@ impl Writer {
             Ok(string) if name == "evml" => self.write(&string.value(), group.span()),
             _ => {
                 let message = "expected a string: `tok!(\"name\")` is a token, and \
-                               `evml!(r\"/\\\")` is what Rust cannot write otherwise";
+                               `evml!(r\"/\\\")` inserts text that Rust's syntax does not allow";
                 self.refuse(group.span(), message);
             }
         }

@@ -48,7 +48,7 @@ codes! {
     UNKNOWN_ARGUMENT = 114, "an include argument for an unknown parameter";
     SEVERAL_NAMES = 115, "two messages or two properties with the same name";
     DUPLICATE_KEY = 116, "one key twice in a map";
-    NOT_AN_ACTION = 117, "enabling what is not an action";
+    NOT_AN_ACTION = 117, "an `enable` of a message that is not an action";
     ACTION_IS_NEVER_SENT = 118, "sending an action";
     DUPLICATE_FIELD = 119, "one field twice in a record";
     DUPLICATE_HANDLER = 120, "two handlers that change the state at one message";
@@ -88,11 +88,11 @@ codes! {
     DEPENDS_ON_EVENT = 311, "an action enabled by the event itself";
     NEVER_ENABLED = 312, "an action that never happens";
     SIGNS_FOR_ANOTHER = 313, "a signature for another location";
-    NOT_A_STATE = 314, "a convergence of what is not a state";
-    SIGNATURE_IGNORED = 315, "a signed message of which no class looks at the signature";
+    NOT_A_STATE = 314, "a convergence of a class that is not a state";
+    SIGNATURE_IGNORED = 315, "a signed message whose signature no class checks";
     BAD_CARRY = 316, "a `carry` that cannot apply";
-    FIRST_EVENT_PAST = 317, "a new class of the first event, which upgraded nodes are past";
-    UPGRADE_REFUSED = 318, "a version that cannot take over from the one after `--from`";
+    FIRST_EVENT_PAST = 317, "a new class for the first event, which never acts on an upgraded node";
+    UPGRADE_REFUSED = 318, "a version that cannot take over from the version given with `--from`";
     // 0400-0499: configurations and values from outside
     CONFIG_SYNTAX = 401, "a malformed configuration";
     UNKNOWN_LOCATION = 402, "an unknown location in a configuration";
@@ -106,7 +106,7 @@ codes! {
     BAD_CONNECTION = 410, "a connection of an unknown group";
     NEEDS_COMPILER = 411, "a value that only the compiler can compute";
     BAD_SIGNATURE = 412, "a signature that cannot be made or checked";
-    NO_CLIENT = 413, "a location without a process that is not external";
+    NO_CLIENT = 413, "a location that has no process and is not external";
 }
 
 #[cfg(test)]

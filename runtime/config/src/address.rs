@@ -24,7 +24,7 @@ pub(crate) struct Fault {
 /// The mistake in an address, if there is one. Hosts and folders are only looked up when the
 /// address is used.
 pub(crate) fn fault(address: &str) -> Option<Fault> {
-    const PATH: &str = "a Unix socket has an absolute path, as in \"unix:/run/n1.sock\"";
+    const PATH: &str = "a Unix socket needs an absolute path, as in \"unix:/run/n1.sock\"";
     let (here, help) = match unix_socket(address) {
         Some(path) if path.len() > SOCKET_PATH_BYTES_MAX => {
             ("longer than 103 bytes", "choose a shorter path for the Unix socket")
@@ -35,7 +35,7 @@ pub(crate) fn fault(address: &str) -> Option<Fault> {
         None if address.starts_with("unix:") => ("not an absolute path", PATH),
         None if is_port(address.trim()) => ("begins or ends with a blank", "remove the blank"),
         None if is_bare_ipv6(address) => {
-            ("no brackets", "an IPv6 address stands in brackets, as in \"[::1]:7001\"")
+            ("no brackets", "put an IPv6 address in brackets, as in \"[::1]:7001\"")
         }
         None => ("not `host:port`", "an address is a host and a port, as in \"127.0.0.1:7001\""),
     };

@@ -239,7 +239,7 @@ pub enum ConfigError {
         name: String,
     },
     /// There is no node with this number.
-    #[error("{file}: there is no node number {number}: the {nodes} nodes have the numbers from 0")]
+    #[error("{file}: there is no node number {number}: the {nodes} nodes are numbered from 0")]
     MissingNumber {
         /// The file.
         file: String,
@@ -249,7 +249,7 @@ pub enum ConfigError {
         nodes: usize,
     },
     /// A file of `[tls]` cannot be used.
-    #[error("cannot use `{path}` for TLS: {problem}; `evc certs` makes what is needed")]
+    #[error("cannot use `{path}` for TLS: {problem}; `evc certs` makes certificates and keys")]
     Certificate {
         /// The file.
         path: String,
@@ -257,7 +257,7 @@ pub enum ConfigError {
         problem: String,
     },
     /// The private key of a location that signs cannot be used.
-    #[error("cannot use `{path}` to sign messages: {problem}; `evc keys` makes what is needed")]
+    #[error("cannot use `{path}` to sign messages: {problem}; `evc keys` makes keys")]
     Key {
         /// The file.
         path: String,
@@ -343,8 +343,8 @@ pub enum Problem {
     },
     /// An invalid public key.
     #[error(
-        "bad key of `{0}`; expected a public key of Ed25519 in 64 hexadecimal digits: `evc keys` \
-         makes keys"
+        "invalid key for `{0}`; expected an Ed25519 public key in 64 hexadecimal digits: \
+         `evc keys` makes keys"
     )]
     PublicKey(String),
     /// An initial message that only the process itself can take.

@@ -203,8 +203,8 @@ impl Resolver {
             let message = format!("two locations have the address `{text}`");
             let found = Diagnostic::error(codes::BAD_ADDRESS, *span, message).here("the second");
             let help = match address::unix_socket(text) {
-                Some(_) => "give one another path",
-                None => "give one another port",
+                Some(_) => "give one of the two another path",
+                None => "give one of the two another port",
             };
             self.found.push(found.label(*first, "the first").help(help));
             return false;

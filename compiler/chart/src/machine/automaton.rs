@@ -219,14 +219,15 @@ fn location(deployment: &Deployment, program: &Program, options: &Options) -> Re
         [(_, only)] => Ok(*only),
         [] => Err(Refusal::Other {
             message: "the specification puts no process at any location".to_owned(),
-            help: "give the parameters after `main … @` locations that are not external".to_owned(),
+            help: "set the parameters after `main … @` to locations that are not external"
+                .to_owned(),
         }),
         [(_, first), ..] => {
             let names: Vec<&str> = kinds.iter().map(|(_, loc)| loc.name()).collect();
             Err(Refusal::Other {
                 message: format!("there are processes of {} kinds", kinds.len()),
                 help: format!(
-                    "choose one with `--at {first}`; one of each kind: {}",
+                    "choose a process with `--at {first}`; one location of each kind: {}",
                     evc_base::listed(&names)
                 ),
             })

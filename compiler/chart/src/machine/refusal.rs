@@ -50,7 +50,7 @@ impl Refusal {
         Self::Other {
             message: format!("{message}: {which} {} {grow}", evc_base::listed(&names)),
             help: format!(
-                "bound it, as with `--bound {name}=3`, or allow more states with `--max-states`"
+                "set a bound, as in `--bound {name}=3`, or allow more states with `--max-states`"
             ),
         }
     }

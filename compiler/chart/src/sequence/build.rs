@@ -283,7 +283,7 @@ impl Builder {
         }
         match end {
             End::Lost if send.unknown => {
-                notes.push(format!("to nobody: {}", printable(send.to.name())));
+                notes.push(format!("to unknown {}", printable(send.to.name())));
             }
             End::Lost => notes.push("lost".to_owned()),
             End::Pending => notes.push("pending".to_owned()),

@@ -229,7 +229,7 @@ fn text_where_labels_fit_on_arrows() {
         boot                        ●                               ●       ●       ┊
            3   o─ start "<&\"'>" ──>│                               │       │       ┊
                                     ├────────── gossip 5 (lost) ────┼─────× │       ┊
-                                    ├─ hello (to nobody: nobody) ×  │       │       ┊
+                                    ├─ hello (to unknown nobody) ×  │       │       ┊
            4                        ├──────── ask (1, 17) ─────────>│       │       ┊
                                     │               answer [0; 1; 2; 3; 4; 5; 6; 7; …; 37; 38; 39]
                                     │                               ├───────┼──────>┊
@@ -255,7 +255,7 @@ fn text_at_sixty_columns() {
                 start "<&\"'>"                 │       │       ┊
            3  o───>│                           │       │       ┊
                    ├──────── gossip 5 (lost) ──┼─────× │       ┊
-                   │ hello (to nobody: nobody) │       │       ┊
+                   │ hello (to unknown nobody) │       │       ┊
                    ├──×                        │       │       ┊
            4       ├────── ask (1, 17) ───────>│       │       ┊
                    │  answer [0; 1; 2; 3; 4; 5; 6; 7; …; 37; 38; 39]
@@ -281,7 +281,7 @@ fn text_as_a_list() {
          boot  n1 n2 n3
             3  ·      ──> n1      start "<&\"'>"
                n1     ──× n3      gossip 5 (lost)
-               n1     ──× ?       hello (to nobody: nobody)
+               n1     ──× ?       hello (to unknown nobody)
             4  n1     ──> n2      ask (1, 17)
                n2     ──> client  answer [0; 1; 2; 3; 4; 5; 6; 7; …; 37; 38; 39]
                n2     ┄┄  n1      late (1, 42) (pending)
@@ -312,7 +312,7 @@ fn every_message_is_shown() {
         for label in ["start", "ask", "(1, 17)", "(1, 42)", "gossip", "tick", "hello", "answer"] {
             assert!(shown.contains(label), "{label} is missing in {shown}");
         }
-        let notes = ["lost", "pending", "after 100 ms", "to nobody: nobody", "duplicate"];
+        let notes = ["lost", "pending", "after 100 ms", "to unknown nobody", "duplicate"];
         for note in notes.into_iter().chain(["crashed", "sorts.evml:3:7: integer overflow"]) {
             assert!(shown.contains(note), "{note} is missing in {shown}");
         }

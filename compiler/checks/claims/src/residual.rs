@@ -15,8 +15,7 @@ use crate::step::{Event, EventKind};
 use crate::term::{Constant, Table, Term};
 
 /// Why the order of some outputs is unknown.
-pub(crate) const DELAYED: &str =
-    "it depends on the order of outputs of which one is sent with a delay";
+pub(crate) const DELAYED: &str = "it depends on the order of outputs, and one of them is delayed";
 
 /// The events of a step that make a difference to a claim, in order.
 #[derive(Clone, Copy)]

@@ -265,8 +265,8 @@ fn a_run_that_was_cut_violates_no_liveness_property() {
     let verdicts = ["--steps 2", "--delay 10 --duration 19", "--delay 10 --duration 20"]
         .map(|limit| lines(&sketch.ends(0, &format!("sim {limit}")), "guarantee"));
     expect![[r#"
-        guarantee answered: not evaluated: it is about the end of a run, and this one has not ended: 1 message is in flight
-        guarantee answered: not evaluated: it is about the end of a run, and this one has not ended: 1 message is in flight
+        guarantee answered: not evaluated: it is about the end of a run, and this run has not ended: 1 message is in flight
+        guarantee answered: not evaluated: it is about the end of a run, and this run has not ended: 1 message is in flight
         guarantee answered: held
     "#]].assert_eq(&verdicts.concat());
     // A safety property stays violated, and a run that has ended is not cut.

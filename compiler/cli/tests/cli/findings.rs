@@ -116,7 +116,7 @@ fn a_type_error() {
               │
               = expected `Int`
                    found `String`
-              = help: strings are compared and sent, not computed with
+              = help: a string is not a number: strings can only be compared and sent
 
         "#]],
     );
@@ -269,7 +269,7 @@ fn a_configuration_that_does_not_fit() {
                ┌─ CONFIG:11:2
                │
             11 │ [parameters]
-               │  ^^^^^^^^^^ not among these
+               │  ^^^^^^^^^^ missing from these parameters
                │
                = help: add `client = "…"` under `[parameters]`, with an expression of type `Loc`
 

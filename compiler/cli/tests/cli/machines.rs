@@ -160,12 +160,12 @@ fn wrong_arguments_are_explained() {
           help: write `--bound 3` for all variables, or `--bound NAME=3` for one
         --with r=1000 --max-states 2000 (status 1)
         error: the process at `a` has more than 2000 states: the variables `Progress.votes_received`, `Progress.commits_received` grow
-          help: bound it, as with `--bound Progress.votes_received=3`, or allow more states with `--max-states`
+          help: set a bound, as in `--bound Progress.votes_received=3`, or allow more states with `--max-states`
     "#]].assert_eq(&errors);
     let lease = ["machine", "tests/specs/lease.evml", "--config", "tests/specs/lease.toml"];
     expect![[r#"
         error: there are processes of 3 kinds
-          help: choose one with `--at server`; one of each kind: `server`, `store`, `c1`
+          help: choose a process with `--at server`; one location of each kind: `server`, `store`, `c1`
     "#]]
     .assert_eq(&run(&lease).err);
 }

@@ -154,7 +154,7 @@ fn what_remembers_outputs_is_judged_on_runs() {
     }
     expect![[r#"
         violated; violated
-        not evaluated: it depends on the order of outputs of which one is sent with a delay; not evaluated: it depends on the order of outputs of which one is sent with a delay
+        not evaluated: it depends on the order of outputs, and one of them is delayed; not evaluated: it depends on the order of outputs, and one of them is delayed
     "#]].assert_eq(&table);
 }
 

@@ -151,13 +151,13 @@ fn mistakes_in_a_proof_have_their_places() {
         error: nothing claims `single_us`
           help: did you mean `single_use`?
         compiled as defined: proved
-        error[EV0010]: expected a definition or a claim, found a part of a system
+        error[EV0010]: expected a definition or a claim, found a declaration that changes the system
           ┌─ p.proof:1:1
           │
         1 │ input more : Int
           │ ^^^^^^^^^^^^^^^^
           │
-          = help: move it to the specification: a proof does not change what runs
+          = help: move the declaration to the specification: a proof cannot change the system
 
         error[EV0201]: type mismatch
           ┌─ p.proof:2:47

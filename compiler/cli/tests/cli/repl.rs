@@ -268,12 +268,12 @@ x
             error: expected `:event MESSAGE [VALUE]`
             error: there is no event to undo
             error: expected `:undo [TIMES]`
-            <input>:20:8: error[EV0201]: this is applied, but it is not a function
+            <input>:20:8: error[EV0201]: only a function can be given an argument
             <input>:20:12: error[EV0101]: unknown name `at`
             error: there is no command `:evnt`: did you mean `:event`?
             <input>:22:16: error[EV0010]: unexpected end of the text
             error: expected `:type EXPRESSION`
-            <input>:24:6: error[EV0010]: the main class of a specification cannot be entered after it
+            <input>:24:6: error[EV0010]: the main class of a specification cannot be entered here
             <input>:25:1: error[EV0101]: unknown name `x`
             <input>:26:4: error[EV0010]: `(` is not closed
         "#]],

@@ -127,9 +127,9 @@ fn a_carry_has_to_fit_both_versions() {
     ];
     expect![[r#"
         same type: status 1
-        new.evml:63:7: error[EV0316]: the `carry` of `Sum` takes the type that `Sum` has now
+        new.evml:63:7: error[EV0316]: the function after `by` takes the new type of `Sum`, not an old one
         no part: status 1
-        new.evml:63:7: error[EV0316]: `Tell` is no part of the state
+        new.evml:63:7: error[EV0316]: `Tell` is not a part of the state
         twice: status 1
         new.evml:64:7: error[EV0316]: `Sum` is carried twice
         result: status 1

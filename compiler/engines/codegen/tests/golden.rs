@@ -61,9 +61,9 @@ main ((\\slf. \\x. \\seen. {sum'send slf 1}) o (add'base, Seen))
         format!("{}:{}: {}: {}\n", at.line, at.column, found.code, found.message)
     });
     expect![[r#"
-        5:11: EV0090: a parameter that holds functions in lists or the like is not generated as Rust by this version
-        7:7: EV0090: a map whose keys hold messages is not generated as Rust by this version
-        8:7: EV0090: a tuple of more than 12 components is not generated as Rust by this version
+        5:11: EV0090: this version cannot generate Rust for a parameter that holds functions in a list or another container
+        7:7: EV0090: this version cannot generate Rust for a map whose keys hold messages
+        8:7: EV0090: this version cannot generate Rust for a tuple of more than 12 components
     "#]].assert_eq(&lines.collect::<String>());
     assert!(found.iter().all(|found| found.help.is_some()));
 }

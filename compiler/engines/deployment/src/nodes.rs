@@ -84,7 +84,8 @@ pub fn not_for_nodes(configuration: &Configuration, config: &Config) -> Vec<Diag
                 (value.text.position(error.line, error.column), error.message)
             }
         };
-        let help = "write it with literals, locations, operators, functions and conditionals alone";
+        let help =
+            "use only literals, locations, operators, functions and conditionals in the value";
         let title = "nodes cannot compute this value";
         Some(Diagnostic::error(codes::NEEDS_COMPILER, span, title).here(reason).help(help))
     });

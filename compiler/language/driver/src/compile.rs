@@ -93,10 +93,14 @@ pub fn check(analysis: &Analysis) -> Vec<Diagnostic> {
         let lowering = lower(analysis).err().into_iter().flatten();
         let lowering = lowering.filter(|finding| finding.code != codes::CANNOT_RUN);
         found.extend(lowering.map(|finding| match finding.code {
-            codes::NOT_YET => Diagnostic {
-                severity: Severity::Warning,
-                ..finding.note("checked, but this version cannot run it yet")
-            },
+            codes::NOT_YET => {
+                Diagnostic {
+                    severity: Severity::Warning,
+                    ..finding.note(
+                        "the specification passes the check, but this version cannot run it yet",
+                    )
+                }
+            }
             _ => finding,
         }));
         found.sort_by_key(|finding| finding.primary.span);

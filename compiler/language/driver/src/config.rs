@@ -73,8 +73,8 @@ fn other_format(format: Format, file: FileId, text: &str) -> Option<Diagnostic> 
     let found = Diagnostic::error(codes::CONFIG_SYNTAX, span, title);
     Some(
         found
-            .here("the ending of the file decides how it is read")
-            .help(format!("give it the ending `.{ending}`")),
+            .here("the ending of the file's name determines the format")
+            .help(format!("give the file the ending `.{ending}`")),
     )
 }
 

@@ -76,8 +76,11 @@ pub fn format(
     {
         let message = format!("the included file `{}` cannot be read", missing.text);
         let error = Diagnostic::error(codes::INCLUDE_NOT_FOUND, missing.span, message)
-            .label(dot, "this is a cons, unless that file has a record with the field")
-            .help("format the text where the file can be found");
+            .label(
+                dot,
+                "this `.` builds a list, unless the included file has a record with this field",
+            )
+            .help("format the text in a folder where the included file can be found");
         return Err(vec![error]);
     }
     format_including(&included.fields, file, &sources.source(file).text)

@@ -36,7 +36,7 @@ pub enum LoadError {
         source: NotText,
     },
     /// The text is too long for 32-bit offsets.
-    #[error("`{path}` is too large: a text has less than 4 GiB")]
+    #[error("`{path}` is too large: a source file must be smaller than 4 GiB")]
     TooLarge {
         /// The path as it was given.
         path: String,

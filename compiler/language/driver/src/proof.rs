@@ -45,9 +45,9 @@ pub(crate) fn parse(
         Diagnostic::error(
             codes::SYNTAX,
             span,
-            "expected a definition or a claim, found a part of a system",
+            "expected a definition or a claim, found a declaration that changes the system",
         )
-        .help("move it to the specification: a proof does not change what runs")
+        .help("move the declaration to the specification: a proof cannot change the system")
     }));
     whole
 }

@@ -103,7 +103,7 @@ main (Reply || Tell) @ nodes"
     assert_eq!(short(&analysis.sources, &analysis.diagnostics), "");
     let found = lower(&analysis).unwrap_err();
     expect![[r#"
-        a.evml:7:51: error[EV0090]: a class as a value at run time is not compiled by this version
+        a.evml:7:51: error[EV0090]: this version cannot compile a class as a value at run time
     "#]]
     .assert_eq(&short(&analysis.sources, &found));
 }
@@ -219,7 +219,7 @@ fn files_that_include_each_other_are_read_once() {
         1 │ specification t include one main one_main
           │                         --- includes `one`
           │
-          = help: move what both need to a third file that includes neither
+          = help: move the shared declarations to a third file that includes neither file
 
     "#]]
     .assert_eq(&included(&[
@@ -292,27 +292,27 @@ fn signatures_that_surely_are_for_another_location() {
     for (main, expected) in [
         (
             r"(\slf. \_. {answer'send c (sign leader 1)}) o ask'base",
-            "EV0313 `leader`: expected the own location of the process,    \
+            "EV0313 `leader`: expected the process's own location,    \
                found the parameter `leader`\n",
         ),
         (
             r"(\slf. \(l, n). {answer'send c (sign l n)}) o ask'base",
-            "EV0313 `l`: expected the own location of the process,    \
+            "EV0313 `l`: expected the process's own location,    \
                found a location from the message `ask`\n",
         ),
         (
             r"(\slf. \l. {help l 1}) o at'base",
-            "EV0313 `who`: expected the own location of the process,    \
+            "EV0313 `who`: expected the process's own location,    \
                found a location from the message `at`\n",
         ),
         (
             r"(\slf. \_. {answer'send c (sign (fst pair) 1)}) o ask'base",
-            "EV0313 `pair`: expected the own location of the process,    \
+            "EV0313 `pair`: expected the process's own location,    \
                found a location from parameters\n",
         ),
         (
             r"((\slf. \_. {answer'send c (sign leader 1)}) o ask'base) @ {c}",
-            "EV0313 `leader`: expected the own location of the process,    \
+            "EV0313 `leader`: expected the process's own location,    \
                found the parameter `leader`\n",
         ),
     ] {

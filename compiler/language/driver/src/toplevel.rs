@@ -386,7 +386,7 @@ fn misplaced(program: &Program) -> Vec<Diagnostic> {
     let main = program.main.as_ref().map(|main| (main.span, "main class"));
     let name = program.name.as_ref().map(|name| (name.span, "name"));
     let wrong = |(span, what)| {
-        let message = format!("the {what} of a specification cannot be entered after it");
+        let message = format!("the {what} of a specification cannot be entered here");
         let found = Diagnostic::error(codes::SYNTAX, span, message);
         found.here("not allowed here").help("write it in the file of the specification")
     };

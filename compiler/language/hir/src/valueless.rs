@@ -27,7 +27,7 @@ fn look(hir: &Hir, root: &Expr, seen: &mut BTreeSet<DefId>, found: &mut Vec<Diag
 /// A hole in a program to run.
 fn hole(span: Span) -> Diagnostic {
     Diagnostic::error(codes::CANNOT_RUN, span, "`any` has no value at run time")
-        .here("a hole")
+        .here("a placeholder for a value")
         .help("write the value that is meant")
 }
 

@@ -82,7 +82,7 @@ impl<'a> Lowering<'a> {
             }
             None => {
                 self.budget.parts = 0;
-                self.exceeded(span, "a specification that unfolds to more than 5,000,000 parts")
+                self.exceeded(span, "a specification that expands to more than 5,000,000 parts")
             }
         }
     }
@@ -121,7 +121,7 @@ impl<'a> Lowering<'a> {
     }
 
     fn too_deep<T>(&mut self, span: Span) -> Lowered<T> {
-        self.exceeded(span, "a specification that unfolds to something nested this deeply")
+        self.exceeded(span, "a specification that expands to such deeply nested code")
     }
 
     fn exceeded<T>(&mut self, span: Span, what: &str) -> Lowered<T> {

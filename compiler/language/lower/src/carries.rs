@@ -88,9 +88,11 @@ pub(crate) fn check(hir: &Hir, system: &mut System) -> Vec<Diagnostic> {
         if let Some((_, first)) = earlier.find(|(other, _)| other.part == carry.part) {
             let title = format!("`{name}` is carried twice");
             let twice = error(span, title).here("again").label(first.part.span, "first here");
-            found.push(twice.help("remove one: only two neighbouring versions ever meet"));
+            found.push(
+                twice.help("remove one `carry`: a node takes over only from the previous version"),
+            );
         } else if var.is_none() && !is_group {
-            let title = format!("`{name}` is no part of the state");
+            let title = format!("`{name}` is not a part of the state");
             let help = "name a class that is defined by `State` or `Memory`, and that `main` uses";
             found.push(error(span, title).here("has no memory of its own").help(help));
         } else {
@@ -117,7 +119,7 @@ fn fit(
     let words = |name: &str| name.replace(['(', ')', ' '], "");
     let keeps_name = words(name) == words(&carry.from);
     let again = |title: String| {
-        error(span, title).here("a node could not tell whether it has been carried already")
+        error(span, title).here("a node could not tell whether it has already applied this `carry`")
     };
     let Some(id) = carry.function else {
         let title = format!("`{name}` keeps its name and its type, so it keeps its value");
@@ -132,7 +134,7 @@ fn fit(
     }
     let old = function.locals.get(1).map(|old| &old.ty);
     if ty.as_ref() != Some(&body.ty) || !old.is_some_and(Ty::is_data) {
-        let title = format!("no function can compute the memory of `{name}`");
+        let title = format!("the state of `{name}` cannot be converted by a function");
         return Err(error(span, title)
             .here("stores more than a value")
             .help("leave out `by`")
@@ -141,7 +143,7 @@ fn fit(
     if !keeps_name || old != ty.as_ref() {
         return Ok(());
     }
-    let title = format!("the `carry` of `{name}` takes the type that `{name}` has now");
+    let title = format!("the function after `by` takes the new type of `{name}`, not an old one");
     let help = format!(
         "if the old version also has `{}`, give the class a new name; if it has another type `T`, \
          write `\\(old : T). …`",

@@ -169,7 +169,7 @@ impl<'s> Action<'s> {
                 signer.span,
                 "a process can sign only for itself",
             )
-            .expected("the own location of the process", from)
+            .expected("the process's own location", from)
             .help("sign with the location that the class passes to its function: `sign slf …`"),
         );
     }

@@ -303,7 +303,7 @@ impl<'a> Lowering<'a> {
 
     /// Reports something that no valid program contains.
     fn mistaken(&mut self, span: Span, what: &str) -> Abort {
-        let title = format!("{what} is not compiled by this version");
+        let title = format!("this version cannot compile {what}");
         self.diagnostics.push(
             Diagnostic::error(codes::NOT_YET, self.found_at(span), title)
                 .here("part of the language, but not supported yet")

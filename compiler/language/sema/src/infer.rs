@@ -276,7 +276,7 @@ impl Infer {
             places.filter_map(|label| self.declared_uses.get(&label.span)).copied().collect();
         for place in places {
             if found.labels.iter().all(|label| label.span != place) {
-                found = found.label(place, "the `variable` declaration that its type is from");
+                found = found.label(place, "the type comes from this `variable` declaration");
             }
         }
         found

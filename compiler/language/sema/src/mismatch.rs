@@ -90,7 +90,7 @@ fn form_hint(types: &Types, parts: (TyId, TyId)) -> Option<&'static str> {
         (View::Con(Con::List, [element]), View::Con(Con::String, _))
             if types.view(*element) == View::Var =>
         {
-            Some("strings are compared and sent, not joined or taken apart")
+            Some("strings can be compared and sent, but not joined or taken apart")
         }
         (View::Con(Con::List, [element]), _) if fits_as(types, *element, parts.1) => {
             Some("a list of one value is written `[value]`")
@@ -114,7 +114,7 @@ fn form_hint(types: &Types, parts: (TyId, TyId)) -> Option<&'static str> {
             Some("write `(eqof d)` for the comparison function of the decider `d`")
         }
         (View::Con(Con::Nat, _), View::Con(Con::Int, _)) => {
-            Some("an `Int` may be negative: declare what takes it with `Int` instead of `Nat`")
+            Some("an `Int` may be negative: write `Int` instead of `Nat` in the declaration")
         }
         (View::Con(Con::Prop, _), View::Con(Con::Bool, _)) => {
             Some("negate a `Bool` with `!`, or make it a proposition with `assert`")
@@ -149,7 +149,9 @@ fn value_hint(
         (Con::Int | Con::Nat, Con::Bool) => {
             "to turn a `Bool` into a number, write `if b then 1 else 0`"
         }
-        (Con::Int | Con::Nat, Con::String) => "strings are compared and sent, not computed with",
+        (Con::Int | Con::Nat, Con::String) => {
+            "a string is not a number: strings can only be compared and sent"
+        }
         (Con::Loc, Con::Tok | Con::String | Con::Int) => {
             "a location has a name: declare it, as in `parameter l : Loc`"
         }
@@ -163,11 +165,11 @@ fn value_hint(
         (Con::Product, _) => "write a tuple, as in `(a, b)`",
         (Con::Sum, _) => "write `inl value` or `inr value`",
         (_, Con::Product) => "take the tuple apart: `let (a, b) = t in …`, `fst t`, `snd t`",
-        (_, Con::Sum) => "take it apart: `case x of inl a => … of inr b => …`",
+        (_, Con::Sum) => "take the value apart: `case x of inl a => … of inr b => …`",
         (_, Con::Bag | Con::List)
             if of.iter().any(|element| types.is_alike(*element, wanted_type)) =>
         {
-            "this has several such values: apply a function to each of them"
+            "this is a collection of such values: apply a function to each element"
         }
         _ => return None,
     })

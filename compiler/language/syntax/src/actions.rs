@@ -164,7 +164,7 @@ impl Builder {
         i64::from_str_radix(&format!("{sign}{digits}"), radix).unwrap_or_else(|_| {
             let span = self.span(l, r);
             let message = format!("`{text}` does not fit into 64 bits");
-            let range = "integers reach from ~9223372036854775808 to 9223372036854775807";
+            let range = "integers range from ~9223372036854775808 to 9223372036854775807";
             let error = Diagnostic::error(codes::MALFORMED_LITERAL, span, message);
             self.diagnostics.push(error.note(range).help("write a number in this range"));
             0
@@ -223,9 +223,9 @@ impl Builder {
                 let message = format!("`{text}` is not a precedence");
                 let error = Diagnostic::error(codes::BAD_FIXITY, span, message);
                 self.diagnostics.push(
-                    error
-                        .expected("a number from 0 to 9", format!("`{text}`"))
-                        .help("write one digit: operators of a greater number bind tighter"),
+                    error.expected("a number from 0 to 9", format!("`{text}`")).help(
+                        "write one digit: an operator with a higher precedence binds more tightly",
+                    ),
                 );
             }
             precedence
@@ -466,7 +466,7 @@ impl Builder {
         let kind = match alone.filter(|_| is_map) {
             Some(alone) => {
                 let message = "this key of a map has no value";
-                self.syntax(alone, message, "write `->` and the value behind it");
+                self.syntax(alone, message, "write `->` and a value after the key");
                 ExprKind::Error
             }
             None if is_map => {

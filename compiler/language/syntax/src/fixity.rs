@@ -592,14 +592,16 @@ fn row(right: bool, mut beside: Vec<(Name, Expr)>, last: Expr, span: Span) -> Ex
 
 /// Reports a chain of operators that cannot be flat and would make the tree too deep.
 fn too_long(span: Span) -> Diagnostic {
-    let message = format!("this row nests, and is longer than {ROW_MAX} operands");
+    let message = format!(
+        "this chain of operators is nested too deeply: it has more than {ROW_MAX} operands"
+    );
     Diagnostic::error(codes::NESTED_TOO_DEEPLY, span, message)
-        .help("give parts of it names with `let`")
+        .help("name parts of the expression with `let`")
 }
 
 fn wildcard_as_value(span: Span) -> Diagnostic {
     Diagnostic::error(codes::SYNTAX, span, "`_` is not a value, and no name begins with it")
-        .help("write a name that begins with a letter; in a claim, one that a quantifier binds")
+        .help("write a name that begins with a letter; in a claim, bind it with a quantifier")
 }
 
 /// The place of the wildcard in `of p => e _ => f`, where the last arm lacks its `of`.

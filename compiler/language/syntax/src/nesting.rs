@@ -139,7 +139,7 @@ pub(crate) fn limit(
                     "{} pairs of brackets can be nested, and fewer with operators in them",
                     height_max / 2 - 1
                 ))
-                .help("give parts of it names with `let`"),
+                .help("name parts of the expression with `let`"),
             );
             for (at, (_, token, _)) in declaration.iter_mut().enumerate() {
                 *token = if at == 0 { Token::Error } else { Token::Comment };

@@ -575,7 +575,7 @@ fn assemble(parts: Vec<Part>, diagnostics: &mut Vec<Diagnostic>) -> Program {
             PartKind::Doc(text) => doc = documentation(doc, &text),
             PartKind::Specification(name) => {
                 if program.name.is_some() || !program.items.is_empty() {
-                    let message = "`specification` comes first, and only once";
+                    let message = "`specification` must come first, and only once";
                     let error = Diagnostic::error(codes::SYNTAX, span, message);
                     diagnostics
                         .push(error.help("write `specification NAME` once, in the first line"));
@@ -585,7 +585,7 @@ fn assemble(parts: Vec<Part>, diagnostics: &mut Vec<Diagnostic>) -> Program {
             }
             PartKind::Main(main) => {
                 if program.main.is_some() {
-                    let message = "a specification has only one `main`";
+                    let message = "a specification can have only one `main`";
                     let error = Diagnostic::error(codes::SYNTAX, span, message);
                     diagnostics.push(error.help("combine classes with `||`"));
                 }

@@ -135,7 +135,7 @@ folder = 'certs'
          `[[clients]]`, `[signers]`, `[tls]`, `[environment]` and `[verify]`",
         "2: `restart` has the wrong form: expected `true` or `false`, found a string; write \
          `restart = true` or `restart = false`",
-        "5: two locations have the address `h:1`; give one another port",
+        "5: two locations have the address `h:1`; give one of the two another port",
         "6: the address of `r` cannot be read; an address is a host and a port, as in \
          \"127.0.0.1:7001\"",
         "8: there is no group `internal`; the only group is `external`",

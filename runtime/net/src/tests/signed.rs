@@ -163,7 +163,7 @@ async fn keys_that_do_not_fit_are_named() {
     let path = |folder: &Path| folder.join("a.key").display().to_string();
     let expected = format!(
         "cannot use `{}` to sign messages: its public key is not the one of `a` in [signers]; \
-         `evc keys` makes what is needed",
+         `evc keys` makes keys",
         path(&other.0)
     );
     assert_eq!(
@@ -179,7 +179,10 @@ async fn keys_that_do_not_fit_are_named() {
     // A weak key, for which anyone can sign.
     let weak = PublicKey { loc: Loc::new("b"), bytes: [0; 32], line: 1 };
     let text = refused(&Config { signers: vec![weak], ..config.clone() }).await;
-    assert!(text.starts_with("test.toml:1: bad key of `b`; expected a public key"), "{text}");
+    assert!(
+        text.starts_with("test.toml:1: invalid key for `b`; expected an Ed25519 public key"),
+        "{text}"
+    );
 
     let client = client(&config).await;
     let refused = client.send_signed(Loc::new("a"), &msg("oath", 7), LIMIT).await;

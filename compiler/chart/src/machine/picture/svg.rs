@@ -242,7 +242,7 @@ impl<'a> Drawing<'a> {
 
     /// The line that explains arrows, dots and signs.
     fn note(&self) -> String {
-        let mut note = "arrow: the message that it gets; dots: what it sends".to_owned();
+        let mut note = "arrow: the message received; dots: the messages sent".to_owned();
         for (name, sign) in self.machine.names.iter().zip(&self.signs) {
             if let Some(sign) = sign {
                 let _ = write!(note, "; {sign}: to {name}");

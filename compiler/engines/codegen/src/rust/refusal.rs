@@ -20,7 +20,8 @@ pub fn refusals(system: &System) -> Vec<Diagnostic> {
     for param in &system.params {
         found.ty(&param.ty, param.span);
         if !found.is_given(&param.ty) {
-            found.add(param.span, "a parameter that holds functions in lists or the like");
+            found
+                .add(param.span, "a parameter that holds functions in a list or another container");
         }
     }
     for message in &system.messages {
@@ -151,10 +152,10 @@ impl Found<'_> {
         };
         self.places.retain(first);
         let refused = self.places.into_iter().map(|(span, what, _)| {
-            let title = format!("{what} is not generated as Rust by this version");
+            let title = format!("this version cannot generate Rust for {what}");
             Diagnostic::error(codes::NOT_YET, span, title)
-                .here("part of the language, but not of generated Rust yet")
-                .help("`evc sim` and `evc run --engine interp` run it")
+                .here("valid evml, but not supported in generated Rust yet")
+                .help("run the specification with `evc sim` or `evc run --engine interp`")
         });
         refused.collect()
     }

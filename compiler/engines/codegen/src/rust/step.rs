@@ -145,7 +145,7 @@ impl MachineContext<'_> {
         }
     }
 
-    /// The variant for a machine in such an enum.
+    /// The variant for a machine in the enum of its group.
     fn variant(self, id: GroupId, machine: MachineId) -> Option<TokenStream> {
         let several = self.kinds(id).len() != 1;
         several.then(|| {

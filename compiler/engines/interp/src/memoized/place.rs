@@ -46,7 +46,7 @@ impl Place {
         Self { component: 0, ..self }
     }
 
-    /// The number of the value that a state has there; `None` if it has no such component.
+    /// The id of the value at this place in a state; `None` if the state has no such component.
     pub fn of(self, parts: &[u32], contents: &Contents) -> Option<u32> {
         let part = *parts.get(self.part as usize).expect("a state has all its parts");
         match self.component.checked_sub(1) {

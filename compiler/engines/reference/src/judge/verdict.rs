@@ -231,11 +231,11 @@ impl fmt::Display for Obstacle {
             Self::Functions => f.write_str("it compares functions"),
             Self::Unknown => f.write_str("it observes values that were not recorded"),
             Self::Delayed => {
-                f.write_str("it depends on the order of outputs of which one is sent with a delay")
+                f.write_str("it depends on the order of outputs, and one of them is delayed")
             }
             Self::Open(gap) => write!(f, "it depends on {gap}, which the log leaves open"),
             Self::Unfinished(pending) => {
-                f.write_str("it is about the end of a run, and this one has not ended: ")?;
+                f.write_str("it is about the end of a run, and this run has not ended: ")?;
                 match pending {
                     0 => f.write_str("further events can happen"),
                     1 => f.write_str("1 message is in flight"),

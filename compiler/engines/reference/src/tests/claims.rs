@@ -166,9 +166,9 @@ fn a_run_that_has_not_ended_says_nothing_of_its_end() {
     let reference = reference(&text, vec![]);
     let said: String = [2, 1, 0].map(|pending| verdicts(&reference, &open(pending), &[])).concat();
     expect![[r#"
-        convergence same: not evaluated: it is about the end of a run, and this one has not ended: 2 messages are in flight
+        convergence same: not evaluated: it is about the end of a run, and this run has not ended: 2 messages are in flight
         invariant small: held
-        convergence same: not evaluated: it is about the end of a run, and this one has not ended: 1 message is in flight
+        convergence same: not evaluated: it is about the end of a run, and this run has not ended: 1 message is in flight
         invariant small: held
         convergence same: violated
           event 0 at a: s = 1

@@ -69,7 +69,7 @@ fn a_claim_that_a_later_event_can_fulfil_is_not_evaluated() {
     ] {
         let verdict = guarantee(proposition, "a?1 b?2 b!2");
         let waits =
-            "it is about the end of a run, and this one has not ended: 1 message is in flight";
+            "it is about the end of a run, and this run has not ended: 1 message is in flight";
         assert_eq!(verdict.to_string(), format!("not evaluated: {waits}"), "{proposition}");
     }
 }

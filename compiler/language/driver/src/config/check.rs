@@ -107,7 +107,11 @@ impl Checker {
             let ty = match written {
                 _ if arity > 0 => {
                     let place = written.map_or(document.parameters_at, |given| given.name.span);
-                    self.not_configurable(&name, place, "it is a type that takes other types");
+                    self.not_configurable(
+                        &name,
+                        place,
+                        "a type parameter that takes type arguments",
+                    );
                     None
                 }
                 Some(parameter) => self.ty_of(parameter),
@@ -195,7 +199,7 @@ impl Checker {
         let Word { text: name, span } = &parameter.name;
         let ty = self.hir()[id].ty;
         if self.mentions_class(ty) {
-            self.not_configurable(name, *span, "its type has event classes");
+            self.not_configurable(name, *span, "its type contains an event class");
             return;
         }
         match &parameter.given {
@@ -237,7 +241,7 @@ impl Checker {
             };
             if self.mentions_class(ty) {
                 let place = document.parameters_at;
-                self.not_configurable(&name, place, "its type has event classes");
+                self.not_configurable(&name, place, "its type contains an event class");
             } else if let Some(implementation) = implementation {
                 self.default_value(document, id, implementation);
             } else if !self.is_open(ty) && !self.default_decider(document, id) {
@@ -291,7 +295,7 @@ impl Checker {
             (Format::Emlc, None) => (format!("{name} : TYPE(…)"), "%parameters"),
         };
         let message = format!("the parameter `{name}` has no {what}");
-        let here = if document.has_parameters { "not among these" } else { "" };
+        let here = if document.has_parameters { "missing from these parameters" } else { "" };
         let found = Diagnostic::error(codes::MISSING_PARAMETER, document.parameters_at, message);
         self.found.push(found.here(here).help(format!("add `{line}` under `{part}`, {wanted}")));
     }
@@ -302,7 +306,8 @@ impl Checker {
         let found = Diagnostic::error(codes::NOT_CONFIGURABLE, place, message).here(why);
         let included = self.hir().name.clone().unwrap_or_else(|| "…".into());
         self.found.push(found.help(format!(
-            "give it in a specification with `include {included} where {name} = …`, and run that one"
+            "write a specification with `include {included} where {name} = …`, and run that \
+             specification"
         )));
     }
 

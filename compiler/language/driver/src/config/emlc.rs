@@ -206,7 +206,7 @@ impl<'t> Parser<'t> {
     /// Reports unexpected words at the end of a section.
     fn end_of_section(&mut self, help: &str) {
         if !self.at_section() {
-            self.unexpected("this cannot be read here", help);
+            self.unexpected("unexpected text in this part of the configuration", help);
             while !self.at_section() {
                 self.next += 1;
             }
@@ -364,9 +364,14 @@ impl<'t> Parser<'t> {
             }
             let given = match range.is_empty() {
                 true => {
-                    let message = format!("`{}` is given nothing", name.text);
+                    let message = format!("`{}` has no value", name.text);
                     let span = self.span(colon);
-                    self.error(span, &message, "a value follows", "write a value after the colon");
+                    self.error(
+                        span,
+                        &message,
+                        "expected a value after this colon",
+                        "write a value after the colon",
+                    );
                     Given::Unread
                 }
                 false => self.given(range),
@@ -490,7 +495,7 @@ impl<'t> Parser<'t> {
             _ => {
                 let help = "write the header, the type of the body and the body, as in \
                             (``tick``, Int, 4)";
-                self.error(span, "a message has three parts", "not three", help);
+                self.error(span, "a message must have three parts", "not three parts", help);
                 return None;
             }
         };

@@ -111,9 +111,9 @@ impl Checker {
             let Some((forgotten, value)) = self.forgotten(header) else {
                 self.unknown_header(header, "message");
                 let found = self.found.last_mut().expect("it was reported");
-                found
-                    .notes
-                    .push("a key of `[verify.forget]` is a header, or the name of a class".into());
+                found.notes.push(
+                    "a key of `[verify.forget]` must be a header or the name of a class".into(),
+                );
                 continue;
             };
             if self.is_open(value) {

@@ -40,7 +40,7 @@ pub(super) fn explain<'n>(
             let alone = match *name {
                 name if is_number(name) => "a number",
                 name if RESERVED.contains(&name) => "a reserved word",
-                _ => "no name of evml",
+                _ => "not a valid name in evml",
             };
             let help =
                 format!("write `{}` for the location: `{name}` alone is {alone}", named(name));

@@ -34,5 +34,5 @@ fn texts_that_are_too_large() {
     let text = |length| saved("a", Ok(vec![b' '; length])).unwrap();
     assert_eq!(within(10, "a", text(9)).unwrap(), text(9));
     let error = within(10, "a", text(10)).unwrap_err();
-    assert_eq!(error.to_string(), "`a` is too large: a text has less than 4 GiB");
+    assert_eq!(error.to_string(), "`a` is too large: a source file must be smaller than 4 GiB");
 }

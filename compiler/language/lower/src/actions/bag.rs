@@ -542,7 +542,7 @@ impl<'a> Lowering<'a> {
                 }));
             }
             Bag::Children(..) => {
-                return Err(self.mistaken(span, "machines that handle an event in an expression"));
+                return Err(self.mistaken(span, "sub-processes inside an expression"));
             }
         };
         Ok(Expr::new(kind, bag_ty, span))

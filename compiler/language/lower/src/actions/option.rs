@@ -57,7 +57,7 @@ impl<'a> Lowering<'a> {
                 }
             },
             Bag::Dynamic(_) | Bag::Each(..) | Bag::Children(..) | Bag::Joined(_) => {
-                return Err(self.mistaken(span, "a bag that is no option"));
+                return Err(self.mistaken(span, "this conversion of a bag to an option"));
             }
         };
         Ok(Expr::new(kind, sum, span))

@@ -326,7 +326,7 @@ impl<'a> Lowering<'a> {
         let mut parts = match pair {
             Value::Tuple(parts) => parts.into_iter(),
             Value::Dynamic(expr) => self.split(expr, &[], out).into_iter(),
-            _ => return Err(self.mistaken(span, "this pair taken apart")),
+            _ => return Err(self.mistaken(span, "this access to a part of a pair")),
         };
         let first = parts.next();
         let rest = whole(parts.collect());

@@ -573,7 +573,7 @@ impl<'a> Lowering<'a> {
                 let mut parts = match value {
                     Value::Tuple(parts) => parts,
                     Value::Dynamic(expr) => self.split(expr, pats, out),
-                    _ => return Err(self.mistaken(pat.span, "this value taken apart")),
+                    _ => return Err(self.mistaken(pat.span, "this match on a value")),
                 };
                 // The last pattern matches all remaining components.
                 let rest = parts.split_off((pats.len() - 1).min(parts.len()));

@@ -99,7 +99,7 @@ impl<'a> Lowering<'a> {
             let mut parts = match made {
                 Value::Tuple(parts) => parts,
                 Value::Dynamic(pair) => this.split(pair, &[], out),
-                _ => return Err(this.mistaken(span, "what this function gives")),
+                _ => return Err(this.mistaken(span, "the result of this function")),
             };
             let rest = parts.split_off(1.min(parts.len()));
             parts.into_iter().for_each(|part| this.evaluate_for_faults(part, out));

@@ -221,7 +221,7 @@ impl<'a> Lowering<'a> {
         let parts = match value {
             Value::Tuple(parts) => parts,
             Value::Dynamic(expr) => self.split(expr, pats, first),
-            _ => return Err(self.mistaken(matrix.span, "this value taken apart")),
+            _ => return Err(self.mistaken(matrix.span, "this match on a value")),
         };
         for row in &mut matrix.rows {
             let Some(pat) = row.pats.get(column).copied() else { continue };
@@ -345,7 +345,7 @@ impl<'a> Lowering<'a> {
             arms.push((shape, tree));
         }
         if arms.is_empty() {
-            return Err(self.mistaken(matrix.span, "this value taken apart"));
+            return Err(self.mistaken(matrix.span, "this match on a value"));
         }
         Ok(Decision::Case(value, arms))
     }

@@ -10,7 +10,7 @@ fn classes_that_only_a_run_knows() {
         r"class X = case (if p > 0 then [a'base] else []) of [] => Null of x . xs => x ;;
           main (\l.\x. {ou'send l x}) o X",
         &expect![[r#"
-            a class as a value at run time is not compiled by this version
+            this version cannot compile a class as a value at run time
         "#]],
     );
 }
@@ -22,7 +22,7 @@ fn actions_that_no_memory_holds() {
           let e g = d (d (d (d (d (d (d (d (d (d (d (d (d (d g))))))))))))) ;;
           main (\l.\x. {ou'send l (e (e (\y. y + 1)) x)}) o a'base",
         &expect![[r#"
-            a specification that unfolds to more than 5,000,000 parts is not compiled by this version
+            this version cannot compile a specification that expands to more than 5,000,000 parts
         "#]],
     );
 }

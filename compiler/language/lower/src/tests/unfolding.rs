@@ -49,7 +49,7 @@ fn constants() {
     check_refused(
         &format!("let f0 = p ;; {lets} {main}"),
         &expect![[r#"
-            a specification that unfolds to more than 5,000,000 parts is not compiled by this version
+            this version cannot compile a specification that expands to more than 5,000,000 parts
         "#]],
     );
 }
@@ -102,7 +102,7 @@ fn check_walkable(text: &str) {
     match try_lower(text) {
         Ok(system) => assert_eq!(evc_ir::verify::verify(&system), Ok(())),
         Err(findings) => {
-            let is_too_deep = |finding: &Diagnostic| finding.message.contains("nested this deeply");
+            let is_too_deep = |finding: &Diagnostic| finding.message.contains("such deeply nested");
             assert!(findings.iter().all(is_too_deep), "{findings:#?}");
         }
     }

@@ -14,15 +14,15 @@ impl Infer {
     pub(super) fn carry(&mut self, part: &ast::Expr, from: &ast::Expr, by: Option<&ast::Expr>) {
         let new = self.fresh();
         let class = self.hir.types.con(Con::Class, vec![new]);
-        let why = Some((part.span, "`carry` names a class with a state".into()));
+        let why = Some((part.span, "`carry` takes a class with a state".into()));
         let part = self.check(&self.with_state(part), class, &why);
         let by = by.map(|function| {
             let loc = self.atom(Con::Loc);
             let old = self.fresh();
             let conversion = self.hir.types.arrow(old, new);
             let expected = self.hir.types.arrow(loc, conversion);
-            let why =
-                "the function gets the location and the old value, and gives one of this class";
+            let why = "the function takes the location and the old value, and \
+                       returns a value of this class";
             self.check(function, expected, &Some((part.span, why.into())))
         });
         self.settle_overloads();

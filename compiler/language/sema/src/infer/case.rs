@@ -48,7 +48,7 @@ impl Infer {
         reason: &Reason,
     ) -> Expr {
         let value = self.infer(value);
-        let matched = Some((value.span, "the value that is taken apart".into()));
+        let matched = Some((value.span, "the value that is matched".into()));
         let mut sound = !matches!(value.kind, ExprKind::Error);
         let mut same = None;
         let found_before = self.diagnostics.len();

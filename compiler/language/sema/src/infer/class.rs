@@ -385,8 +385,10 @@ impl Infer {
     /// `Prior(self)` with its default; a bag stands for a constant function.
     fn self_reference(&mut self, prior: &ast::PriorSelf, element: TyId) -> SelfReference {
         let default = prior.default.as_ref().map(|default| {
-            let why =
-                Some((prior.span, "the default of `Prior(self)` stands for its values".into()));
+            let why = Some((
+                prior.span,
+                "the default of `Prior(self)` has the type of the composition's values".into(),
+            ));
             if !matches!(default.kind, ast::ExprKind::Bag(_)) {
                 return Box::new(self.default_bag(default, prior.span, element, &why));
             }

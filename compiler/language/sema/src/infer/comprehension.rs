@@ -188,7 +188,7 @@ impl Infer {
     ) -> Expr {
         let mark = self.scope.mark();
         let clauses = self.clauses(clauses, false);
-        let why = "a quantifier asks a `Bool` of each value";
+        let why = "the body of a quantifier is a `Bool`";
         let body = match wanted {
             Some(Con::Prop) => self.proposition(body),
             Some(_) => self.check_bool(body, why),

@@ -194,7 +194,8 @@ impl Infer {
         if let Some(found) = self.diagnostics.get_mut(before..).and_then(<[_]>::last_mut) {
             let shown = self.hir.types.show(declared);
             found.help = Some(format!(
-                "give it another name: from the `variable` declaration on, `{}` is `{shown}`",
+                "choose another name: after the `variable` declaration, `{}` has the type \
+                 `{shown}`",
                 name.text
             ));
         }

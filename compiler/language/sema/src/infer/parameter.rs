@@ -116,7 +116,8 @@ impl Infer {
         match &declared.ty.kind {
             TypeKind::Product(parts) => match &parts[..] {
                 [first, second] if is_type(first) => {
-                    let why = format!("the type that it decides is `{}`", declared.name.text);
+                    let why =
+                        format!("the decider compares values of type `{}`", declared.name.text);
                     let written = self.ty(second);
                     let reason = Some((declared.name.span, why.into()));
                     self.unify(second.span, wanted, written, &reason);

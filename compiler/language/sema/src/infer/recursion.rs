@@ -31,7 +31,7 @@ impl Infer {
     /// Generalises a recursive definition, after unifying its type with that of its uses inside.
     fn complete_recursion(&mut self, id: DefId, name: &ast::Name, body: Expr) {
         let assumed = self.hir[id].scheme.ty;
-        let why = "its definition uses it with this type".into();
+        let why = "its recursive calls need another type".into();
         self.unify(name.span, assumed, body.ty, &Some((name.span, why)));
         self.constrain(name, body.ty);
         self.settle_waiting();
@@ -57,7 +57,7 @@ impl Infer {
         let assumed = self.fresh();
         let pat = self.pat(&binding.target, assumed, &None);
         let value = self.function(&binding.args, binding, LetKind::LetRec);
-        let why = "its definition uses it with this type".into();
+        let why = "its recursive calls need another type".into();
         self.unify(pat.span, assumed, value.ty, &Some((pat.span, why)));
         let ty = self.bounded(pat.span, value.ty);
         self.leave();
@@ -125,7 +125,7 @@ impl Infer {
         let why = "`X` in `X || Y >>= F` is a class".into();
         let x = self.check(x, class, &Some((binding.target.span, why)));
         let of_arguments = self.hir.types.con(Con::Class, vec![from]);
-        let why = "`Y` in `Y >>= F` is a class of what `F` takes".into();
+        let why = "`Y` in `Y >>= F` is a class of arguments for `F`".into();
         let y = self.check(y, of_arguments, &Some((arg.span, why)));
         self.scope.leave(mark);
         let ty = self.hir.types.arrow(from, class);

@@ -185,19 +185,21 @@ impl Infer {
     fn help_for_fields(&self, ty: TyId) -> &'static str {
         match (self.hir.types.view(ty), self.hir.library_type(ty)) {
             _ if self.hir.types.show(ty) == "Interface" => {
-                "a process produces what it sends: the class of its state is `P'state`"
+                "the values of a process are its instructions: for its state, write `P'state`"
             }
             (View::Con(Con::Product, _), _) => {
                 "take a tuple apart with a pattern: `let (a, b) = …`"
             }
             (View::Con(Con::Sum, _), _) => {
-                "take it apart first: `case … of inl r => … of inr _ => …`"
+                "take the value apart first: `case … of inl r => … of inr _ => …`"
             }
             (View::Con(Con::Bag, _), _) => {
                 "write a record with its first field in full, as in `{a := a; b}`; for a bag, write \
                  the function before the value, as in `bag-size xs`"
             }
-            (View::Con(Con::Class, _), _) => "a class has its values in a composition: `f o X`",
+            (View::Con(Con::Class, _), _) => {
+                "to use the values of a class, compose a function with it: `f o X`"
+            }
             (View::Con(Con::Arrow, _), _) => "put the application in parentheses: `(f x).field`",
             (_, Some((LibraryType::Signed, _))) => "take the record out with `content`",
             _ => "there are no methods: write the function before the value, as in `length xs`",

@@ -22,7 +22,7 @@ pub fn enables_no_action(span: Span, message: &Message, declared: Span) -> Diagn
     Diagnostic::error(codes::NOT_AN_ACTION, span, title)
         .here("happens when it is received")
         .label(declared, "declared here")
-        .help(format!("declare `action {name} : …` if the process does it by itself"))
+        .help(format!("declare `action {name} : …` if the process takes this step by itself"))
 }
 
 /// A sending or authenticating component of an action, or a message with its header.
@@ -32,18 +32,21 @@ pub fn action_is_never_sent(span: Span, used: &str, message: &Message) -> Diagno
     Diagnostic::error(codes::ACTION_IS_NEVER_SENT, span, title)
         .here("cannot be sent")
         .label(message.span, format!("`{name}` is an action"))
-        .help(format!("write `{name}'base` where it happens, and `enable {name} from …` for when"))
+        .help(format!(
+            "observe the action with `{name}'base`, and say when it may happen with \
+             `enable {name} from …`"
+        ))
 }
 
 /// A part of the class after `from` that depends on the event itself; `inside` is its place if it
 /// is in a definition.
 pub fn depends_on_event(part: &Present, action: &str) -> Diagnostic {
-    let title = format!("when `{action}` may happen depends only on what was before");
+    let title = format!("the class that enables `{action}` may depend only on earlier events");
     let found = Diagnostic::error(codes::DEPENDS_ON_EVENT, part.span, title);
     let (what, help) = match &part.kind {
         PresentKind::Message(class) => (
             format!("`{class}` observes the event itself"),
-            format!("remember it in a `Memory (…)`, or write `Prior({class})`"),
+            format!("keep the value in a `Memory (…)`, or write `Prior({class})`"),
         ),
         PresentKind::State => (
             "a `State` has its value after the event".to_owned(),
@@ -51,7 +54,7 @@ pub fn depends_on_event(part: &Present, action: &str) -> Diagnostic {
         ),
         PresentKind::Recursive => (
             "a class that refers to itself is evaluated at events only".to_owned(),
-            "keep what it needs in a `Memory (…)`".to_owned(),
+            "keep the values that enable the action in a `Memory (…)`".to_owned(),
         ),
         PresentKind::Other => (
             "this class depends on the event itself".to_owned(),

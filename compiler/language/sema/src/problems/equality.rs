@@ -24,11 +24,14 @@ pub enum Lack {
 pub fn no_equality(span: Span, whole: &str, part: &str, lack: &Lack) -> Diagnostic {
     let title = format!("values of type `{whole}` cannot be compared");
     let mut error = Diagnostic::error(codes::NO_EQUALITY, span, title);
-    let inside = if part == whole { String::new() } else { format!("`{part}` is a part of it: ") };
+    let inside =
+        if part == whole { String::new() } else { format!("the type contains `{part}`: ") };
     error = match lack {
         Lack::Built(values) => error.here(format!("{inside}{values} have no equality")),
         Lack::NoDecider(..) => error.here(format!("`{part}` is declared without a decider")),
-        Lack::OtherDecider(_) => error.here(format!("the decider is not one of `{part}`")),
+        Lack::OtherDecider(_) => {
+            error.here(format!("the declared decider does not apply to `{part}`"))
+        }
         Lack::Data(..) => error.here(format!("{inside}data types have no equality")),
         Lack::Abstract(_) => error.here(format!("{inside}abstract types have no equality")),
         Lack::Collection(_) => error.here(format!("{inside}sets and maps have no equality")),
@@ -59,11 +62,15 @@ pub fn no_equality(span: Span, whole: &str, part: &str, lack: &Lack) -> Diagnost
         Lack::Data(_, Some(first)) => {
             format!("define the comparison you mean with `is_{first}` and `get_{first}`")
         }
-        Lack::Data(_, None) => "compare what the values are made of".to_owned(),
+        Lack::Data(_, None) => "compare the components of the values".to_owned(),
         Lack::Abstract(_) => {
-            format!("compare what `rep_{part}` gives, in a binding of the `abstype` declaration")
+            format!(
+                "compare the results of `rep_{part}`, in a binding of the `abstype` declaration"
+            )
         }
-        Lack::Collection(_) => "compare elements, or the results of its operations".to_owned(),
+        Lack::Collection(_) => {
+            "compare elements, or the results of operations on the set or map".to_owned()
+        }
     })
 }
 
@@ -79,7 +86,7 @@ pub fn equality_not_ground(span: Span, ty: &str) -> Diagnostic {
 /// uses of the definition.
 pub fn type_to_write(open: &[(SmolStr, String)], used: Option<&str>) -> String {
     let Some((name, ty)) = open.first() else {
-        return "write the type of what is compared, as in `(x : Int)` or `((op =) : Int Deq)`"
+        return "write the type of the operands, as in `(x : Int)` or `((op =) : Int Deq)`"
             .to_owned();
     };
     let names: Vec<_> = open.iter().map(|(name, _)| format!("`{name}`")).collect();

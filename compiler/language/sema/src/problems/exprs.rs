@@ -41,7 +41,7 @@ pub fn too_many_parameters(span: Span, arity: Arity, form: Span, gives: &str) ->
     Diagnostic::error(codes::TYPE_MISMATCH, span, arity.title())
         .here("takes too many arguments")
         .label(form, gives)
-        .help("remove a parameter, or give the form another class")
+        .help("remove a parameter; in a composition, you can add a class instead")
 }
 
 /// A value that is not a function where a class form needs one.
@@ -98,7 +98,7 @@ pub fn operator_in_composition(
     let title = format!("a class made by `{op}` is not a function and cannot be composed");
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
         .here("all of this stands to the left of `o`")
-        .label(composition, "`o` is looser than every operator")
+        .label(composition, "`o` binds less tightly than every operator")
         .help(format!("put the composition in parentheses, as in `A {op} (f o (X))`"))
         .edit(Edit::Replace(Span { end: function.start, ..function }, "(".to_owned()))
         .edit(Edit::Replace(composition.after(), ")".to_owned()))
@@ -134,14 +134,14 @@ pub fn wrong_result(span: Span, mismatch: &Mismatch, reason: Option<(Span, Strin
 pub fn exchanged_parameters(span: Span, form: Span, gives: &str, order: &str) -> Diagnostic {
     let title = "these parameters take their arguments in the wrong order";
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
-        .here("each takes apart what the other is given")
+        .here("each pattern fits the other's argument")
         .label(form, gives)
         .help(order)
 }
 
 /// A transition after the class that triggers it.
 pub fn transition_behind_class(transition: Span, class: Span) -> Diagnostic {
-    let title = "a transition follows the class that triggers it";
+    let title = "a transition must come before the class that triggers it";
     Diagnostic::error(codes::TYPE_MISMATCH, transition, title)
         .here("a function where the class is expected")
         .label(class, "a class where the transition is expected")
@@ -152,11 +152,15 @@ pub fn transition_behind_class(transition: Span, class: Span) -> Diagnostic {
 
 /// A class that is applied as if it were a function.
 pub fn class_applied(span: Span, found: &str, argument: Span) -> Diagnostic {
-    Diagnostic::error(codes::TYPE_MISMATCH, span, "this is applied, but it is not a function")
-        .here(format!("this is `{found}`"))
-        .label(argument, "the argument it is given")
-        .expected("a function", format!("`{found}`"))
-        .help("a class takes no argument: its values reach a function by composition, as in `f o (X)`")
+    Diagnostic::error(
+        codes::TYPE_MISMATCH,
+        span,
+        "only a function can be given an argument",
+    )
+    .here(format!("this is `{found}`"))
+    .label(argument, "the argument")
+    .expected("a function", format!("`{found}`"))
+    .help("a class takes no argument: its values reach a function by composition, as in `f o (X)`")
 }
 
 /// `not a = b`, which negates `a` only.
@@ -229,7 +233,7 @@ pub fn broadcast_in_bag(span: Span, name: &str) -> Diagnostic {
 pub fn too_many_combinations(value: Span) -> Diagnostic {
     let title = "this `case` is too large to tell whether every value has an arm";
     Diagnostic::error(codes::NOT_EXHAUSTIVE, value, title)
-        .here("its patterns combine in more ways than the compiler follows")
+        .here("the patterns have more combinations than the compiler can check")
         .help("add the arm `of _ => …` at the end")
 }
 
@@ -266,7 +270,7 @@ pub fn redundant_arm(arm: Span, earlier: Option<Span>, meant: Option<(&str, Mean
 pub fn arms_not_followed(value: Span) -> Diagnostic {
     let title = "this `case` is too large to tell whether all its arms are reached";
     Diagnostic::warning(codes::REDUNDANT_ARM, value, title)
-        .here("its patterns combine in more ways than the compiler follows")
+        .here("the patterns have more combinations than the compiler can check")
         .help("take the value apart in several steps")
 }
 
@@ -308,9 +312,9 @@ pub fn real_pattern(span: Span) -> Diagnostic {
 
 /// A list pattern longer than the compiler follows.
 pub fn list_pattern_too_long(span: Span, most: usize) -> Diagnostic {
-    let title = format!("a list pattern of more than {most} elements");
+    let title = format!("this list pattern has more than {most} elements");
     Diagnostic::error(codes::NESTED_TOO_DEEPLY, span, title)
-        .here("has more elements than the compiler follows")
+        .here("has more elements than the compiler can check")
         .help("match the first elements, as in `a . b . rest`")
 }
 
@@ -408,7 +412,7 @@ pub fn unknown_message(
 
 /// A key that is already in the map.
 pub fn key_twice(span: Span, first: Span) -> Diagnostic {
-    Diagnostic::error(codes::DUPLICATE_KEY, span, "a map has each key once")
+    Diagnostic::error(codes::DUPLICATE_KEY, span, "this map has the same key twice")
         .here("the second")
         .label(first, "the first")
         .help("remove one of the two, or change a key")

@@ -32,9 +32,9 @@ pub fn cons_as_type(span: Span) -> Diagnostic {
 
 /// `List<Int>`, `List Int`: a type name before its arguments.
 pub fn types_behind(span: Span, name: &str, right: &str) -> Diagnostic {
-    let title = format!("the types that `{name}` takes stand before it");
+    let title = format!("the type arguments of `{name}` must come before its name");
     Diagnostic::error(codes::TYPE_ARITY, span, title)
-        .here("in another order")
+        .here("written in the wrong order")
         .help(format!("write `{right}`"))
         .edit(Edit::Replace(span, right.to_owned()))
 }
@@ -50,7 +50,7 @@ pub const ARGUMENTS_IN_TUPLE: &str =
 /// `{x}` or `[x]` where a value like `x` is needed.
 pub fn one_too_wrapped(is_bag: bool) -> String {
     let signs = if is_bag { "braces" } else { "brackets" };
-    format!("one value is written without {signs} around it")
+    format!("a single value is expected: remove the {signs} around it")
 }
 
 /// The suggestion for a number in the place of the destination of a send.

@@ -33,14 +33,14 @@ pub fn include_cycle(word: &str, chain: &[(Span, SmolStr)]) -> Diagnostic {
         let title = format!("`refines {name}` names the file itself");
         return Diagnostic::error(codes::INCLUDE_CYCLE, *last, title)
             .here("this file")
-            .help("name the specification of which each run of this one is a run");
+            .help("name the more abstract specification that this one implements");
     }
     let title = format!("`include {name}` makes a file include itself");
     let found = Diagnostic::error(codes::INCLUDE_CYCLE, *last, title).here("leads back here");
     let before = chain.iter().take(chain.len() - 1);
     before
         .fold(found, |found, (span, name)| found.label(*span, format!("includes `{name}`")))
-        .help("move what both need to a third file that includes neither")
+        .help("move the shared declarations to a third file that includes neither file")
 }
 
 /// A specification that is included twice.
@@ -48,19 +48,19 @@ pub fn included_twice(span: Span, name: &str, first: Span, is_own: bool) -> Diag
     let title = format!("the specification `{name}` is included twice");
     let found = Diagnostic::error(codes::INCLUDED_TWICE, span, title).here("included again");
     let words = if is_own { "the including specification has this name" } else { "included first" };
-    found
-        .label(first, words)
-        .help(format!("its internal messages would be the same: use the first `{name}_main`"))
+    found.label(first, words).help(format!(
+        "both copies would have the same internal messages: use the first `{name}_main`"
+    ))
 }
 
 /// Parameters that the main class of an included file needs and is not given.
 pub fn missing_arguments(span: Span, file: &str, missing: &[SmolStr]) -> Diagnostic {
     let names: Vec<_> = missing.iter().map(|name| format!("`{name}`")).collect();
     let what = if missing.len() == 1 { "an argument" } else { "arguments" };
-    let title = format!("`include {file}` misses {what} for {}", names.join(", "));
+    let title = format!("`include {file}` lacks {what} for {}", names.join(", "));
     let first = missing.first().map_or("", SmolStr::as_str);
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
-        .here("its main class depends on more than it is given")
+        .here("its main class depends on parameters that are not set")
         .help(format!("write `include {file} where {first} = …`, with `and` between arguments"))
 }
 
@@ -78,10 +78,10 @@ pub fn depends_on_missing(span: Span, name: &str, file: &str, missing: &[SmolStr
 pub fn missing_arguments_of_refinement(span: Span, file: &str, missing: &[SmolStr]) -> Diagnostic {
     let names: Vec<_> = missing.iter().map(|name| format!("`{name}`")).collect();
     let what = if missing.len() == 1 { "an argument" } else { "arguments" };
-    let title = format!("`refines {file}` misses {what} for {}", names.join(", "));
+    let title = format!("`refines {file}` lacks {what} for {}", names.join(", "));
     let first = missing.first().map_or("", SmolStr::as_str);
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
-        .here("its actions depend on more than it is given")
+        .here("its actions depend on parameters that are not set")
         .help(format!("write `refines {file} where {first} = …`, with `and` between arguments"))
 }
 
@@ -89,7 +89,7 @@ pub fn missing_arguments_of_refinement(span: Span, file: &str, missing: &[SmolSt
 pub fn argument_with_messages(span: Span, file: &str) -> Diagnostic {
     let title = format!("an argument of `refines {file}` uses messages of this specification");
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
-        .here("has messages of its own only")
+        .here("the refined specification can use only its own messages")
         .help("give arguments that depend on parameters and definitions without messages")
 }
 
@@ -146,7 +146,7 @@ pub fn interface_argument(span: Span, name: &str) -> Diagnostic {
 
 /// A type argument for a parameter that takes types itself.
 pub fn argument_takes_no_types(span: Span, arity: usize) -> Diagnostic {
-    let title = "this type does not take the types that the parameter takes";
+    let title = "this type does not take the same type arguments as the parameter";
     let types = if arity == 1 { "a type".to_owned() } else { format!("{arity} types") };
     Diagnostic::error(codes::INCLUDE_ARGUMENT, span, title)
         .here(format!("must be the name of a type that takes {types}"))

@@ -48,13 +48,17 @@ fn foreign_name(name: &str) -> Option<&'static str> {
         "Some" | "Just" | "None" | "Nothing" => {
             "an optional value is `some value` or `none`, after `import some none`"
         }
-        "return" => "a function gives the value of its expression: write that, without braces",
+        "return" => {
+            "a function returns the value of its body: write the value without `return` or braces"
+        }
         "EXCEPT" => "write `{r with field := value}`, or `map-put key value map`",
         "len" | "size" | "Len" => "write the function before the value: `length xs`, `map-size m`",
-        "begin" | "end" => "an expression is put together by parentheses: `(…)`",
-        "this" | "me" => "the location is what a composition gives its function first: `\\slf. …`",
+        "begin" | "end" => "group an expression with parentheses: `(…)`",
+        "this" | "me" => {
+            "the process's location is the first argument of a composed function: `\\slf. …`"
+        }
         "IF" | "THEN" | "ELSE" | "LET" | "IN" | "CASE" => {
-            "the words of the language are written in small letters, as in `if … then … else …`"
+            "write these keywords in lower case, as in `if … then … else …`"
         }
         "print" | "printf" | "println" => "a specification prints nothing: send an `output`",
         _ => return None,
@@ -105,7 +109,7 @@ pub fn unknown_operator(span: Span, name: &str) -> Diagnostic {
     }
     match name {
         "%" => found.help(REMAINDER),
-        "^" => found.help("lists are joined by `++`; strings are compared and sent, not joined"),
+        "^" => found.help("join lists with `++`; strings cannot be joined"),
         "**" => found.help("write a product, as in `x * x`"),
         ":=" | "+=" | "-=" => found.help(
             "there is no assignment: write `let x = e in …` for a value, and `{s with field := e}` \
@@ -144,7 +148,7 @@ pub fn message_as_value(span: Span, message: &Message) -> Diagnostic {
             found.help(format!("the class of its bodies is `{name}'base`"))
         }
         Direction::Internal | Direction::Output => found.help(format!(
-            "the class of its bodies is `{name}'base`, the function that sends it `{name}'send`"
+            "the class of its bodies is `{name}'base`, and `{name}'send` sends the message"
         )),
     }
 }
@@ -154,7 +158,7 @@ pub fn parameter_not_given(span: Span, name: &str) -> Diagnostic {
     let title = format!("the parameter `{name}` has no value here");
     Diagnostic::error(codes::UNKNOWN_LOCATION, span, title)
         .here("neither a location nor a parameter given above")
-        .help("write the value itself, or move this below the line that gives it to the parameter")
+        .help("write the value itself, or move this line below the line that sets the parameter")
 }
 
 /// An imported name that the library does not define.
@@ -227,10 +231,10 @@ fn foreign_type(name: &str) -> Option<&'static str> {
         }
         "Integer" | "integer" | "int64" | "i64" | "Long" | "long" => "write `Int`",
         "i32" | "u32" | "u64" | "usize" | "int" | "number" => "write `Int`",
-        "<" | ">" => "the types that a type takes stand before its name, as in `Int List`",
+        "<" | ">" => "type arguments come before the name of the type, as in `Int List`",
         "Boolean" | "boolean" => "write `Bool`",
         "Float" | "float" | "Double" | "double" => "write `Real`",
-        "Char" | "char" => "there are no characters: write `String` or `Tok`",
+        "Char" | "char" => "there is no type of characters: write `String` or `Tok`",
         "Void" | "void" => "write `Unit`",
         "Array" | "array" | "Vec" | "Vector" | "Seq" => "write a list, as in `Int List`",
         "Dict" | "dict" | "HashMap" => "`import type Map` gives `(Int, Bool) Map`",
@@ -285,7 +289,7 @@ pub fn header_of_another_type(
     Diagnostic::error(codes::DUPLICATE_HEADER, span, title)
         .here(format!("this has `{found}`"))
         .label(first, format!("the other specification has `{expected}`"))
-        .help("messages with one header are one message: give both one type, or other headers")
+        .help("a header identifies a message: give both the same type, or different headers")
 }
 
 /// A message with the header of the boot message.

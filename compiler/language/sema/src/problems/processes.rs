@@ -4,8 +4,9 @@ use evc_base::{Diagnostic, Span, codes};
 use evc_syntax::ast::Name;
 
 /// The hint for branches of a handler of which one gives more than the other.
-pub const SAME_PARTS: &str = "all branches of a handler give the same parts: write `(s, {})` where \
-                              nothing is sent, and `(s, {…})` where the state stays";
+pub const SAME_PARTS: &str = "all branches of a handler must have the same type: write \
+                              `(s, {})` where nothing is sent, and `(s, {…})` where the state \
+                              stays";
 
 /// A name after `on` that is neither a message nor a class.
 pub fn unknown_handled(name: &Name, similar: Option<&str>) -> Diagnostic {
@@ -28,15 +29,15 @@ pub fn handler_arguments(span: Span, count: usize) -> Diagnostic {
 /// A handler that gives neither a state nor a bag nor both.
 pub fn handler_result(span: Span, state: &str, bag: &str, found: &str) -> Diagnostic {
     let help = if found == "Interface" || found.ends_with("* Interface") {
-        "what a handler sends is a bag: write `{m'send l value}`, with braces"
+        "a handler sends a bag of instructions: write `{m'send l value}`, with braces"
     } else if found.ends_with("Interface List") {
-        "what a handler sends is a bag: write braces instead of brackets"
+        "a handler sends a bag of instructions: write braces instead of brackets"
     } else if found.contains("->") {
         "take the location, the message and the state, as in `on ask slf m s = …`"
     } else {
-        "give the next state, a bag of what is sent, or the pair of both, in this order"
+        "return the next state, a bag of instructions, or the pair of both, in this order"
     };
-    let title = "a handler gives the next state, what it sends, or both";
+    let title = "a handler must return the next state, a bag of instructions, or both";
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
         .here(format!("this is `{found}`"))
         .expected(format!("`{state}`, `{bag}`, or a pair of the two"), format!("`{found}`"))
@@ -45,7 +46,7 @@ pub fn handler_result(span: Span, state: &str, bag: &str, found: &str) -> Diagno
 
 /// A second handler of a message that gives a next state.
 pub fn handler_twice(span: Span, message: &str, first: Span) -> Diagnostic {
-    let title = format!("two handlers give the state after `{message}`");
+    let title = format!("two handlers of `{message}` return a next state");
     Diagnostic::error(codes::DUPLICATE_HANDLER, span, title)
         .label(first, "the first one")
         .help("join them in one handler, and tell the cases apart with `if` or `case`")

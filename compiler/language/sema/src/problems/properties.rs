@@ -47,7 +47,7 @@ pub fn observes_no_class(span: Span, name: &str, found: &str, lacking: bool) -> 
 
 /// A convergence of a class that has values only at certain events.
 pub fn has_no_last_value(span: Span, name: &str, part: &Present) -> Diagnostic {
-    let title = format!("`{name}` has values only when something happens");
+    let title = format!("`{name}` has no value between events");
     let what = match &part.kind {
         PresentKind::Message(class) => format!("`{class}` observes an event"),
         _ => "this class depends on an event".to_owned(),

@@ -45,7 +45,7 @@ pub fn dot_is_a_cons(name: &str) -> String {
 pub fn no_record_type(span: Span, names: &[&str]) -> Diagnostic {
     let fields: Vec<String> = names.iter().map(|name| format!("{name} : …")).collect();
     Diagnostic::error(codes::UNKNOWN_FIELD, span, "no record type has these fields")
-        .here("a record needs a type that is written above it")
+        .here("the type of a record must be declared above its use")
         .help(format!("declare `type R = {{{}}}`", fields.join("; ")))
 }
 
@@ -55,8 +55,8 @@ pub fn missing_fields(span: Span, record: &str, missing: &[&SmolStr]) -> Diagnos
     let title = format!("this `{record}` lacks the {noun} {}", listed(missing));
     let added: Vec<String> = missing.iter().map(|field| format!("{field} := …")).collect();
     Diagnostic::error(codes::MISSING_FIELD, span, title)
-        .here("a record has all fields of its type")
-        .help(format!("add `{}`, or copy them from another: `{{r with …}}`", added.join("; ")))
+        .here("a record needs every field of its type")
+        .help(format!("add `{}`, or update another record: `{{r with …}}`", added.join("; ")))
 }
 
 /// The fields of an earlier record type in another order.
@@ -79,8 +79,8 @@ pub fn not_a_record(span: Span, found: &str, field: &Name) -> Diagnostic {
 pub fn unknown_record(span: Span, field: &str, having: &[String]) -> Diagnostic {
     let first = having.first().map_or("R", String::as_str);
     let note = match having {
-        [_] => format!("`{first}` has the field `{field}`, but not all others that are used"),
-        _ => format!("the field `{field}` may be that of {}", either(having)),
+        [_] => format!("`{first}` has the field `{field}`, but lacks another field that is used"),
+        _ => format!("the field `{field}` may belong to {}", either(having)),
     };
     Diagnostic::error(codes::UNSOLVED_TYPE, span, "the type of this record is not known")
         .here("nothing in its declaration says which record it is")
@@ -99,7 +99,7 @@ pub fn unknown_collection(span: Span) -> Diagnostic {
 pub fn not_a_collection(span: Span, found: &str) -> Diagnostic {
     let help = match found {
         "Int" => "write `from-upto 0 n` for the numbers from 0 to n - 1",
-        "Type" => "a proposition can speak of all values of a type: `forall x : T. …`",
+        "Type" => "a proposition can quantify over a type: `forall x : T. …`",
         _ => "write a collection after `in`; for one value, write `[value]`",
     };
     Diagnostic::error(codes::NOT_A_COLLECTION, span, "this is not a collection")

@@ -29,7 +29,7 @@ pub fn bad_class_recursion(span: Span, name: &str, wrong: NotRecursive) -> Diagn
 
 /// A recursive class that is named in its `X` or `Y`.
 pub fn class_recursion_elsewhere(span: Span, name: &str) -> Diagnostic {
-    let title = format!("`{name}` is named inside its own `classrec` before the end");
+    let title = format!("`{name}` refers to itself before the end of its `classrec`");
     Diagnostic::error(codes::BAD_RECURSION, span, title)
         .here("a recursive class may name itself only after the last `>>=`")
         .help(format!("in `X || Y >>= {name}`, neither `X` nor `Y` may name `{name}`"))

@@ -23,7 +23,8 @@ pub fn type_mismatch(
         None => error.here(format!("this is `{found}`")),
     };
     if let Some((expected, found)) = &mismatch.parts {
-        error = error.note(format!("they differ where `{expected}` meets `{found}`"));
+        error = error
+            .note(format!("the types differ in a part: expected `{expected}`, found `{found}`"));
     }
     match mismatch.hint {
         Some(hint) => error.help(hint),
@@ -41,9 +42,9 @@ pub fn not_a_class(span: Span, found: &str) -> Diagnostic {
 
 /// A type that is too large to be worked with.
 pub fn type_too_large(span: Span) -> Diagnostic {
-    let title = "the type of this is too large";
+    let title = "the type of this expression is too large";
     Diagnostic::error(codes::TYPE_TOO_LARGE, span, title)
-        .here("its type has more parts than the compiler follows")
+        .here("its type has more parts than the compiler can check")
         .help("use smaller tuples, or annotate an operand with a simpler type")
 }
 
@@ -66,9 +67,9 @@ pub fn decider_applied(span: Span, found: &str, argument: Span, is_builtin: bool
 
 /// An application of something that is not a function.
 pub fn not_a_function(span: Span, found: &str, argument: Span) -> Diagnostic {
-    Diagnostic::error(codes::TYPE_MISMATCH, span, "this is applied, but it is not a function")
+    Diagnostic::error(codes::TYPE_MISMATCH, span, "only a function can be given an argument")
         .here(format!("this is `{found}`"))
-        .label(argument, "the argument it is given")
+        .label(argument, "the argument")
         .expected("a function", format!("`{found}`"))
         .help("remove the argument, or write the operator that is missing before it")
 }
@@ -79,7 +80,7 @@ pub fn type_arity(span: Span, name: &str, expected: usize, found: usize) -> Diag
     Diagnostic::error(codes::TYPE_ARITY, span, title)
         .here(format!("takes {}", count(expected)))
         .expected(count(expected), count(found))
-        .help("the types stand before the name, as in `Int List` or `(Int, Bool) pair`")
+        .help("type arguments come before the name, as in `Int List` or `(Int, Bool) pair`")
 }
 
 fn count(types: usize) -> String {

@@ -60,7 +60,7 @@ pub fn variable_escapes(span: Span, name: &str, place: Span) -> Diagnostic {
 pub fn undeclared_variable(span: Span, name: &str) -> Diagnostic {
     let title = format!("unknown type variable `{name}`");
     Diagnostic::error(codes::UNKNOWN_TYPE, span, title)
-        .here("not one that this declaration takes")
+        .here("not a type variable of this declaration")
         .help(format!(
             "only `type` takes type variables, before its name: `type {name} T = {name} List`"
         ))
@@ -71,8 +71,8 @@ pub fn unsolved_variable(span: Span, name: &str, known: Option<String>) -> Diagn
     let title = format!("nothing determines the type `{name}`");
     Diagnostic::error(codes::UNSOLVED_TYPE, span, title)
         .here(match known {
-            Some(known) => format!("its uses say no more than that it is `{known}`"),
-            None => "one type for the whole program, found from its uses".to_owned(),
+            Some(known) => format!("its uses determine only `{known}`"),
+            None => "stands for one type in the whole program, inferred from its uses".to_owned(),
         })
         .help("write the type that is meant")
 }
@@ -87,9 +87,9 @@ pub fn type_of_types(span: Span, name: &str) -> Diagnostic {
 
 /// A type that is declared with a decider, but not as `Type * T Deq`.
 pub fn decider_type(span: Span, name: &str) -> Diagnostic {
-    let title = "this is not the type of a type with its decider";
+    let title = "this does not declare a type with its decider";
     Diagnostic::error(codes::TYPE_MISMATCH, span, title)
-        .here("a type comes with a decider of its equality")
+        .here("expected `Type` and the type of the decider")
         .help(format!("write `Type * {name} Deq`"))
 }
 
@@ -103,7 +103,7 @@ pub fn constraint_of_type(span: Span, name: &str) -> Diagnostic {
 
 /// A choice of an overloaded constant with the wrong number of types.
 pub fn choice_size(span: Span, expected: usize, found: usize) -> Diagnostic {
-    let title = "an alternative has one type for each variable";
+    let title = "an alternative must have one type for each variable";
     Diagnostic::error(codes::BAD_OVERLOADING, span, title)
         .here(format!("{found} given"))
         .expected(expected.to_string(), found.to_string())
@@ -124,14 +124,17 @@ pub fn choice_is_variable(span: Span) -> Diagnostic {
 pub fn choices_alike(span: Span, first: Span) -> Diagnostic {
     let title = "two alternatives cannot be distinguished";
     Diagnostic::error(codes::BAD_OVERLOADING, span, title)
-        .here("built like the first")
+        .here("has the same outermost type constructors as the first")
         .label(first, "the first")
-        .help("alternatives differ in their outermost type constructors: remove one of the two")
+        .help(
+            "alternatives must differ in their outermost type constructors: remove one of the two",
+        )
 }
 
 /// A variable of an overloaded constant that its type does not have.
 pub fn overloading_unused(span: Span, var: &str) -> Diagnostic {
-    let title = format!("the type of this does not have `{var}`, so no use can choose");
+    let title =
+        format!("the type of this constant lacks `{var}`, so no use can choose an alternative");
     Diagnostic::error(codes::BAD_OVERLOADING, span, title)
         .here("overloaded in a variable that its type does not have")
         .help(format!("write `{var}` in the constant's type, or leave it out after `with`"))
@@ -139,7 +142,7 @@ pub fn overloading_unused(span: Span, var: &str) -> Diagnostic {
 
 /// A use of an overloaded constant for which several choices are possible.
 pub fn unresolved_overloading(span: Span, name: &str, choices: &[String]) -> Diagnostic {
-    let title = format!("which `{name}` is meant is not determined");
+    let title = format!("this use of the overloaded `{name}` is ambiguous");
     Diagnostic::error(codes::UNRESOLVED_OVERLOADING, span, title)
         .here(format!("could be the one for {}", either(choices)))
         .help("annotate it or an operand with its type, as in `(x : Int)`")

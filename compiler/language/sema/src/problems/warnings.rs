@@ -31,7 +31,7 @@ pub fn never_sent(message: &Message) -> Diagnostic {
     };
     let title = format!("the {what} `{name}` is never sent");
     Diagnostic::warning(codes::NEVER_SENT, message.span, title)
-        .here("nothing that `main` produces sends it")
+        .here("no class in `main` sends it")
         .help(help)
 }
 
@@ -44,7 +44,9 @@ pub fn never_received(message: &Message) -> Diagnostic {
         }
         Direction::Internal | Direction::Output | Direction::Action => (
             "internal message",
-            format!("handle it with `{name}'base`, or declare it as `output` if it leaves"),
+            format!(
+                "handle it with `{name}'base`, or declare it as `output` if it goes to clients"
+            ),
         ),
     };
     let title = format!("the {what} `{name}` is never received");
@@ -56,7 +58,7 @@ pub fn never_received(message: &Message) -> Diagnostic {
 /// A message that processes always sign, but that a class also recognises without a signature.
 pub fn signature_ignored(message: &Message, base: Span) -> Diagnostic {
     let name = &message.name;
-    let title = format!("no class looks at the signatures of `{name}`");
+    let title = format!("no class checks the signatures of `{name}`");
     Diagnostic::warning(codes::SIGNATURE_IGNORED, base, title)
         .here("also recognises messages that no process has signed")
         .label(message.span, "processes always sign it")
@@ -74,7 +76,10 @@ pub fn never_together(span: Span, inputs: Vec<(Span, String)>) -> Diagnostic {
     let found = inputs
         .into_iter()
         .fold(never_produces(span, why), |found, (input, events)| found.label(input, events));
-    found.help("an event is one message: keep the other in a `Memory (…)` and compose with that")
+    found.help(
+        "an event receives one message: keep the earlier message in a `Memory (…)`, and compose \
+         with that class",
+    )
 }
 
 /// A composition whose function gives the empty bag only.
@@ -123,7 +128,7 @@ pub fn sends_at_every_event(span: Span, other: &str) -> Diagnostic {
     Diagnostic::warning(codes::PRODUCES_ALWAYS, span, title)
         .here(format!("also at `{other}`, which changes nothing here"))
         .note("a `State` or `Memory` has a value at every event, not only when it changes")
-        .help("add the class of the message it answers, as in `f o (m'base, S)`")
+        .help("add the base class of the message to answer, as in `f o (m'base, S)`")
 }
 
 /// `Once` of a State or Memory.
@@ -148,7 +153,7 @@ pub fn until_state(span: Span, state: Span) -> Diagnostic {
 
 /// `>>=` of a State or Memory.
 pub fn delegation_by_state(span: Span, state: Span) -> Diagnostic {
-    let title = "this starts a process at every event";
+    let title = "this class starts a sub-process at every event";
     Diagnostic::warning(codes::PRODUCES_ALWAYS, span, title)
         .here("whatever the event is")
         .label(state, "has a value at every event")
@@ -161,7 +166,7 @@ pub fn output_stays_inside(span: Span, message: &Message, place: &str) -> Diagno
     let title = format!("the output `{name}` is sent to a process of the system");
     Diagnostic::warning(codes::OUTPUT_STAYS_INSIDE, span, title)
         .here(place)
-        .label(message.span, "declared as leaving the system")
+        .label(message.span, "declared as an output here")
         .help(format!("send it to a client, or declare it as `internal {name}`"))
 }
 

@@ -34,15 +34,15 @@ fn an_action_is_a_message_with_one_component() {
             error[EV0118]: `vote'send` does not exist: an action cannot be sent
               2:18 `vote'send` cannot be sent
               1:8 `vote` `vote` is an action
-              help: write `vote'base` where it happens, and `enable vote from …` for when
+              help: observe the action with `vote'base`, and say when it may happen with `enable vote from …`
             error[EV0118]: `vote'verify` does not exist: an action cannot be sent
               2:39 `vote'verify` cannot be sent
               1:8 `vote` `vote` is an action
-              help: write `vote'base` where it happens, and `enable vote from …` for when
+              help: observe the action with `vote'base`, and say when it may happen with `enable vote from …`
             error[EV0118]: `vote''broadcast` does not exist: an action cannot be sent
               2:62 `vote''broadcast` cannot be sent
               1:8 `vote` `vote` is an action
-              help: write `vote'base` where it happens, and `enable vote from …` for when
+              help: observe the action with `vote'base`, and say when it may happen with `enable vote from …`
             error[EV0101]: `vote` is a message, not a value
               2:89 `vote` the name of a message
               1:8 `vote` declared here
@@ -50,7 +50,7 @@ fn an_action_is_a_message_with_one_component() {
             error[EV0118]: `MSG(``vote``)` does not exist: an action cannot be sent
               3:18 `MSG(``vote``, 1)` cannot be sent
               1:8 `vote` `vote` is an action
-              help: write `vote'base` where it happens, and `enable vote from …` for when
+              help: observe the action with `vote'base`, and say when it may happen with `enable vote from …`
         "#]],
     );
 }
@@ -91,7 +91,7 @@ fn only_declared_actions_are_enabled() {
             error[EV0117]: `ask` is a message, not an action
               5:21 `ask` happens when it is received
               4:7 `ask` declared here
-              help: declare `action ask : …` if the process does it by itself
+              help: declare `action ask : …` if the process takes this step by itself
             error[EV0101]: unknown action `vot`
               6:21 `vot` not declared above
               help: did you mean `vote`?
@@ -179,15 +179,15 @@ fn what_enables_an_action_does_not_look_at_the_event() {
     check_errors(
         &context("vote'base"),
         expect![[r#"
-        error[EV0311]: when `vote` may happen depends only on what was before
+        error[EV0311]: the class that enables `vote` may depend only on earlier events
           12:27 `vote'base` `vote'base` observes the event itself
-          help: remember it in a `Memory (…)`, or write `Prior(vote'base)`
+          help: keep the value in a `Memory (…)`, or write `Prior(vote'base)`
     "#]],
     );
     check_errors(
         &context("After"),
         expect![[r#"
-            error[EV0311]: when `vote` may happen depends only on what was before
+            error[EV0311]: the class that enables `vote` may depend only on earlier events
               12:27 `After` is not known before the event
               8:24 `State (\slf. false, set, vote'base)` a `State` has its value after the event
               help: write `Memory (…)` with the same arguments: its value before the event
@@ -196,7 +196,7 @@ fn what_enables_an_action_does_not_look_at_the_event() {
     check_errors(
         &context("Twice (State (\\slf. true, set, ask'base))"),
         expect![[r#"
-        error[EV0311]: when `vote` may happen depends only on what was before
+        error[EV0311]: the class that enables `vote` may depend only on earlier events
           12:33 `(State (\slf. true, set, ask'base))` a `State` has its value after the event
           help: write `Memory (…)` with the same arguments: its value before the event
     "#]],
@@ -204,7 +204,7 @@ fn what_enables_an_action_does_not_look_at_the_event() {
     check_errors(
         &context("Done until ask'base"),
         expect![[r#"
-        error[EV0311]: when `vote` may happen depends only on what was before
+        error[EV0311]: the class that enables `vote` may depend only on earlier events
           12:27 `Done until ask'base` this class depends on the event itself
           help: build the class from `Memory (…)`, `Prior(…)` and compositions of them
     "#]],
@@ -221,15 +221,15 @@ fn recursive_classes_enable_nothing() {
     check_errors(
         text,
         expect![[r#"
-            error[EV0311]: when `vote` may happen depends only on what was before
+            error[EV0311]: the class that enables `vote` may depend only on earlier events
               3:26 `all` a class that refers to itself is evaluated at events only
-              help: keep what it needs in a `Memory (…)`
-            error[EV0311]: when `vote` may happen depends only on what was before
+              help: keep the values that enable the action in a `Memory (…)`
+            error[EV0311]: the class that enables `vote` may depend only on earlier events
               4:66 `f` a class that refers to itself is evaluated at events only
-              help: keep what it needs in a `Memory (…)`
-            error[EV0311]: when `vote` may happen depends only on what was before
+              help: keep the values that enable the action in a `Memory (…)`
+            error[EV0311]: the class that enables `vote` may depend only on earlier events
               5:26 `(\slf. \x. \y. {y}) o (Prior(vote'base), Prior(self)?{1})` a class that refers to itself is evaluated at events only
-              help: keep what it needs in a `Memory (…)`
+              help: keep the values that enable the action in a `Memory (…)`
         "#]],
     );
 }

@@ -366,7 +366,7 @@ fn patterns_of_other_types() {
         expect![[r#"
         error[EV0201]: type mismatch
           2:29 `inl x` this matches `'a + 'b`
-          2:24 `v` the value that is taken apart
+          2:24 `v` the value that is matched
           = expected `Int`
           =    found `'a + 'b`
           help: match with numbers, a variable or `_`
@@ -377,7 +377,7 @@ fn patterns_of_other_types() {
         expect![[r#"
         error[EV0201]: type mismatch
           2:35 `Dot _` this matches `Shape`
-          2:16 `v` the value that is taken apart
+          2:16 `v` the value that is matched
           1:14 `Dot` `Dot` is a constructor of `Shape`
           = expected `'a + 'b`
           =    found `Shape`
@@ -389,7 +389,7 @@ fn patterns_of_other_types() {
         expect![[r#"
             error[EV0201]: type mismatch
               2:35 `Left n` this matches `Side`
-              2:16 `s` the value that is taken apart
+              2:16 `s` the value that is matched
               1:75 `Left` `Left` is a constructor of `Side`
               = expected `Shape`
               =    found `Side`
@@ -401,7 +401,7 @@ fn patterns_of_other_types() {
         expect![[r#"
         error[EV0201]: type mismatch
           2:31 `true` this matches `Bool`
-          2:16 `v` the value that is taken apart
+          2:16 `v` the value that is matched
           = expected `Int`
           =    found `Bool`
           help: match with numbers, a variable or `_`
@@ -412,7 +412,7 @@ fn patterns_of_other_types() {
         expect![[r#"
         error[EV0201]: type mismatch
           2:33 `[]` this matches `'a List`
-          2:28 `v` the value that is taken apart
+          2:28 `v` the value that is matched
           = expected `Int Bag`
           =    found `'a List`
           help: a bag cannot be taken apart: match it with a variable
@@ -427,7 +427,7 @@ fn patterns_of_other_types_2() {
         expect![[r#"
         error[EV0201]: type mismatch
           2:36 `(a, b, c)` this matches `'a * 'b * 'c`
-          2:31 `v` the value that is taken apart
+          2:31 `v` the value that is matched
           = expected `Int * Bool`
           =    found `'a * 'b * 'c`
           help: match a tuple of 2 components, as in `(x, y)`
@@ -471,7 +471,7 @@ fn patterns_of_other_types_2() {
         expect![[r#"
         error[EV0201]: type mismatch
           2:29 `~1` this matches `Int`
-          2:24 `n` the value that is taken apart
+          2:24 `n` the value that is matched
           = expected `Nat`
           =    found `Int`
           help: match with numbers, a variable or `_`
@@ -639,7 +639,7 @@ fn what_is_too_large_to_tell_is_reported() {
         &pigeons(6),
         expect![[r#"
         error[EV0210]: this `case` is too large to tell whether every value has an arm
-          1:16 `v` its patterns combine in more ways than the compiler follows
+          1:16 `v` the patterns have more combinations than the compiler can check
           help: add the arm `of _ => …` at the end
     "#]],
     );
@@ -648,7 +648,7 @@ fn what_is_too_large_to_tell_is_reported() {
         &last,
         expect![[r#"
         warning[EV0211]: this `case` is too large to tell whether all its arms are reached
-          1:16 `v` its patterns combine in more ways than the compiler follows
+          1:16 `v` the patterns have more combinations than the compiler can check
           help: take the value apart in several steps
     "#]],
     );
@@ -656,8 +656,8 @@ fn what_is_too_large_to_tell_is_reported() {
     check_errors(
         &format!("let f v = case v of [{elements}] => 1 of _ => 2 ;;"),
         expect![[r#"
-        error[EV0014]: a list pattern of more than 200 elements
-          1:21 `[_; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _]` has more elements than the compiler follows
+        error[EV0014]: this list pattern has more than 200 elements
+          1:21 `[_; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _; _]` has more elements than the compiler can check
           help: match the first elements, as in `a . b . rest`
     "#]],
     );

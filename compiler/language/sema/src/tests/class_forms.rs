@@ -208,7 +208,7 @@ fn functions_of_too_few_or_too_many_arguments() {
         error[EV0201]: this function takes 3 arguments, but it is given 2
           2:38 `f` takes too many arguments
           2:38 `f o m'base` a composition gives its function the location and a value of each class
-          help: remove a parameter, or give the form another class
+          help: remove a parameter; in a composition, you can add a class instead
     "#]],
     );
     check_errors(
@@ -217,7 +217,7 @@ fn functions_of_too_few_or_too_many_arguments() {
         error[EV0201]: this function takes 3 arguments, but it is given 2
           2:11 `(\slf.\n.\k. {n + k})` takes too many arguments
           2:11 `(\slf.\n.\k. {n + k}) o m'base` a composition gives its function the location and a value of each class
-          help: remove a parameter, or give the form another class
+          help: remove a parameter; in a composition, you can add a class instead
     "#]],
     );
     check_errors(
@@ -335,7 +335,7 @@ fn functions_of_too_few_or_too_many_arguments_3() {
             error[EV0201]: this function takes 4 arguments, but it is given 3
               2:84 `upd` takes too many arguments
               2:70 `State (\l. 0, upd, m'base)` a transition takes the location, an input and the old state
-              help: remove a parameter, or give the form another class
+              help: remove a parameter; in a composition, you can add a class instead
         "#]],
     );
 }
@@ -368,7 +368,7 @@ fn arguments_in_another_order() {
         &above("class C = State (\\l. 0, \\l.\\s.\\(c, t). s + 1, q'base) ;;"),
         expect![[r#"
             error[EV0201]: these parameters take their arguments in the wrong order
-              2:29 `s.\(c, t)` each takes apart what the other is given
+              2:29 `s.\(c, t)` each pattern fits the other's argument
               2:11 `State (\l. 0, \l.\s.\(c, t). s + 1, q'base)` a transition takes the location, an input and the old state
               help: take the location, the input and the old state, in this order, as in `\slf.\x.\s. …`
         "#]],
@@ -387,7 +387,7 @@ fn arguments_in_another_order() {
     check_errors(
         &above("class C = State (\\l. 0, m'base, \\l.\\x.\\s. s + x) ;;"),
         expect![[r#"
-        error[EV0201]: a transition follows the class that triggers it
+        error[EV0201]: a transition must come before the class that triggers it
           2:33 `\l.\x.\s. s + x` a function where the class is expected
           2:25 `m'base` a class where the transition is expected
           help: write the initial state, then each transition and its class, as in `State (i, t, X)`
@@ -396,7 +396,7 @@ fn arguments_in_another_order() {
     check_errors(
         &above("class C = State (\\l.\\x.\\s. s + x, m'base, \\l. 0) ;;"),
         expect![[r#"
-        error[EV0201]: a transition follows the class that triggers it
+        error[EV0201]: a transition must come before the class that triggers it
           2:43 `\l. 0` a function where the class is expected
           2:35 `m'base` a class where the transition is expected
           help: write the initial state, then each transition and its class, as in `State (i, t, X)`
@@ -502,7 +502,7 @@ fn what_surrounds_a_composition_without_parentheses() {
         expect![[r#"
         error[EV0201]: a class made by `||` is not a function and cannot be composed
           2:32 `m'base || f` all of this stands to the left of `o`
-          2:32 `m'base || f o m'base` `o` is looser than every operator
+          2:32 `m'base || f o m'base` `o` binds less tightly than every operator
           help: put the composition in parentheses, as in `A || (f o (X))`
     "#]],
     );
@@ -511,7 +511,7 @@ fn what_surrounds_a_composition_without_parentheses() {
         expect![[r#"
             error[EV0201]: a class made by `||` is not a function and cannot be composed
               2:32 `m'base || m'base || f` all of this stands to the left of `o`
-              2:32 `m'base || m'base || f o (m'base)` `o` is looser than every operator
+              2:32 `m'base || m'base || f o (m'base)` `o` binds less tightly than every operator
               help: put the composition in parentheses, as in `A || (f o (X))`
         "#]],
     );
@@ -520,7 +520,7 @@ fn what_surrounds_a_composition_without_parentheses() {
         expect![[r#"
             error[EV0201]: a class made by `until` is not a function and cannot be composed
               2:36 `(m'base until f)` all of this stands to the left of `o`
-              2:36 `(m'base until f) o b'base` `o` is looser than every operator
+              2:36 `(m'base until f) o b'base` `o` binds less tightly than every operator
               help: put the composition in parentheses, as in `A until (f o (X))`
             error[EV0201]: type mismatch
               2:50 `f` its second argument is `Int`, but it is given `Bool`

@@ -146,7 +146,7 @@ fn functions_of_the_location_3() {
         expect![[r#"
             error[EV0201]: type mismatch
               2:53 `true` this is `Bool`
-              2:40 `Prior(self)` the default of `Prior(self)` stands for its values
+              2:40 `Prior(self)` the default of `Prior(self)` has the type of the composition's values
               = expected `Int`
               =    found `Bool`
               help: to turn a `Bool` into a number, write `if b then 1 else 0`
@@ -214,7 +214,7 @@ fn delegation() {
         error[EV0201]: this function takes 2 arguments, but it is given 1
           2:46 `F` takes too many arguments
           2:35 `m'base >>= F` `>>=` gives each value of the class to this function
-          help: remove a parameter, or give the form another class
+          help: remove a parameter; in a composition, you can add a class instead
     "#]],
     );
 }
@@ -326,7 +326,7 @@ fn values_where_classes_are_needed() {
               2:43 `{l}` this is `Loc Bag`, but `Local` simulates the class at a location
               = expected `Loc`
               =    found `Loc Bag`
-              help: one value is written without braces around it
+              help: a single value is expected: remove the braces around it
         "#]],
     );
 }
@@ -402,9 +402,9 @@ fn classes_where_values_are_needed() {
     check_errors(
         &above("class Sum = State (\\l. 0, \\l.\\x.\\s. s + x, m'base) ;; let f = Sum 3 ;;"),
         expect![[r#"
-            error[EV0201]: this is applied, but it is not a function
+            error[EV0201]: only a function can be given an argument
               2:63 `Sum` this is `Int Class`
-              2:67 `3` the argument it is given
+              2:67 `3` the argument
               = expected a function
               =    found `Int Class`
               help: a class takes no argument: its values reach a function by composition, as in `f o (X)`
@@ -415,9 +415,9 @@ fn classes_where_values_are_needed() {
             "class Sum = State (\\l. 0, \\l.\\x.\\s. s + x, m'base) ;; let f slf n = {Sum slf + n} ;;",
         ),
         expect![[r#"
-            error[EV0201]: this is applied, but it is not a function
+            error[EV0201]: only a function can be given an argument
               2:70 `Sum` this is `Int Class`
-              2:74 `slf` the argument it is given
+              2:74 `slf` the argument
               = expected a function
               =    found `Int Class`
               help: a class takes no argument: its values reach a function by composition, as in `f o (X)`
@@ -579,7 +579,7 @@ fn the_places_that_expect_a_class_say_why_2() {
               2:24 `+` `+` is `Int -> Int -> Int`
               = expected `Int`
               =    found `Int Bag`
-              help: this has several such values: apply a function to each of them
+              help: this is a collection of such values: apply a function to each element
         "#]],
     );
 }

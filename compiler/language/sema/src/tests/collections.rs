@@ -239,7 +239,7 @@ fn list_mistakes_3() {
               1:9 `[1]` this is `Int List`, but `#` makes an `Int` of a `Nat`
               = expected `Int`
               =    found `Int List`
-              help: this has several such values: apply a function to each of them
+              help: this is a collection of such values: apply a function to each element
         "#]],
     );
     check_errors(
@@ -363,9 +363,9 @@ fn decider_mistakes() {
     check_errors(
         "let d = (op =) 1 2 ;;",
         expect![[r#"
-            error[EV0201]: this is applied, but it is not a function
+            error[EV0201]: only a function can be given an argument
               1:9 `(op =)` this is `'a Deq`
-              1:16 `1` the argument it is given
+              1:16 `1` the argument
               = expected a function
               =    found `'a Deq`
               help: write `=` between the two, as in `x = y`, or `eqof (op =) x y`
@@ -385,9 +385,9 @@ fn decider_mistakes() {
     check_errors(
         "let f (d : Int Deq) = d 1 2 ;;",
         expect![[r#"
-        error[EV0201]: this is applied, but it is not a function
+        error[EV0201]: only a function can be given an argument
           1:23 `d` this is `Int Deq`
-          1:25 `1` the argument it is given
+          1:25 `1` the argument
           = expected a function
           =    found `Int Deq`
           help: `eqof` gives the function of a decider, as in `eqof d x y`
@@ -398,7 +398,7 @@ fn decider_mistakes() {
         expect![[r#"
             error[EV0204]: the type that is compared here is not known
               1:9 `(op =)` compares values of type `'a`
-              help: write the type of what is compared, as in `(x : Int)` or `((op =) : Int Deq)`
+              help: write the type of the operands, as in `(x : Int)` or `((op =) : Int Deq)`
         "#]],
     );
     check_errors(

@@ -45,7 +45,7 @@ fn types_without_equality() {
         "output m : Int\nparameter l : Loc\nlet f = [m'send l 1] = [] ;;",
         expect![[r#"
             error[EV0203]: values of type `Interface List` cannot be compared
-              3:22 `=` `Msg` is a part of it: messages have no equality
+              3:22 `=` the type contains `Msg`: messages have no equality
               help: compare parts that have equality, such as numbers, locations or tokens
         "#]],
     );
@@ -66,7 +66,7 @@ fn types_that_are_not_known() {
         expect![[r#"
             error[EV0204]: the type that is compared here is not known
               1:12 `=` compares values of type `'a List`
-              help: write the type of what is compared, as in `(x : Int)` or `((op =) : Int Deq)`
+              help: write the type of the operands, as in `(x : Int)` or `((op =) : Int Deq)`
         "#]],
     );
     check_errors(
@@ -82,7 +82,7 @@ fn types_that_are_not_known() {
         expect![[r#"
             error[EV0204]: the type that is compared here is not known
               1:9 `op =` compares values of type `'a`
-              help: write the type of what is compared, as in `(x : Int)` or `((op =) : Int Deq)`
+              help: write the type of the operands, as in `(x : Int)` or `((op =) : Int Deq)`
         "#]],
     );
 }

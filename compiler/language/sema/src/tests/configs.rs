@@ -47,7 +47,7 @@ fn parameters_are_known_once_given() {
         expect![[r#"
         error[EV0402]: the parameter `limit` has no value here
           1:1 `limit` neither a location nor a parameter given above
-          help: write the value itself, or move this below the line that gives it to the parameter
+          help: write the value itself, or move this line below the line that sets the parameter
     "#]],
     );
 }
@@ -123,7 +123,7 @@ fn types() {
         expect![[r#"
             error[EV0204]: the type that is compared here is not known
               1:7 `=` compares values of type `'a List`
-              help: write the type of what is compared, as in `(x : Int)` or `((op =) : Int Deq)`
+              help: write the type of the operands, as in `(x : Int)` or `((op =) : Int Deq)`
         "#]],
     );
 }
@@ -220,7 +220,7 @@ fn given_types() {
         "'a List",
         expect![[r#"
         error[EV0102]: unknown type variable `'a`
-          1:1 `'a` not one that this declaration takes
+          1:1 `'a` not a type variable of this declaration
           help: only `type` takes type variables, before its name: `type 'a T = 'a List`
     "#]],
     );
@@ -250,7 +250,7 @@ fn given_types() {
           1:1 `Bag` takes 1 type
           = expected 1 type
           =    found no types
-          help: the types stand before the name, as in `Int List` or `(Int, Bool) pair`
+          help: type arguments come before the name, as in `Int List` or `(Int, Bool) pair`
     "#]],
     );
     let (with_int, int, _) = outer_type(&hir, "Int");

@@ -48,17 +48,17 @@ fn abbreviations_that_are_wrong() {
               2:16 `pair` takes 2 types
               = expected 2 types
               =    found 1 type
-              help: the types stand before the name, as in `Int List` or `(Int, Bool) pair`
+              help: type arguments come before the name, as in `Int List` or `(Int, Bool) pair`
             error[EV0206]: `pair` is given the wrong number of types
               3:12 `pair` takes 2 types
               = expected 2 types
               =    found no types
-              help: the types stand before the name, as in `Int List` or `(Int, Bool) pair`
+              help: type arguments come before the name, as in `Int List` or `(Int, Bool) pair`
             error[EV0206]: `List` is given the wrong number of types
               4:23 `List` takes 1 type
               = expected 1 type
               =    found 2 types
-              help: the types stand before the name, as in `Int List` or `(Int, Bool) pair`
+              help: type arguments come before the name, as in `Int List` or `(Int, Bool) pair`
         "#]],
     );
     check_errors(
@@ -139,7 +139,7 @@ fn type_parameters_that_are_wrong() {
         expect![[r#"
         error[EV0201]: type mismatch
           1:25 `Int Deq` this is `Int Deq`
-          1:11 `T` the type that it decides is `T`
+          1:11 `T` the decider compares values of type `T`
           = expected `T Deq`
           =    found `Int Deq`
           help: write an expression of type `T Deq` here
@@ -148,16 +148,16 @@ fn type_parameters_that_are_wrong() {
     check_errors(
         "parameter T, d : Type",
         expect![[r#"
-        error[EV0201]: this is not the type of a type with its decider
-          1:18 `Type` a type comes with a decider of its equality
+        error[EV0201]: this does not declare a type with its decider
+          1:18 `Type` expected `Type` and the type of the decider
           help: write `Type * T Deq`
     "#]],
     );
     check_errors(
         "parameter T, d : Int * T Deq",
         expect![[r#"
-        error[EV0201]: this is not the type of a type with its decider
-          1:18 `Int * T Deq` a type comes with a decider of its equality
+        error[EV0201]: this does not declare a type with its decider
+          1:18 `Int * T Deq` expected `Type` and the type of the decider
           help: write `Type * T Deq`
     "#]],
     );
@@ -244,7 +244,7 @@ fn deciders_of_type_constructors() {
          let g (x : Bool box) y = x = y ;;",
         expect![[r#"
             error[EV0203]: values of type `Bool box` cannot be compared
-              3:28 `=` the decider is not one of `Bool box`
+              3:28 `=` the declared decider does not apply to `Bool box`
               1:14 `box` declared here
               help: take a decider as an argument and apply `eqof` to it
         "#]],
@@ -306,8 +306,8 @@ fn constants() {
         "constant T : Int -> Type\n\
          constant U, d : Type",
         expect![[r#"
-            error[EV0201]: this is not the type of a type with its decider
-              2:17 `Type` a type comes with a decider of its equality
+            error[EV0201]: this does not declare a type with its decider
+              2:17 `Type` expected `Type` and the type of the decider
               help: write `Type * U Deq`
         "#]],
     );
@@ -390,7 +390,7 @@ fn values_of_data_types() {
          let g = f A <> [] ;;",
         expect![[r#"
             error[EV0203]: values of type `D List` cannot be compared
-              3:13 `<>` `D` is a part of it: data types have no equality
+              3:13 `<>` the type contains `D`: data types have no equality
               1:6 `D` declared here
               help: define the comparison you mean with `is_A` and `get_A`
         "#]],
@@ -457,7 +457,7 @@ fn abstract_types() {
         error[EV0203]: values of type `T` cannot be compared
           1:57 `=` abstract types have no equality
           1:9 `T` declared here
-          help: compare what `rep_T` gives, in a binding of the `abstype` declaration
+          help: compare the results of `rep_T`, in a binding of the `abstype` declaration
     "#]],
     );
     check_errors(
@@ -513,7 +513,7 @@ fn sets_and_maps() {
             error[EV0203]: values of type `S'set` cannot be compared
               2:23 `=` sets and maps have no equality
               1:7 `S` declared here
-              help: compare elements, or the results of its operations
+              help: compare elements, or the results of operations on the set or map
             error[EV0201]: type mismatch
               3:18 `true` this is `Bool`
               3:9 `S'member` the function is `Int -> S'set -> Bool`
@@ -564,7 +564,7 @@ fn types_as_values() {
               4:9 `List` takes 1 type
               = expected 1 type
               =    found no types
-              help: the types stand before the name, as in `Int List` or `(Int, Bool) pair`
+              help: type arguments come before the name, as in `Int List` or `(Int, Bool) pair`
         "#]],
     );
 }

@@ -50,7 +50,7 @@ fn built_in_types_without() {
               5:21 `=` messages have no equality
               help: compare parts that have equality, such as numbers, locations or tokens
             error[EV0203]: values of type `Interface` cannot be compared
-              6:27 `=` `Msg` is a part of it: messages have no equality
+              6:27 `=` the type contains `Msg`: messages have no equality
               help: compare parts that have equality, such as numbers, locations or tokens
             error[EV0203]: values of type `Int set-sig` cannot be compared
               7:29 `=` implementations have no equality
@@ -75,9 +75,9 @@ fn deciders() {
     check_errors(
         "let d = (op =) 1 2 ;;",
         expect![[r#"
-            error[EV0201]: this is applied, but it is not a function
+            error[EV0201]: only a function can be given an argument
               1:9 `(op =)` this is `'a Deq`
-              1:16 `1` the argument it is given
+              1:16 `1` the argument
               = expected a function
               =    found `'a Deq`
               help: write `=` between the two, as in `x = y`, or `eqof (op =) x y`
@@ -88,7 +88,7 @@ fn deciders() {
         expect![[r#"
             error[EV0204]: the type that is compared here is not known
               1:9 `op =` compares values of type `'a`
-              help: write the type of what is compared, as in `(x : Int)` or `((op =) : Int Deq)`
+              help: write the type of the operands, as in `(x : Int)` or `((op =) : Int Deq)`
         "#]],
     );
     check_errors(

@@ -85,7 +85,7 @@ fn types_that_double_with_every_declaration() {
         writeln!(text, "let f{i} x = f{0} (f{0} x) ;;", i - 1).unwrap();
     }
     let titles = titles(&text);
-    assert_eq!(titles.first().unwrap(), "EV0209: the type of this is too large");
+    assert_eq!(titles.first().unwrap(), "EV0209: the type of this expression is too large");
 }
 
 #[test]
@@ -96,7 +96,9 @@ fn types_that_double_with_every_let() {
             write!(text, "let x{i} = (x{0}, x{0}) in ", i - 1).unwrap();
         }
         text.push_str("x99 ;;");
-        assert!(titles(&text).contains(&"EV0209: the type of this is too large".to_owned()));
+        assert!(
+            titles(&text).contains(&"EV0209: the type of this expression is too large".to_owned())
+        );
     }
 }
 
@@ -107,7 +109,7 @@ fn types_that_double_with_every_application() {
         text = format!("(\\x. (x, x)) ({text})");
     }
     let titles = titles(&format!("let f = {text} ;;"));
-    assert_eq!(titles.first().unwrap(), "EV0209: the type of this is too large");
+    assert_eq!(titles.first().unwrap(), "EV0209: the type of this expression is too large");
 }
 
 #[test]
@@ -118,7 +120,7 @@ fn abbreviations_that_double() {
     }
     text.push_str("parameter p : t59");
     let titles = titles(&text);
-    assert_eq!(titles.first().unwrap(), "EV0209: the type of this is too large");
+    assert_eq!(titles.first().unwrap(), "EV0209: the type of this expression is too large");
 }
 
 #[test]
@@ -129,13 +131,13 @@ fn abbreviations_that_grow_high() {
     }
     text.push_str("parameter p : t4999\nparameter q : t999\nlet f = p = q ;;");
     let titles = titles(&text);
-    assert_eq!(titles.first().unwrap(), "EV0209: the type of this is too large");
+    assert_eq!(titles.first().unwrap(), "EV0209: the type of this expression is too large");
 }
 
 #[test]
 fn a_tuple_of_ten_thousand() {
     let text = format!("let f = ({}1) ;; let g = f = f ;;", "1, ".repeat(10_000));
-    assert_eq!(titles(&text).first().unwrap(), "EV0209: the type of this is too large");
+    assert_eq!(titles(&text).first().unwrap(), "EV0209: the type of this expression is too large");
 }
 
 #[test]
@@ -155,8 +157,8 @@ fn the_finding_in_full() {
          type c = b * b * b * b * b * b * b * b * b * b * b
          type d = c * c * c * c * c * c * c * c * c * c * c",
         expect![[r#"
-            error[EV0209]: the type of this is too large
-              4:19 `c * c * c * c * c * c * c * c * c * c * c` its type has more parts than the compiler follows
+            error[EV0209]: the type of this expression is too large
+              4:19 `c * c * c * c * c * c * c * c * c * c * c` its type has more parts than the compiler can check
               help: use smaller tuples, or annotate an operand with a simpler type
         "#]],
     );

@@ -132,9 +132,9 @@ fn imported_twice() {
               1:24 `imax` declared again here
               1:5 `imax` first declared here
               help: give one of the two another name
-            error[EV0201]: this is applied, but it is not a function
+            error[EV0201]: only a function can be given an argument
               1:37 `imax` this is `Int`
-              1:42 `1` the argument it is given
+              1:42 `1` the argument
               = expected a function
               =    found `Int`
               help: remove the argument, or write the operator that is missing before it
@@ -175,7 +175,7 @@ fn variables_constrain_imports() {
               1:10 `imax` a `variable` declaration gives this name its type
               = expected `Bool`
               =    found `Int -> Int -> Int`
-              help: give it another name: from the `variable` declaration on, `imax` is `Bool`
+              help: choose another name: after the `variable` declaration, `imax` has the type `Bool`
         "#]],
     );
     check(
@@ -228,13 +228,13 @@ fn a_variable_holds_until_the_next_one() {
               1:26 `x` a `variable` declaration gives this name its type
               = expected `Int`
               =    found `Bool`
-              help: give it another name: from the `variable` declaration on, `x` is `Int`
+              help: choose another name: after the `variable` declaration, `x` has the type `Int`
             error[EV0201]: type mismatch
               2:59 `x` this is `Int`
               2:19 `x` a `variable` declaration gives this name its type
               = expected `Bool`
               =    found `Int`
-              help: give it another name: from the `variable` declaration on, `x` is `Bool`
+              help: choose another name: after the `variable` declaration, `x` has the type `Bool`
         "#]],
     );
 }

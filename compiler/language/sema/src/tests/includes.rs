@@ -180,8 +180,8 @@ fn arguments_that_are_missing_or_too_many() {
     check(
         &[("root", "include echo where servers = {} main echo_main"), ("echo", ECHO)],
         expect![[r#"
-            error[EV0113]: `include echo` misses arguments for `type T`, `limit`, `ask`
-              1:9 `echo` its main class depends on more than it is given
+            error[EV0113]: `include echo` lacks arguments for `type T`, `limit`, `ask`
+              1:9 `echo` its main class depends on parameters that are not set
               help: write `include echo where type T = …`, with `and` between arguments
             echo_main : Interface Class
             main : Interface Class
@@ -344,7 +344,7 @@ fn implementations_and_families() {
             ),
         ],
         expect![[r#"
-            error[EV0113]: this type does not take the types that the parameter takes
+            error[EV0113]: this type does not take the same type arguments as the parameter
               1:26 `Int` must be the name of a type that takes a type
               help: write the name alone, as in `type T = List`
             s_main : Interface Class
@@ -386,7 +386,7 @@ fn messages_in_common() {
               client:1:28 `reply` this has `Bool`
               server:1:45 `reply` the other specification has `Int`
               1:24 `client` included here
-              help: messages with one header are one message: give both one type, or other headers
+              help: a header identifies a message: give both the same type, or different headers
             server_main : Interface Class
             client_main : Interface Class
             main : Interface Class
@@ -460,7 +460,7 @@ fn the_same_twice() {
         error[EV0112]: the specification `leaf` is included twice
           1:34 `leaf` included again
           1:9 `leaf` included first
-          help: its internal messages would be the same: use the first `leaf_main`
+          help: both copies would have the same internal messages: use the first `leaf_main`
         leaf_main : Interface Class
         main : Interface Class
     "#]],
@@ -479,7 +479,7 @@ fn the_same_twice() {
               two:1:27 `leaf` included again
               one:1:27 `leaf` included first
               1:21 `two` included here
-              help: its internal messages would be the same: use the first `leaf_main`
+              help: both copies would have the same internal messages: use the first `leaf_main`
             one_main : Interface Class
             two_main : Interface Class
             main : Interface Class
@@ -491,7 +491,7 @@ fn the_same_twice() {
             error[EV0112]: the specification `leaf` is included twice
               1:28 `leaf` included again
               1:15 `leaf` the including specification has this name
-              help: its internal messages would be the same: use the first `leaf_main`
+              help: both copies would have the same internal messages: use the first `leaf_main`
             main : Interface Class
         "#]],
     );
@@ -536,7 +536,7 @@ fn cycles() {
               c:1:25 `root` leads back here
               1:25 `b` includes `b`
               b:1:25 `c` includes `c`
-              help: move what both need to a third file that includes neither
+              help: move the shared declarations to a third file that includes neither file
             b_main : Interface Class
             main : Interface Class
         "#]],
@@ -546,7 +546,7 @@ fn cycles() {
         expect![[r#"
             error[EV0111]: `include root` makes a file include itself
               1:9 `root` leads back here
-              help: move what both need to a third file that includes neither
+              help: move the shared declarations to a third file that includes neither file
             main : Interface Class
         "#]],
     );
@@ -556,7 +556,7 @@ fn cycles() {
             error[EV0111]: `include b` makes a file include itself
               b:1:25 `b` leads back here
               1:9 `b` included here
-              help: move what both need to a third file that includes neither
+              help: move the shared declarations to a third file that includes neither file
             b_main : Interface Class
             main : Interface Class
         "#]],
@@ -666,8 +666,8 @@ fn actions_come_with_the_specification_that_has_them() {
     check(
         &[("outer", &without), ("ticker", ticker)],
         expect![[r#"
-        error[EV0113]: `include ticker` misses an argument for `most`
-          3:17 `ticker` its main class depends on more than it is given
+        error[EV0113]: `include ticker` lacks an argument for `most`
+          3:17 `ticker` its main class depends on parameters that are not set
           help: write `include ticker where most = …`, with `and` between arguments
         action tick, ``outer tick`` : Int
         ticker_main : Interface Class

@@ -368,7 +368,7 @@ fn observations() {
               2:10 `k` a `variable` declaration gives this name its type
               = expected `Bool`
               =    found `Int`
-              help: give it another name: from the `variable` declaration on, `k` is `Bool`
+              help: choose another name: after the `variable` declaration, `k` has the type `Bool`
         "#]],
     );
 }

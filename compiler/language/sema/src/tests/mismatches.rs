@@ -9,9 +9,9 @@ fn applications() {
     check_errors(
         "let f = 1 2 ;;",
         expect![[r#"
-        error[EV0201]: this is applied, but it is not a function
+        error[EV0201]: only a function can be given an argument
           1:9 `1` this is `Int`
-          1:11 `2` the argument it is given
+          1:11 `2` the argument
           = expected a function
           =    found `Int`
           help: remove the argument, or write the operator that is missing before it
@@ -20,9 +20,9 @@ fn applications() {
     check_errors(
         "let g x y = x + y ;; let f = g 1 2 3 ;;",
         expect![[r#"
-        error[EV0201]: this is applied, but it is not a function
+        error[EV0201]: only a function can be given an argument
           1:30 `g 1 2` this is `Int`
-          1:36 `3` the argument it is given
+          1:36 `3` the argument
           = expected a function
           =    found `Int`
           help: remove the argument, or write the operator that is missing before it
@@ -42,9 +42,9 @@ fn applications() {
     check_errors(
         "let f = {1 2} ;;",
         expect![[r#"
-        error[EV0201]: this is applied, but it is not a function
+        error[EV0201]: only a function can be given an argument
           1:10 `1` this is `Int`
-          1:12 `2` the argument it is given
+          1:12 `2` the argument
           = expected a function
           =    found `Int`
           help: remove the argument, or write the operator that is missing before it
@@ -111,9 +111,9 @@ fn operators() {
     check_errors(
         "let g = 1 ;; infix 5 g\nlet f = 1 g 2 ;;",
         expect![[r#"
-        error[EV0201]: this is applied, but it is not a function
+        error[EV0201]: only a function can be given an argument
           2:11 `g` this is `Int`
-          2:9 `1` the argument it is given
+          2:9 `1` the argument
           = expected a function
           =    found `Int`
           help: remove the argument, or write the operator that is missing before it
@@ -122,9 +122,9 @@ fn operators() {
     check_errors(
         "let g x = x ;; infix 5 g\nlet f = 1 g 2 ;;",
         expect![[r#"
-        error[EV0201]: this is applied, but it is not a function
+        error[EV0201]: only a function can be given an argument
           2:9 `1 g` this is `Int`
-          2:13 `2` the argument it is given
+          2:13 `2` the argument
           = expected a function
           =    found `Int`
           help: remove the argument, or write the operator that is missing before it
@@ -295,7 +295,7 @@ fn long_types_say_where_they_differ() {
               2:23 `Int * Loc * Bool * Tok * Bool * Unit` annotated with this type
               = expected `Int * Loc * Bool * Tok * Bool * Unit`
               =    found `Int * Loc * Bool * Tok * Int * Unit`
-              = they differ where `Bool` meets `Int`
+              = the types differ in a part: expected `Bool`, found `Int`
               help: write an expression of type `Int * Loc * Bool * Tok * Bool * Unit` here
         "#]],
     );
@@ -307,7 +307,7 @@ fn long_types_say_where_they_differ() {
               3:9 `g` the function is `(Loc -> Int -> Int * Loc * Bool -> Int Bag) -> Int`
               = expected `Loc -> Int -> Int * Loc * Bool -> Int Bag`
               =    found `Loc -> 'a -> 'b * 'c * 'd * 'e -> Int Bag`
-              = they differ where `Bool` meets `'d * 'e`
+              = the types differ in a part: expected `Bool`, found `'d * 'e`
               help: write an expression of type `Loc -> Int -> Int * Loc * Bool -> Int Bag` here
         "#]],
     );

@@ -133,7 +133,7 @@ fn messages_are_no_values() {
             error[EV0101]: `m` is a message, not a value
               2:9 `m` the name of a message
               1:8 `m` declared here
-              help: the class of its bodies is `m'base`, the function that sends it `m'send`
+              help: the class of its bodies is `m'base`, and `m'send` sends the message
         "#]],
     );
 }

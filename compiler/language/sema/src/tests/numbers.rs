@@ -46,7 +46,7 @@ fn integers_are_no_naturals() {
               2:9 `Nat` annotated with this type
               = expected `Nat`
               =    found `Int`
-              help: an `Int` may be negative: declare what takes it with `Int` instead of `Nat`
+              help: an `Int` may be negative: write `Int` instead of `Nat` in the declaration
         "#]],
     );
     check_errors(
@@ -57,7 +57,7 @@ fn integers_are_no_naturals() {
               1:24 `Nat` annotated with this type
               = expected `Nat`
               =    found `Int`
-              help: an `Int` may be negative: declare what takes it with `Int` instead of `Nat`
+              help: an `Int` may be negative: write `Int` instead of `Nat` in the declaration
         "#]],
     );
     check_errors(

@@ -58,7 +58,7 @@ fn not_determined() {
     check_errors(
         "constant size (x : 'b) : Int with 'b in {Int, Bool, 'a List}\nlet f x = size x ;;",
         expect![[r#"
-            error[EV0212]: which `size` is meant is not determined
+            error[EV0212]: this use of the overloaded `size` is ambiguous
               2:11 `size` could be the one for `Int`, `Bool` or `'a List`
               help: annotate it or an operand with its type, as in `(x : Int)`
         "#]],
@@ -67,7 +67,7 @@ fn not_determined() {
         "constant convert (x : 'b) : 'c with ('b, 'c) in {(Int, Bool), (Int, Tok)}\n\
          let f = convert 1 ;;",
         expect![[r#"
-            error[EV0212]: which `convert` is meant is not determined
+            error[EV0212]: this use of the overloaded `convert` is ambiguous
               2:9 `convert` could be the one for `(Int, Bool)` or `(Int, Tok)`
               help: annotate it or an operand with its type, as in `(x : Int)`
         "#]],
@@ -128,9 +128,9 @@ fn alternatives_that_cannot_be_told_apart() {
         "constant size (x : 'b) : Int with 'b in {Int, Bool List, 'a List}",
         expect![[r#"
             error[EV0213]: two alternatives cannot be distinguished
-              1:58 `'a List` built like the first
+              1:58 `'a List` has the same outermost type constructors as the first
               1:47 `Bool List` the first
-              help: alternatives differ in their outermost type constructors: remove one of the two
+              help: alternatives must differ in their outermost type constructors: remove one of the two
         "#]],
     );
     check_errors(
@@ -144,12 +144,12 @@ fn alternatives_that_cannot_be_told_apart() {
     check_errors(
         "constant size (x : 'b) : Int with ('b, 'c) in {Int, (Bool, Int)}",
         expect![[r#"
-        error[EV0213]: an alternative has one type for each variable
+        error[EV0213]: an alternative must have one type for each variable
           1:48 `Int` 1 given
           = expected 2
           =    found 1
           help: write one type for each variable after `with`, as in `with ('a, 'b) in {(Int, Bool)}`
-        error[EV0213]: the type of this does not have `'c`, so no use can choose
+        error[EV0213]: the type of this constant lacks `'c`, so no use can choose an alternative
           1:10 `size` overloaded in a variable that its type does not have
           help: write `'c` in the constant's type, or leave it out after `with`
     "#]],

@@ -60,18 +60,18 @@ fn a_convergence_is_about_states() {
          convergence f on t in Sum == t > 0 ;;
          convergence g on t in Sometimes b == t > 0 ;;",
         expect![[r#"
-            error[EV0314]: `tick'base` has values only when something happens
+            error[EV0314]: `tick'base` has no value between events
               12:32 `tick'base` is not a state
               help: a convergence is about states: remember the value in a `State (…)`
-            error[EV0314]: `Tick` has values only when something happens
+            error[EV0314]: `Tick` has no value between events
               13:32 `Tick` is not a state
               6:23 `tick'base` `tick'base` observes an event
               help: a convergence is about states: remember the value in a `State (…)`
-            error[EV0314]: `Sum` has values only when something happens
+            error[EV0314]: `Sum` has no value between events
               14:32 `Sum` is not a state
               6:23 `tick'base` `tick'base` observes an event
               help: a convergence is about states: remember the value in a `State (…)`
-            error[EV0314]: `Sometimes` has values only when something happens
+            error[EV0314]: `Sometimes` has no value between events
               15:32 `Sometimes` is not a state
               6:23 `tick'base` `tick'base` observes an event
               help: a convergence is about states: remember the value in a `State (…)`

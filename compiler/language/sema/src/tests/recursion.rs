@@ -51,7 +51,7 @@ fn a_recursive_function_has_one_type_inside() {
         "let g = letrec f x = f true + x in f 1 ;;",
         expect![[r#"
             error[EV0201]: type mismatch
-              1:16 `f` this is `Int -> Int`, but its definition uses it with this type
+              1:16 `f` this is `Int -> Int`, but its recursive calls need another type
               = expected `Bool -> Int`
               =    found `Int -> Int`
               help: write an expression of type `Bool -> Int` here
@@ -73,7 +73,7 @@ fn a_recursive_function_has_one_type_inside() {
               1:10 `f` a `variable` declaration gives this name its type
               = expected `Int -> Bool`
               =    found `Int -> Int`
-              help: give it another name: from the `variable` declaration on, `f` is `Int -> Bool`
+              help: choose another name: after the `variable` declaration, `f` has the type `Int -> Bool`
         "#]],
     );
 }
@@ -126,7 +126,7 @@ fn other_shapes_of_recursive_classes() {
     check_errors(
         "input a : Int classrec F n = F n || a'base >>= F ;;",
         expect![[r#"
-        error[EV0215]: `F` is named inside its own `classrec` before the end
+        error[EV0215]: `F` refers to itself before the end of its `classrec`
           1:30 `F` a recursive class may name itself only after the last `>>=`
           help: in `X || Y >>= F`, neither `X` nor `Y` may name `F`
     "#]],
@@ -136,7 +136,7 @@ fn other_shapes_of_recursive_classes() {
         expect![[r#"
             error[EV0201]: type mismatch
               1:40 `5` this is `Int`
-              1:26 `n` `Y` in `Y >>= F` is a class of what `F` takes
+              1:26 `n` `Y` in `Y >>= F` is a class of arguments for `F`
               = expected `'a Class`
               =    found `Int`
               help: a value is not a class: use it inside the function of a composition, as in `f o (X)`
@@ -147,7 +147,7 @@ fn other_shapes_of_recursive_classes() {
         expect![[r#"
             error[EV0201]: type mismatch
               1:45 `a'base` this is `Int Class`
-              1:26 `(n, m)` `Y` in `Y >>= F` is a class of what `F` takes
+              1:26 `(n, m)` `Y` in `Y >>= F` is a class of arguments for `F`
               = expected `('a * 'b) Class`
               =    found `Int Class`
               help: give its values another type by composition, as in `(\slf.\x. {y}) o (X)`
@@ -204,7 +204,7 @@ fn patterns_at_top_level() {
               1:10 `b` a `variable` declaration gives this name its type
               = expected `Int`
               =    found `Bool`
-              help: give it another name: from the `variable` declaration on, `b` is `Int`
+              help: choose another name: after the `variable` declaration, `b` has the type `Int`
         "#]],
     );
     check_errors(

@@ -170,7 +170,7 @@ fn wrong_steps() {
           voting:7:8 `vote` `vote` happens with values of this type
           = expected `(Loc * Int * String) Class`
           =    found `(Loc * Int) Class`
-          = they differ where `Int * String` meets `Int`
+          = the types differ in a part: expected `Int * String`, found `Int`
           help: give its values another type by composition, as in `(\slf.\x. {y}) o (X)`
     "#]],
     );
@@ -189,8 +189,8 @@ fn wrong_arguments() {
     check_errors(
         "where type Value = Cmd with vote from Accepted",
         expect![[r#"
-        error[EV0113]: `refines voting` misses arguments for `acceptors`, `limit`
-          13:9 `voting` its actions depend on more than it is given
+        error[EV0113]: `refines voting` lacks arguments for `acceptors`, `limit`
+          13:9 `voting` its actions depend on parameters that are not set
           help: write `refines voting where acceptors = …`, with `and` between arguments
     "#]],
     );
@@ -207,7 +207,7 @@ fn wrong_arguments() {
         &format!("{with_messages} with vote from Accepted"),
         expect![[r#"
         error[EV0113]: an argument of `refines voting` uses messages of this specification
-          13:9 `voting` has messages of its own only
+          13:9 `voting` the refined specification can use only its own messages
           help: give arguments that depend on parameters and definitions without messages
     "#]],
     );
@@ -231,7 +231,7 @@ fn wrong_files() {
         expect![[r#"
         error[EV0111]: `refines paxos` names the file itself
           13:9 `paxos` this file
-          help: name the specification of which each run of this one is a run
+          help: name the more abstract specification that this one implements
     "#]],
     );
 }

@@ -194,7 +194,7 @@ fn variables() {
               1:10 `k` a `variable` declaration gives this name its type
               = expected `Int`
               =    found `Bool`
-              help: give it another name: from the `variable` declaration on, `k` is `Int`
+              help: choose another name: after the `variable` declaration, `k` has the type `Int`
         "#]],
     );
     check_errors(
@@ -202,7 +202,7 @@ fn variables() {
         expect![[r#"
             error[EV0201]: type mismatch
               2:11 `k` this is `Int`, but an operand of a boolean operator is a `Bool`
-              1:10 `k` the `variable` declaration that its type is from
+              1:10 `k` the type comes from this `variable` declaration
               = expected `Bool`
               =    found `Int`
               help: a number is not a `Bool`: compare it, as in `n > 0`
@@ -216,7 +216,7 @@ fn variables() {
               1:10 `k` a `variable` declaration gives this name its type
               = expected `Int`
               =    found `Bool`
-              help: give it another name: from the `variable` declaration on, `k` is `Int`
+              help: choose another name: after the `variable` declaration, `k` has the type `Int`
         "#]],
     );
 }
@@ -362,7 +362,7 @@ fn numbers_of_type_arguments() {
           1:15 `List` takes 1 type
           = expected 1 type
           =    found no types
-          help: the types stand before the name, as in `Int List` or `(Int, Bool) pair`
+          help: type arguments come before the name, as in `Int List` or `(Int, Bool) pair`
     "#]],
     );
     check_errors(
@@ -372,7 +372,7 @@ fn numbers_of_type_arguments() {
           1:20 `Int` takes no types
           = expected no types
           =    found 1 type
-          help: the types stand before the name, as in `Int List` or `(Int, Bool) pair`
+          help: type arguments come before the name, as in `Int List` or `(Int, Bool) pair`
     "#]],
     );
     check_errors(
@@ -382,7 +382,7 @@ fn numbers_of_type_arguments() {
           1:27 `Bag` takes 1 type
           = expected 1 type
           =    found 2 types
-          help: the types stand before the name, as in `Int List` or `(Int, Bool) pair`
+          help: type arguments come before the name, as in `Int List` or `(Int, Bool) pair`
     "#]],
     );
     check_errors(
@@ -392,7 +392,7 @@ fn numbers_of_type_arguments() {
           2:20 `t` takes no types
           = expected no types
           =    found 1 type
-          help: the types stand before the name, as in `Int List` or `(Int, Bool) pair`
+          help: type arguments come before the name, as in `Int List` or `(Int, Bool) pair`
     "#]],
     );
     check_errors(
@@ -402,7 +402,7 @@ fn numbers_of_type_arguments() {
           1:19 `Interface` takes no types
           = expected no types
           =    found 1 type
-          help: the types stand before the name, as in `Int List` or `(Int, Bool) pair`
+          help: type arguments come before the name, as in `Int List` or `(Int, Bool) pair`
     "#]],
     );
 }
@@ -469,9 +469,9 @@ fn all_errors_are_reported() {
               = expected `Int`
               =    found `Bool`
               help: to turn a `Bool` into a number, write `if b then 1 else 0`
-            error[EV0201]: this is applied, but it is not a function
+            error[EV0201]: only a function can be given an argument
               2:10 `1` this is `Int`
-              2:12 `2` the argument it is given
+              2:12 `2` the argument
               = expected a function
               =    found `Int`
               help: remove the argument, or write the operator that is missing before it

@@ -97,9 +97,9 @@ fn specialised_by_an_application() {
     check_errors(
         "let f (x : 'a) = x 1 ;;",
         expect![[r#"
-        error[EV0201]: this is applied, but it is not a function
+        error[EV0201]: only a function can be given an argument
           1:18 `x` this is `'a`
-          1:20 `1` the argument it is given
+          1:20 `1` the argument
           = expected a function
           =    found `'a`
           help: remove the argument, or write the operator that is missing before it
@@ -248,10 +248,10 @@ fn determined_by_nothing() {
          let x = 1 ;;",
         expect![[r#"
             error[EV0208]: nothing determines the type `'a`
-              1:11 `'a` one type for the whole program, found from its uses
+              1:11 `'a` stands for one type in the whole program, inferred from its uses
               help: write the type that is meant
             error[EV0208]: nothing determines the type `'b`
-              2:15 `'b` one type for the whole program, found from its uses
+              2:15 `'b` stands for one type in the whole program, inferred from its uses
               help: write the type that is meant
         "#]],
     );
@@ -260,7 +260,7 @@ fn determined_by_nothing() {
          class C = (\\l. \\x. {x = x}) o m'base ;;",
         expect![[r#"
             error[EV0208]: nothing determines the type `'a`
-              1:11 `'a` one type for the whole program, found from its uses
+              1:11 `'a` stands for one type in the whole program, inferred from its uses
               help: write the type that is meant
         "#]],
     );
@@ -270,7 +270,7 @@ fn determined_by_nothing() {
          class D = (\\l. \\x. {x l}) o m'base ;;",
         expect![[r#"
             error[EV0208]: nothing determines the type `'a`
-              1:11 `'a` its uses say no more than that it is `Loc -> 'a`
+              1:11 `'a` its uses determine only `Loc -> 'a`
               help: write the type that is meant
             error[EV0203]: values of type `Loc -> 'a` cannot be compared
               2:23 `=` functions have no equality
@@ -311,7 +311,7 @@ fn in_declared_types() {
          let f (x : T) = x + 1 ;;",
         expect![[r#"
             error[EV0102]: unknown type variable `'a`
-              1:10 `'a` not one that this declaration takes
+              1:10 `'a` not a type variable of this declaration
               help: only `type` takes type variables, before its name: `type 'a T = 'a List`
             error[EV0201]: type mismatch
               2:17 `x` this is `'a List`
@@ -326,7 +326,7 @@ fn in_declared_types() {
          let x = 1 ;;",
         expect![[r#"
             error[EV0102]: unknown type variable `'a`
-              1:15 `'a` not one that this declaration takes
+              1:15 `'a` not a type variable of this declaration
               help: only `type` takes type variables, before its name: `type 'a T = 'a List`
         "#]],
     );
@@ -347,8 +347,8 @@ fn large_types() {
         "let p1 x = (x, x) ;; let p2 x = p1 (p1 x) ;; let p3 x = p2 (p2 x) ;; let p4 x = p3 (p3 x) ;;\n\
          let p5 x = p4 (p4 x) ;; let p6 (x : 'a) = p5 (p5 x) ;; let p7 x = p6 (p6 x) ;;",
         expect![[r#"
-            error[EV0209]: the type of this is too large
-              2:5 `p5` its type has more parts than the compiler follows
+            error[EV0209]: the type of this expression is too large
+              2:5 `p5` its type has more parts than the compiler can check
               help: use smaller tuples, or annotate an operand with a simpler type
         "#]],
     );
@@ -358,8 +358,8 @@ fn large_types() {
          type 'a R = 'a Q Q Q Q\n\
          let f (x : Int R) = x ;;",
         expect![[r#"
-            error[EV0209]: the type of this is too large
-              3:13 `'a Q Q Q Q` its type has more parts than the compiler follows
+            error[EV0209]: the type of this expression is too large
+              3:13 `'a Q Q Q Q` its type has more parts than the compiler can check
               help: use smaller tuples, or annotate an operand with a simpler type
         "#]],
     );

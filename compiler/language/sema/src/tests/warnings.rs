@@ -64,10 +64,10 @@ fn every_unused_name_is_reported_once() {
               help: remove it, or handle it in a class with `extra'base`
             warning[EV0302]: unused definition `outer`
               14:14 `outer` never used
-              help: remove it, or use it: `main` says what the processes do
+              help: remove it, or use it in `main`: processes run only the main class
             warning[EV0302]: unused class `Lonely`
               15:16 `Lonely` never used
-              help: remove it, or use it: `main` says what the processes do
+              help: remove it, or use it in `main`: processes run only the main class
             warning[EV0302]: unused local definition `help`
               17:16 `help` never used
               help: remove it: nothing happens when it is evaluated
@@ -149,13 +149,13 @@ fn messages_that_nobody_sends_or_receives() {
               3:16 `silent` no class in `main` handles it
               help: handle it in a class with `silent'base`, or remove it
             warning[EV0303]: the internal message `pass` is never sent
-              4:19 `pass` nothing that `main` produces sends it
+              4:19 `pass` no class in `main` sends it
               help: send it with `pass'send`, or declare it as `input` if clients send it
             warning[EV0304]: the internal message `lost` is never received
               5:19 `lost` no class in `main` handles it
-              help: handle it with `lost'base`, or declare it as `output` if it leaves
+              help: handle it with `lost'base`, or declare it as `output` if it goes to clients
             warning[EV0303]: the output `never` is never sent
-              7:17 `never` nothing that `main` produces sends it
+              7:17 `never` no class in `main` sends it
               help: send it with `never'send`, or remove it
         "#]],
     );
@@ -190,7 +190,7 @@ fn two_messages_are_never_one_event() {
               11:15 `reply o (ask'base, pass'base)` its classes never produce at the same event
               11:24 `ask'base` produces at `ask` only
               11:34 `pass'base` produces at `pass` only
-              help: an event is one message: keep the other in a `Memory (…)` and compose with that
+              help: an event receives one message: keep the earlier message in a `Memory (…)`, and compose with that class
         "#]],
     );
 }
@@ -209,12 +209,12 @@ fn classes_are_followed_through_names_arguments_and_local_definitions() {
         expect![[r#"
             warning[EV0302]: unused class `Bad`
               15:16 `Bad` never used
-              help: remove it, or use it: `main` says what the processes do
+              help: remove it, or use it in `main`: processes run only the main class
             warning[EV0305]: this class never produces
               15:48 `three o (X, Prior(Either), pass'base until X)` its classes never produce at the same event
               15:57 `X` produces at `ask` only
               15:75 `pass'base until X` produces at `pass` only
-              help: an event is one message: keep the other in a `Memory (…)` and compose with that
+              help: an event receives one message: keep the earlier message in a `Memory (…)`, and compose with that class
         "#]],
     );
 }
@@ -282,11 +282,11 @@ fn a_state_sends_at_every_event() {
             warning[EV0307]: this class sends at every event of its location
               11:14 `(\slf. \s. {answer'send client s}) o Sum` also at `pass`, which changes nothing here
               = a `State` or `Memory` has a value at every event, not only when it changes
-              help: add the class of the message it answers, as in `f o (m'base, S)`
+              help: add the base class of the message to answer, as in `f o (m'base, S)`
             warning[EV0307]: this class sends at every event of its location
               13:26 `(\slf. \s. {answer'send client s}) o Big` also at `pass`, which changes nothing here
               = a `State` or `Memory` has a value at every event, not only when it changes
-              help: add the class of the message it answers, as in `f o (m'base, S)`
+              help: add the base class of the message to answer, as in `f o (m'base, S)`
         "#]],
     );
     silent(
@@ -366,9 +366,9 @@ fn holes_and_constants_have_no_value() {
         expect![[r#"
             warning[EV0302]: unused definition `spare`
               12:14 `spare` never used
-              help: remove it, or use it: `main` says what the processes do
+              help: remove it, or use it in `main`: processes run only the main class
             warning[EV0309]: `any` has no value at run time
-              13:50 `any(n)` a hole
+              13:50 `any(n)` a placeholder for a value
               help: write the value that is meant
             warning[EV0309]: the constant `limit` has no value at run time
               13:59 `limit` used here
@@ -395,7 +395,7 @@ fn class_forms_that_see_every_event() {
               12:24 `Forward until Sum` ends with the first event, whatever it is
               12:38 `Sum` has a value at every event
               help: end it with a composition that selects the event, as in `f o (m'base, S)`
-            warning[EV0307]: this starts a process at every event
+            warning[EV0307]: this class starts a sub-process at every event
               14:24 `Sum >>= Child` whatever the event is
               14:24 `Sum` has a value at every event
               help: start it from a composition that selects the event, as in `f o (m'base, S)`
@@ -414,19 +414,19 @@ fn outputs_leave_the_system() {
         expect![[r#"
             warning[EV0308]: the output `answer` is sent to a process of the system
               12:40 `slf` the location of the sender itself
-              5:8 `answer` declared as leaving the system
+              5:8 `answer` declared as an output here
               help: send it to a client, or declare it as `internal answer`
             warning[EV0308]: the output `answer` is sent to a process of the system
               13:46 `slf` the location of the sender itself
-              5:8 `answer` declared as leaving the system
+              5:8 `answer` declared as an output here
               help: send it to a client, or declare it as `internal answer`
             warning[EV0308]: the output `answer` is sent to a process of the system
               13:68 `boss` processes run at `boss`
-              5:8 `answer` declared as leaving the system
+              5:8 `answer` declared as an output here
               help: send it to a client, or declare it as `internal answer`
             warning[EV0308]: the output `answer` is sent to a process of the system
               14:50 `nodes` processes run at `nodes`
-              5:8 `answer` declared as leaving the system
+              5:8 `answer` declared as an output here
               help: send it to a client, or declare it as `internal answer`
         "#]],
     );
@@ -476,7 +476,7 @@ main (Vote || Answer) @ nodes"
     check(
         &program(signed, "vote'base"),
         expect![[r#"
-        warning[EV0315]: no class looks at the signatures of `vote`
+        warning[EV0315]: no class checks the signatures of `vote`
           7:54 `vote'base` also recognises messages that no process has signed
           4:10 `vote` processes always sign it
           help: write `vote'verify`, which recognises signed messages only

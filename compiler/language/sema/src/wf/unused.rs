@@ -122,7 +122,7 @@ fn definitions(hir: &Hir, used: &Mentions) -> Vec<Diagnostic> {
             found.push(match hidden {
                 Some(by) => problems::unused_and_hidden(def.span, what, &def.name, *by),
                 None => {
-                    let help = "remove it, or use it: `main` says what the processes do";
+                    let help = "remove it, or use it in `main`: processes run only the main class";
                     removable(what, &def.name, def.span, help)
                 }
             });

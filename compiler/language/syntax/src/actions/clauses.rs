@@ -41,7 +41,7 @@ impl Builder {
                 PatternKind::Record(self.distinct_fields(fields))
             }
             _ => {
-                let message = "this cannot stand before `in`";
+                let message = "only a pattern can come before `in`";
                 let error = Diagnostic::error(codes::ILLEGAL_PATTERN, span, message)
                     .expected("a variable, `_`, or a tuple or record of these", "an expression")
                     .help("bind a variable, and test it in a condition: `x in xs, x > 0`");
@@ -88,7 +88,7 @@ impl Builder {
         r: u32,
     ) -> Box<Expr> {
         if let Some(second) = elements.get(1) {
-            let message = "a comprehension has one element before its `|`";
+            let message = "a comprehension can have only one element before its `|`";
             self.syntax(second.span, message, "remove it, or join two sets with `set-union`");
         }
         self.comprehension(l, Collected::Set(elements.remove(0)), clauses, r)
@@ -125,7 +125,7 @@ impl Builder {
                 let error = Diagnostic::error(codes::DUPLICATE_VARIABLE, name.span, message)
                     .label(first.span, "first bound here")
                     .note("`in` binds a new variable: it does not test whether a value is there")
-                    .help(format!("to test for it, write `y in …, y = {}`", name.text));
+                    .help(format!("to test for membership, write `y in …, y = {}`", name.text));
                 self.diagnostics.push(error);
             }
             bound.extend(names);

@@ -198,11 +198,11 @@ fn definitions() {
             EV0012 1:7 `10`: `10` is not a precedence
               expected a number from 0 to 9
                  found `10`
-              help: write one digit: operators of a greater number bind tighter
+              help: write one digit: an operator with a higher precedence binds more tightly
             EV0012 1:25 `~1`: `~1` is not a precedence
               expected a number from 0 to 9
                  found `~1`
-              help: write one digit: operators of a greater number bind tighter
+              help: write one digit: an operator with a higher precedence binds more tightly
         "#]],
     );
     check_error(
@@ -232,7 +232,7 @@ fn order_of_declarations() {
     check_error(
         "let x = 1 ;; specification s",
         expect![[r#"
-            EV0010 1:14 `specification s`: `specification` comes first, and only once
+            EV0010 1:14 `specification s`: `specification` must come first, and only once
               help: write `specification NAME` once, in the first line
         "#]],
     );
@@ -245,7 +245,7 @@ fn order_of_declarations() {
               expected an expression
                  found `;;`
               help: write an expression before `;;`
-            EV0010 1:37 `main Y`: a specification has only one `main`
+            EV0010 1:37 `main Y`: a specification can have only one `main`
               help: combine classes with `||`
         "#]],
     );

@@ -136,7 +136,7 @@ fn malformed_literals() {
         "9223372036854775808",
         expect![[r#"
             EV0004 1:1 `9223372036854775808`: `9223372036854775808` does not fit into 64 bits
-              integers reach from ~9223372036854775808 to 9223372036854775807
+              integers range from ~9223372036854775808 to 9223372036854775807
               help: write a number in this range
         "#]],
     );

@@ -133,13 +133,13 @@ fn functions() {
         ],
         expect![[r#"
             let f = \a b. a + b ;;
-                EV0010 1:12 `b`: a function has one parameter
+                EV0010 1:12 `b`: an anonymous function can have only one parameter
                   help: write `\a. \b. …`
             let f = \(a, b) c. a ;;
-                EV0010 1:17 `c`: a function has one parameter
+                EV0010 1:17 `c`: an anonymous function can have only one parameter
                   help: write `\(a, b). \c. …`
             let f = fn a b => a ;;
-                EV0010 1:14 `b`: a function has one parameter
+                EV0010 1:14 `b`: an anonymous function can have only one parameter
                   help: write `fn a => fn b => …`
             let f = \x -> x ;;
                 EV0010 1:12 `->`: `->` does not end the parameter of a function
@@ -157,10 +157,10 @@ fn functions() {
                 EV0010 1:11 `->`: `->` is not an operator
                   help: write `\x. …` for a function of `x`
             let rec f x = f x ;;
-                EV0010 1:1 `let rec`: `let rec` is two words
+                EV0010 1:1 `let rec`: the language has no `let rec`
                   help: write `letrec` for a function that calls itself
             let x = let rec f x = f x in f ;;
-                EV0010 1:9 `let rec`: `let rec` is two words
+                EV0010 1:9 `let rec`: the language has no `let rec`
                   help: write `letrec` for a function that calls itself
             def f(x) = 1 ;;
                 EV0010 1:1 `def`: `def` does not begin a declaration
@@ -203,7 +203,7 @@ fn cases_and_conditions() {
                 EV0010 1:23 `->`: `->` does not end the pattern of an arm
                   help: write `=>` instead of `->`
             let f x = case x of | 0 => 1 ;;
-                EV0010 1:21 `|`: no `|` stands before the pattern of an arm
+                EV0010 1:21 `|`: the pattern of an arm cannot begin with `|`
                   help: remove `|`
             let f x = case x of 0 => 1 | _ => 2 ;;
                 EV0010 1:28 `|`: each arm of a `case` begins with `of`
@@ -214,13 +214,13 @@ fn cases_and_conditions() {
                      found `;;`
                   help: write `of` before `;;`
             let f x = if x then 1 elif y then 2 else 3 ;;
-                EV0010 1:30 `then`: one `if` has one `then`
+                EV0010 1:30 `then`: an `if` can have only one `then`
                   help: write `else if` for another condition
             let f x = if x then 1 else if y then 2 ;;
-                EV0010 1:40 `;`: every `if` has an `else`
+                EV0010 1:40 `;`: every `if` needs an `else`
                   help: write `else` and the value for that case
             let f x = (if x then 1) ;;
-                EV0010 1:23 `)`: every `if` has an `else`
+                EV0010 1:23 `)`: every `if` needs an `else`
                   help: write `else` and the value for that case
             let f x = if x == 1 then 1 else 2 ;;
                 EV0010 1:16 `==`: `==` is not an operator
@@ -352,13 +352,13 @@ fn class_forms() {
         ],
         expect![[r#"
             class X = Once X ;;
-                EV0010 1:16 `X`: what follows `Once` stands in parentheses
+                EV0010 1:16 `X`: the argument of `Once` must be in parentheses
                   help: write `Once (X)`
             class X = Prior X ;;
-                EV0010 1:17 `X`: what follows `Prior` stands in parentheses
+                EV0010 1:17 `X`: the argument of `Prior` must be in parentheses
                   help: write `Prior (X)`
             class X = State i f X ;;
-                EV0010 1:17 `i`: what follows `State` stands in parentheses
+                EV0010 1:17 `i`: the argument of `State` must be in parentheses
                   help: write `State (i)`
             class X = f o Once(X) ;;
                 EV0010 1:15 `Once`: only a name or a list in parentheses can follow `o`
@@ -373,13 +373,13 @@ fn class_forms() {
                 EV0010 1:19 `>>=`: a composition cannot be followed by `>>=`
                   help: put the composition in parentheses: `(f o (X, Y)) >>= …`
             let x = op (+) ;;
-                EV0010 1:12 `(`: an operator follows `op`
+                EV0010 1:12 `(`: `op` must be followed by an operator
                   help: write `(op +)`, for instance
             let x = (+) ;;
                 EV0010 1:10 `+`: an operator alone is not a value
                   help: write `(op +)`
             let x = op ;;
-                EV0010 1:12 `;`: an operator follows `op`
+                EV0010 1:12 `;`: `op` must be followed by an operator
                   help: write `(op +)`, for instance
         "#]],
     );
@@ -459,20 +459,20 @@ let t = ) ;;"#,
         ],
         expect![[r#"
             let c = 'a' ;;
-                EV0010 1:9 `'a'`: there are no characters
+                EV0010 1:9 `'a'`: the language has no character literals
                   help: write a string, `"a"`, or a token, `` `a` ``
             let c = 'a ;;
                 EV0010 1:9 `'a`: a type is not a value
                   help: write `::'a` for a type as an argument
             let x = _y ;;
                 EV0010 1:9 `_`: `_` is not a value, and no name begins with it
-                  help: write a name that begins with a letter; in a claim, one that a quantifier binds
+                  help: write a name that begins with a letter; in a claim, bind it with a quantifier
             let x = _ ;;
                 EV0010 1:9 `_`: `_` is not a value, and no name begins with it
-                  help: write a name that begins with a letter; in a claim, one that a quantifier binds
+                  help: write a name that begins with a letter; in a claim, bind it with a quantifier
             let x = 1_000 ;;
-                EV0010 1:10 `_`: the digits of a number stand together
-                  help: write them without `_`
+                EV0010 1:10 `_`: the digits of a number cannot be separated
+                  help: write the number without `_`
             let x = -1 ;;
                 EV0012 1:9 `-`: the operator `-` has no left operand
                   help: write `~1` or `~(x)` for a negative number
@@ -600,7 +600,7 @@ main good ;",
         expect![[r#"
             EV0010 1:1 `clas`: `clas` does not begin a declaration
               help: did you mean `class`?
-            EV0010 2:12 `b`: a function has one parameter
+            EV0010 2:12 `b`: an anonymous function can have only one parameter
               help: write `\a. \b. …`
             EV0010 3:11 `,`: `;` separates the elements of a bag
               help: write `;` instead of `,`
@@ -610,19 +610,19 @@ main good ;",
               expected `,` or `:`
                  found the name `Int`
               help: write `,` or `:` before the name `Int`
-            EV0010 7:21 `;`: every `if` has an `else`
+            EV0010 7:21 `;`: every `if` needs an `else`
               help: write `else` and the value for that case
             EV0010 8:13 `if`: `if` cannot be an operand of `+`
               help: put it in parentheses: `(if …)`
-            EV0010 9:12 `|`: a constructor has an argument
-              help: write `A of Unit` for one without content
-            EV0010 10:1 `let rec`: `let rec` is two words
+            EV0010 9:12 `|`: a constructor needs an argument type
+              help: write `A of Unit` for a constructor without content
+            EV0010 10:1 `let rec`: the language has no `let rec`
               help: write `letrec` for a function that calls itself
             EV0013 11:5 `[h]`: a list cannot be matched here
               expected a variable, `_`, `()`, or a tuple or record of these
                  found a list
               help: bind a variable and take it apart with `case`
-            EV0010 11:11 `'c'`: there are no characters
+            EV0010 11:11 `'c'`: the language has no character literals
               help: write a string, `"c"`, or a token, `` `c` ``
             EV0010 12:10 `{e}`: an expression in braces is not a type
               help: write `{f : T; g : U}` for a record, or `{x : T | P}` for a subset

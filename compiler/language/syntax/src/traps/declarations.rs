@@ -75,7 +75,7 @@ const FOREIGN: &[(&[&str], &str)] = &[
 const RECORD: &str = "write `type R = {client : Loc; amount : Int}`";
 
 /// The message for a proposition after `guarantee`.
-const GUARANTEE: &str = "`guarantee` is followed by the names of propositions";
+const GUARANTEE: &str = "`guarantee` takes the names of propositions";
 
 /// How to declare a state.
 const STATE: &str = "keep state in a process: `process P = \\slf. first`, then `on m slf x s = …`";
@@ -91,13 +91,14 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
         (Token::Data, _) if allowed.only("of") => {
             let constructor = scene.previous(0).map_or("A", |token| scene.slice(token));
             Trap::new(
-                "a constructor has an argument",
-                format!("write `{constructor} of Unit` for one without content"),
+                "a constructor needs an argument type",
+                format!("write `{constructor} of Unit` for a constructor without content"),
             )
         }
-        (Token::Data, Some(Token::Ident(_) | Token::TyVar(_))) if allowed.only("=") => {
-            Trap::new("a `data` type has no parameters", "write the types of its parts out")
-        }
+        (Token::Data, Some(Token::Ident(_) | Token::TyVar(_))) if allowed.only("=") => Trap::new(
+            "a `data` type cannot have parameters",
+            "write a concrete type for the argument of each constructor",
+        ),
         (Token::Progress | Token::MemoryProperty, Some(found))
             if begins_expression(&found) && names_class_after_with(scene) =>
         {
@@ -115,7 +116,8 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
             Trap::sign("`::` does not add an element to a list", ".", "::")
         }
         (_, Some(Token::DoubleColon)) if allowed.has(":") => {
-            Trap::new("a type follows one `:`", "write `:`").map(|trap| trap.instead(":"))
+            Trap::new("a type annotation has a single `:`", "write `:`")
+                .map(|trap| trap.instead(":"))
         }
         (Token::Guarantee, Some(Token::Forall | Token::Exists)) => {
             Trap::new(GUARANTEE, "write `let p : Prop = … ;;` above, and then `guarantee p`")
@@ -123,10 +125,7 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
         (Token::Include, Some(Token::Str(path))) if allowed.has("NAME") => {
             let file = path.trim_matches('"').rsplit('/').next().unwrap_or(path);
             let name = file.split('.').next().unwrap_or(file);
-            Trap::new(
-                "`include` is followed by a name, not a path",
-                format!("write `include {name}`"),
-            )
+            Trap::new("`include` takes a name, not a path", format!("write `include {name}`"))
         }
         (Token::Invariant, Some(Token::DoubleEqual | Token::Equal | Token::Colon))
             if allowed.has("on") =>
@@ -137,7 +136,7 @@ pub(super) fn trap(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap>
             )
         }
         (Token::Main, Some(Token::Equal)) if scene.before.len() == 1 => {
-            Trap::new("no `=` follows `main`", "remove `=`")
+            Trap::new("`main` is written without `=`", "remove `=`")
         }
         (_, Some(Token::OpenBracket)) if allowed.has("TYVAR") && !allowed.has("Null") => {
             Trap::new("brackets do not enclose types", "write `T List` for lists of `T`")
@@ -214,7 +213,7 @@ fn first_word(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
         }
         Token::Comma if scene.complete.iter().any(|token| token.1 == Token::Ident("<")) => {
             Trap::new(
-                "the types that a type takes stand before its name",
+                "type arguments must come before the name of the type",
                 "write them in parentheses, as in `(Int, Bool) Map`",
             )
         }

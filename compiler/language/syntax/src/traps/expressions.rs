@@ -114,9 +114,11 @@ fn prefixes(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
             "only a number or an expression in parentheses can follow `~`",
             format!("write `~({})`", scene.slice(found)),
         ),
-        (Token::Op, _) => Trap::new("an operator follows `op`", "write `(op +)`, for instance"),
+        (Token::Op, _) => {
+            Trap::new("`op` must be followed by an operator", "write `(op +)`, for instance")
+        }
         (_, Some(found)) if allowed.only("(") && begins_operand(&found.1) => Trap::new(
-            format!("what follows `{word}` stands in parentheses"),
+            format!("the argument of `{word}` must be in parentheses"),
             format!("write `{word} ({})`", scene.slice(found)),
         ),
         (Token::OpenParen, Some(found))
@@ -189,7 +191,7 @@ fn lambdas(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     let other = if matches!(found.1, Token::Ident(_)) { text } else { "…" };
     let gap = if sign == "." { ". " } else { " => " };
     Trap::new(
-        "a function has one parameter",
+        "an anonymous function can have only one parameter",
         format!("write `{open}{parameter}{gap}{open}{other}{gap}…`"),
     )
 }
@@ -204,7 +206,7 @@ fn arms(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
             Trap::new("the language has no `match`", "write `case x of p => e of q => f`")
         }
         Token::Bar if allowed.has("_") && follows_of => {
-            Trap::new("no `|` stands before the pattern of an arm", "remove `|`")
+            Trap::new("the pattern of an arm cannot begin with `|`", "remove `|`")
         }
         Token::Bar if in_case => Trap::sign("each arm of a `case` begins with `of`", "of", "|"),
         Token::With if allowed.has("of") && !allowed.begins_pattern() => {
@@ -265,7 +267,10 @@ fn endings(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
             matches!(token, Token::Ident("elif" | "elsif" | "elseif" | "ELSIF"))
         })
     {
-        return Trap::new("one `if` has one `then`", "write `else if` for another condition");
+        return Trap::new(
+            "an `if` can have only one `then`",
+            "write `else if` for another condition",
+        );
     }
     let closed = scene.open_brackets().is_empty();
     let follows = |wanted: Token<'_>| scene.previous(0).is_some_and(|token| token.1 == wanted);
@@ -285,7 +290,7 @@ fn endings(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
         Some(Token::Semicolon | Token::CloseParen | Token::CloseBrace | Token::CloseBracket)
             if allowed.has("else") =>
         {
-            Trap::new("every `if` has an `else`", "write `else` and the value for that case")
+            Trap::new("every `if` needs an `else`", "write `else` and the value for that case")
         }
         _ if allowed.has("=") && scene.has_before(|token| *token == Token::Ident(":=")) => {
             Trap::new("the language has no `:=`", "write `=` instead of `:=`")
@@ -337,7 +342,7 @@ fn operands(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     }
     match found.1 {
         Token::TyVar(_) if text.len() > 2 && text.ends_with('\'') => Trap::new(
-            "there are no characters",
+            "the language has no character literals",
             format!("write a string, `\"{0}\"`, or a token, `` `{0}` ``", text.trim_matches('\'')),
         ),
         Token::TyVar(_) => Trap::new(

@@ -109,9 +109,10 @@ fn generators(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
         Token::In if scene.previous(1).is_some_and(|token| token.1 == Token::Ident("for")) => {
             Trap::new("the language has no `for`", COMPREHENSION)
         }
-        Token::In if is_collection && inside.len() == 2 => {
-            Trap::new("a comprehension begins with what it collects", COMPREHENSION)
-        }
+        Token::In if is_collection && inside.len() == 2 => Trap::new(
+            "a comprehension must begin with the expression for its elements",
+            COMPREHENSION,
+        ),
         Token::In if allowed.has("then") => Trap::new("`in` is not an operator", MEMBERSHIP),
         _ => None,
     }
@@ -148,15 +149,16 @@ fn processes(scene: &Scene<'_, '_>, allowed: &Allowed<'_>) -> Option<Trap> {
     let is_head =
         |token: &&Spanned<'_>| matches!(token.1, Token::Process | Token::On | Token::Equal);
     match scene.before.iter().rfind(is_head)?.1 {
-        Token::Process => {
-            Trap::new("`=` and its first state follow the name of a process", HANDLER)
-        }
+        Token::Process => Trap::new(
+            "the name of a process must be followed by `=` and the initial state",
+            HANDLER,
+        ),
         Token::On => Trap::new(
             "a handler is a function of the location, the message and the state",
             "write `on message slf m s = …`",
         ),
         _ if found == Token::Semicolon && allowed.has("on") && !allowed.has(";") => {
-            Trap::new("a process has at least one handler", HANDLER)
+            Trap::new("a process needs at least one handler", HANDLER)
         }
         _ => None,
     }

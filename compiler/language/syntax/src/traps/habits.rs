@@ -55,7 +55,7 @@ pub(crate) fn break_off<'s>(
                 diagnostics.push(finding(
                     *start,
                     *end,
-                    "no name begins with a digit".into(),
+                    "a name cannot begin with a digit".into(),
                     &help,
                 ));
             }
@@ -66,15 +66,15 @@ pub(crate) fn break_off<'s>(
     for group in digit_groups(tokens) {
         let Some(tokens) = tokens.get_mut(group) else { continue };
         let Some(&(start, _, end)) = tokens.first() else { continue };
-        let message = "the digits of a number stand together".into();
-        diagnostics.push(finding(start, end, message, "write them without `_`"));
+        let message = "the digits of a number cannot be separated".into();
+        diagnostics.push(finding(start, end, message, "write the number without `_`"));
         tokens.iter_mut().for_each(|(_, token, _)| *token = Token::Comment);
     }
     correct_words(file, offset, text, tokens, diagnostics);
     for at in recursions(tokens) {
         if let Some([(start, word, _), (_, rec, end)]) = tokens.get_mut(at..at + 2) {
             let help = "write `letrec` for a function that calls itself";
-            let found = finding(*start, *end, "`let rec` is two words".into(), help);
+            let found = finding(*start, *end, "the language has no `let rec`".into(), help);
             diagnostics.push(found.instead("letrec"));
             (*word, *rec) = (Token::LetRec, Token::Comment);
         }

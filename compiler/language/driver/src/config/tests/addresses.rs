@@ -46,7 +46,7 @@ fn addresses() {
         3 │ n2 = "127.0.0.1:7001"
           │      ^^^^^^^^^^^^^^^^ the second
           │
-          = help: give one another port
+          = help: give one of the two another port
 
     "#]],
     );
@@ -64,7 +64,7 @@ fn unix_sockets() {
         3 │ n2 = "unix:n2.sock"
           │      ^^^^^^^^^^^^^^ not an absolute path
           │
-          = help: a Unix socket has an absolute path, as in "unix:/run/n1.sock"
+          = help: a Unix socket needs an absolute path, as in "unix:/run/n1.sock"
 
     "#]],
     );
@@ -80,7 +80,7 @@ fn unix_sockets() {
         4 │ client = "unix:/n"
           │          ^^^^^^^^^ the second
           │
-          = help: give one another path
+          = help: give one of the two another path
 
     "#]],
     );

@@ -497,7 +497,7 @@ fn deciders_left_out() {
           ┌─ c.emlc:3:1
           │
         3 │ %parameters
-          │ ^^^^^^^^^^^ not among these
+          │ ^^^^^^^^^^^ missing from these parameters
           │
           = help: add `same : …` under `%parameters`, with an expression of type `Shape Deq`
 
@@ -621,17 +621,17 @@ fn classes_and_types_that_take_types_are_given_by_specifications() {
           ┌─ c.emlc:1:22
           │
         1 │ %locations g n : h 1 %parameters X : 1
-          │                      ^^^^^^^^^^^ it is a type that takes other types
+          │                      ^^^^^^^^^^^ a type parameter that takes type arguments
           │
-          = help: give it in a specification with `include part where T = …`, and run that one
+          = help: write a specification with `include part where T = …`, and run that specification
 
         error[EV0409]: the parameter `X` cannot be given by a configuration
           ┌─ c.emlc:1:34
           │
         1 │ %locations g n : h 1 %parameters X : 1
-          │                                  ^ its type has event classes
+          │                                  ^ its type contains an event class
           │
-          = help: give it in a specification with `include part where X = …`, and run that one
+          = help: write a specification with `include part where X = …`, and run that specification
 
     "#]],
     );

@@ -16,7 +16,7 @@ fn parameters() {
           ┌─ c.toml:7:2
           │
         7 │ [parameters]
-          │  ^^^^^^^^^^ not among these
+          │  ^^^^^^^^^^ missing from these parameters
           │
           = help: add `uid = "…"` under `[parameters]`, with an expression of type `Loc -> Int`
 
@@ -55,7 +55,7 @@ fn unknown_parameters() {
           ┌─ c.toml:7:2
           │
         7 │ [parameters]
-          │  ^^^^^^^^^^ not among these
+          │  ^^^^^^^^^^ missing from these parameters
           │
           = help: add `uid = "…"` under `[parameters]`, with an expression of type `Loc -> Int`
 
@@ -112,7 +112,7 @@ fn ill_typed_parameters() {
         8 │ nodes = "{n1; uid n2}"
           │               ^^^ neither a location nor a parameter given above
           │
-          = help: write the value itself, or move this below the line that gives it to the parameter
+          = help: write the value itself, or move this line below the line that sets the parameter
 
     "#]],
     );
@@ -281,7 +281,7 @@ fn ill_typed_messages() {
             13 │ value = "(uid n1, n1)"
                │           ^^^ neither a location nor a parameter given above
                │
-               = help: write the value itself, or move this below the line that gives it to the parameter
+               = help: write the value itself, or move this line below the line that sets the parameter
 
         "#]],
     );

@@ -99,7 +99,7 @@ fn a_name_may_be_an_operation() {
           │
           = expected `Loc`
                found `Loc List`
-          = help: write `LOC(n.1)` for the location: `n.1` alone is no name of evml
+          = help: write `LOC(n.1)` for the location: `n.1` alone is not a valid name in evml
 
         error[EV0201]: type mismatch
           ┌─ c.toml:5:18
@@ -111,7 +111,7 @@ fn a_name_may_be_an_operation() {
           │
           = expected `Loc List`
                found `Int`
-          = help: write `LOC(n.1)` for the location: `n.1` alone is no name of evml
+          = help: write `LOC(n.1)` for the location: `n.1` alone is not a valid name in evml
 
     "#]],
     );
@@ -128,7 +128,7 @@ fn a_name_may_be_several_words() {
         4 │ nodes = '''{my node}'''
           │             ^^ neither a location nor a parameter
           │
-          = help: write `LOC(my node)` for the location: `my node` alone is no name of evml
+          = help: write `LOC(my node)` for the location: `my node` alone is not a valid name in evml
 
         error[EV0402]: unknown location `node`
           ┌─ c.toml:4:16
@@ -136,7 +136,7 @@ fn a_name_may_be_several_words() {
         4 │ nodes = '''{my node}'''
           │                ^^^^ neither a location nor a parameter
           │
-          = help: write `LOC(my node)` for the location: `my node` alone is no name of evml
+          = help: write `LOC(my node)` for the location: `my node` alone is not a valid name in evml
 
     "#]],
     );
@@ -153,7 +153,7 @@ fn a_name_may_have_any_letters() {
             4 │ nodes = '''{nöde}'''
               │              ^
               │
-              = help: write `LOC(nöde)` for the location: `nöde` alone is no name of evml
+              = help: write `LOC(nöde)` for the location: `nöde` alone is not a valid name in evml
 
         "#]],
     );

@@ -193,12 +193,12 @@ fn choices_against() {
                 EV0012 1:7 `12`: `12` is not a precedence
                   expected a number from 0 to 9
                      found `12`
-                  help: write one digit: operators of a greater number bind tighter
+                  help: write one digit: an operator with a higher precedence binds more tightly
             let x = (let infix 10 <+> a b = a in 1) ;;
                 EV0012 1:20 `10`: `10` is not a precedence
                   expected a number from 0 to 9
                      found `10`
-                  help: write one digit: operators of a greater number bind tighter
+                  help: write one digit: an operator with a higher precedence binds more tightly
         "#]],
     );
 }

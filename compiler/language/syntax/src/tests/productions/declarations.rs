@@ -145,7 +145,7 @@ fn other_terminators_that_are_missing() {
                 EV0011 1:15 `;`: one `;` does not end a declaration
                   help: write `;;`
             main X main Y
-                EV0010 1:8 `main Y`: a specification has only one `main`
+                EV0010 1:8 `main Y`: a specification can have only one `main`
                   help: combine classes with `||`
             main X let y = 1 ;;
                 EV0010 1:8 `let`: only properties, `assume` and `guarantee` can follow `main`

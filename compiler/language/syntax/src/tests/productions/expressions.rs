@@ -231,7 +231,7 @@ fn words_and_ends_that_are_wrong() {
                      found `overload`
                   help: write an expression before `overload`
             let x = if a then b ;;
-                EV0010 1:21 `;`: every `if` has an `else`
+                EV0010 1:21 `;`: every `if` needs an `else`
                   help: write `else` and the value for that case
             let x = { 1; } ;;
                 EV0010 1:14 `}`: unexpected `}`
@@ -252,12 +252,12 @@ fn words_and_ends_that_are_wrong() {
                 EV0012 1:7 `10`: `10` is not a precedence
                   expected a number from 0 to 9
                      found `10`
-                  help: write one digit: operators of a greater number bind tighter
+                  help: write one digit: an operator with a higher precedence binds more tightly
             infixr ~1 ^
                 EV0012 1:8 `~1`: `~1` is not a precedence
                   expected a number from 0 to 9
                      found `~1`
-                  help: write one digit: operators of a greater number bind tighter
+                  help: write one digit: an operator with a higher precedence binds more tightly
         "#]],
     );
 }

@@ -123,20 +123,20 @@ fn data_and_parameters() {
                 EV0010 1:13 `=`: a parameter has a type, not a value
                   help: write `parameter x : T`; the value is given by the configuration
             let x :: Int = 1 ;;
-                EV0010 1:7 `::`: a type follows one `:`
+                EV0010 1:7 `::`: a type annotation has a single `:`
                   help: write `:`
             type T = A | B
                 EV0010 1:12 `|`: `|` separates the constructors of a `data` type
                   help: write `data D = A of T | B of U`
             data T = A | B of Int
-                EV0010 1:12 `|`: a constructor has an argument
-                  help: write `A of Unit` for one without content
+                EV0010 1:12 `|`: a constructor needs an argument type
+                  help: write `A of Unit` for a constructor without content
             data List a = Nil of a
-                EV0010 1:11 `a`: a `data` type has no parameters
-                  help: write the types of its parts out
+                EV0010 1:11 `a`: a `data` type cannot have parameters
+                  help: write a concrete type for the argument of each constructor
             data T = A of Int | B
-                EV0010 1:22 ``: a constructor has an argument
-                  help: write `B of Unit` for one without content
+                EV0010 1:22 ``: a constructor needs an argument type
+                  help: write `B of Unit` for a constructor without content
         "#]],
     );
 }

@@ -46,7 +46,7 @@ fn mistakes_in_addresses() {
         3 │  w2 : 127.0.0.1 9001
           │       ^^^^^^^^^^^^^^ the second
           │
-          = help: give one another port
+          = help: give one of the two another port
 
     "#]],
     );

@@ -10,11 +10,11 @@ fn parameters_without_colon_or_value() {
         " limit : 10",
         " limit :",
         expect![[r#"
-        error[EV0401]: `limit` is given nothing
+        error[EV0401]: `limit` has no value
            ┌─ c.emlc:11:8
            │
         11 │  limit :
-           │        ^ a value follows
+           │        ^ expected a value after this colon
            │
            = help: write a value after the colon
 
@@ -28,17 +28,17 @@ fn parameters_without_colon_or_value() {
           ┌─ c.emlc:8:1
           │
         8 │ %parameters
-          │ ^^^^^^^^^^^ not among these
+          │ ^^^^^^^^^^^ missing from these parameters
           │
           = help: add `limit : …` under `%parameters`, with an expression of type `Int`
 
-        error[EV0201]: this is applied, but it is not a function
+        error[EV0201]: only a function can be given an argument
            ┌─ c.emlc:10:10
            │
         10 │  sink  : LOC(u1)
            │          ^^^^^^^ this is `Loc`
         11 │  limit 10
-           │  ----- the argument it is given
+           │  ----- the argument
            │
            = expected a function
                 found `Loc`
@@ -50,7 +50,7 @@ fn parameters_without_colon_or_value() {
         11 │  limit 10
            │  ^^^^^ neither a location nor a parameter given above
            │
-           = help: write the value itself, or move this below the line that gives it to the parameter
+           = help: write the value itself, or move this line below the line that sets the parameter
 
     "#]],
     );
@@ -66,7 +66,7 @@ fn parameters_unknown_or_given_twice() {
           ┌─ c.emlc:8:1
           │
         8 │ %parameters
-          │ ^^^^^^^^^^^ not among these
+          │ ^^^^^^^^^^^ missing from these parameters
           │
           = help: add `limit : …` under `%parameters`, with an expression of type `Int`
 
@@ -202,11 +202,11 @@ fn ill_typed_values() {
         " limit : 10",
         " limit : LOC(w1) 3",
         expect![[r#"
-        error[EV0201]: this is applied, but it is not a function
+        error[EV0201]: only a function can be given an argument
            ┌─ c.emlc:11:10
            │
         11 │  limit : LOC(w1) 3
-           │          ^^^^^^^ - the argument it is given
+           │          ^^^^^^^ - the argument
            │          │
            │          this is `Loc`
            │
@@ -311,11 +311,11 @@ fn messages_out_of_form() {
         "w1 : (``tick``, Int, 4)",
         "w1 : (``tick``, 4)",
         expect![[r#"
-            error[EV0401]: a message has three parts
+            error[EV0401]: a message must have three parts
                ┌─ c.emlc:13:2
                │
             13 │  w1 : (``tick``, 4)
-               │  ^^^^^^^^^^^^^^^^^^ not three
+               │  ^^^^^^^^^^^^^^^^^^ not three parts
                │
                = help: write the header, the type of the body and the body, as in (``tick``, Int, 4)
 
@@ -420,7 +420,7 @@ const MANY_MISTAKES: Expect = expect![[r#"
               ┌─ c.emlc:5:1
               │
             5 │ %parameters
-              │ ^^^^^^^^^^^ not among these
+              │ ^^^^^^^^^^^ missing from these parameters
               │
               = help: add `limit : …` under `%parameters`, with an expression of type `Int`
 
