@@ -9,7 +9,7 @@ fn main() {
     evc_build::compile("../../examples/paxos/batching.evml");
     evc_build::compile("../../examples/two-thirds/two-thirds.evml");
     evc_build::compile("../../examples/pbft/pbft.evml");
-    evc_build::compile("../oracle/synod.evml");
+    evc_build::compile("../engines/oracle/synod.evml");
     evc_build::compile("specs/desk.evml");
     evc_build::compile("specs/register.evml");
 }

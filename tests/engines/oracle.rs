@@ -6,11 +6,8 @@
 //! in that of each link, and once; a delivered message is gone whatever comes of it, equal messages
 //! in flight are counted, and what is said to the client is not remembered.
 
-#[path = "oracle/commit.rs"]
 mod commit;
-#[path = "oracle/ring.rs"]
 mod ring;
-#[path = "oracle/synod.rs"]
 mod synod;
 
 use std::collections::BTreeSet;
@@ -151,7 +148,7 @@ fn on_two_phase_commit() {
 
 #[test]
 fn on_paxos() {
-    let path = "tests/oracle/synod.evml";
+    let path = "tests/engines/oracle/synod.evml";
     for (acceptors, proposers) in [(1, 1), (3, 1), (2, 2), (3, 2)] {
         let majority = acceptors / 2 + 1;
         let configuration = synod::configuration(acceptors, proposers, majority);

@@ -1,16 +1,12 @@
 //! Committed Rust of the compiler, compiled under the lints of the workspace, and run.
 //!
-//! `suite_text` compares the same files with what the compiler makes now.
-
-#[rustfmt::skip]
-#[path = "codegen/leader-ring.rs"]
-mod leader_ring;
+//! The program `text` compares the same files with what the compiler makes now.
 
 use evc_runtime::record::Fields;
 use evc_runtime::{Effects, Fixed, Header, Loc, Process, Schema, SchemaError, Send, Value};
 use evc_tests::{Spec, ring};
 
-use leader_ring::{Messages, Msg, Node, Params};
+use crate::leader_ring::{self, Messages, Msg, Node, Params};
 
 fn params() -> Fixed<Params> {
     let values = Spec::leader_ring().values(&ring::smallest());

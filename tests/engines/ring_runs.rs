@@ -1,11 +1,7 @@
 //! The interpreter, the generated Rust and the definition of the language are the same function.
 //!
 //! A thousand rings in drawn environments run on each. A failure names its seed, which draws the
-//! same run again: `EVC_SEED=17 cargo test -p evc-tests --test suite_engines`.
-
-#[rustfmt::skip]
-#[path = "codegen/leader-ring.rs"]
-mod leader_ring;
+//! same run again: `EVC_SEED=17 cargo test --test engines ring_runs`.
 
 use std::collections::BTreeSet;
 
@@ -17,7 +13,7 @@ use evc_runtime::{Fixed, Header, Loc, Schema, Value};
 use evc_tests::ring::{self, Drawn, drawn, judge};
 use evc_tests::{Ran, Scenario, Spec};
 
-use leader_ring::{Messages, Params};
+use crate::leader_ring::{self, Messages, Params};
 
 /// The seeds to run: all, or the one that the environment names.
 fn seeds() -> Vec<u64> {

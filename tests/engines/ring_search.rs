@@ -1,9 +1,5 @@
 //! The checker explores the ring of three, interpreted and generated.
 
-#[rustfmt::skip]
-#[path = "codegen/leader-ring.rs"]
-mod leader_ring;
-
 use std::collections::BTreeSet;
 use std::ops::ControlFlow;
 
@@ -16,7 +12,7 @@ use evc_search::{
 use evc_tests::{Spec, ring};
 use expect_test::expect;
 
-use leader_ring::{Messages, Params};
+use crate::leader_ring::{self, Messages, Params};
 
 /// The smallest ring in a network that repeats one message and delivers in any order.
 fn system<P: Process, S: Schema<Msg = P::Msg>>(

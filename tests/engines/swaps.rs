@@ -1,7 +1,6 @@
 //! Aneris changes its consensus protocol while clients broadcast: what is broadcast is delivered
 //! once, in one order, without a gap, and who cannot sign changes nothing.
 
-#[path = "swaps/memory.rs"]
 mod memory;
 
 use std::collections::BTreeMap;

@@ -1,8 +1,10 @@
 //! What the suites share: the repository, compiled specifications, and runs of rings.
 //!
-//! The suites themselves are the test targets of this package; `Cargo.toml` lists them. What they
-//! compare with lies beside them as text, and `UPDATE_EXPECT=1 cargo test` writes it anew.
+//! The test programs of this package are `text`, `engines` and `tidy`. Suites that wait for
+//! specifications compiled to Rust are in `tests/generated`, and those of the command are in
+//! `compiler/cli/tests`. `UPDATE_EXPECT=1 cargo test` renews the expected texts.
 
+pub mod answers;
 pub mod damage;
 pub mod ring;
 

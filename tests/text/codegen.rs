@@ -1,7 +1,6 @@
 //! The text of generated modules, and the specifications that are refused.
 //!
-//! `UPDATE_EXPECT=1` updates the expected texts. The suite `twins` compiles and runs the modules of
-//! all specifications in `tests/codegen`.
+//! `tests/generated` compiles and runs the modules of all specifications in `tests/codegen`.
 
 use evc_base::SourceMap;
 use evc_ir::System;
@@ -28,9 +27,9 @@ macro_rules! goldens {
     ($($name:ident)*) => {$(
         #[test]
         fn $name() {
-            let text = include_str!(concat!("../../../../tests/codegen/", stringify!($name), ".evml"));
+            let text = include_str!(concat!("../codegen/", stringify!($name), ".evml"));
             let (sources, system) = system(concat!(stringify!($name), ".evml"), text);
-            expect_file![concat!("../../../../tests/codegen/", stringify!($name), ".rs")]
+            expect_file![concat!("../codegen/", stringify!($name), ".rs")]
                 .assert_eq(&generated(&system, &sources));
         }
     )*};

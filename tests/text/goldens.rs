@@ -1,7 +1,4 @@
 //! What the compiler makes of the examples, compared with committed text.
-//!
-//! `UPDATE_EXPECT=1 cargo test -p evc-tests --test suite_text` writes the text anew. This target
-//! does not compile any golden, so that one that does not compile can be blessed.
 
 use std::path::{Path, PathBuf};
 
@@ -13,7 +10,7 @@ use expect_test::expect_file;
 #[test]
 fn leader_ring_as_message_automata() {
     let spec = Spec::leader_ring();
-    expect_file!["ir/leader-ring.ir"].assert_eq(&evc_driver::dump::ir(&spec.system));
+    expect_file!["../goldens/leader-ring.ir"].assert_eq(&evc_driver::dump::ir(&spec.system));
 }
 
 #[test]
@@ -21,13 +18,13 @@ fn leader_ring_as_rust() {
     let spec = Spec::leader_ring();
     let rust = evc_codegen::generate(&spec.system, &spec.analysis.sources);
     let module = rust.expect("the example becomes Rust").module();
-    expect_file!["codegen/leader-ring.rs"].assert_eq(&module);
+    expect_file!["../codegen/leader-ring.rs"].assert_eq(&module);
 }
 
 #[test]
 fn leader_ring_simulated() {
     let ran = ring::three(1).interpret(&Spec::leader_ring());
-    expect_file!["trace/leader-ring-three-seed-1.jsonl"].assert_eq(&ran.trace.to_json_lines());
+    expect_file!["../goldens/leader-ring-three-seed-1.jsonl"].assert_eq(&ran.trace.to_json_lines());
 }
 
 /// All specifications below a folder.

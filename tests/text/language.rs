@@ -4,15 +4,9 @@
 //! A file in a folder of `language` holds the cases of a topic. A case is a line `==== NAME`, a
 //! program, further texts that it includes under lines `---- file NAME.evml`, and under a line
 //! `----` what the compiler makes of it; for programs that run, what every engine does.
-//! `UPDATE_EXPECT=1 cargo test -p evc-tests --test language` writes the last part anew.
+//! `UPDATE_EXPECT=1 cargo test --test text language::` writes the last part anew.
 
-#[path = "language/answers.rs"]
-mod answers;
-#[path = "language/cases.rs"]
-mod cases;
-#[path = "language/engines.rs"]
 mod engines;
-#[path = "language/sharing.rs"]
 mod sharing;
 
 use std::collections::BTreeSet;
@@ -22,8 +16,7 @@ use std::path::{Path, PathBuf};
 use evc_base::codes::{self, Code};
 use evc_base::{Diagnostic, FileId, Label, SourceMap};
 use evc_driver::{Analysis, Memory};
-
-use cases::{Case, PROGRAM, cases};
+use evc_fixtures::corpus::{Case, PROGRAM, cases};
 
 /// The text of a file of cases.
 fn print(preamble: &str, cases: &[Case]) -> String {

@@ -140,7 +140,7 @@ fn all_names_of_the_library_with_their_types() {
         let word = if primitive { "constant" } else { "let" };
         let _ = writeln!(out, "{word} {name} : {ty}");
     }
-    expect_file!["library/names.txt"].assert_eq(&out);
+    expect_file!["../library/names.txt"].assert_eq(&out);
 }
 
 /// The beginning of the manual's page on the library.
@@ -160,5 +160,5 @@ fn the_page_of_the_manual_is_made_from_the_library() {
             let _ = writeln!(page, "- `{}`\\\n  {}", line(&entry.text), line(&entry.doc));
         }
     }
-    expect_file!["../stdlib/doc/reference/library.md"].assert_eq(&page);
+    expect_file!["../../stdlib/doc/reference/library.md"].assert_eq(&page);
 }

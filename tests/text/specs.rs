@@ -2,9 +2,8 @@
 //! listed, and mean what is pinned beside them.
 //!
 //! `specs/types` holds the types of their declarations and `specs/semantics` the statements of
-//! their properties. `UPDATE_EXPECT=1 cargo test -p evc-tests --test specs` writes both anew.
+//! their properties. `UPDATE_EXPECT=1 cargo test --test text specs::` writes both anew.
 
-#[path = "specs/constructs.rs"]
 mod constructs;
 
 use std::collections::BTreeSet;

@@ -5,8 +5,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use proc_macro2::{Spacing, TokenTree};
+use syn::visit::{self, Visit};
+use syn::{Attribute, Ident, ImplItemFn, Item, Macro, Path, UseTree};
+
 use crate::repository::{Text, packages, rust_files};
-use crate::rust::code;
+use crate::rust::{is_mark, sequences, syntax};
 
 /// The names on the way from the root of the crate to a module; the root has none.
 type Module = Vec<String>;
@@ -22,84 +26,98 @@ fn module(path: &str) -> Option<Module> {
     (!is_test).then(|| if is_root { Module::new() } else { names })
 }
 
-/// The code without what only its tests use.
-fn shipped(text: &str) -> String {
-    let code = code(text);
-    let mut parts = code.split("#[cfg(test)]");
-    let mut kept = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        // The attribute holds for one item, which ends with a semicolon or with its block.
-        let end = part.find([';', '{']).unwrap_or(part.len());
-        let has_block = part.get(end..).is_some_and(|rest| rest.starts_with('{'));
-        let imports = part.trim_start().starts_with("use");
-        let end = match has_block {
-            true if imports => part.find(';'),
-            true => part.find("\n}"),
-            false => Some(end),
+/// The paths in a file that may lead into its own crate, without those that only its tests use.
+#[derive(Default)]
+struct Paths(Vec<Vec<String>>);
+
+impl Paths {
+    /// Adds the paths that a tree of imports names: `a::{b, c::d}` is `a::b` and `a::c::d`.
+    fn import(&mut self, start: &[String], tree: &UseTree) {
+        let with = |name: &Ident| [start, &[name.to_string()]].concat();
+        match tree {
+            UseTree::Path(path) => self.import(&with(&path.ident), &path.tree),
+            UseTree::Name(name) => self.0.push(with(&name.ident)),
+            UseTree::Rename(rename) => self.0.push(with(&rename.ident)),
+            UseTree::Glob(_) => self.0.push(start.to_vec()),
+            UseTree::Group(group) => group.items.iter().for_each(|tree| self.import(start, tree)),
+        }
+    }
+
+    /// Adds a path outside imports, if it begins with `crate`, `super` or `self`.
+    fn mention(&mut self, names: Vec<String>) {
+        if let [first, _, ..] = names.as_slice()
+            && ["crate", "super", "self"].contains(&first.as_str())
+        {
+            self.0.push(names);
+        }
+    }
+}
+
+impl Visit<'_> for Paths {
+    fn visit_item(&mut self, item: &Item) {
+        let attributes = match item {
+            Item::Fn(item) => item.attrs.as_slice(),
+            Item::Impl(item) => &item.attrs,
+            Item::Mod(item) => &item.attrs,
+            Item::Use(item) => &item.attrs,
+            _ => &[],
         };
-        kept.push_str(end.and_then(|end| part.get(end + 1..)).unwrap_or_default());
+        if !attributes.iter().any(is_for_tests) {
+            visit::visit_item(self, item);
+        }
     }
-    kept
-}
 
-/// The paths that a tree of imports names: `a::{b, c::d}` is `a::b` and `a::c::d`.
-fn paths(tree: &str) -> Vec<String> {
-    let Some((start, rest)) = tree.split_once('{') else {
-        return vec![tree.split(" as ").next().unwrap_or_default().trim().to_owned()];
-    };
-    let inside = rest.rsplit_once('}').map_or(rest, |(inside, _)| inside);
-    let mut depth = 0_usize;
-    let mut from = 0;
-    let mut parts = Vec::new();
-    for (at, c) in inside.char_indices() {
-        match c {
-            '{' => depth += 1,
-            '}' => depth = depth.saturating_sub(1),
-            ',' if depth == 0 => {
-                parts.extend(inside.get(from..at));
-                from = at + 1;
+    fn visit_impl_item_fn(&mut self, function: &ImplItemFn) {
+        if !function.attrs.iter().any(is_for_tests) {
+            visit::visit_impl_item_fn(self, function);
+        }
+    }
+
+    fn visit_use_tree(&mut self, tree: &UseTree) {
+        self.import(&[], tree);
+    }
+
+    fn visit_path(&mut self, path: &Path) {
+        self.mention(path.segments.iter().map(|segment| segment.ident.to_string()).collect());
+        visit::visit_path(self, path);
+    }
+
+    /// The arguments of a macro are only tokens. A path is a run of names with `::` between them.
+    fn visit_macro(&mut self, call: &Macro) {
+        self.visit_path(&call.path);
+        for sequence in sequences(call.tokens.clone()) {
+            let is_joint = |token: &TokenTree| matches!(token, TokenTree::Punct(mark) if mark.spacing() == Spacing::Joint);
+            let mut names = Vec::new();
+            let mut rest = sequence.as_slice();
+            while let [token, after @ ..] = rest {
+                if let TokenTree::Ident(name) = token {
+                    names.push(name.to_string());
+                }
+                rest = match after {
+                    [first, second, next @ ..]
+                        if is_joint(first) && is_mark(first, ':') && is_mark(second, ':') =>
+                    {
+                        next
+                    }
+                    _ => {
+                        self.mention(std::mem::take(&mut names));
+                        after
+                    }
+                };
             }
-            _ => {}
         }
     }
-    parts.extend(inside.get(from..));
-    let parts = parts.into_iter().filter(|part| !part.trim().is_empty());
-    parts.flat_map(paths).map(|path| format!("{}{path}", start.trim())).collect()
 }
 
-/// All paths of a code that may lead into its own crate.
-fn own_paths(code: &str) -> Vec<String> {
-    let mut found = Vec::new();
-    let mut rest = code;
-    while let Some(at) = rest.find("use ") {
-        let (before, after) = rest.split_at(at);
-        found.extend(expressions(before));
-        let after = after.get("use ".len()..).unwrap_or_default();
-        let (tree, next) = after.split_once(';').unwrap_or((after, ""));
-        let is_word = before.ends_with(|c: char| c.is_alphanumeric() || c == '_');
-        if is_word {
-            rest = after;
-        } else {
-            found.extend(paths(&tree.split_whitespace().collect::<Vec<_>>().join(" ")));
-            rest = next;
-        }
-    }
-    found.extend(expressions(rest));
-    found
-}
-
-/// Paths outside imports, which begin with `crate`, `super` or `self`.
-fn expressions(code: &str) -> Vec<String> {
-    let words = code.split(|c: char| !(c.is_alphanumeric() || c == '_' || c == ':'));
-    let own = words.filter(|word| {
-        ["crate::", "super::", "self::"].iter().any(|start| word.starts_with(start))
-    });
-    own.map(str::to_owned).collect()
+/// Whether an attribute is `#[cfg(test)]`.
+fn is_for_tests(attribute: &Attribute) -> bool {
+    attribute.path().is_ident("cfg")
+        && attribute.parse_args::<Ident>().is_ok_and(|condition| condition == "test")
 }
 
 /// The module that a path of another one leads to, if it is one of the crate.
-fn target(path: &str, from: &Module, modules: &BTreeSet<Module>) -> Option<Module> {
-    let mut names = path.split("::").map(str::trim).peekable();
+fn target(path: &[String], from: &Module, modules: &BTreeSet<Module>) -> Option<Module> {
+    let mut names = path.iter().map(String::as_str).peekable();
     let mut to = from.clone();
     match names.peek().copied() {
         Some("crate") => to.clear(),
@@ -127,12 +145,13 @@ fn target(path: &str, from: &Module, modules: &BTreeSet<Module>) -> Option<Modul
 }
 
 /// What the modules of a crate use, but for those above them.
-fn uses(files: &[(Module, String)]) -> Uses {
+fn uses(files: &[(Module, syn::File)]) -> Uses {
     let modules: BTreeSet<Module> = files.iter().map(|(module, _)| module.clone()).collect();
     let mut uses = Uses::new();
-    for (module, text) in files {
-        let paths = own_paths(&shipped(text));
-        let used = paths.iter().filter_map(|path| target(path, module, &modules));
+    for (module, file) in files {
+        let mut paths = Paths::default();
+        paths.visit_file(file);
+        let used = paths.0.iter().filter_map(|path| target(path, module, &modules));
         let used = used.filter(|used| !module.starts_with(used));
         uses.insert(module.clone(), used.collect());
     }
@@ -152,7 +171,7 @@ fn reached<'u>(uses: &'u Uses, from: &Module) -> BTreeSet<&'u Module> {
 }
 
 /// The sets of modules that use each other, each as one line.
-fn circles(files: &[(Module, String)]) -> BTreeSet<String> {
+fn circles(files: &[(Module, syn::File)]) -> BTreeSet<String> {
     let uses = uses(files);
     let all: BTreeMap<&Module, BTreeSet<&Module>> =
         uses.keys().map(|module| (module, reached(&uses, module))).collect();
@@ -167,10 +186,10 @@ fn circles(files: &[(Module, String)]) -> BTreeSet<String> {
 }
 
 /// The files of a package, by their modules.
-fn sources(folder: &str, files: &[Text]) -> Vec<(Module, String)> {
+fn sources(folder: &str, files: &[Text]) -> Vec<(Module, syn::File)> {
     let start = format!("{folder}/src/");
     let own = files.iter().filter_map(|file| Some((file.path.strip_prefix(&start)?, file)));
-    own.filter_map(|(path, file)| Some((module(path)?, file.text.clone()))).collect()
+    own.filter_map(|(path, file)| Some((module(path)?, syntax(file)))).collect()
 }
 
 #[test]
@@ -187,7 +206,9 @@ fn files_do_not_use_each_other_in_circles() {
 
 #[test]
 fn a_circle_is_found() {
-    let file = |path: &str, text: &str| (module(path).expect("it is no test"), text.to_owned());
+    let file = |path: &str, text: &str| {
+        (module(path).expect("it is no test"), syn::parse_file(text).expect("it is Rust"))
+    };
     let crate_of = |one: &str, two: &str| {
         [
             file("lib.rs", "mod a;\nmod b;\npub use a::A;"),
@@ -199,6 +220,7 @@ fn a_circle_is_found() {
     let circle = BTreeSet::from(["a, b".to_owned()]);
     assert_eq!(circles(&crate_of("use crate::b::{self, B};", "use crate::a::A;")), circle);
     assert_eq!(circles(&crate_of("use crate::{c::C, b::B};", "fn f(a: super::a::A) {}")), circle);
+    assert_eq!(circles(&crate_of("use crate::b::*;", "m! { x: [crate::a::A] }")), circle);
     // Tests may use what uses what they test, and so may comments.
     let tested = "#[cfg(test)]\nuse crate::a::{A, C};\n// crate::a::A\nstruct B;";
     assert_eq!(circles(&crate_of("use crate::b::B;", tested)), BTreeSet::new());

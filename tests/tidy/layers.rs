@@ -147,6 +147,8 @@ const MAY_USE: &[(&str, &[&str])] = &[
     ("word-count", &["evc-runtime", "evc-net", "evc-build"]),
     ("evc-tests", ALL),
     ("evc-cluster", &[]),
+    ("evc-fixtures", ALL),
+    ("evc-generated", ALL),
     ("evc-ir-reader", &["evc-base", "evc-ir"]),
     ("evc-random", &["evc-hir", "evc-ir", "evc-driver", "evc-runtime"]),
     ("evc-campaign", ALL),

@@ -17,6 +17,18 @@ pub struct Package {
     pub folder: String,
     /// What its library and programs are built with, at run time or by its build script.
     pub built_with: Vec<Dependency>,
+    /// Its library, programs, test programs and build script.
+    pub targets: Vec<Target>,
+}
+
+/// A crate of a package.
+pub struct Target {
+    /// The path of its first file, from the root.
+    pub root: String,
+    /// Whether `cargo test` runs its tests.
+    pub runs_tests: bool,
+    /// Whether it is a library with `doctest = false`.
+    pub skips_examples: bool,
 }
 
 /// A package that another one names in its manifest.
@@ -57,6 +69,17 @@ fn package(package: &Value) -> Package {
         name: text(package, "name").to_owned(),
         folder: from_root(folder),
         built_with: dependencies(&|kind| kind.as_str() != Some("dev")),
+        targets: list(package, "targets").iter().map(target).collect(),
+    }
+}
+
+fn target(target: &Value) -> Target {
+    let flag = |key| target.get(key).and_then(Value::as_bool).expect("a target has this flag");
+    let is_library = list(target, "kind").iter().any(|kind| kind == "lib" || kind == "proc-macro");
+    Target {
+        root: from_root(Path::new(text(target, "src_path"))),
+        runs_tests: flag("test"),
+        skips_examples: is_library && !flag("doctest"),
     }
 }
 

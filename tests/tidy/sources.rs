@@ -1,7 +1,9 @@
 //! The form of the sources: documentation, sizes, names, words that must not be there.
 
+use proc_macro2::{Delimiter, TokenStream, TokenTree};
+
 use crate::repository::{Text, rust_files, texts};
-use crate::rust::{code, without_literals};
+use crate::rust::{is_mark, sequences, tokens, without_strings};
 
 /// The most lines of a file.
 const FILE_LINES_MAX: usize = 800;
@@ -52,9 +54,10 @@ fn files_are_short() {
 fn lines_are_short() {
     let mut found = Vec::new();
     for file in texts() {
-        // Literals cannot always be broken.
+        // Strings cannot always be broken.
         let text = match &file {
-            _ if file.ends_in("rs") => without_literals(&file.text),
+            _ if file.text.lines().all(|line| line.len() <= LINE_CHARS_MAX) => continue,
+            _ if file.ends_in("rs") => without_strings(&file),
             _ if file.ends_in("lalrpop") => file.text.clone(),
             // Fixtures say much in little.
             _ if file.ends_in("evml") && !file.path.contains("tests/") => file.text.clone(),
@@ -84,8 +87,7 @@ fn modules_have_names_with_a_meaning() {
 fn unit_tests_lie_beside_the_code() {
     let mut found = Vec::new();
     for file in rust_files() {
-        let code = code(&file.text);
-        let Some((_, tests)) = code.split_once("#[cfg(test)]\nmod tests {") else { continue };
+        let Some((_, tests)) = file.text.split_once("#[cfg(test)]\nmod tests {") else { continue };
         let lines = tests.lines().count();
         if lines > 30 {
             found.push(format!("{}: {lines} lines of tests belong in a `tests.rs`", file.path));
@@ -129,28 +131,45 @@ fn texts_end_in_one_line_break_and_no_line_ends_in_blanks() {
 #[test]
 fn a_let_binds_one_thing_or_takes_a_value_apart() {
     let mut found = Vec::new();
-    for file in rust_files() {
-        let code = code(&file.text).split_whitespace().collect::<Vec<_>>().join(" ");
-        for statement in code.split("let (").skip(1).filter_map(|rest| rest.split(';').next()) {
-            let Some((pattern, value)) = statement.split_once(") = ") else { continue };
-            if !pattern.contains('=') && is_tuple(value) {
-                found.push(format!("{}: let ({statement};", file.path));
-            }
-        }
+    for file in rust_files().iter().filter(|file| file.text.contains("let (")) {
+        let lets = lets_of_tuples(tokens(file));
+        found.extend(lets.iter().map(|statement| format!("{}: {statement}", file.path)));
     }
     none(found);
 }
 
-/// Whether an expression is a list of parts in parentheses.
-fn is_tuple(value: &str) -> bool {
-    let mut depth = 0;
-    let mut has_comma = false;
-    for (at, c) in value.char_indices() {
-        depth += i32::from("([{".contains(c)) - i32::from(")]}".contains(c));
-        has_comma |= depth == 1 && c == ',';
-        if depth == 0 {
-            return value.starts_with('(') && has_comma && at + 1 == value.len();
+/// The statements `let (…) = (…, …);` among some tokens.
+fn lets_of_tuples(tokens: TokenStream) -> Vec<String> {
+    let mut found = Vec::new();
+    for sequence in sequences(tokens) {
+        for window in sequence.windows(5) {
+            if let [TokenTree::Ident(keyword), pattern, equals, value, end] = window
+                && keyword == "let"
+                && is_tuple(pattern)
+                && is_mark(equals, '=')
+                && is_tuple(value)
+                && is_mark(end, ';')
+            {
+                found.push(format!("let {pattern} = {value};"));
+            }
         }
     }
-    false
+    found
+}
+
+/// Whether a token is a list of parts in parentheses.
+fn is_tuple(token: &TokenTree) -> bool {
+    let TokenTree::Group(group) = token else { return false };
+    group.delimiter() == Delimiter::Parenthesis
+        && group.stream().into_iter().any(|token| is_mark(&token, ','))
+}
+
+#[test]
+fn a_let_of_a_tuple_is_found() {
+    let count = |text: &str| lets_of_tuples(text.parse().expect("these are tokens")).len();
+    assert_eq!(count("fn f() { m! { let (a, b) = (x, g(y)); } }"), 1);
+    assert_eq!(
+        count("let (a, b) = g(x, y); let (a, b) = (x, y).into(); // let (a, b) = (x, y);"),
+        0
+    );
 }

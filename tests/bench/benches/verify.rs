@@ -30,9 +30,9 @@ mod synod {
     include!(concat!(env!("OUT_DIR"), "/synod.rs"));
 }
 
-#[path = "../../oracle/ring.rs"]
+#[path = "../../engines/oracle/ring.rs"]
 mod ring_by_hand;
-#[path = "../../oracle/synod.rs"]
+#[path = "../../engines/oracle/synod.rs"]
 mod synod_by_hand;
 
 /// How many times each search is made; the one that took the least time counts.
@@ -60,7 +60,7 @@ fn main() {
         Example::open("examples/leader-ring/leader-ring.evml", &ring_by_hand::configuration(RING));
     let (acceptors, proposers, majority) = SYNOD;
     let configuration = synod_by_hand::configuration(acceptors, proposers, majority);
-    let synod = Example::open("tests/oracle/synod.evml", &configuration);
+    let synod = Example::open("tests/engines/oracle/synod.evml", &configuration);
     let rows = [
         rows(
             "ring of 6",

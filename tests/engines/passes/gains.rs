@@ -6,7 +6,7 @@ use evc_ir::simplify::{Pass, Passes};
 use evc_ir::storage::Storage;
 use evc_ir::{System, visit};
 
-use crate::subject::Subject;
+use super::subject::Subject;
 
 /// The passes that have to stay without a gain. They decide which variables and machines a stored
 /// state has, so a node could not open its data folder without them. The last one lets `merge` see

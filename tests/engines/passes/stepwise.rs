@@ -11,9 +11,9 @@ use evc_ir::{StmtKind, System};
 use evc_runtime::Loc;
 use evc_runtime::rng::Rng;
 
-use crate::cases::PROGRAM;
-use crate::runs::{Change, History, Run};
-use crate::subject::Subject;
+use super::runs::{Change, History, Run};
+use super::subject::Subject;
+use evc_fixtures::corpus::PROGRAM;
 
 /// The random specifications of a test run.
 const SEEDS: Range<u64> = 0..60;

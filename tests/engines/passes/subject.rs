@@ -8,7 +8,7 @@ use evc_ir::{System, simplify};
 use evc_lower::Passes;
 use evc_tests::{read, root};
 
-use crate::cases::{PROGRAM, cases};
+use evc_fixtures::corpus::{PROGRAM, cases};
 
 /// A specification for the passes.
 pub struct Subject {

@@ -10,7 +10,7 @@ use evc_runtime::sim::{Crash, Delay, Effect, Layer, Network, Options, Schedule, 
 use evc_runtime::{Header, Loc, Value};
 use evc_tests::{Spec, root};
 
-use crate::run_to;
+use super::run_to;
 
 /// How many commands there are, one every so many virtual milliseconds, and how many are kept.
 const COMMANDS: i64 = 200;

@@ -6,9 +6,9 @@ use crate::module::{self, Module};
 
 /// The text of the module that has them all.
 pub fn text(out: &Path) -> String {
-    let specs = entries(Path::new("specs")).into_iter();
+    let specs = entries(Path::new("../specs")).into_iter();
     let specs = specs.filter(|path| path.extension().is_some_and(|ending| ending == "toml"));
-    let examples = ["leader-ring", "ping-pong"].map(|name| format!("../examples/{name}/{name}"));
+    let examples = ["leader-ring", "ping-pong"].map(|name| format!("../../examples/{name}/{name}"));
     let paths = specs.chain(examples.map(PathBuf::from)).map(|path| path.with_extension("evml"));
     let modules = paths.filter(|path| path.is_file()).map(|path| compiled(&path, out));
     module::print(&modules.collect::<Vec<_>>())

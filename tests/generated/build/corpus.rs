@@ -4,8 +4,8 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use evc_driver::{FewerPasses, Memory};
+use evc_fixtures::corpus::{Case, PROGRAM, cases};
 
-use crate::cases::{Case, PROGRAM, cases};
 use crate::configured::entries;
 
 /// The modules of all programs, with and without the optional passes, and the function `outcomes`,
@@ -13,7 +13,7 @@ use crate::configured::entries;
 pub fn text() -> String {
     let mut modules = String::new();
     let mut outcomes = String::new();
-    let files = ["language/faulting", "language/passes"].map(Path::new).map(entries).concat();
+    let files = ["../language/faulting", "../language/passes"].map(Path::new).map(entries).concat();
     let texts =
         files.iter().map(|path| std::fs::read_to_string(path).expect("the corpus can be read"));
     for (number, case) in texts.flat_map(|text| cases(&text).1).enumerate() {
@@ -27,7 +27,7 @@ pub fn text() -> String {
         }
     }
     format!(
-        "{modules}pub fn outcomes() -> Vec<crate::Outcome> {{\n    vec![\n{outcomes}    ]\n}}\n"
+        "{modules}pub fn outcomes() -> Vec<super::Outcome> {{\n    vec![\n{outcomes}    ]\n}}\n"
     )
 }
 

@@ -7,13 +7,13 @@ use std::path::Path;
 
 use evc_base::{Diagnostic, codes};
 use evc_driver::{Analysis, FewerPasses, Memory};
+use evc_fixtures::corpus;
 use evc_runtime::rng::Rng;
 
-use crate::cases;
 use crate::configured::entries;
 use crate::module::{self, Module};
 
-/// The random specifications of a test run. `tests/suite_random.rs` says how to ask for others.
+/// The random specifications of a test run. The suite `random` says how to ask for others.
 const SEEDS: Range<u64> = 0..36;
 
 /// How many of them are also compiled without the optional passes. With other seeds, all are.
@@ -70,6 +70,7 @@ pub const REFUSED: &[&str] = &{refused:?};
 
 /// The variant without the optional passes.
 pub mod no_passes {{
+use super::{{Ran, Runner}};
 {}
 /// The names of its specifications.
 pub const KEYS: &[&str] = &{:?};
@@ -100,7 +101,7 @@ fn random(seeds: Range<u64>) -> Vec<Program> {
 /// The specifications of the repository that are in no folder with configurations.
 fn written() -> Vec<Program> {
     let mut programs = Vec::new();
-    for folder in ["bench/specs", "codegen"] {
+    for folder in ["../bench/specs", "../codegen"] {
         let paths = entries(Path::new(folder)).into_iter();
         for path in paths.filter(|path| path.extension().is_some_and(|ending| ending == "evml")) {
             let name = path.file_name().and_then(|name| name.to_str()).expect("names are text");
@@ -108,8 +109,9 @@ fn written() -> Vec<Program> {
             programs.push(Program { key: name.to_owned(), texts });
         }
     }
-    for path in ["language/accepted", "language/passes"].map(Path::new).map(entries).concat() {
-        let (_, cases) = cases::cases(&read(&path));
+    for path in ["../language/accepted", "../language/passes"].map(Path::new).map(entries).concat()
+    {
+        let (_, cases) = corpus::cases(&read(&path));
         let file = path.file_stem().and_then(|name| name.to_str()).expect("names are text");
         programs.extend(
             cases

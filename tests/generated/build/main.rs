@@ -1,20 +1,11 @@
 //! Compiles specifications to Rust, for the suites that compare engines on them.
 
-#[path = "language/cases.rs"]
-mod cases;
-#[path = "build/configured.rs"]
 mod configured;
-#[path = "build/corpus.rs"]
 mod corpus;
-#[path = "build/drawn.rs"]
 mod drawn;
-#[path = "build/examples.rs"]
 mod examples;
-#[path = "build/manual.rs"]
 mod manual;
-#[path = "build/module.rs"]
 mod module;
-#[path = "build/twins.rs"]
 mod twins;
 
 use std::path::PathBuf;

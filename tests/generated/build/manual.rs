@@ -5,14 +5,9 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use evc_driver::{FewerPasses, Memory};
+use evc_fixtures::manual::Kind;
 
 use crate::configured::entries;
-
-#[allow(dead_code, reason = "only whole texts are compiled")]
-#[path = "../docs/kind.rs"]
-mod kind;
-
-use kind::Kind;
 
 /// A whole text on a page.
 struct Text {
@@ -24,7 +19,7 @@ struct Text {
 /// A module and a test for each text with a main class, and a test for each upgrade that a command
 /// on its page names.
 pub fn text() -> String {
-    let folders = ["../stdlib/doc", "../stdlib/doc/reference"].map(Path::new);
+    let folders = ["../../stdlib/doc", "../../stdlib/doc/reference"].map(Path::new);
     let mut paths = folders.map(entries).concat();
     paths.retain(|path| path.extension().is_some_and(|ending| ending == "md"));
     paths.iter().map(|path| page(path)).collect()

@@ -10,7 +10,8 @@ pub struct Module {
     pub rust: String,
 }
 
-/// The modules, and a function `run` that has the suite's own `Runner` run the one of a name.
+/// The modules, and a function `run` that runs the one of a name. The suite must have a
+/// `Runner` and its result `Ran` in scope.
 pub fn print(modules: &[Module]) -> String {
     let mut text = String::new();
     let mut arms = String::new();
@@ -40,9 +41,9 @@ pub fn print(modules: &[Module]) -> String {
 /// Why the parameters are refused.
 pub fn run(
     key: &str,
-    runner: &crate::Runner<'_>,
+    runner: &Runner<'_>,
     given: &dyn Fn(&[&str]) -> Vec<evc_runtime::Value>,
-) -> Result<crate::Ran, String> {{
+) -> Result<Ran, String> {{
     match key {{
 {arms}        _ => panic!(\"{{key}} is not among the generated modules\"),
     }}

@@ -2,20 +2,19 @@
 
 use std::path::Path;
 
-use crate::configured::entries;
+use evc_fixtures::systems;
 
-#[path = "../twins/source.rs"]
-mod source;
+use crate::configured::entries;
 
 /// A module for each system in the folder `codegen`.
 pub fn text() -> String {
     let mut modules = Vec::new();
-    for path in entries(Path::new("codegen")) {
+    for path in entries(Path::new("../codegen")) {
         if path.extension().is_some_and(|ending| ending == "rs") {
             continue;
         }
         let name = path.file_stem().and_then(|name| name.to_str()).expect("names are text");
-        let (sources, system) = source::system(name);
+        let (sources, system) = systems::system(name);
         let rust = evc_codegen::generate(&system, &sources).expect("nothing in it is refused");
         modules.push(format!("pub mod {name} {{\n{}}}\n", rust.module()));
     }

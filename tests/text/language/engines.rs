@@ -6,8 +6,7 @@ use evc_interp::{Message, Program};
 use evc_lower::Passes;
 use evc_reference::{Reference, ReferenceProcess};
 use evc_runtime::Loc;
-
-use crate::answers::{HERE, answers, parameters};
+use evc_tests::answers::{HERE, answers, parameters};
 
 /// What a program does at the location `n` with the message `go` and some numbers: a line for each.
 /// Its parameters, if any, are the location `m`. It receives its messages `back` in the order in

@@ -65,6 +65,8 @@ mod simulated;
 mod statement;
 mod symbols;
 mod term;
+#[cfg(test)]
+mod tests;
 mod theory;
 mod vacuity;
 mod value;

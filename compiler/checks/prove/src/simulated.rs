@@ -16,17 +16,15 @@ use evc_runtime::rng::Rng;
 use evc_runtime::{Effects, Loc, Process, Value};
 use expect_test::expect;
 
-use self::kit::{root, solver};
 use self::literals::Literals;
+use crate::Solver;
 use crate::moment::Runs;
 use crate::reply::Satisfiability;
 use crate::symbols::Declared;
 use crate::term::Term;
+use crate::tests::kit::{root, solver};
 use crate::theory::Theory;
-use crate::{Program, Solver};
 
-#[path = "../tests/kit/solver.rs"]
-mod kit;
 mod literals;
 
 /// The number of steps after which a run begins again.

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use expect_test::{expect, expect_file};
 
 use crate::command::{Ended, end_of, evc, folder, root, run};
-use crate::sketch::lines;
+use crate::kit::sketch::lines;
 
 fn shop(file: &str) -> String {
     fs::read_to_string(root().join("examples/shop").join(file)).expect("the example is there")

@@ -1,21 +1,13 @@
 //! The manual is true: its programs compile, its commands exist, its outputs are what is printed.
 //!
-//! Every fenced block of a page says behind its fence what it is (`docs/kind.rs`), and is judged by
-//! it. `UPDATE_EXPECT=1 cargo test -p evc --test docs` writes the outputs anew.
+//! Every fenced block of a page says behind its fence what it is ([`evc_fixtures::manual`]), and is
+//! judged by it. `UPDATE_EXPECT=1 cargo test --test cli docs::` writes the outputs anew.
 
-#[path = "docs/command.rs"]
 mod command;
-#[path = "docs/judge.rs"]
 mod judge;
-#[path = "docs/kind.rs"]
-mod kind;
-#[path = "docs/links.rs"]
 mod links;
-#[path = "docs/page.rs"]
 mod page;
-#[path = "docs/world.rs"]
 mod world;
-#[path = "docs/wrong.rs"]
 mod wrong;
 
 use std::path::Path;

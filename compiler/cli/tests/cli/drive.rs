@@ -3,8 +3,8 @@
 use expect_test::expect;
 
 use crate::command::{Ended, end_of};
-use crate::conformance::RELAY;
-use crate::sketch::{Sketch, first};
+use crate::conform::logs::RELAY;
+use crate::kit::sketch::{Sketch, first};
 
 /// Drives a script in the place of a node.
 fn drive(name: &str, options: &str, script: &str) -> Ended {

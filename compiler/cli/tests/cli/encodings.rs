@@ -230,7 +230,7 @@ fn places_count_what_an_editor_shows() {
 
 #[test]
 fn formatting_keeps_line_ends_and_encoding() {
-    let folder = folder("formatted");
+    let folder = folder("formatted line ends");
     let path = folder.join("a.evml");
     let path = path.to_str().unwrap();
     let text = "let  a=1;;\n(* größer *)\nlet  b = 2;;\n";

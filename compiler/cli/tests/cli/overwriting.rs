@@ -3,7 +3,7 @@
 use std::fs;
 
 use crate::command::{end_of, evc};
-use crate::sketch::{Sketch, first};
+use crate::kit::sketch::{Sketch, first};
 
 /// A specification with a violated property, so that there is a counterexample to write.
 const WRONG: &str = r"include part where a = a

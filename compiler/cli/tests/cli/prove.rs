@@ -8,10 +8,8 @@ use expect_test::expect;
 use crate::command::{Ended, end_of, evc, folder, root};
 use crate::solver::has_solver;
 
-#[path = "proofs/mistakes.rs"]
 mod mistakes;
 #[cfg(unix)]
-#[path = "proofs/solvers.rs"]
 mod solvers;
 
 /// A copy of a specification of the repository, with its configuration and its proof.

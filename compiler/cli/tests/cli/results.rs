@@ -10,7 +10,7 @@ use crate::command::{Ended, SPEC, evc_reading, folder, root, run};
 use crate::{CONFIG, without_verdicts};
 
 /// The trace of the example with seed 1.
-const TRACE: &str = "trace/leader-ring-three-seed-1.jsonl";
+const TRACE: &str = "goldens/leader-ring-three-seed-1.jsonl";
 
 /// The example as Rust.
 const RUST: &str = "codegen/leader-ring.rs";
@@ -26,7 +26,7 @@ fn simulated(more: &[&str]) -> String {
     without_verdicts(&output(&[&["sim", SPEC, "--config", CONFIG], more].concat()))
 }
 
-/// Compares with a file that `suite_text` in the repository's test suites keeps up to date.
+/// Compares with a file that the test program `text` keeps up to date.
 fn assert_golden(text: &str, path: &str) {
     let file = root().join("tests").join(path);
     let golden = fs::read_to_string(&file);
@@ -66,8 +66,8 @@ fn every_phase_is_dumped() {
     }
     let semantics = output(&["dump", SPEC, "--phase", "semantics"]);
     assert!(semantics.contains("\n  header ``leader_ring propose``\n"), "{semantics}");
-    assert_golden(&output(&["dump", SPEC, "--phase", "ir"]), "ir/leader-ring.ir");
-    assert_golden(&output(&["build", SPEC, "--emit", "ir"]), "ir/leader-ring.ir");
+    assert_golden(&output(&["dump", SPEC, "--phase", "ir"]), "goldens/leader-ring.ir");
+    assert_golden(&output(&["build", SPEC, "--emit", "ir"]), "goldens/leader-ring.ir");
 }
 
 #[test]
@@ -223,13 +223,13 @@ fn traces_and_charts_are_written_alike_wherever_the_files_are() {
     assert_eq!(here, written("charts/there"));
     let [trace, svg, text, html] = here;
     assert_golden(&trace, TRACE);
-    expect_file!["../../../../tests/chart/leader-ring-three-seed-1.svg"].assert_eq(&svg);
+    expect_file!["../../../../tests/goldens/leader-ring-three-seed-1.svg"].assert_eq(&svg);
     expect_file!["../../../../examples/leader-ring/election.svg"].assert_eq(&svg);
-    expect_file!["../../../../tests/chart/leader-ring-three-seed-1.txt"].assert_eq(&text);
+    expect_file!["../../../../tests/goldens/leader-ring-three-seed-1.txt"].assert_eq(&text);
     // Only the data of the page are compared, not its program.
     let (_, data) = html.split_once("id=\"data\">").expect("the page has data");
     let (data, _) = data.split_once("</script>").expect("the data end");
-    expect_file!["../../../../tests/chart/leader-ring-three-seed-1.json"]
+    expect_file!["../../../../tests/goldens/leader-ring-three-seed-1.json"]
         .assert_eq(&format!("{data}\n"));
     let shown = simulated(&["--seed", "1"]);
     assert_eq!(shown, text + "13 events, 1 output, 0 pending, 0 faults\n");
@@ -265,7 +265,7 @@ fn harsh_runs_have_charts() {
         let harsh = ["--drop", "0.08", "--dup", "0.3", "--crash", "n3@16", "--seed", "7"];
         simulated(&[&harsh[..], &["--chart", path]].concat());
         let chart = fs::read_to_string(&file).expect("the file is written");
-        expect_file![format!("../../../../tests/chart/leader-ring-three-harsh.{ending}")]
+        expect_file![format!("../../../../tests/goldens/leader-ring-three-harsh.{ending}")]
             .assert_eq(&chart);
     }
 }

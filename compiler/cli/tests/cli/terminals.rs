@@ -4,7 +4,7 @@ use std::process::Command;
 
 use crate::CONFIG;
 use crate::command::{SPEC, end_of, evc, folder, root, run};
-use crate::terminal::{answered, shown};
+use crate::kit::terminal::{answered, shown};
 
 /// A run of the ring example.
 const SIMULATED: [&str; 4] = ["sim", SPEC, "--config", CONFIG];

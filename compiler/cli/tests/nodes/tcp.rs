@@ -1,44 +1,24 @@
 //! Interpreted nodes over TCP: elections between processes, despite invalid input and crashes.
 
 #[cfg(unix)]
-#[path = "tcp/blocked.rs"]
 mod blocked;
-#[path = "kit/cluster.rs"]
-mod cluster;
-#[path = "kit/command.rs"]
-mod command;
 #[cfg(unix)]
-#[path = "tcp/endurance.rs"]
 mod endurance;
-#[path = "kit/gateway.rs"]
-mod gateway;
-#[path = "tcp/gateways.rs"]
 mod gateways;
-#[path = "tcp/inputs.rs"]
 mod inputs;
-#[path = "tcp/liars.rs"]
 mod liars;
-#[path = "tcp/names.rs"]
 mod names;
 #[cfg(unix)]
-#[path = "tcp/operations_backups.rs"]
 mod operations_backups;
 #[cfg(unix)]
-#[path = "tcp/operations_certificates.rs"]
 mod operations_certificates;
 #[cfg(unix)]
-#[path = "tcp/operations_parameters.rs"]
 mod operations_parameters;
-#[path = "tcp/pages.rs"]
 mod pages;
-#[path = "tcp/restarts.rs"]
 mod restarts;
-#[path = "tcp/services.rs"]
 mod services;
-#[path = "tcp/values.rs"]
 mod values;
 #[cfg(unix)]
-#[path = "tcp/variants.rs"]
 mod variants;
 
 use std::fs;
@@ -47,8 +27,8 @@ use std::net::TcpStream;
 use std::path::Path;
 use std::process;
 
-use cluster::{NODES, Node, Ring, free_port, wait_for};
-use command::{Ended, SPEC, evc, folder, root, run};
+use crate::cluster::{NODES, Node, Ring, free_port, wait_for};
+use crate::command::{Ended, SPEC, evc, folder, root, run};
 
 /// Starts an interpreted node.
 fn start(ring: &Ring, node: &str) -> Node {

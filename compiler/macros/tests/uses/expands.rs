@@ -1,6 +1,5 @@
 //! What the macro expands to compiles and runs.
 
-#[path = "expands/forms.rs"]
 mod forms;
 
 use evc_runtime::{Effects, Fixed, Function, Loc, Process, Schema, Value};

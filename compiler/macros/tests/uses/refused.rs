@@ -1,6 +1,6 @@
 //! What must not compile, with what the compiler says of it.
 //!
-//! `UPDATE_EXPECT=1 cargo test -p evc-macros --test refused` writes what is expected anew.
+//! `UPDATE_EXPECT=1 cargo test --test uses refused` writes what is expected anew.
 
 use std::env::consts::{DLL_PREFIX, DLL_SUFFIX};
 use std::path::{Path, PathBuf};
@@ -55,9 +55,9 @@ fn said(name: &str) -> String {
 
 #[test]
 fn wrong_uses_are_refused_at_their_place() {
-    expect_file!["refused/file.stderr"].assert_eq(&said("file"));
-    expect_file!["refused/grammar.stderr"].assert_eq(&said("grammar"));
-    expect_file!["refused/meaning.stderr"].assert_eq(&said("meaning"));
-    expect_file!["refused/module.stderr"].assert_eq(&said("module"));
-    expect_file!["refused/text.stderr"].assert_eq(&said("text"));
+    expect_file!["../refused/file.stderr"].assert_eq(&said("file"));
+    expect_file!["../refused/grammar.stderr"].assert_eq(&said("grammar"));
+    expect_file!["../refused/meaning.stderr"].assert_eq(&said("meaning"));
+    expect_file!["../refused/module.stderr"].assert_eq(&said("module"));
+    expect_file!["../refused/text.stderr"].assert_eq(&said("text"));
 }

@@ -4,31 +4,10 @@ use std::net::TcpStream;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::sync::atomic::{AtomicBool, AtomicUsize};
 use std::thread::sleep;
 use std::time::Duration;
 
 use evc_cluster::{Addresses, Server};
-
-/// How many keys the clients use.
-pub const KEYS: u8 = 5;
-
-/// What clients and faults tell each other.
-#[derive(Debug, Default)]
-pub struct Work {
-    /// Where the replicas answer clients.
-    pub ports: Vec<u16>,
-    /// Each round has keys of its own.
-    pub round: u64,
-    pub answered: AtomicUsize,
-    pub ended: AtomicBool,
-}
-
-impl Work {
-    pub fn new(ports: Vec<u16>, round: u64) -> Self {
-        Self { ports, round, ..Self::default() }
-    }
-}
 
 /// `servers.toml` as three processes, each with a replica.
 pub struct Cluster {

@@ -5,27 +5,18 @@
 //! call to the last, for which all replicas that are left are asked for all keys.
 //!
 //! ```text
-//! cargo test --release -p kv --test faults -- --ignored --nocapture
+//! cargo test --release -p kv --test servers faults:: -- --ignored --nocapture
 //! ```
 
-#![allow(
-    clippy::indexing_slicing,
-    clippy::unwrap_used,
-    reason = "a test ends at what it does not expect"
-)]
-
-#[path = "faults/cluster.rs"]
 mod cluster;
-#[path = "faults/store.rs"]
-mod store;
 
 use std::thread::{sleep, spawn};
 use std::time::Duration;
 
 use evc_cluster::{Figures, History};
 
-use cluster::{Cluster, KEYS, Limit};
-use store::{Reader, Worker, judge};
+use crate::store::{KEYS, Reader, Worker, judge};
+use cluster::{Cluster, Limit};
 
 /// Lets one of each kind fail while clients work, and goes on with the next when `pause` is over
 /// and a hundred more calls have been answered.

@@ -5,19 +5,10 @@
 //! asked for all keys.
 //!
 //! ```text
-//! cargo test --release -p kv --test pbft -- --ignored --nocapture
+//! cargo test --release -p kv --test servers pbft:: -- --ignored --nocapture
 //! ```
 
-#![allow(
-    clippy::indexing_slicing,
-    clippy::unwrap_used,
-    reason = "a test ends at what it does not expect"
-)]
-
-#[path = "pbft/cluster.rs"]
 mod cluster;
-#[path = "faults/store.rs"]
-mod store;
 
 use std::sync::atomic::Ordering;
 use std::thread::{sleep, spawn};
@@ -25,8 +16,8 @@ use std::time::Duration;
 
 use evc_cluster::{Figures, History};
 
-use cluster::{Cluster, KEYS};
-use store::{Reader, Worker, judge};
+use crate::store::{KEYS, Reader, Worker, judge};
+use cluster::Cluster;
 
 /// What happens to a cluster, and what is to be said of it.
 type Fault = (&'static str, fn(&mut Cluster));

@@ -5,31 +5,14 @@
 //! have answered. This runs until 10,000 processes have been killed:
 //!
 //! ```text
-//! cargo test --release -p kv --test restarts -- --ignored --nocapture ten_thousand
+//! cargo test --release -p kv --test servers -- --ignored --nocapture ten_thousand
 //! ```
 //!
 //! `EVC_KILLS` is another number, and `EVC_SEED` chooses other moments. In [`restores`], servers
 //! also get old copies of their folders.
 
-#![allow(
-    clippy::indexing_slicing,
-    clippy::unwrap_used,
-    reason = "a test ends at what it does not expect"
-)]
-
-#[path = "upgrade/certificates.rs"]
-mod certificates;
-#[path = "restarts/cluster.rs"]
-mod cluster;
-#[path = "restarts/load.rs"]
 mod load;
-#[allow(dead_code, reason = "these servers have no limits")]
-#[path = "restarts/machines.rs"]
-mod machines;
-#[path = "restarts/restores.rs"]
 mod restores;
-#[path = "faults/store.rs"]
-mod store;
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -39,8 +22,8 @@ use std::time::Duration;
 use evc_cluster::{Figures, History};
 use evc_runtime::rng::Rng;
 
-use cluster::{Cluster, KEYS, Work};
-use store::{Reader, Worker, judge};
+use crate::durable::Cluster;
+use crate::store::{KEYS, Reader, Work, Worker, judge};
 
 /// How many processes are killed until the history is judged. More would leave so many calls
 /// without an answer that there are too many possible orders.

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::Ordering;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
 use std::time::Duration;
 
 use evc_cluster::linearizable::{Object, Verdict, check};
@@ -10,7 +10,25 @@ use evc_cluster::{Client, Entry, Step};
 use evc_runtime::rng::Rng;
 use redis::{Connection, RedisError, RedisResult, cmd};
 
-use crate::cluster::{KEYS, Work};
+/// How many keys the clients use.
+pub const KEYS: u8 = 5;
+
+/// What clients and faults tell each other.
+#[derive(Debug, Default)]
+pub struct Work {
+    /// Where the replicas answer clients.
+    pub ports: Vec<u16>,
+    /// Each round has keys of its own.
+    pub round: u64,
+    pub answered: AtomicUsize,
+    pub ended: AtomicBool,
+}
+
+impl Work {
+    pub fn new(ports: Vec<u16>, round: u64) -> Self {
+        Self { ports, round, ..Self::default() }
+    }
+}
 
 /// How long a client waits for an answer until it asks another replica. More than faults take.
 const ANSWER_TIME_MAX: Duration = Duration::from_secs(5);

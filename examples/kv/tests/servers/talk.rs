@@ -1,16 +1,6 @@
 //! What clients say to a cluster, and what it answers.
 
-#![allow(
-    clippy::indexing_slicing,
-    clippy::unwrap_used,
-    reason = "a test ends at what it does not expect"
-)]
-
-#[path = "talk/limits.rs"]
 mod limits;
-#[allow(dead_code, reason = "these servers get no old copies")]
-#[path = "restarts/machines.rs"]
-mod machines;
 
 use std::io::{Read, Write};
 use std::net::{Shutdown, TcpStream};
@@ -33,10 +23,11 @@ struct Cluster {
 
 impl Cluster {
     fn start(name: &str) -> Self {
-        let folder = std::env::temp_dir().join(format!("evc-kv-{}-{name}", std::process::id()));
+        let folder =
+            std::env::temp_dir().join(format!("evc-kv-{}-talk-{name}", std::process::id()));
         std::fs::create_dir_all(&folder).unwrap();
         let listen = "\nx1 = \"127.0.0.1:1\"\nx2 = \"127.0.0.1:1\"\nx3 = \"127.0.0.1:1\"\n";
-        let text = format!("{}#####{listen}", include_str!("../servers.toml"));
+        let text = format!("{}#####{listen}", include_str!("../../servers.toml"));
         let both = Addresses::fresh(&text).unwrap();
         let config = folder.join("servers.toml");
         std::fs::write(&config, both.text().split("#####").next().unwrap()).unwrap();

@@ -4,27 +4,12 @@
 //! The tests under load build programs from the history of the repository:
 //!
 //! ```text
-//! cargo test -p kv --test upgrade -- --ignored --nocapture
+//! cargo test -p kv --test servers upgrade:: -- --ignored --nocapture
 //! ```
 //!
 //! `KV_OLD` names the old program for the stored clusters, if it is built already.
 
-#![allow(
-    clippy::indexing_slicing,
-    clippy::unwrap_used,
-    reason = "a test ends at what it does not expect"
-)]
-
-#[path = "upgrade/certificates.rs"]
-mod certificates;
-#[allow(dead_code, reason = "these servers do not restart as they were")]
-#[path = "restarts/cluster.rs"]
-mod cluster;
-#[path = "upgrade/programs.rs"]
 mod programs;
-#[path = "faults/store.rs"]
-mod store;
-#[path = "upgrade/stored.rs"]
 mod stored;
 
 use std::path::{Path, PathBuf};
@@ -36,10 +21,10 @@ use std::time::Duration;
 use evc_cluster::{Figures, History};
 use redis::cmd;
 
-use certificates::certify;
-use cluster::{Cluster, KEYS, Work};
+use crate::certificates::certify;
+use crate::durable::Cluster;
+use crate::store::{KEYS, Reader, Work, Worker, judge};
 use programs::{Programs, program_of};
-use store::{Reader, Worker, judge};
 use stored::{ANERIS, PBFT, Stored, WRITER};
 
 /// The number of clients. So many calls can be under way when a server is killed.

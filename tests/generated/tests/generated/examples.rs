@@ -17,6 +17,8 @@ use evc_verify::{Exercised, Miscompilation, confirm_built};
 
 /// The specifications as generated Rust.
 mod generated {
+    use super::{Ran, Runner};
+
     include!(concat!(env!("OUT_DIR"), "/examples.rs"));
 }
 
@@ -88,8 +90,8 @@ fn compare(path: &Path, configurations: &BTreeSet<PathBuf>) -> Vec<PathBuf> {
 
 #[test]
 fn engines_agree_on_every_example_with_every_configuration() {
-    let package = root().join("tests");
-    let kv = package.join("../examples/kv");
+    let package = root().join("tests/generated");
+    let kv = package.join("../../examples/kv");
     let mut unused = BTreeSet::new();
     let mut threads = Vec::new();
     for path in generated::SPECIFICATIONS.iter().map(|path| package.join(path)) {

@@ -20,6 +20,8 @@ use evc_tests::root;
 
 /// The specifications as generated Rust.
 mod generated {
+    use super::{Ran, Runner};
+
     include!(concat!(env!("OUT_DIR"), "/configured.rs"));
 }
 

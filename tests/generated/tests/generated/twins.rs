@@ -2,19 +2,14 @@
 //! interpreter. Those of the programs of the corpus give the results that are written there.
 #![deny(warnings, missing_docs)]
 
-#[path = "language/answers.rs"]
-mod answers;
-#[path = "twins/compare.rs"]
 mod compare;
-#[path = "twins/manual.rs"]
 mod manual;
-#[path = "twins/source.rs"]
-mod source;
 
 mod generated {
     include!(concat!(env!("OUT_DIR"), "/twins.rs"));
 }
 
+use evc_fixtures::systems;
 use evc_runtime::Fixed;
 
 /// What the module of a program of the corpus does, and what it should do.
@@ -26,14 +21,14 @@ struct Outcome {
 
 macro_rules! outcome {
     ($module:ident, $name:literal, $expected:literal) => {{
-        let values = crate::answers::parameters(<$module::Params>::NAMES.len());
+        let values = evc_tests::answers::parameters(<$module::Params>::NAMES.len());
         let params = <$module::Params>::from_values(&values).expect("they are locations");
         let params = evc_runtime::Fixed::new(params);
         let schema = <$module::Messages>::of(&params).expect("its headers are literal");
-        let here = evc_runtime::Loc::new(crate::answers::HERE);
+        let here = evc_runtime::Loc::new(evc_tests::answers::HERE);
         let node = $module::at(&params, here).expect("it can be installed");
-        let found = crate::answers::answers(&schema, node);
-        crate::Outcome { name: $name, found, expected: $expected }
+        let found = evc_tests::answers::answers(&schema, node);
+        super::Outcome { name: $name, found, expected: $expected }
     }};
 }
 
@@ -57,7 +52,7 @@ macro_rules! twins {
     ($($name:ident)*) => {$(
         #[test]
         fn $name() {
-            let (sources, system) = source::system(stringify!($name));
+            let (sources, system) = systems::system(stringify!($name));
             compared!($name, system, sources);
         }
     )*};

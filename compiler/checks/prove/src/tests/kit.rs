@@ -3,7 +3,7 @@
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
-use super::{Program, Solver};
+use crate::{Program, Solver};
 
 /// A solver; `None` if there is none and the test may be skipped.
 pub fn solver() -> Option<Solver> {

@@ -1,12 +1,10 @@
 //! Learned proofs: true claims get one that the ordinary check accepts, and false claims get none.
 
-#[path = "kit/solver.rs"]
-mod kit;
-
 use evc_driver::{LoadError, Loader};
-use evc_prove::{Program, ProveError, Solver, Task, Verdict, learn, prove};
 use evc_spec::Analysis;
-use kit::{root, solver};
+
+use super::kit::{root, solver};
+use crate::{ProveError, Solver, Task, Verdict, learn, prove};
 
 const RING: &str = "examples/ring-automaton/automaton.evml";
 const COMMIT: &str = "tests/specs/two_phase_commit.evml";

@@ -1,15 +1,13 @@
 //! The claims of the repository that are proved, and false claims that are not.
 
-#[path = "kit/solver.rs"]
-mod kit;
-
 use std::fmt::Write;
 use std::fs;
 
 use evc_driver::{Analysis, Loader};
-use evc_prove::{Findings, Program, Solver, Task, Verdict, prove};
 use expect_test::expect;
-use kit::{root, solver};
+
+use super::kit::{root, solver};
+use crate::{Findings, Solver, Task, Verdict, prove};
 
 /// The properties of one class that need no proof text.
 const LOCAL: [(&str, &str); 7] = [

@@ -1,20 +1,17 @@
 //! The comparison of systems with the classes that they were compiled from.
 
-#[path = "kit/solver.rs"]
-mod kit;
-#[path = "same/mistakes.rs"]
 mod mistakes;
-#[path = "same/runs.rs"]
 mod runs;
 
 use std::collections::BTreeMap;
 
 use evc_driver::{Analysis, Disk, Memory};
 use evc_ir::{Binary, ExprKind, Stmt, StmtKind, System, visit};
-use evc_prove::{Program, Sameness, Solver, same};
 use evc_runtime::rng::Rng;
 use expect_test::expect;
-use kit::{root, solver};
+
+use super::kit::{root, solver};
+use crate::{Sameness, Solver, same};
 
 /// The name of each specification in its system.
 const FILE: &str = "test.evml";

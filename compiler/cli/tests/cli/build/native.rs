@@ -4,22 +4,15 @@
 //! Compiling is slow, so all packages share one target folder, which is kept between runs, and are
 //! built one at a time.
 
-#[path = "kit/cluster.rs"]
-mod cluster;
-#[path = "kit/command.rs"]
-mod command;
-#[path = "kit/gateway.rs"]
-mod gateway;
 #[cfg(unix)]
-#[path = "native/variants.rs"]
 mod variants;
 
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::{Mutex, PoisonError};
 
-use cluster::{NODES, Node, Ring, free_port, wait_for};
-use command::{QUICK, SPEC, end_of, evc, folder, root};
+use crate::cluster::{NODES, Node, Ring, free_port, wait_for};
+use crate::command::{QUICK, SPEC, end_of, evc, folder, root};
 
 /// Locked by the test that writes to the folder of the packages.
 static WRITER: Mutex<()> = Mutex::new(());
@@ -125,7 +118,7 @@ fn native_nodes_elect_among_themselves_and_with_interpreted_ones() {
 fn the_gateway_of_a_native_node_gives_values_their_types() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
-    gateway::values_get_their_types("native", &workplace());
+    crate::gateway::values_get_their_types("native", &workplace());
 }
 
 /// The packages that cargo has compiled, according to its output.
@@ -139,7 +132,7 @@ fn compiled(said: &str) -> Vec<&str> {
 fn only_what_changed_is_compiled() {
     built();
     let _writer = WRITER.lock().unwrap_or_else(PoisonError::into_inner);
-    let changed = folder("changed").join("leader-ring.evml");
+    let changed = folder("native changed").join("leader-ring.evml");
     let text = std::fs::read_to_string(root().join(SPEC)).expect("the example is there");
     let other = text.replace("Epochs count from 1", "Epochs\ncount from 1");
     assert_ne!(text, other);
@@ -459,7 +452,7 @@ value = '7'
 ";
 
 /// Verifies the adders in the workplace, which shares its package with the other tests.
-fn verify(more: &[&str], cargo: Option<&Path>) -> command::Ended {
+fn verify(more: &[&str], cargo: Option<&Path>) -> crate::command::Ended {
     let begin = ["verify", "simulated.evml", "--config", "adders.toml"];
     let mut command = evc(&[&begin, more].concat());
     command.current_dir(workplace()).env("CARGO_NET_OFFLINE", "true");

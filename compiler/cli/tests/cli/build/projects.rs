@@ -120,7 +120,7 @@ fn packages_are_locked_to_the_versions_of_evc() {
         end_of(Command::new(env!("CARGO")).args(update).current_dir(folder.join("NAME")), b"");
     assert_eq!(ended.status, Some(0), "{}", ended.err);
     let fitting = fs::read_to_string(&lock).expect("cargo has written it");
-    expect_file!["../../project/Cargo.lock"].assert_eq(&fitting);
+    expect_file!["../../../project/Cargo.lock"].assert_eq(&fitting);
 }
 
 /// The manifest of a runtime crate without the workspace.
@@ -184,11 +184,11 @@ fn the_runtime_is_locked_to_its_own_manifests() {
         let mut packages = workspace["packages"].as_array().expect("a list").iter();
         vendored(packages.find(|krate| krate["name"] == name).expect("it is in the workspace"))
     };
-    expect_file!["../../project/runtime/base.toml"].assert_eq(&of("evc-base"));
-    expect_file!["../../project/runtime/config.toml"].assert_eq(&of("evc-config"));
-    expect_file!["../../project/runtime/core.toml"].assert_eq(&of("evc-runtime"));
-    expect_file!["../../project/runtime/net.toml"].assert_eq(&of("evc-net"));
-    expect_file!["../../project/runtime/store.toml"].assert_eq(&of("evc-store"));
+    expect_file!["../../../project/runtime/base.toml"].assert_eq(&of("evc-base"));
+    expect_file!["../../../project/runtime/config.toml"].assert_eq(&of("evc-config"));
+    expect_file!["../../../project/runtime/core.toml"].assert_eq(&of("evc-runtime"));
+    expect_file!["../../../project/runtime/net.toml"].assert_eq(&of("evc-net"));
+    expect_file!["../../../project/runtime/store.toml"].assert_eq(&of("evc-store"));
 }
 
 /// The build script of a new project, compiled alone, because cargo would compile the whole

@@ -7,7 +7,7 @@ use std::process::Stdio;
 use expect_test::{Expect, expect};
 
 use crate::command::end_of;
-use crate::sketch::Sketch;
+use crate::kit::sketch::Sketch;
 
 /// `a` passes numbers on to `b`, which tells their sum, or halves it by itself.
 pub const RELAY: &str = "input add : Int

@@ -5,7 +5,7 @@ use std::fs;
 use expect_test::expect;
 
 use crate::command::Ended;
-use crate::sketch::Sketch;
+use crate::kit::sketch::Sketch;
 
 /// A process that keeps its last input.
 const KEEPER: &str = "import type Map Set

@@ -12,10 +12,10 @@ use evc_ir::System;
 use evc_runtime::Value;
 use evc_tests::{Spec, root};
 
-use crate::command::{Evc, words};
-use crate::kind::Kind;
-use crate::page::{Block, Page, Wrong};
-use crate::world::{self, PLACES};
+use super::command::{Evc, words};
+use super::page::{Block, Page, Wrong};
+use super::world::{self, PLACES};
+use evc_fixtures::manual::Kind;
 
 /// What came of judging a page.
 #[derive(Default)]

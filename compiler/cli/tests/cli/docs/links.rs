@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use evc_tests::{read, root};
 
-use crate::page::paths;
+use super::page::paths;
 
 /// The anchors of a page: its headings, as a renderer of Markdown turns them into names.
 fn anchors(text: &str) -> BTreeSet<String> {

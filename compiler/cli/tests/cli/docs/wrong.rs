@@ -4,9 +4,9 @@ use std::path::Path;
 
 use expect_test::{Expect, expect};
 
-use crate::command::Evc;
-use crate::judge::judge;
-use crate::page::Page;
+use super::command::Evc;
+use super::judge::judge;
+use super::page::Page;
 
 /// Judges a page; `~~~` stands for the fence.
 fn check(name: &str, text: &str, expected: Expect) {

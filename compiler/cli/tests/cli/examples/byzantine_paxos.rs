@@ -6,7 +6,7 @@ use std::path::Path;
 
 use expect_test::expect;
 
-use crate::chain::{chain, with};
+use super::refinement_chain::{chain, with};
 use crate::command::{folder, run};
 
 /// One acceptor that is its own quorum, and three ballots.

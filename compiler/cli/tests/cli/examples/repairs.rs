@@ -1,14 +1,13 @@
 //! Runs that need a certain line of an example. Each is played twice: without the line, the example
 //! violates a claim or stops serving; as it is shipped, it does not.
 
-#[path = "repairs/script.rs"]
 mod script;
 
 use std::fs;
 use std::process::Command;
 
+use super::failures::{examples, mistaken_in};
 use crate::command::{folder, root, run};
-use crate::systems::{examples, mistaken_in};
 use script::Session;
 
 /// A run of an example, and the mistake that it shows.
@@ -54,7 +53,7 @@ impl Run {
     /// Plays the run with both texts, and reads the final lines that begin with `label`.
     fn outcomes(&self, label: &str) -> Outcomes {
         let name = self.script;
-        let script = root().join(format!("compiler/cli/tests/cli/repairs/{name}.txt"));
+        let script = root().join(format!("compiler/cli/tests/cli/examples/repairs/{name}.txt"));
         let script = fs::read_to_string(script).expect("the script is there");
         let config = folder(&format!("repairs/{name}")).join("run.toml");
         fs::write(&config, self.configuration()).expect("the folder can be written");

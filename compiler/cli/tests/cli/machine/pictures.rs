@@ -7,7 +7,7 @@ use evc_runtime::rng::Rng;
 use expect_test::{expect, expect_file};
 
 use crate::command::{folder, root, run};
-use crate::geometry::Picture;
+use crate::kit::geometry::Picture;
 
 /// A counter with steps that pass columns, stay in a state, and go beyond a bound.
 const DIAL: &str = "parameter a : Loc
@@ -82,7 +82,7 @@ fn what_covers_something_is_found() {
 
 #[test]
 fn machines_are_legible() {
-    for name in ["tests/chart/lease", "tests/chart/member", "stdlib/doc/reference/acceptor"] {
+    for name in ["tests/goldens/lease", "tests/goldens/member", "stdlib/doc/reference/acceptor"] {
         let path = root().join(format!("{name}.svg"));
         assert!(legible(name, &fs::read_to_string(path).expect("it is there")) > 2);
     }
@@ -148,6 +148,6 @@ fn random_graphs_are_legible() {
 #[test]
 fn documents_show_the_roles_of_today() {
     let roles = |name: &str| printed(&["graph", &format!("examples/{name}/{name}.evml")]);
-    expect_file!["../../../../examples/paxos/roles.svg"].assert_eq(&roles("paxos"));
-    expect_file!["../../../../examples/pbft/roles.svg"].assert_eq(&roles("pbft"));
+    expect_file!["../../../../../examples/paxos/roles.svg"].assert_eq(&roles("paxos"));
+    expect_file!["../../../../../examples/pbft/roles.svg"].assert_eq(&roles("pbft"));
 }

@@ -66,23 +66,23 @@ fn the_text_says_what_has_happened_and_what_is_missing() {
 #[test]
 fn documents_show_the_machines_of_today() {
     let picture = commit(&["--format", "svg"]).out;
-    expect_file!["../../../../examples/commit/four.svg"].assert_eq(&picture);
+    expect_file!["../../../../../examples/commit/four.svg"].assert_eq(&picture);
     let table = commit(&["--at", "a", "--format", "rust"]).out;
-    expect_file!["../../../../tests/codegen/commit-table.rs"].assert_eq(&table);
+    expect_file!["../../../../../tests/codegen/commit-table.rs"].assert_eq(&table);
 
     let options = ["--at", "server", "--bound", "last_given=1", "--bound", "holder=1"];
     let lease = specified("lease", "", &[&options[..], &["--format", "svg"]].concat());
-    expect_file!["../../../../tests/chart/lease.svg"].assert_eq(&lease);
+    expect_file!["../../../../../tests/goldens/lease.svg"].assert_eq(&lease);
     let only = r#"
 [verify.only]
 "two_phase_commit prepare" = '\txn. txn = 1'
 "two_phase_commit verdict" = '\(txn, commits). txn = 1'
 "#;
     let member = specified("two_phase_commit", only, &["--at", "r1", "--format", "svg"]);
-    expect_file!["../../../../tests/chart/member.svg"].assert_eq(&member);
+    expect_file!["../../../../../tests/goldens/member.svg"].assert_eq(&member);
     let only = "\n[verify.only]\n\"paxos_synod retry\" = '\\x. false'\n";
     let acceptor = specified("paxos_synod", only, &["--at", "a1", "--format", "svg"]);
-    expect_file!["../../../../stdlib/doc/reference/acceptor.svg"].assert_eq(&acceptor);
+    expect_file!["../../../../../stdlib/doc/reference/acceptor.svg"].assert_eq(&acceptor);
 }
 
 #[test]

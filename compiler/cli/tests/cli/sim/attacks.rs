@@ -46,7 +46,7 @@ impl Case {
             text +=
                 &format!("[[messages]]\nto = \"c\"\nheader = \"{header}\"\nvalue = \"{value}\"\n");
         }
-        Self::with(name, "compiler/cli/tests/cli/attacks/decisions.evml", &text)
+        Self::with(name, "compiler/cli/tests/cli/sim/attacks/decisions.evml", &text)
     }
 
     fn with(name: &str, spec: &str, config: &str) -> Self {

@@ -2,7 +2,7 @@
 //! so the same run with a claim gives the expected output.
 
 use crate::command::end_of;
-use crate::sketch::{Sketch, first};
+use crate::kit::sketch::{Sketch, first};
 
 /// Clocks that outlast losses, messages of which some are under way for long, and an action.
 const GOSSIP: &str = r"

@@ -5,8 +5,8 @@ use std::fs;
 use expect_test::expect;
 
 use crate::CONFIG;
-use crate::browser::Browser;
 use crate::command::{SPEC, end_of, evc, folder, run};
+use crate::kit::browser::Browser;
 
 /// The document of the example's chart, after the browser has opened the part that `address` names.
 fn document(name: &str, address: &str) -> String {

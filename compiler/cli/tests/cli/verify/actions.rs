@@ -6,7 +6,7 @@ use std::fs;
 use crate::command::{SPEC, folder, run};
 
 /// The algorithm of three acceptors that vote in three ballots for one of two values.
-const VOTING: &str = "compiler/cli/tests/cli/actions/voting.evml";
+const VOTING: &str = "compiler/cli/tests/cli/verify/actions/voting.evml";
 
 #[test]
 fn an_algorithm_over_shared_variables_has_its_published_number_of_states() {

@@ -4,7 +4,7 @@
 use expect_test::expect;
 
 use crate::command::end_of;
-use crate::sketch::{Sketch, first, lines};
+use crate::kit::sketch::{Sketch, first, lines};
 
 /// `a` asks `b`, which answers. `c` does nothing.
 const ASKS: &str = r"input go : Int

@@ -6,9 +6,9 @@ use std::process::{Child, ChildStdout, Stdio};
 
 use serde_json::Value;
 
-use crate::browser::Browser;
+use super::reports::adders;
 use crate::command::{evc, folder, run};
-use crate::verifications::adders;
+use crate::kit::browser::Browser;
 
 /// A claim that two messages violate together.
 const CLAIM: &str = "invariant small on n in Total == n < 3 ;;";

@@ -2,7 +2,7 @@
 
 use expect_test::expect;
 
-use crate::sketch::{Sketch, first, lines};
+use crate::kit::sketch::{Sketch, first, lines};
 
 /// `a` asks `b` in a new round after each timeout, and accepts only the answer of that round.
 const RETRIES: &str = r"input go : Unit

@@ -6,7 +6,7 @@ use std::process::Stdio;
 use expect_test::expect;
 
 use crate::command::{SPEC, run};
-use crate::sketch::{Sketch, first, lines};
+use crate::kit::sketch::{Sketch, first, lines};
 
 /// `a` repeats a message until `b` answers.
 const REPEATS: &str = r"input go : Unit

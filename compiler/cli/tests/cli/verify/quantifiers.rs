@@ -1,6 +1,6 @@
 //! Quantifiers range over the values of their types: no others, and not more than there are.
 
-use crate::sketch::{Sketch, first, lines};
+use crate::kit::sketch::{Sketch, first, lines};
 
 /// `a` receives a negative number. At this event, `Colours`, `Options` and `Sets` produce all
 /// values of their types.

@@ -128,8 +128,8 @@ fn the_epochs_of_a_ring_refine_the_automaton() {
     .assert_eq(&said(&first, &["--crashes", "1"]));
 }
 
-const CONSENSUS: &str = include_str!("../refinements/consensus.evml");
-const VOTING: &str = include_str!("../refinements/voting.evml");
+const CONSENSUS: &str = include_str!("refinements/consensus.evml");
+const VOTING: &str = include_str!("refinements/voting.evml");
 
 /// With three acceptors, two values and three ballots, other checkers find 6,962 states. Here is
 /// one more: before the process has started.
@@ -138,7 +138,7 @@ fn voting_refines_consensus() {
     let folder = folder("voting");
     file(&folder, "consensus.evml", CONSENSUS);
     let voting = file(&folder, "voting.evml", VOTING);
-    let config = file(&folder, "voting.toml", include_str!("../refinements/voting.toml"));
+    let config = file(&folder, "voting.toml", include_str!("refinements/voting.toml"));
     let found = run(&["verify", &voting, "--config", &config]).out;
     assert!(found.starts_with("voting: 6963 states, "), "{found}");
     let many = ["--schedule", "random", "--steps", "60", "--runs", "60"];

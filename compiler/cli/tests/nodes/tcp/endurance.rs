@@ -1,7 +1,7 @@
 //! Nodes with TLS and data folders, whose connections are cut within writes and which are killed.
 //!
 //! ```text
-//! EVC_ROUNDS=1000 cargo test --release -p evc --test tcp endurance -- --nocapture
+//! EVC_ROUNDS=1000 cargo test --release --test nodes endurance -- --nocapture
 //! ```
 
 use std::fs;
@@ -72,7 +72,7 @@ impl Relay {
 
 fn start(folder: &std::path::Path, name: &str) -> Server {
     let mut command = evc(&["run", "--node", name, "--config", &format!("{name}.toml")]);
-    command.args(["--data", "data"]).arg(root().join("compiler/cli/tests/tcp/relay.evml"));
+    command.args(["--data", "data"]).arg(root().join("compiler/cli/tests/nodes/tcp/relay.evml"));
     Server::start(name, command.current_dir(folder), folder).expect("evc is built")
 }
 

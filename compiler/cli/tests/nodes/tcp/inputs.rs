@@ -3,10 +3,10 @@
 use std::fs;
 use std::path::PathBuf;
 
+use super::pages::{metric, wait_for_log};
 use crate::cluster::{Node, free_port};
 use crate::command::{Ended, end_of, evc, folder, root};
 use crate::gateway::Peer;
-use crate::pages::{metric, wait_for_log};
 
 /// A node of `numbers.evml` with two configurations: `strict.toml` has the key, `open.toml` not.
 struct Site(PathBuf);
@@ -23,7 +23,7 @@ impl Site {
         let write = |name: &str, text| fs::write(folder.join(name), text).expect("a new folder");
         write("strict.toml", format!("only-inputs = true\n{config}"));
         write("open.toml", config);
-        let specification = root().join("compiler/cli/tests/tcp/numbers.evml");
+        let specification = root().join("compiler/cli/tests/nodes/tcp/numbers.evml");
         fs::copy(specification, folder.join("numbers.evml")).expect("it is there");
         Self(folder)
     }

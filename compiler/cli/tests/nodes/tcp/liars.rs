@@ -194,7 +194,7 @@ fn measure(name: &str, liar: &[&str], seconds: f64, ready: &Barrier) -> Measured
 /// same time, so that other programs slow down both:
 ///
 /// ```sh
-/// cargo test --release --workspace --test tcp a_minute_with_a_liar -- --ignored --nocapture
+/// cargo test --release --workspace --test nodes a_minute_with_a_liar -- --ignored --nocapture
 /// ```
 #[test]
 #[ignore = "takes a minute, and measures the time"]

@@ -3,9 +3,9 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use super::pages::{metric, page, wait_for_log};
 use crate::cluster::{NODES, Node, Ring, wait_for};
 use crate::command::{Ended, SPEC, root, run};
-use crate::pages::{metric, page, wait_for_log};
 
 const DAY: u64 = 24 * 60 * 60;
 

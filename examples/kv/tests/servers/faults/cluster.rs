@@ -5,25 +5,13 @@ use std::net::TcpStream;
 use std::path::PathBuf;
 use std::process::Command;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::atomic::Ordering;
 use std::thread::sleep;
 use std::time::Duration;
 
 use evc_cluster::{Addresses, Proxy, Server};
 
-/// How many keys the clients use.
-pub const KEYS: u8 = 5;
-
-/// What clients and faults tell each other.
-#[derive(Debug, Default)]
-pub struct Work {
-    /// Where the replicas answer clients.
-    pub ports: Vec<u16>,
-    /// Each round has keys of its own, and here there is one.
-    pub round: u64,
-    pub answered: AtomicUsize,
-    pub ended: AtomicBool,
-}
+use crate::store::Work;
 
 /// When replicas hand a slot of 2/3-consensus over to Paxos.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -45,12 +33,13 @@ pub struct Cluster {
 
 impl Cluster {
     pub fn start(name: &str, limit: Limit) -> Self {
-        let folder = std::env::temp_dir().join(format!("evc-kv-{}-{name}", std::process::id()));
+        let folder =
+            std::env::temp_dir().join(format!("evc-kv-{}-faults-{name}", std::process::id()));
         std::fs::create_dir_all(folder.join("keys")).unwrap();
-        let key = include_str!("../../keys/monitor.key");
+        let key = include_str!("../../../keys/monitor.key");
         std::fs::write(folder.join("keys/monitor.key"), key).unwrap();
         // The addresses for clients are given with the others, so that all are different.
-        let text = include_str!("../../roles.toml");
+        let text = include_str!("../../../roles.toml");
         let usual = "limit = \"10\"\n";
         assert!(text.contains(usual));
         let text =

@@ -4,7 +4,6 @@ use std::net::TcpStream;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, AtomicUsize};
 use std::thread::sleep;
 use std::time::Duration;
 
@@ -13,19 +12,7 @@ use evc_net::config::PublicKey;
 use evc_net::signing::{portable, public_key};
 use rcgen::{KeyPair, PKCS_ED25519};
 
-/// How many keys the clients use.
-pub const KEYS: u8 = 5;
-
-/// What clients and faults tell each other.
-#[derive(Debug, Default)]
-pub struct Work {
-    /// Where the servers answer clients.
-    pub ports: Vec<u16>,
-    /// Each round has keys of its own, and here there is one.
-    pub round: u64,
-    pub answered: AtomicUsize,
-    pub ended: AtomicBool,
-}
+use crate::store::Work;
 
 /// `pbft.toml` as four processes, each with a replica and a proxy.
 pub struct Cluster {
@@ -58,7 +45,7 @@ impl Cluster {
         // The addresses for clients are given with the others, so that all are different.
         let listen = ["x1", "x2", "x3", "x4"].map(|name| format!("{name} = \"127.0.0.1:1\"\n"));
         let text =
-            format!("{}{signers}#####\n{}", include_str!("../../pbft.toml"), listen.concat());
+            format!("{}{signers}#####\n{}", include_str!("../../../pbft.toml"), listen.concat());
         let both = Addresses::fresh(&text).unwrap();
         let (text, more) = both.text().split_once("#####").unwrap();
         let all = Addresses::new(text);

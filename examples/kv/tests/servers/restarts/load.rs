@@ -8,9 +8,8 @@ use std::time::Duration;
 use evc_cluster::{Client, History, Step};
 use redis::cmd;
 
-use crate::cluster::{KEYS, Work};
 use crate::machines::until;
-use crate::store::{Call, Reader, Worker, connect, judge, may_take_effect};
+use crate::store::{Call, KEYS, Reader, Work, Worker, connect, judge, may_take_effect};
 
 /// The pause of a client between two calls.
 const PAUSE: Duration = Duration::from_millis(150);

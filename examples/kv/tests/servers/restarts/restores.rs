@@ -18,10 +18,10 @@ use evc_cluster::Addresses;
 use evc_runtime::rng::Rng;
 use redis::cmd;
 
+use super::load::{Load, ask};
+use super::setting;
 use crate::certificates::certify;
-use crate::load::{Load, ask};
 use crate::machines::{Machines, REPLICAS, SERVERS, addresses, copy, until};
-use crate::setting;
 use crate::store::connect;
 
 /// The cause for which a server with an old copy is not ready.

@@ -8,7 +8,7 @@ use std::process::Command;
 use evc_runtime::rng::Rng;
 use redis::{Connection, RedisResult, Value, cmd, pipe};
 
-use crate::LIMIT;
+use super::LIMIT;
 use crate::machines::{Machines, REPLICAS, addresses, until};
 
 /// The options of a server whose time limit does not matter.

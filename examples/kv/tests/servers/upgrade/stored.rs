@@ -45,8 +45,10 @@ impl Stored {
         // An earlier run may have left it.
         drop(fs::remove_dir_all(&folder));
         fs::create_dir_all(&folder).unwrap();
-        let archive =
-            format!("{}/tests/upgrade/clusters-{WRITER}.tar.gz", env!("CARGO_MANIFEST_DIR"));
+        let archive = format!(
+            "{}/tests/servers/upgrade/clusters-{WRITER}.tar.gz",
+            env!("CARGO_MANIFEST_DIR")
+        );
         let mut tar = Command::new("tar");
         tar.args(["-xzf", &archive, "--strip-components=1", layout.protocol]);
         assert!(tar.current_dir(&folder).status().unwrap().success());

@@ -10,7 +10,7 @@ use evc_runtime::takeover::Takeover;
 use evc_runtime::upgrade::{Layout, Plan};
 use evc_runtime::{Effects, Loc, Process, Schema};
 
-use crate::compare;
+use super::compare;
 
 /// The number of random choices of the parameters.
 const SEEDS: u64 = 20;
@@ -86,7 +86,7 @@ macro_rules! shown {
         pub const SHOWN: &super::Shown = &super::Shown { texts: &$texts, has_passes: $has_passes };
 
         pub fn configured(seed: u64) -> (Vec<evc_runtime::Value>, evc_runtime::Fixed<Params>) {
-            let values = crate::compare::params(&super::system(SHOWN).1, seed);
+            let values = super::compare::params(&super::system(SHOWN).1, seed);
             let params = <Params>::from_values(&values).expect("they are of their types");
             (values, evc_runtime::Fixed::new(params))
         }
@@ -98,13 +98,13 @@ macro_rules! shown {
                 let (values, params) = configured(seed);
                 let Ok(schema) = <Messages>::of(&params) else { return 0 };
                 let install = |loc| at(&params, loc);
-                crate::compare::compare(&system, &sources, values, seed, &schema, &install)
+                super::compare::compare(&system, &sources, values, seed, &schema, &install)
             });
             assert!(steps.sum::<usize>() > 0, "no process has taken a step");
         }
 
         $(mod $old {
-            use crate::manual::{SEEDS, $old as old, exercise, interpreted, saved, taken_over};
+            use crate::twins::manual::{SEEDS, $old as old, exercise, interpreted, saved, taken_over};
 
             #[test]
             fn is_taken_over() {

@@ -1,14 +1,10 @@
 //! The four programs that `evc build --variant` makes of 2/3-consensus.
 //!
-//! `tests/suite_random.rs` compares the variants on random specifications.
+//! The suite `random` of `tests/generated` compares the variants on random specifications.
 
-#[path = "variants/kills.rs"]
 mod kills;
-#[path = "variants/programs.rs"]
 mod programs;
-#[path = "variants/site.rs"]
 mod site;
-#[path = "variants/states.rs"]
 mod states;
 
 use std::process::{Command, Stdio};

@@ -1,0 +1,5 @@
+//! `evc build` and `evc new`.
+
+mod confirmations;
+mod native;
+mod projects;

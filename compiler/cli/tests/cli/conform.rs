@@ -1,0 +1,5 @@
+//! `evc conform`.
+
+mod etcd;
+pub mod logs;
+mod mappings;

@@ -1,0 +1,9 @@
+//! The examples, as they are shipped and with planted mistakes.
+
+mod byzantine_paxos;
+mod failures;
+mod jobs;
+mod pbft;
+mod raft;
+mod refinement_chain;
+mod repairs;

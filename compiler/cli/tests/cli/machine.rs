@@ -1,0 +1,5 @@
+//! `evc machine` and `evc graph`.
+
+mod pictures;
+mod reasons;
+mod reports;

@@ -1,0 +1,8 @@
+//! `evc sim`.
+
+mod attacks;
+mod excerpts;
+mod pages;
+mod runs;
+mod states;
+mod verdicts;
