@@ -10,7 +10,6 @@ pub mod drive;
 pub mod dump;
 pub mod explain;
 pub mod fmt;
-pub mod generated;
 pub mod graph;
 pub mod join;
 pub mod keys;

@@ -3,77 +3,77 @@
 use std::fmt::Display;
 use std::io::Write;
 
-use evc_chart::Palette;
-use evc_deployment::DeploymentError;
+use evc_api::{Answer, Error, Palette, Reason};
 use evc_net::printable_lines;
-use evc_verify::VerifyError;
-use miette::{Diagnostic, MietteDiagnostic};
 
 use crate::terminal;
 
 /// Why a command failed. This determines the exit status.
 #[derive(Debug)]
 pub enum Failure {
-    /// The diagnostics have already been printed: status 1.
+    /// The diagnostics or the violation have already been printed: status 1.
     Reported,
     /// No error of the user was found, but a search was incomplete or a program is not compiled as
     /// defined, which has already been printed: status 3.
     Incomplete,
-    /// The user's input is wrong, and no place in a source text shows it: status 1.
-    Input(Box<MietteDiagnostic>),
-    /// A file, port, tool or option is wrong: status 2.
-    Environment(Box<MietteDiagnostic>),
+    /// An error that has not been printed yet.
+    Error(Error),
 }
 
 impl Failure {
     /// The exit status.
     pub fn status(&self) -> u8 {
         match self {
-            Self::Reported | Self::Input(_) => 1,
-            Self::Environment(_) => 2,
-            Self::Incomplete => 3,
+            Self::Reported => Answer::No.exit_status(),
+            Self::Incomplete => Answer::Unknown.exit_status(),
+            Self::Error(error) => error.exit_status(),
         }
     }
 
     /// Adds a hint.
-    pub fn help(mut self, help: impl Display) -> Self {
-        if let Self::Input(reason) | Self::Environment(reason) = &mut self {
-            reason.help = Some(help.to_string());
+    pub fn help(self, help: impl Display) -> Self {
+        match self {
+            Self::Error(error) => Self::Error(error.help(help)),
+            printed => printed,
         }
-        self
+    }
+
+    /// The error of a function that the library has called.
+    ///
+    /// # Panics
+    /// If the function has printed a verdict or diagnostics.
+    pub fn into_error(self) -> Error {
+        let Self::Error(error) = self else { panic!("a host returns its errors to the library") };
+        error
     }
 }
 
 /// The result of a command.
 pub type Outcome<T = ()> = Result<T, Failure>;
 
-impl From<DeploymentError> for Failure {
-    fn from(error: DeploymentError) -> Self {
-        input(error)
+impl<E: Into<Error>> From<E> for Failure {
+    fn from(error: E) -> Self {
+        Self::Error(error.into())
     }
 }
 
-impl From<VerifyError> for Failure {
-    fn from(error: VerifyError) -> Self {
-        match error {
-            VerifyError::Difference(difference) => {
-                let help = "`evc verify --agree` shows the run in which they differ";
-                input(difference).help(help)
-            }
-            VerifyError::Conflict(conflict) => environment(conflict),
-            error => input(error),
-        }
+/// The end of a command that has printed an answer.
+pub fn answered(answer: Answer) -> Outcome {
+    match answer {
+        Answer::Yes => Ok(()),
+        Answer::Unknown => Err(Failure::Incomplete),
+        Answer::No => Err(Failure::Reported),
     }
 }
 
 /// The failure for an error of the environment.
 pub fn environment(error: impl Display) -> Failure {
-    Failure::Environment(MietteDiagnostic::new(error.to_string()).into())
+    Error::environment(error).into()
 }
 
 /// The failure for an error in the user's input.
 pub fn input(error: impl Display) -> Failure {
-    Failure::Input(MietteDiagnostic::new(error.to_string()).into())
+    Error::input(error).into()
 }
 
 /// The failure for an error of the runtime, whose exit status says whether the input caused it.
@@ -99,11 +99,11 @@ pub fn write_with(
 }
 
 /// Prints a failure to standard error, with its hint.
-pub fn tell(reason: &dyn Diagnostic) {
+pub fn tell(reason: &Reason) {
     let Palette { bad, strong, .. } = terminal::errors_palette();
-    let help = reason.help().map(|help| printable_lines(&help.to_string()));
+    let help = reason.help.as_deref().map(printable_lines);
     let help = help.map(|help| format!("\n  {strong}help{strong:#}: {help}")).unwrap_or_default();
-    let reason = printable_lines(&reason.to_string());
+    let reason = printable_lines(&reason.message);
     // If standard error is closed, the exit status still reports the failure.
     let _ = writeln!(std::io::stderr(), "{bad}error{bad:#}: {reason}{help}");
 }

@@ -1,27 +1,28 @@
 //! The `evc` command, as a library: cargo can start to compile a library, but not a program, before
 //! its dependencies are finished.
 //!
-//! Each module of `cmd` is one command: its arguments, one call, and its output. Diagnostics
-//! about a specification are printed to standard error in the format of `--message-format`, with
-//! exit status 1. Errors of files, ports and tools have status 2, an incomplete search status 3.
+//! Each module of `cmd` is one command: its arguments, one call, and its output. The commands that
+//! check something call [`evc_api`], whose `host` is this machine. Diagnostics about a specification
+//! are printed to standard error in the format of `--message-format`, with exit status 1. Errors of
+//! files, ports and tools have status 2, an incomplete search status 3.
 
-mod answer;
-mod chart_file;
+mod call;
 mod cmd;
-mod conformance;
 mod credentials;
 mod deployment;
-mod discovery;
 mod failure;
 mod failure_options;
+mod generated;
+mod host;
 mod interpreted;
 mod interruption;
-mod liars;
+mod line;
 mod output;
 mod overwrite;
 mod package;
 mod part;
 mod predecessor;
+mod run_files;
 mod script;
 mod stepped;
 mod terminal;
@@ -29,48 +30,14 @@ mod variant;
 
 use std::process::ExitCode;
 
-use clap::{CommandFactory, Parser, Subcommand};
+use clap::{CommandFactory, Parser};
+use evc_api::{Error, Reason};
 
+pub use call::{Call, Function};
 use failure::Failure;
+use line::Command;
+pub use line::Line;
 use output::Output;
-
-/// Check, simulate, verify, run and build distributed protocols written in evml.
-#[derive(Debug, Parser)]
-#[command(name = "evc", version, max_term_width = 100)]
-struct Arguments {
-    #[command(flatten)]
-    output: output::Options,
-    #[command(subcommand)]
-    command: Command,
-}
-
-#[derive(Debug, Subcommand)]
-enum Command {
-    New(cmd::new::Arguments),
-    Check(cmd::check::Arguments),
-    Sim(cmd::sim::Arguments),
-    Verify(cmd::verify::Arguments),
-    Join(cmd::join::Arguments),
-    Prove(cmd::prove::Arguments),
-    Conform(cmd::conform::Arguments),
-    Drive(cmd::drive::Arguments),
-    Repl(cmd::repl::Arguments),
-    Run(cmd::run::Arguments),
-    Send(cmd::send::Arguments),
-    Log(cmd::log::Arguments),
-    Service(cmd::service::Arguments),
-    Build(cmd::build::Arguments),
-    Certs(cmd::certs::Arguments),
-    Keys(cmd::keys::Arguments),
-    Dump(cmd::dump::Arguments),
-    Graph(cmd::graph::Arguments),
-    Machine(cmd::machine::Arguments),
-    Explain(cmd::explain::Arguments),
-    Doc(cmd::doc::Arguments),
-    Fmt(cmd::fmt::Arguments),
-    Lsp(cmd::lsp::Arguments),
-    Completions(cmd::completions::Arguments),
-}
 
 /// Reports a failure to allocate a stack like other errors of the environment.
 fn tell_lack_of_room() {
@@ -79,7 +46,7 @@ fn tell_lack_of_room() {
         let reasons = [evc_base::stack::NO_ROOM, evc_runtime::stack::NO_ROOM];
         match panic.payload_as_str().filter(|reason| reasons.contains(reason)) {
             Some(reason) => {
-                failure::tell(&miette::MietteDiagnostic::new(reason));
+                failure::tell(&Reason { message: reason.to_owned(), help: None });
                 std::process::exit(2);
             }
             None => usual(panic),
@@ -97,10 +64,10 @@ pub fn main() -> ExitCode {
 fn run() -> ExitCode {
     // Help and usage errors are printed before the arguments have been parsed.
     terminal::asked(std::env::args_os()).into_iter().for_each(terminal::choose);
-    let arguments = Arguments::parse();
-    let output = Output::new(&arguments.output);
-    let result = match arguments.command {
-        Command::New(arguments) => cmd::new::run(&arguments, &output),
+    let line = Line::parse();
+    let output = Output::new(&line.output);
+    let result = match line.command {
+        Command::New(arguments) => cmd::new::run(&arguments),
         Command::Check(arguments) => cmd::check::run(&arguments, &output),
         Command::Sim(arguments) => cmd::sim::run(&arguments, &output),
         Command::Verify(arguments) => cmd::verify::run(&arguments, &output),
@@ -123,11 +90,13 @@ fn run() -> ExitCode {
         Command::Doc(arguments) => cmd::doc::run(&arguments),
         Command::Fmt(arguments) => cmd::fmt::run(&arguments, &output),
         Command::Lsp(arguments) => cmd::lsp::run(&arguments),
-        Command::Completions(arguments) => cmd::completions::run(&arguments, Arguments::command()),
+        Command::Completions(arguments) => cmd::completions::run(&arguments, Line::command()),
     };
     let Err(failure) = result else { return ExitCode::SUCCESS };
-    if let Failure::Input(reason) | Failure::Environment(reason) = &failure {
-        failure::tell(reason.as_ref());
+    match &failure {
+        Failure::Error(Error::Diagnostics(found)) => output.show(&found.sources, &found.all),
+        Failure::Error(Error::Input(reason) | Error::Environment(reason)) => failure::tell(reason),
+        Failure::Reported | Failure::Incomplete => {}
     }
     ExitCode::from(failure.status())
 }

@@ -3,6 +3,7 @@
 use std::io::Write;
 
 use clap::ValueEnum;
+use evc_api::Error;
 use evc_base::{Diagnostic, SourceMap};
 use evc_driver::render::{Format, render};
 
@@ -47,8 +48,8 @@ impl Output {
         Self { color: terminal::colours_errors(), format: arguments.message_format }
     }
 
-    /// Prints diagnostics to standard error; fails if one of them is an error.
-    pub fn report(&self, sources: &SourceMap, diagnostics: &[Diagnostic]) -> Outcome {
+    /// Prints diagnostics to standard error.
+    pub fn show(&self, sources: &SourceMap, diagnostics: &[Diagnostic]) {
         let text = match self.format {
             MessageFormat::Human => render(sources, diagnostics, Format::Human, self.color),
             MessageFormat::Short => render(sources, diagnostics, Format::Short, self.color),
@@ -56,7 +57,23 @@ impl Output {
         };
         // If standard error is closed, the exit status still reports the error.
         let _ = std::io::stderr().write_all(text.as_bytes());
+    }
+
+    /// Prints diagnostics; fails if one of them is an error.
+    pub fn report(&self, sources: &SourceMap, diagnostics: &[Diagnostic]) -> Outcome {
+        self.show(sources, diagnostics);
         if diagnostics.iter().any(Diagnostic::is_error) { Err(Failure::Reported) } else { Ok(()) }
+    }
+
+    /// Prints the diagnostics of an error at once, for a command that goes on after them.
+    pub fn reported<T>(&self, result: evc_api::Result<T>) -> Outcome<T> {
+        result.map_err(|error| match error {
+            Error::Diagnostics(found) => {
+                self.show(&found.sources, &found.all);
+                Failure::Reported
+            }
+            error => error.into(),
+        })
     }
 }
 

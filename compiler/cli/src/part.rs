@@ -101,22 +101,3 @@ impl Search {
         Self { arguments, texts: format!("{digest:032x}") }
     }
 }
-
-/// A run that violates a property. The shorter of two is the smaller one.
-#[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
-pub struct Counterexample {
-    /// The number of its events.
-    pub events: u64,
-    /// The seed with which it was found.
-    pub seed: u64,
-    /// Its trace, as JSON Lines.
-    pub trace: String,
-}
-
-/// The shorter of two counterexamples, if there are any.
-pub fn shorter(
-    one: Option<Counterexample>,
-    other: Option<Counterexample>,
-) -> Option<Counterexample> {
-    one.into_iter().chain(other).min()
-}

@@ -9,7 +9,7 @@ use std::io::{IsTerminal, Stderr, Stdout};
 
 use anstream::{AutoStream, ColorChoice};
 use clap::ValueEnum;
-use evc_chart::Palette;
+use evc_api::{Palette, Style};
 
 #[cfg(test)]
 mod tests;
@@ -91,6 +91,11 @@ pub fn width() -> Option<usize> {
 /// The text styles for standard output.
 pub fn output_palette() -> Palette {
     Palette::new(colours_output())
+}
+
+/// The appearance of reports on standard output.
+pub fn style() -> Style {
+    Style { palette: output_palette(), columns: width() }
 }
 
 /// The text styles for standard error.

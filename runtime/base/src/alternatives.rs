@@ -16,6 +16,15 @@ pub fn alternatives<S: AsRef<str>>(name: &str, one: &str, many: &str, known: &[S
     }
 }
 
+/// A list with commas, and "and" before the last item.
+pub fn joined(all: &[String]) -> String {
+    match all {
+        [] => String::new(),
+        [one] => one.clone(),
+        [first @ .., last] => format!("{} and {last}", first.join(", ")),
+    }
+}
+
 /// Names in backticks, separated by commas. A long list ends with the number of omitted names.
 pub fn listed<S: AsRef<str>>(names: &[S]) -> String {
     let shown = if names.len() > LISTED_MAX { LISTED_MAX - 2 } else { names.len() };

@@ -14,7 +14,7 @@ pub mod source;
 pub mod span;
 pub mod stack;
 
-pub use alternatives::{alternatives, counted, listed};
+pub use alternatives::{alternatives, counted, joined, listed};
 pub use codes::Code;
 pub use diagnostic::{Diagnostic, Edit, Label, Severity};
 pub use digest::digest;

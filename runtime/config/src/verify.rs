@@ -1,6 +1,6 @@
 //! The table `[verify]`, which bounds the search of `evc verify`.
 
-use evc_base::Span;
+use evc_base::{FileId, Span};
 
 use crate::failures::Failures;
 
@@ -14,6 +14,13 @@ pub enum Byzantine {
     Any(usize),
     /// The locations with these names, each with the place of its name in the file.
     These(Vec<(String, Span)>),
+}
+
+/// The liars of an option, whose names have no place in a file.
+impl From<&str> for Byzantine {
+    fn from(text: &str) -> Self {
+        Self::read(text, |_, _| Span::new(FileId(0), 0, 0))
+    }
 }
 
 impl Byzantine {

@@ -87,6 +87,26 @@ impl Solver {
         Ok(solver)
     }
 
+    /// Starts the first of the [programs](Program::ALL) that is on the PATH, with a deadline as in
+    /// [`Self::start_until`].
+    ///
+    /// # Errors
+    /// If there is none, or it does not answer.
+    pub fn on_path(deadline: Option<Instant>) -> io::Result<Self> {
+        for program in Program::ALL {
+            match Self::start_until(program, deadline) {
+                Err(error) if error.kind() == ErrorKind::NotFound => {}
+                Err(error) if error.kind() != ErrorKind::TimedOut => {
+                    let reason = format!("cannot run `{}`: {error}", program.name());
+                    return Err(io::Error::new(error.kind(), reason));
+                }
+                started => return started,
+            }
+        }
+        let reason = "no SMT solver is on the PATH: expected `z3` or `cvc5`";
+        Err(io::Error::new(ErrorKind::NotFound, reason))
+    }
+
     /// Replaces a solver that has ended by a new one.
     pub(crate) fn restart(&mut self) -> io::Result<()> {
         *self = Self::start_until(self.program, self.deadline)?;

@@ -126,7 +126,6 @@ pub use round::Round;
 pub use scope::Scope;
 pub use settings::{Resources, Settings};
 pub use supervisor::{Meter, Supervisor};
-pub use symmetry_report::listed;
 pub use system::Setup;
 pub use task::Engines;
 pub use upgrade::Upgrade;

@@ -7,7 +7,6 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use evc_claims::{Automaton, Linearizable, Refused};
 use evc_deployment::Deployment;
-use evc_interp::Program;
 use evc_liars::Liars;
 use evc_reference::{Claim, Reference};
 use evc_search::{Coverage, Delays, Limit, Strategy};
@@ -43,7 +42,7 @@ const MISLED_MAX: usize = 8;
 /// Why refinements and convergences are not judged with `[verify.forget]`.
 const NEEDS_WHOLE_STATES: &str = "it needs whole states, and `[verify.forget]` forgets a part";
 
-/// Searches for runs that violate claims in a scope. Also returns the compiled program.
+/// Searches for runs that violate claims in a scope.
 ///
 /// # Errors
 /// If no result is possible, for a reason that the user can correct.
@@ -55,7 +54,7 @@ pub fn verify(
     scope: &Scope,
     reference: &Reference,
     claims: &[Claim],
-) -> Outcome<(Findings, Program)> {
+) -> Outcome<Findings> {
     assert!(scope.is_case(), "a search has one set of liars");
     let deployment = &scope.deployment;
     let upgrade = scope.upgrade.as_ref();
@@ -86,7 +85,7 @@ pub fn verify(
         for (place, claim) in claims.iter().enumerate() {
             obstacle(*claim).iter().for_each(|reason| plan.findings.refuse(place, *claim, reason));
         }
-        Ok((plan.findings, plan.whole.plain))
+        Ok(plan.findings)
     })
 }
 

@@ -65,12 +65,12 @@ pub struct Settings {
 }
 
 /// What the machine offers to a search.
-#[derive(Clone, Debug)]
-pub struct Resources {
+#[derive(Clone)]
+pub struct Resources<'a> {
     /// The number of threads.
     pub threads: usize,
     /// Returns the bytes of memory that a search gets, if it asks for some number or for none.
-    pub memory: fn(Option<u64>) -> u64,
+    pub memory: &'a dyn Fn(Option<u64>) -> u64,
     /// Where visited states go if memory runs out.
     pub disk: Option<Arc<dyn Disk>>,
 }
@@ -80,7 +80,7 @@ impl Settings {
     ///
     /// # Errors
     /// If the settings name a location that is not a node, or exclude each other.
-    pub fn resolve(self, mut deployment: Deployment, resources: Resources) -> Outcome<Scope> {
+    pub fn resolve(self, mut deployment: Deployment, resources: Resources<'_>) -> Outcome<Scope> {
         let settings = self.or(&deployment.configuration.verify);
         deployment.allow(settings.failures.clone())?;
         let liars = match &settings.byzantine {

@@ -20,6 +20,12 @@ pub trait Supervisor: Sync {
     /// Receives a description of the claim that a run seems to violate, before the run is judged,
     /// and `None` afterwards.
     fn suspect(&self, what: Option<String>);
+
+    /// Stops the clock, while a program is built or a result is shown.
+    fn pause(&self) {}
+
+    /// Continues the clock, unless it runs.
+    fn resume(&self) {}
 }
 
 /// Supervises one search after the other.

@@ -1,5 +1,6 @@
 //! Describes which locations are interchangeable, and why others are not.
 
+use evc_base::joined;
 use evc_interp::{Message, Messages};
 use evc_runtime::{Schema, Value};
 use evc_search::{Obstacle, Symmetry};
@@ -22,7 +23,7 @@ pub fn said(
         let messages = symmetry.messages().into_iter();
         groups.extend(messages.map(|group| group.iter().map(|msg| quoted(msg, schema)).collect()));
     }
-    let mut groups = groups.iter().map(|group| listed(group));
+    let mut groups = groups.iter().map(|group| joined(group));
     let mut said: Vec<String> = Vec::new();
     if let Some(first) = groups.next() {
         let others = groups.map(|group| format!(", and so are {group}"));
@@ -58,14 +59,5 @@ fn quoted(msg: &Message, schema: &Messages) -> String {
     match schema.body(msg) {
         Value::Unit => format!("`{}`", schema.header(msg)),
         body => format!("`{} {body}`", schema.header(msg)),
-    }
-}
-
-/// A list with commas, and "and" before the last item.
-pub fn listed(all: &[String]) -> String {
-    match all {
-        [] => String::new(),
-        [one] => one.clone(),
-        [first @ .., last] => format!("{} and {last}", first.join(", ")),
     }
 }

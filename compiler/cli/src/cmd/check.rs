@@ -1,9 +1,9 @@
 //! `evc check`
 
-pub mod upgrade;
-
 use std::path::PathBuf;
 
+use evc_api::Disk;
+use evc_api::upgrade::{Comparison, OldVersion};
 use evc_base::{Diagnostic, counted};
 use evc_driver::Analysis;
 use evc_hir::DefKind;
@@ -11,7 +11,6 @@ use evc_hir::DefKind;
 use crate::deployment;
 use crate::failure::{Failure, Outcome, environment};
 use crate::output::{Output, print};
-use crate::predecessor::Old;
 
 /// Parse and type-check specifications, and report all errors
 #[derive(Debug, clap::Args)]
@@ -34,7 +33,7 @@ pub struct Arguments {
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let mut failed = false;
     for path in &arguments.files {
-        let analysis = evc_driver::analyse(&evc_driver::Disk, path).map_err(environment)?;
+        let analysis = evc_driver::analyse(&Disk, path).map_err(environment)?;
         let found = evc_driver::check(&analysis);
         failed |= output.report(&analysis.sources, &found).is_err();
         if arguments.types {
@@ -50,7 +49,12 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         if let Some(old) = &arguments.from
             && !found.iter().any(Diagnostic::is_error)
         {
-            match check_upgrade(arguments, &Old::open(old, output)?, analysis, output) {
+            match check_upgrade(
+                arguments,
+                &output.reported(OldVersion::load(&Disk, old))?,
+                analysis,
+                output,
+            ) {
                 Err(Failure::Reported) => failed = true,
                 checked => checked?,
             }
@@ -60,12 +64,18 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
 }
 
 /// Prints how a specification takes over from an old version, and what is refused.
-fn check_upgrade(arguments: &Arguments, old: &Old, analysis: Analysis, output: &Output) -> Outcome {
+fn check_upgrade(
+    arguments: &Arguments,
+    old: &OldVersion,
+    analysis: Analysis,
+    output: &Output,
+) -> Outcome {
     let comparison = match &arguments.config {
-        None => upgrade::of_texts(old, &analysis, output)?,
+        None => output.reported(Comparison::of_texts(old, &analysis))?,
         Some(config) => {
             let new = deployment::deploy(analysis.clone(), config, output)?;
-            upgrade::of_deployments(old, &old.deploy(config, output)?, &new, output)?
+            let before = output.reported(old.configure(&Disk, config))?;
+            output.reported(Comparison::of_deployments(old, &before, &new))?
         }
     };
     print(&comparison.text)?;

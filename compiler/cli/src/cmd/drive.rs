@@ -6,20 +6,22 @@ use std::ffi::OsString;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use evc_api::conform::{Subject, refusal_answer};
+use evc_api::discovery::{self, Pair};
+use evc_api::{Answer, Disk};
 use evc_base::counted;
 use evc_chart::sequence;
 use evc_config::{Failures, Recoveries, Selection};
+use evc_conform::Origin;
 use evc_conform::drive::{self, Broken, Difference, Driver, Environment, Exchange};
-use evc_conform::{Model, Origin};
 use evc_runtime::rng::Probability;
 
-use crate::answer::Answer;
-use crate::conformance::{self, Files};
-use crate::deployment::Session;
-use crate::discovery::{self, Pair};
-use crate::failure::{Failure, Outcome, environment, input};
+use crate::deployment::{configure, load};
+use crate::failure::{Failure, Outcome, answered, environment, input};
+use crate::host::Local;
 use crate::output::{Output, print};
 use crate::overwrite::Inputs;
+use crate::run_files::RunFiles;
 use crate::terminal;
 use program::Program;
 
@@ -67,7 +69,7 @@ pub struct Arguments {
     #[arg(long, value_name = "SECONDS", default_value_t = 30)]
     timeout: u64,
     #[command(flatten)]
-    files: Files,
+    files: RunFiles,
     /// The program with its arguments
     #[arg(value_name = "PROGRAM", last = true, required = true)]
     command: Vec<OsString>,
@@ -76,25 +78,19 @@ pub struct Arguments {
 /// Makes the runs, and prints the result.
 pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let Pair { specification, configuration } =
-        discovery::usual(Path::new(&arguments.file), arguments.config.as_deref())?;
-    let mut session = Session::open_to_compare(&specification, &configuration, output)?;
-    arguments.files.check(&Inputs::of(&session.analysis).and([&configuration]))?;
-    let Arguments { crashes, recovery, .. } = arguments;
-    session.allow(Failures {
-        crashes: crashes.clone(),
-        recovery: recovery.clone(),
-        ..Failures::default()
-    })?;
-    let model = conformance::model(&session)?;
+        discovery::usual(&Disk, Path::new(&arguments.file), arguments.config.as_deref())?;
+    let deployment = configure(&load(&specification, output)?, &configuration, output)?;
+    let subject = &Subject::new(&deployment, &Local::new(output))?;
+    arguments.files.check(&Inputs::of(&deployment.analysis).and([&configuration]))?;
+    let model = &subject.model;
     let node = model.node(&arguments.node).map_err(input)?;
-    let surroundings = surroundings(arguments, &session)?;
-    let names = session.analysis.hir.params.iter().map(|param| param.name.to_string());
-    let mut parameters: Vec<_> = names.zip(session.values.iter().cloned()).collect();
+    let surroundings = surroundings(arguments, subject)?;
+    let names = deployment.analysis.hir.params.iter().map(|param| param.name.to_string());
+    let mut parameters: Vec<_> = names.zip(deployment.values.iter().cloned()).collect();
     parameters.retain(|(_, value)| !matches!(value, evc_runtime::Value::Function(_)));
     let mut program = Program::start(&arguments.command, Duration::from_secs(arguments.timeout))?;
     let ask = &mut |question: &str| program.ask(question);
-    let mut driver =
-        Driver { model: &model, node, parameters: &parameters, tick_ms: arguments.tick, ask };
+    let mut driver = Driver { model, node, parameters: &parameters, tick_ms: arguments.tick, ask };
     let mut answers = 0;
     for seed in (0..arguments.runs).map(|run| arguments.seed.wrapping_add(run)) {
         match driver.run(&surroundings, seed, arguments.steps).map_err(|it| broken(it, seed))? {
@@ -102,8 +98,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
             drive::Outcome::Followed(count) => answers += count as u64 - 1,
             drive::Outcome::Differed(difference) => {
                 let difference = driver.shorten(difference).map_err(|it| broken(it, seed))?;
-                show(arguments, &session, &model, &difference, seed)?;
-                return conformance::answer(&difference.refusal).outcome();
+                show(arguments, subject, &difference, seed)?;
+                return answered(refusal_answer(&difference.refusal));
             }
         }
     }
@@ -115,17 +111,22 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let runs = counted(arguments.runs, "run");
     print(&format!(
         "{}: the program follows it as {node} in {runs}, with {}\n",
-        session.name(),
+        deployment.name(),
         counted(answers, "answer")
-    ))?;
-    Answer::Yes.outcome()
+    ))
 }
 
-fn surroundings(arguments: &Arguments, session: &Session) -> Outcome<Environment> {
-    let failures = &session.environment;
-    let restarting = session.config.internal().filter(|node| failures.crashes.includes(*node));
+fn surroundings(arguments: &Arguments, subject: &Subject) -> Outcome<Environment> {
+    let mut deployment = (*subject.deployment).clone();
+    deployment.allow(Failures {
+        crashes: arguments.crashes.clone(),
+        recovery: arguments.recovery.clone(),
+        ..Failures::default()
+    })?;
+    let failures = &deployment.environment;
+    let restarting = deployment.config.internal().filter(|node| failures.crashes.includes(*node));
     let restarting: Vec<_> = restarting.map(|node| (node, failures.recovery(node))).collect();
-    let clients = session.clients(&session.program()?.schema())?.into_iter();
+    let clients = deployment.clients(&deployment.program(&subject.system)?.schema())?.into_iter();
     let clients = clients.filter(|client| !client.requests.is_empty());
     Ok(Environment {
         loss: arguments.drop_rate,
@@ -156,36 +157,26 @@ fn broken(broken: Broken, seed: u64) -> Failure {
 }
 
 /// Prints a run with a difference, and writes its files.
-fn show(
-    arguments: &Arguments,
-    session: &Session,
-    model: &Model,
-    difference: &Difference,
-    seed: u64,
-) -> Outcome {
+fn show(arguments: &Arguments, subject: &Subject, difference: &Difference, seed: u64) -> Outcome {
     let Difference { dialogue, refusal, .. } = difference;
     let place = |origin: Origin| format!("answer {}", origin.number);
-    let run = arguments.files.run(session, model, &refusal.explanation());
-    let mark = conformance::mark(&run, refusal, &place(refusal.origin()));
-    arguments.files.write(session, &run, Some(&mark))?;
+    let run = subject.replay(&refusal.explanation(), arguments.files.show_states());
+    let chart = run.chart();
+    arguments.files.write(&run.refused(refusal, &place(refusal.origin())))?;
     let palette = terminal::output_palette();
-    print(&sequence::painted(
-        &conformance::chart(session, &run, None),
-        terminal::width(),
-        &palette,
-    ))?;
+    print(&sequence::painted(&chart, terminal::width(), &palette))?;
     print("\n")?;
     for (Exchange { question, answer }, number) in dialogue.iter().zip(1..) {
         print(&format!("{number:3}  asked     {question}\n     answered  {answer}\n"))?;
     }
     let bad = palette.bad;
-    let name = session.name();
-    let verdict = if conformance::answer(refusal) == Answer::Unknown {
+    let name = subject.deployment.name();
+    let verdict = if refusal_answer(refusal) == Answer::Unknown {
         format!("found no run of `{name}` that")
     } else {
         format!("no run of `{name}`")
     };
     print(&format!("\n{}: {bad}{verdict} explains it{bad:#}\n", place(refusal.origin())))?;
-    print(&refusal.report(model, "the program", &place))?;
+    print(&refusal.report(&subject.model, "the program", &place))?;
     print(&format!("no step of this run can be left out; `--seed {seed} --runs 1` repeats it\n"))
 }

@@ -3,17 +3,17 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
+use evc_api::Answer;
+use evc_api::sim::{Counterexample, Survey};
+use evc_api::verify::Tally;
 use evc_base::counted;
 use evc_driver::{Disk, Loader};
 use serde::Deserialize;
 
-use super::sim::Survey;
-use super::verify::Tally;
-use crate::answer::Answer;
-use crate::failure::{Outcome, environment, input, write};
+use crate::failure::{Outcome, answered, environment, input, write};
 use crate::output::print;
 use crate::overwrite::Inputs;
-use crate::part::{Counterexample, FORMAT, REPORT_START, Report};
+use crate::part::{FORMAT, REPORT_START, Report};
 
 /// The greatest number of missing parts that are named.
 const MISSING_MAX: usize = 10;
@@ -109,7 +109,7 @@ pub fn run(arguments: &Arguments) -> Outcome {
         None if is_complete => Answer::Yes,
         None => Answer::Unknown,
     };
-    answer.outcome()
+    answered(answer)
 }
 
 /// The reports in some files, whose other lines are ignored.

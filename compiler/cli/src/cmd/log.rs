@@ -3,6 +3,8 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use evc_api::Disk;
+use evc_api::upgrade::OldVersion;
 use evc_net::journal::history::{self, Contents, Happened, Logged};
 use evc_net::{DataError, Predecessor, printable};
 use evc_runtime::rust_type::TypeNames;
@@ -13,7 +15,7 @@ use crate::deployment::Session;
 use crate::failure::{Outcome, environment, input, status};
 use crate::output::{Output, print};
 use crate::overwrite::Inputs;
-use crate::predecessor::{self, Old};
+use crate::predecessor;
 
 /// Check the data folder of nodes, and show what they have done
 #[derive(Debug, clap::Args)]
@@ -54,7 +56,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     }
     let mut text = String::new();
     let mut trace = String::new();
-    let old = arguments.from.as_ref().map(|old| Old::open(old, output)).transpose()?;
+    let old = arguments.from.as_ref().map(|old| OldVersion::load(&Disk, old)).transpose()?;
     let predecessor = deployment.as_ref().map(|session| predecessor::of(session, old));
     let predecessor = predecessor.transpose()?;
     if arguments.from.is_some() || arguments.trace.is_some() {

@@ -104,7 +104,8 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let text = match format {
         Format::Rust => module(&deployment, options, output)?,
         _ => {
-            let machine = StateMachine::of(&deployment, &deployment.system, &options)?;
+            let machine =
+                StateMachine::of(&deployment, &deployment.system, &options).map_err(refused)?;
             let write = match format {
                 Format::Text => evc_chart::machine::text,
                 Format::Svg => evc_chart::machine::picture,
@@ -136,7 +137,8 @@ fn module(deployment: &Session, options: Options, output: &Output) -> Outcome<St
         let options = Options { at: Some(name), ..options.clone() };
         StateMachine::of(deployment, &deployment.system, &options)
     };
-    let machines = names.into_iter().map(machine).collect::<Result<Vec<_>, _>>()?;
+    let machines =
+        names.into_iter().map(machine).collect::<Result<Vec<_>, _>>().map_err(refused)?;
     let depends =
         deployment.system.messages.iter().any(|message| message.header.literal().is_none());
     let is_open = deployment.system.types.iter().any(|ty| ty.kind == TypeKind::Parameter);
@@ -196,11 +198,9 @@ fn bound(given: &str) -> Outcome<Bound> {
     Ok(Bound { variable: variable.map(str::to_owned), max })
 }
 
-impl From<Refusal> for Failure {
-    fn from(refusal: Refusal) -> Self {
-        match refusal {
-            Refusal::DeploymentError(error) => error.into(),
-            Refusal::Other { message, help } => input(message).help(help),
-        }
+fn refused(refusal: Refusal) -> Failure {
+    match refusal {
+        Refusal::DeploymentError(error) => error.into(),
+        Refusal::Other { message, help } => input(message).help(help),
     }
 }

@@ -4,9 +4,9 @@ use std::path::{Path, PathBuf};
 
 use evc_driver::Memory;
 
-use crate::cmd::build::rust;
 use crate::failure::{Failure, Outcome, environment, write};
-use crate::output::{Output, print};
+use crate::generated::rust;
+use crate::output::print;
 use crate::package;
 
 /// The files of a project. `NAME` stands for the project's name, also in paths.
@@ -28,7 +28,7 @@ pub struct Arguments {
 }
 
 /// Writes the project, and prints the next steps.
-pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
+pub fn run(arguments: &Arguments) -> Outcome {
     let folder = &arguments.folder;
     let name = folder.file_name().unwrap_or(folder.as_os_str()).to_string_lossy();
     let taken = |by: &str| {
@@ -54,7 +54,7 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
     let analysis = evc_driver::analyse(&memory, &specification).map_err(environment)?;
     // The specification is right, so that only its name can be wrong.
     let system = evc_driver::lower(&analysis).map_err(|_| taken("evml"))?;
-    let rust = rust(&system, &analysis.sources, output)?;
+    let rust = rust(&system, &analysis.sources)?;
     let head = format!(
         "//! Runs the nodes of `{specification}` on a network: see `cargo run -- --help`.\n"
     );

@@ -16,6 +16,8 @@ use std::path::PathBuf;
 
 use evc_driver::{Disk, Memory};
 
+use evc_api::Error;
+
 use crate::deployment::deploy;
 use crate::failure::{Failure, Outcome, environment, input, tell};
 use crate::output::Output;
@@ -108,10 +110,10 @@ fn answer(dialogue: &mut Dialogue<'_>, text: &str, line: u32) -> Outcome<Option<
     match dialogue.answer(text.trim_end(), line) {
         Ok(next) => Ok(Some(next)),
         Err(Failure::Reported | Failure::Incomplete) => Ok(None),
-        Err(Failure::Input(reason)) => {
-            tell(reason.as_ref());
+        Err(Failure::Error(Error::Input(reason))) => {
+            tell(&reason);
             Ok(None)
         }
-        Err(failure @ Failure::Environment(_)) => Err(failure),
+        Err(failure @ Failure::Error(_)) => Err(failure),
     }
 }

@@ -4,6 +4,8 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::ValueEnum;
+use evc_api::Disk;
+use evc_api::upgrade::OldVersion;
 use evc_deployment::machines;
 use evc_ir::Direction;
 use evc_net::{Console, Gateways, LOG_LEVELS, Log, Options};
@@ -11,12 +13,11 @@ use evc_node::Nodes;
 use evc_runtime::dynamic::Message;
 use evc_runtime::{Header, Loc, Schema, Value};
 
-use crate::cmd::build::{self, Modules};
 use crate::deployment::Session;
 use crate::failure::{Outcome, environment, input, status};
-use crate::liars;
+use crate::generated::{self, Modules};
 use crate::output::Output;
-use crate::predecessor::{self, Old};
+use crate::predecessor;
 use crate::terminal;
 use crate::variant::Variant;
 
@@ -106,13 +107,13 @@ pub fn run(arguments: &Arguments, output: &Output) -> Outcome {
         deployment.named(name)?;
     }
     let gateways = gateways(arguments, &deployment)?;
-    let old = arguments.from.as_ref().map(|old| Old::open(old, output)).transpose()?;
+    let old = arguments.from.as_ref().map(|old| OldVersion::load(&Disk, old)).transpose()?;
     match arguments.engine {
         Engine::Interp => interpret(arguments, &deployment, old, until, &gateways),
         Engine::Native if arguments.byzantine.is_some() => {
             Err(environment("only the interpreter runs liars: leave out `--engine`"))
         }
-        Engine::Native => native(arguments, &deployment, old.as_ref(), output),
+        Engine::Native => native(arguments, &deployment, old.as_ref()),
     }
 }
 
@@ -148,7 +149,7 @@ pub fn output_header(deployment: &Session, text: &str) -> Outcome<Header> {
 fn interpret(
     arguments: &Arguments,
     deployment: &Session,
-    old: Option<Old>,
+    old: Option<OldVersion>,
     until: Option<Header>,
     gateways: &Gateways,
 ) -> Outcome {
@@ -169,7 +170,7 @@ fn interpret(
         config.only_inputs = Some(true);
     }
     if let Some(names) = &arguments.byzantine {
-        let liars = liars::named(names, deployment)?;
+        let liars = evc_sim::named_liars(names, deployment)?;
         let nodes =
             Nodes::with_liars(deployment, &deployment.system, nodes, &liars, arguments.seed)?;
         return nodes.run(&config, schema, options).map_err(failed);
@@ -194,22 +195,17 @@ fn chosen(arguments: &Arguments, deployment: &Session) -> Outcome<Vec<Loc>> {
 }
 
 /// Builds the node program, and replaces this process by it.
-fn native(
-    arguments: &Arguments,
-    deployment: &Session,
-    old: Option<&Old>,
-    output: &Output,
-) -> Outcome {
-    let rust = build::rust(&deployment.system, &deployment.analysis.sources, output)?;
-    let before =
-        old.map(|old| build::rust(&old.system, &old.analysis.sources, output)).transpose()?;
+fn native(arguments: &Arguments, deployment: &Session, old: Option<&OldVersion>) -> Outcome {
+    let rust = generated::rust(&deployment.system, &deployment.analysis.sources)?;
+    let before = old.map(|old| generated::rust(&old.system, &old.analysis.sources)).transpose()?;
     let modules = Modules {
         system: &deployment.system,
         rust: &rust,
         old: old.map(|old| &old.system).zip(before.as_ref()),
         variant: Variant::Default,
     };
-    let package = build::package(&modules, &arguments.file, None, deployment.config.tls.is_some())?;
+    let package =
+        generated::package(&modules, &arguments.file, None, deployment.config.tls.is_some())?;
     let binary = package.compile()?;
     let mut command = std::process::Command::new(&binary);
     command.arg("--config").arg(package.configuration(deployment, &arguments.config)?);

@@ -9,13 +9,13 @@
 use std::path::Path;
 use std::sync::{Arc, OnceLock};
 
-use evc_base::{Diagnostic, SourceMap};
-use evc_config::Failures;
+use evc_base::{Diagnostic, SourceMap, codes};
 use evc_config::node::Config;
 use evc_config::node::{ConfigError, Initial};
+use evc_config::{Failures, Format};
 use evc_hir::{Message, ParamId};
 use evc_interp::{Machine, Program, Unusable};
-use evc_ir::System;
+use evc_ir::{Direction, System};
 use evc_reference::Reference;
 use evc_runtime::trace::Trace;
 use evc_runtime::{Fault, Function, Header, Loc, Schema, Value};
@@ -334,6 +334,32 @@ impl Deployment {
         all.unwrap_or_else(|| {
             self.reference().map_or(Vec::new(), |reference| reference.headers().to_vec())
         })
+    }
+
+    /// The warning for locations without a process, if there are outputs and no external location
+    /// that could receive them.
+    pub fn forgotten_clients(&self, system: &System) -> Option<Diagnostic> {
+        let places = &self.configuration.places;
+        let has_outputs = system.messages.iter().any(|it| it.direction == Direction::Output);
+        if !has_outputs || places.locations.iter().any(|location| location.external) {
+            return None;
+        }
+        // The caller reports a program that cannot be made.
+        let program = self.program(system).ok()?;
+        let idle = places.locations.iter();
+        let idle = idle.filter(|location| matches!(program.at(Loc::new(&location.name)), Ok(None)));
+        let idle: Vec<_> = idle.collect();
+        let first = idle.first()?;
+        let names: Vec<_> = idle.iter().map(|location| format!("{:?}", location.name)).collect();
+        let help = match places.format {
+            Format::Toml => {
+                format!("add the lines `[groups]` and `external = [{}]`", names.join(", "))
+            }
+            Format::Emlc => "put clients into an `external` group".to_owned(),
+        };
+        let title = format!("no process runs at `{}`, and it is not external", first.name);
+        let found = Diagnostic::warning(codes::NO_CLIENT, first.span, title);
+        Some(found.here("outputs to it are lost").help(help))
     }
 
     /// The location with the given name.

@@ -10,6 +10,7 @@ pub mod config;
 pub mod doc;
 pub mod dump;
 pub mod explain;
+mod files;
 mod include;
 mod library;
 pub mod loader;
@@ -25,6 +26,7 @@ pub use compile::{
     analyse, analyse_with_proof, analyse_with_whole_library, check, warnings_to_run,
 };
 pub use evc_spec::{Analysis, FewerPasses, Silent, constructors, lower, lower_observed, runnable};
+pub use files::Files;
 pub use include::format;
 pub use library::{library_files, library_names};
 pub use loader::{Disk, LoadError, Loader, Memory};

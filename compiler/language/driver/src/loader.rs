@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::io::Read;
-use std::path::Path;
+use std::path::{Component, Path, PathBuf};
 
 use evc_runtime::encoding::{NotText, Saved, decode};
 
@@ -65,7 +65,7 @@ pub fn read(path: &Path) -> Result<String, LoadError> {
 }
 
 /// Decodes the bytes of a file.
-fn saved(path: &str, bytes: std::io::Result<Vec<u8>>) -> Result<Saved, LoadError> {
+pub(crate) fn saved(path: &str, bytes: std::io::Result<Vec<u8>>) -> Result<Saved, LoadError> {
     let bytes = bytes.map_err(|source| LoadError::Io { path: path.to_owned(), source })?;
     decode(bytes).map_err(|source| LoadError::NotText { path: path.to_owned(), source })
 }
@@ -104,26 +104,59 @@ impl Loader for Disk {
     }
 }
 
-/// Texts kept in memory, for editors and tests.
+/// Texts kept in memory, for editors, browsers and tests. `a/../b` is the same path as `b`.
 #[derive(Clone, Debug, Default)]
 pub struct Memory {
-    texts: BTreeMap<String, String>,
+    texts: BTreeMap<PathBuf, String>,
 }
 
 impl Memory {
     /// Stores a text at a path, replacing the previous one.
     pub fn insert(&mut self, path: impl Into<String>, text: impl Into<String>) {
-        self.texts.insert(path.into(), text.into());
+        self.texts.insert(normalized(Path::new(&path.into())), text.into());
+    }
+
+    /// The text at a path.
+    pub(crate) fn get(&self, path: &Path) -> Option<&str> {
+        self.texts.get(&normalized(path)).map(String::as_str)
+    }
+
+    /// The paths of all texts, sorted.
+    pub(crate) fn paths(&self) -> impl Iterator<Item = &Path> {
+        self.texts.keys().map(PathBuf::as_path)
+    }
+}
+
+impl<P: Into<String>, T: Into<String>> FromIterator<(P, T)> for Memory {
+    fn from_iter<I: IntoIterator<Item = (P, T)>>(texts: I) -> Self {
+        let mut memory = Self::default();
+        texts.into_iter().for_each(|(path, text)| memory.insert(path, text));
+        memory
     }
 }
 
 impl Loader for Memory {
     fn load(&self, path: &str) -> Result<String, LoadError> {
-        self.texts.get(path).cloned().ok_or_else(|| LoadError::Io {
+        self.get(Path::new(path)).map(str::to_owned).ok_or_else(|| LoadError::Io {
             path: path.to_owned(),
             source: std::io::ErrorKind::NotFound.into(),
         })
     }
+}
+
+/// A path without `.`, in which `..` can only come first.
+pub(crate) fn normalized(path: &Path) -> PathBuf {
+    let mut normal = PathBuf::new();
+    for component in path.components() {
+        match component {
+            Component::CurDir => {}
+            Component::ParentDir if normal.file_name().is_some() => {
+                normal.pop();
+            }
+            component => normal.push(component),
+        }
+    }
+    normal
 }
 
 #[cfg(test)]

@@ -18,7 +18,7 @@ fn resolve(settings: Settings, tables: &str) -> Outcome<Scope> {
     let (configuration, found) =
         config::read(&mut sources, &analysis.hir, "f.toml", &[NODES, tables].concat());
     let deployment = Deployment::prepare(analysis, configuration, sources, found).deployment?;
-    let resources = Resources { threads: 1, memory: |asked| asked.unwrap_or(0), disk: None };
+    let resources = Resources { threads: 1, memory: &|asked| asked.unwrap_or(0), disk: None };
     settings.resolve(deployment, resources)
 }
 

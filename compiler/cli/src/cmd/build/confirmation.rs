@@ -3,6 +3,7 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
+use evc_api::{Disk, discovery};
 use evc_base::counted;
 use evc_deployment::{Deployment, installed};
 use evc_driver::Analysis;
@@ -12,7 +13,6 @@ use evc_reference::ReferenceProcess;
 use evc_verify::{Exercised, confirm_built};
 
 use crate::deployment::{deploy, for_program, read};
-use crate::discovery;
 use crate::failure::{Failure, Outcome, environment, input};
 use crate::output::Output;
 use crate::stepped::{Stepped, cannot_run};
@@ -46,7 +46,7 @@ impl<'a> Confirmation<'a> {
                 let fitting = |config: PathBuf| {
                     runnable(read(analysis.clone(), &config).ok()?.deployment.ok()?, system).ok()
                 };
-                let beside = discovery::beside(file).into_iter();
+                let beside = discovery::beside(&Disk, file).into_iter();
                 beside.filter_map(fitting).take(CONFIGURATIONS_MAX).collect()
             }
         };

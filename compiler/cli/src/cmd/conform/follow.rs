@@ -7,10 +7,10 @@ use std::path::{Path, PathBuf};
 use std::sync::mpsc::{Receiver, SyncSender, TryRecvError, sync_channel};
 use std::time::{Duration, Instant};
 
-use evc_conform::{Refusal, Search};
+use evc_api::conform::{Ending, Log, check_plain, unreadable};
+use evc_api::{Error, Result};
+use evc_conform::Search;
 
-use super::log::{Log, check_plain, is_standard, unreadable};
-use crate::failure::{Outcome, environment, input};
 use crate::interruption;
 
 /// The number of lines that are read from a file at once.
@@ -31,21 +31,11 @@ const START_BYTES: u64 = 16;
 /// A line with its number.
 type Numbered = io::Result<(usize, String)>;
 
-/// The reason why no more lines are read.
-pub enum Ending {
-    /// All inputs have ended, or a signal has come while all lines were explained.
-    Read,
-    /// A line does not fit.
-    Refused(Box<Refusal>),
-    /// A signal has come while this number of statements was neither explained nor refused.
-    Interrupted(usize),
-}
-
 /// Explains lines until one does not fit, all inputs have ended, or a signal comes.
 #[expect(clippy::disallowed_methods, reason = "files grow in real time")]
-pub fn follow(log: &mut Log<'_>, search: &mut Search<'_>, patience_ms: u64) -> Outcome<Ending> {
+pub fn follow(log: &mut Log<'_>, search: &mut Search<'_>, patience_ms: u64) -> Result<Ending> {
     interruption::listen();
-    let files = log.paths.iter().map(|path| spawn(path)).collect::<Outcome<Vec<_>>>()?;
+    let files = log.paths.iter().map(|path| spawn(path)).collect::<Result<Vec<_>>>()?;
     let patience = Duration::from_millis(patience_ms);
     // Moments at which nothing more could be read, each with the number of lines read by then.
     let mut pauses: VecDeque<(Instant, u64)> = VecDeque::new();
@@ -64,9 +54,9 @@ pub fn follow(log: &mut Log<'_>, search: &mut Search<'_>, patience_ms: u64) -> O
                         break;
                     }
                 };
-                let (number, text) = line.map_err(|error| environment(unreadable(path, &error)))?;
+                let (number, text) = line.map_err(|error| unreadable(path, &error))?;
                 let lines = log.line(file, number, &text);
-                let lines = lines.map_err(|error| input(log.told(file, number, &error)))?;
+                let lines = lines.map_err(|error| Error::input(log.told(file, number, &error)))?;
                 lines.into_iter().for_each(|line| search.add(line));
             }
             open += usize::from(is_open);
@@ -94,14 +84,14 @@ pub fn follow(log: &mut Log<'_>, search: &mut Search<'_>, patience_ms: u64) -> O
 }
 
 /// Starts a thread that reads the lines of a file.
-fn spawn(path: &Path) -> Outcome<Receiver<Numbered>> {
+fn spawn(path: &Path) -> Result<Receiver<Numbered>> {
     let (sender, receiver) = sync_channel(BATCH);
-    let file = (!is_standard(path)).then(|| File::open(path)).transpose();
-    let file = file.map_err(|error| environment(unreadable(path, &error)))?;
+    let file = (path != Path::new("-")).then(|| File::open(path)).transpose();
+    let file = file.map_err(|error| unreadable(path, &error))?;
     if file.is_some() && path.is_file() {
         let mut start = Vec::new();
         let read = File::open(path).and_then(|file| file.take(START_BYTES).read_to_end(&mut start));
-        read.map_err(|error| environment(unreadable(path, &error)))?;
+        read.map_err(|error| unreadable(path, &error))?;
         check_plain(path, &start)?;
     }
     let path = path.to_owned();

@@ -1,21 +1,16 @@
 //! The options of `evc sim`.
 
+use std::num::NonZeroU64;
 use std::path::PathBuf;
 
 use clap::ValueEnum;
-use evc_chart::sequence::Chart;
-use evc_driver::Analysis;
+use evc_api::ChartFormat;
+use evc_api::sim::{self, Attack, Delay, Keep, RunSettings, Schedule, Settings, Window};
 use evc_runtime::rng::Probability;
-use evc_runtime::sim::Delay;
 
-use crate::chart_file::ChartFile;
 use crate::failure::{Outcome, environment};
 use crate::failure_options::FailureOptions;
-use crate::overwrite::Inputs;
 use crate::part::Part;
-
-/// The default limit for the steps of a run, because some runs are infinite.
-pub const STEPS_MAX: u64 = 100_000;
 
 /// Which message is delivered next.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -54,7 +49,7 @@ pub struct Arguments {
     pub seed: u64,
     /// Stop after N steps. A step is an event, the loss or duplication of a message, or the crash
     /// or recovery of a node
-    #[arg(long, default_value_t = STEPS_MAX)]
+    #[arg(long, default_value_t = RunSettings::STEPS)]
     pub steps: u64,
     /// Stop after this many virtual milliseconds
     #[arg(long, alias = "time", value_name = "MS")]
@@ -94,7 +89,7 @@ pub struct Arguments {
     #[arg(long, value_name = "NODE", conflicts_with = "interactive")]
     pub twins: Vec<String>,
     /// Let liars send at most N messages in a run
-    #[arg(long, value_name = "N", default_value_t = 50)]
+    #[arg(long, value_name = "N", default_value_t = RunSettings::LIES)]
     pub lies: u64,
     /// A TOML file that describes delays, losses, partitions and crashes, in addition to the other
     /// options
@@ -163,9 +158,9 @@ fn delay(text: &str) -> Result<Delay, String> {
 
 impl Arguments {
     /// Checks that the options are compatible.
-    pub fn agree(&self) -> Outcome {
+    pub fn check_compatible(&self) -> Outcome {
         if let Some(path) = &self.chart {
-            ChartFile::of(path)?;
+            ChartFormat::of(path)?;
         }
         if let (Some(from), Some(to)) = (self.chart_from, self.chart_to)
             && from > to
@@ -173,11 +168,6 @@ impl Arguments {
             return Err(environment(format!(
                 "`--chart-from` {from} is greater than `--chart-to` {to}"
             )));
-        }
-        if self.interactive && self.engine == Engine::All {
-            return Err(environment(
-                "an interactive run uses one engine: choose it with `--engine`",
-            ));
         }
         if self.interactive && self.file == "-" {
             return Err(environment(
@@ -187,29 +177,64 @@ impl Arguments {
         Ok(())
     }
 
-    /// The files that a simulation reads.
-    pub fn inputs(&self, analysis: &Analysis) -> Inputs {
-        Inputs::of(analysis).and(&self.config).and(&self.network).and(&self.replay)
-    }
-
-    /// The requested part of the chart. By default, a long chart is reduced to its beginning and
-    /// end.
-    pub fn part(&self, chart: &Chart, events_max: Option<u64>) -> Chart {
-        match (self.chart_from, self.chart_to, events_max) {
-            (None, None, Some(events_max)) => chart.folded(events_max),
-            (None, None, None) => chart.clone(),
-            (from, to, _) => chart.window(&(from.unwrap_or(0)..=to.unwrap_or(u64::MAX))),
+    /// The settings that the options make.
+    pub fn settings(&self) -> Settings {
+        let chart = self.chart.as_deref().map(ChartFormat::of);
+        Settings {
+            run: RunSettings {
+                seed: self.seed,
+                steps: self.steps,
+                duration_ms: self.duration,
+                schedule: match self.schedule {
+                    Order::Timed => Schedule::Timed,
+                    Order::Random => Schedule::Random,
+                    Order::Fifo => Schedule::Fifo,
+                },
+                delay: self.delay,
+                drop_rate: self.drop_rate,
+                dup_rate: self.dup_rate,
+                crash_at: self.crash_at.clone(),
+                byzantine: self.byzantine.clone(),
+                twins: self.twins.clone(),
+                lies: self.lies,
+            },
+            failures: self.failures.failures(),
+            network: self.network.clone(),
+            replay: self.replay.clone(),
+            engine: match self.engine {
+                Engine::Interp => sim::Engine::Interp,
+                Engine::Native => sim::Engine::Native,
+                Engine::Reference => sim::Engine::Reference,
+                Engine::All => sim::Engine::All,
+            },
+            check: self.check.clone(),
+            no_claims: self.no_claims,
+            keep: Keep {
+                steps: chart.is_some(),
+                lines: self.json || self.trace.is_some(),
+                states: matches!(chart, Some(Ok(ChartFormat::Html))),
+            },
+            window: Window { from: self.chart_from, to: self.chart_to },
         }
     }
 
-    /// Whether the user asks for the steps of the run, in a file or as JSON.
-    pub fn wants_records(&self) -> bool {
-        self.json || self.trace.is_some() || self.chart.is_some()
+    /// The attack that the options ask for, if any.
+    pub fn attack(&self) -> Option<Attack> {
+        self.attack.as_ref().map(|claim| Attack {
+            claim: claim.clone(),
+            after: self.attack_after,
+            runs: self.runs.and_then(NonZeroU64::new),
+            keeps_run: self.wants_records(),
+        })
     }
 
-    /// Whether the chart shows the states of processes.
-    pub fn shows_states(&self) -> bool {
-        let file = self.chart.as_deref().map(ChartFile::of);
-        matches!(file, Some(Ok(ChartFile::Html)))
+    /// Whether the command only prints the text of one simulation.
+    pub fn is_one_call(&self) -> bool {
+        !(self.wants_records() || self.interactive || self.runs.is_some() || self.attack.is_some())
+    }
+
+    /// Whether the user asks for the steps of the run, in a file or as JSON.
+    fn wants_records(&self) -> bool {
+        self.json || self.trace.is_some() || self.chart.is_some()
     }
 }

@@ -4,16 +4,20 @@
 //! before each command that changes it. Undoing a command restores the random generator, the time
 //! and the network exactly.
 
-use std::io::{BufRead, ErrorKind, Write};
+use std::io::{BufRead, ErrorKind, IsTerminal, Write};
 use std::path::Path;
 use std::sync::Arc;
 
+use evc_api::Error;
+use evc_api::sim::{Game, Player};
 use evc_deployment::Remembered;
 use evc_runtime::sim::{Offered, Pending, Recovery, Step, World};
 use evc_runtime::trace::{Cause, Choice, Happening, Incident, Posted, Record, Trace, Written};
 use evc_runtime::{Loc, Process, Schema};
 
-use crate::failure::{Failure, Outcome, environment};
+use crate::failure::{Failure, Outcome, environment, write};
+use crate::overwrite::Inputs;
+use crate::script::Script;
 
 mod command;
 
@@ -22,8 +26,27 @@ use command::Command;
 /// The greatest number of steps of a single command, because some runs are infinite.
 const STEPS_MAX: u64 = 10_000;
 
+/// The user at standard input and output.
+pub struct Person {
+    /// The files that the run has read, which `save` must not overwrite.
+    pub inputs: Inputs,
+}
+
+impl Player for Person {
+    fn play<P: Process, S: Schema<Msg = P::Msg> + Clone>(
+        &self,
+        game: Game<'_, P, S>,
+    ) -> evc_api::Result<(World<P, S>, Trace)> {
+        let lines = std::io::stdin();
+        let prompt = if lines.is_terminal() { "> " } else { "" };
+        let table = Table::new(game, &self.inputs);
+        let played = table.play(Script::new(lines.lock()), std::io::stdout().lock(), prompt);
+        played.map_err(Failure::into_error)
+    }
+}
+
 /// The state of an interactive run, with its history.
-pub struct Table<'t, P: Process, S: Schema<Msg = P::Msg>> {
+struct Table<'t, P: Process, S: Schema<Msg = P::Msg>> {
     now: Moment<P, S>,
     past: Vec<Moment<P, S>>,
     records: Vec<Record>,
@@ -32,8 +55,8 @@ pub struct Table<'t, P: Process, S: Schema<Msg = P::Msg>> {
     script: Option<&'t Written<'t>>,
     /// The requests of clients, which are in flight from the start.
     posted: Vec<Posted>,
-    /// Writes a file, unless the run was read from it.
-    write: &'t dyn Fn(&Path, &str) -> Outcome,
+    /// The files that must not be overwritten.
+    inputs: &'t Inputs,
     /// Whether a run that ends in a world is not complete.
     has_to_go_on: &'t dyn Fn(&World<P, S>) -> bool,
     /// How states are printed.
@@ -51,28 +74,20 @@ struct Moment<P: Process, S: Schema<Msg = P::Msg>> {
 }
 
 impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
-    /// Starts with a world before its first step. `script` is the trace to follow, `write` writes
-    /// files, `has_to_go_on` recognises a run that is not complete, and `remembered` describes
-    /// how states are printed.
-    pub fn new(
-        world: World<P, S>,
-        posted: Vec<Posted>,
-        script: Option<&'t Written<'t>>,
-        write: &'t dyn Fn(&Path, &str) -> Outcome,
-        has_to_go_on: &'t dyn Fn(&World<P, S>) -> bool,
-        remembered: Arc<Remembered>,
-    ) -> Self {
+    /// Starts with a world before its first step.
+    fn new(game: Game<'t, P, S>, inputs: &'t Inputs) -> Self {
+        let Game { world, posted, script, has_to_go_on, remembered } = game;
         let line = script.map(|_| 0);
         let now = Moment { world, events: 0, incidents: 0, line };
         let past = Vec::new();
         let records = Vec::new();
         let incidents = Vec::new();
-        Self { now, past, records, incidents, script, posted, write, has_to_go_on, remembered }
+        Self { now, past, records, incidents, script, posted, inputs, has_to_go_on, remembered }
     }
 
     /// Executes commands up to the end of the input or `quit`. Returns the final world and the
     /// trace.
-    pub fn play(
+    fn play(
         mut self,
         mut lines: impl BufRead,
         mut out: impl Write,
@@ -294,10 +309,14 @@ impl<'t, P: Process, S: Schema<Msg = P::Msg> + Clone> Table<'t, P, S> {
     }
 
     fn save(&self, path: &Path) -> String {
-        match (self.write)(path, &self.trace().to_json_lines()) {
+        let written =
+            self.inputs.protect([path]).and_then(|()| write(path, &self.trace().to_json_lines()));
+        match written.map_err(Failure::into_error) {
             Ok(()) => format!("{} steps written to `{}`\n", self.now.world.steps(), path.display()),
-            Err(Failure::Environment(reason) | Failure::Input(reason)) => format!("{reason}\n"),
-            Err(Failure::Reported | Failure::Incomplete) => String::new(),
+            Err(Error::Environment(reason) | Error::Input(reason)) => {
+                format!("{}\n", reason.message)
+            }
+            Err(error) => error.to_string(),
         }
     }
 

@@ -1,0 +1,197 @@
+//! The search for a run that explains a log.
+
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
+
+use evc_base::SourceMap;
+use evc_conform::{Kind, Mapping, Model, Options, Precedence, Reader, Refusal, Search};
+use evc_driver::Files;
+use evc_reference::judge::Obstacle;
+use evc_reference::partial::Gap;
+use evc_runtime::stack;
+use evc_sim::Claims;
+
+use super::log::Log;
+use super::report::{Outcome, Report};
+use super::subject::{self, Subject};
+use super::{claims, text};
+use crate::deployment::Deployment;
+use crate::error::{Diagnostics, Error, Result};
+use crate::host::{Host, diagnose};
+use crate::verdicts;
+
+/// What a user asks about a log.
+#[derive(Clone, Debug, Default)]
+pub struct Settings {
+    /// The files of the log, with one JSON object in each line.
+    pub logs: Vec<PathBuf>,
+    /// A TOML file that says what the lines mean, unless they have evc's own form.
+    pub mapping: Option<PathBuf>,
+    /// Messages and actions whose events may be missing from the log; `*` for all.
+    pub omits: Vec<String>,
+    /// Whether a message may be received several times, even if `[environment]` has no duplicates.
+    pub has_duplicates: bool,
+    /// The maximum number of steps without progress in the log.
+    pub steps: Option<u64>,
+    /// Propositions to judge besides the claims of the specification.
+    pub check: Vec<String>,
+    /// Whether to judge only these propositions.
+    pub no_claims: bool,
+    /// Whether the text lists all inferred events, and not only the first ones.
+    pub lists_inferred: bool,
+    /// Whether the states of the processes are recorded, for a chart in HTML.
+    pub keeps_states: bool,
+}
+
+/// The reason why no more lines are read.
+pub enum Ending {
+    /// All inputs have ended, or the user has stopped while all lines were explained.
+    Read,
+    /// A line does not fit.
+    Refused(Box<Refusal>),
+    /// The user has stopped while this number of statements was neither explained nor refused.
+    Interrupted(usize),
+}
+
+/// A function that gives the lines of a growing log to a search.
+type Feed<'a> = &'a mut (dyn FnMut(&mut Log<'_>, &mut Search<'_>) -> Result<Ending> + Send);
+
+/// Looks for a run that explains a log, and judges the claims on that run.
+///
+/// # Errors
+/// If the log or the mapping cannot be read, or no line says anything about the specification.
+pub fn conform(deployment: &Deployment, settings: &Settings, host: &dyn Host) -> Result<Report> {
+    stack::ample_once(|| examine(deployment, settings, host, None))
+}
+
+/// Explains the lines of a log as they are written. `feed` reads them, and lets the search explain
+/// them. The search forgets old lines, so the report has no run and no verdicts on claims.
+///
+/// # Errors
+/// As [`conform`], and those of `feed`.
+pub fn follow(
+    deployment: &Deployment,
+    settings: &Settings,
+    host: &dyn Host,
+    mut feed: impl FnMut(&mut Log<'_>, &mut Search<'_>) -> Result<Ending> + Send,
+) -> Result<Report> {
+    stack::ample_once(|| examine(deployment, settings, host, Some(&mut feed)))
+}
+
+fn examine(
+    deployment: &Deployment,
+    settings: &Settings,
+    host: &dyn Host,
+    feed: Option<Feed<'_>>,
+) -> Result<Report> {
+    let files = &*deployment.files;
+    let subject = Subject::new(deployment, host)?;
+    let model = &subject.model;
+    let claims = Claims::of(&subject.deployment, &settings.check, settings.no_claims)?;
+    let mut sources = SourceMap::new();
+    let mapping = match &settings.mapping {
+        Some(path) => mapping(files, path, model, &mut sources)?,
+        None => Mapping::default(),
+    };
+    let has_duplicates = settings.has_duplicates || deployment.environment.dup > 0;
+    let options = Options {
+        omits: omits(settings, model, &mapping)?,
+        has_duplicates,
+        steps_max: settings.steps.unwrap_or(Options::default().steps_max),
+    };
+    let is_inferring = !options.omits.is_empty();
+    let mut log = Log { paths: &settings.logs, reader: Reader::new(model, &mapping) };
+    let mut search = Search::new(model, options);
+    let name = deployment.name();
+    let is_following = feed.is_some();
+    let ending = match feed {
+        Some(feed) => {
+            // Only the beginning of the run is replayed: its boot events.
+            let faults = text::faults(subject.replay(&search.explanation(), false).trace());
+            if !faults.is_empty() {
+                return Ok(Report::new(name, &log, Outcome::Faulty, faults));
+            }
+            feed(&mut log, &mut search)?
+        }
+        None => log.read(files, &mut search, host).map(|()| Ending::Read)?,
+    };
+    diagnose(host, &sources, log.reader.warnings())?;
+    let result = match ending {
+        Ending::Read => {
+            log.check_understood(&mapping)?;
+            search.explain(u64::MAX)
+        }
+        Ending::Refused(refusal) => Err(refusal),
+        Ending::Interrupted(waiting) => {
+            let text = format!("interrupted while {waiting} statements were not explained yet\n");
+            return Ok(Report::new(name, &log, Outcome::Interrupted, text));
+        }
+    };
+    if let Err(refusal) = result {
+        let origin = refusal.origin();
+        let outcome = Outcome::Refused {
+            file: log.path(origin.file).display().to_string(),
+            line: origin.number,
+            answer: subject::answer(&refusal),
+        };
+        let text = text::refused(&refusal, model, &log, is_inferring);
+        let replay = || {
+            let replay = subject.replay(&refusal.explanation(), settings.keeps_states);
+            replay.refused(&refusal, &log.place(origin))
+        };
+        return Ok(Report {
+            run: (!is_following).then(replay),
+            ..Report::new(name, &log, outcome, text)
+        });
+    }
+    if is_following {
+        let text = format!("{name}: {}\n", text::lines(&log, ""));
+        return Ok(Report::new(name, &log, Outcome::Explained, text));
+    }
+
+    let explanation = search.explanation();
+    let mut replay = subject.replay(&explanation, settings.keeps_states);
+    let judge = |claims: Claims| match search.split() {
+        Some(split) => Ok(claims.refuse(Obstacle::Open(Gap::Node(split.node)))),
+        None => {
+            let precedence = Precedence::new(&explanation, model, replay.trace(), has_duplicates);
+            claims.judge_in(&replay.run, claims::order(precedence))
+        }
+    };
+    let verdicts = claims.map(judge).transpose()?;
+    replay.marked = verdicts.as_ref().and_then(verdicts::violated);
+    let inferred = explanation.inferred(model);
+    let mut text = text::explained(&name, &log, replay.trace(), &inferred);
+    text.push_str(&text::listed_inferred(&inferred, &log, settings.lists_inferred));
+    text.extend(search.split().map(|split| text::assumed(split, &log) + "\n"));
+    // No line states a boot event or an offer, so their faults are in the run.
+    let is_faulty = !text::faults(replay.trace()).is_empty();
+    let outcome = if is_faulty { Outcome::Faulty } else { Outcome::Explained };
+    Ok(Report {
+        help: claims::help(verdicts.as_ref().map_or(&[], |it| it.all()), mapping.has_time()),
+        inferred: inferred.len(),
+        verdicts,
+        run: Some(replay),
+        ..Report::new(name, &log, outcome, text)
+    })
+}
+
+fn mapping(
+    files: &dyn Files,
+    path: &Path,
+    model: &Model,
+    sources: &mut SourceMap,
+) -> Result<Mapping> {
+    let text = files.text(path)?;
+    let file = sources.add(path.to_string_lossy(), text.clone());
+    Mapping::read(model, file, &text).map_err(|found| Diagnostics::new(sources, found).into())
+}
+
+fn omits(settings: &Settings, model: &Model, mapping: &Mapping) -> Result<BTreeSet<Kind>> {
+    let mut all: BTreeSet<_> = mapping.omits().iter().copied().collect();
+    for name in &settings.omits {
+        let unknown = |hint| Error::input(format!("there is no message `{name}`")).help(hint);
+        all.extend(model.omitted(name).map_err(unknown)?);
+    }
+    Ok(all)
+}

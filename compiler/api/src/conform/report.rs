@@ -1,0 +1,145 @@
+//! The report on a log.
+
+use std::fmt;
+
+use evc_chart::sequence::Chart;
+use evc_conform::Totals;
+use evc_runtime::trace::Trace;
+use evc_sim::Verdicts;
+use serde::Serialize;
+
+use super::claims;
+use super::log::Log;
+use super::subject::Replay;
+use crate::answer::Answer;
+use crate::json::{self, Raw};
+use crate::style::Style;
+use crate::verdicts;
+
+/// The result for a log.
+pub struct Report {
+    /// The name of the specification.
+    pub(super) name: String,
+    pub(super) outcome: Outcome,
+    pub(super) totals: Totals,
+    /// The lines about the run, or about the reason for a refusal.
+    pub(super) details: String,
+    /// The number of events that the log omits.
+    pub(super) inferred: usize,
+    /// The verdicts on the claims, if the log is explained and there are any.
+    pub verdicts: Option<Verdicts>,
+    /// The lines with fixes for claims that were not evaluated.
+    pub(super) help: String,
+    /// The run that explains the log, or its lines before the refused one.
+    pub run: Option<Replay>,
+}
+
+/// Whether a run explains a log.
+pub(super) enum Outcome {
+    Explained,
+    /// A run explains the lines so far, but one of its steps faults.
+    Faulty,
+    /// The search has found no run for a line. The answer says whether that is certain.
+    Refused {
+        file: String,
+        line: usize,
+        answer: Answer,
+    },
+    Interrupted,
+}
+
+impl Report {
+    /// A report without a run.
+    pub(super) fn new(name: String, log: &Log<'_>, outcome: Outcome, details: String) -> Self {
+        let totals = log.reader.totals();
+        let help = String::new();
+        Self { name, outcome, totals, details, inferred: 0, verdicts: None, help, run: None }
+    }
+
+    /// [`Answer::Yes`] if a run without faults explains the log, and violates no claim.
+    pub fn answer(&self) -> Answer {
+        let of_run = match self.outcome {
+            Outcome::Explained => Answer::Yes,
+            Outcome::Faulty => Answer::No,
+            Outcome::Refused { answer, .. } => answer,
+            Outcome::Interrupted => Answer::Unknown,
+        };
+        let verdicts = self.verdicts.iter().flat_map(Verdicts::all);
+        verdicts.map(claims::answer).fold(of_run, Answer::max)
+    }
+
+    /// The steps of the [`run`](Self::run).
+    pub fn trace(&self) -> Option<&Trace> {
+        self.run.as_ref().map(Replay::trace)
+    }
+
+    /// The chart of the [`run`](Self::run).
+    pub fn chart(&self) -> Option<Chart> {
+        self.run.as_ref().map(Replay::chart)
+    }
+
+    /// The run or the refused line, and the verdicts.
+    pub fn text(&self, Style { palette, .. }: &Style) -> String {
+        let mut text = String::new();
+        if let Outcome::Refused { file, line, answer } = &self.outcome {
+            let name = &self.name;
+            let verdict = match answer {
+                Answer::No => format!("no run of `{name}` explains this line"),
+                _ => format!("found no run of `{name}` that explains this line"),
+            };
+            let bad = palette.bad;
+            text += &format!("{file}:{line}: {bad}{verdict}{bad:#}\n");
+        }
+        text += &self.details;
+        text.extend(self.verdicts.iter().map(|verdicts| verdicts::text(verdicts, palette)));
+        text + &self.help
+    }
+
+    /// The report as one line of JSON. The manual describes the members.
+    pub fn json(&self) -> String {
+        #[derive(Serialize)]
+        struct Details<'a> {
+            specification: &'a str,
+            verdict: &'a str,
+            summary: &'a str,
+            lines: u64,
+            skipped: u64,
+            inferred: usize,
+            refused: Option<Refused<'a>>,
+            claims: Vec<Raw>,
+        }
+        #[derive(Serialize)]
+        struct Refused<'a> {
+            file: &'a str,
+            line: usize,
+            reason: &'a str,
+        }
+        let (verdict, refused) = match &self.outcome {
+            Outcome::Explained => ("explained", None),
+            Outcome::Faulty => ("fault", None),
+            Outcome::Interrupted => ("interrupted", None),
+            Outcome::Refused { file, line, answer } => {
+                let verdict = if *answer == Answer::No { "refused" } else { "incomplete" };
+                (verdict, Some(Refused { file, line: *line, reason: self.details.trim_end() }))
+            }
+        };
+        let text = self.to_string();
+        let details = Details {
+            specification: &self.name,
+            verdict,
+            summary: text.lines().next().expect("a report has a line"),
+            lines: self.totals.stating,
+            skipped: self.totals.skipped,
+            inferred: self.inferred,
+            refused,
+            claims: self.verdicts.iter().flat_map(verdicts::json).map(json::raw).collect(),
+        };
+        json::line("conform", self.answer(), &details)
+    }
+}
+
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text(&Style::PLAIN))
+    }
+}

@@ -1,0 +1,151 @@
+//! The specification with which another program is compared, and the runs that explain a program.
+
+use std::sync::Arc;
+
+use evc_chart::sequence::{Chart, Violated};
+use evc_conform::{Certainty, Explanation, Model, Refusal, Setting};
+use evc_deployment::machines;
+use evc_driver::Silent;
+use evc_hir::ty::{Con, TyId, View};
+use evc_hir::{Hir, LibraryType, TypeDefId, TypeDefKind};
+use evc_ir::{System, Ty};
+use evc_runtime::trace::Trace;
+use evc_sim::Run;
+
+use crate::answer::Answer;
+use crate::chart_format::ChartFormat;
+use crate::deployment::Deployment;
+use crate::drawing::Drawing;
+use crate::error::Result;
+use crate::host::{Host, diagnose};
+use crate::specification::lower;
+
+/// A deployment in which processes that send nothing have their states, too.
+pub struct Subject {
+    /// The deployment.
+    pub deployment: Arc<evc_deployment::Deployment>,
+    /// The specification as message automata.
+    pub system: System,
+    /// The processes and messages, as the search for a run takes them.
+    pub model: Model,
+}
+
+impl Subject {
+    /// Prepares a deployment for a comparison.
+    ///
+    /// # Errors
+    /// If the specification cannot run with its configuration.
+    pub fn new(deployment: &Deployment, host: &dyn Host) -> Result<Self> {
+        let mut deployment = deployment.copy();
+        Silent::All.keep(&mut deployment.analysis.hir);
+        let system = lower(&deployment.analysis)?;
+        let warning = deployment.forgotten_clients(&system);
+        diagnose(host, &deployment.analysis.sources, Vec::from_iter(warning))?;
+        let program = deployment.program(&system)?;
+        let schema = program.schema();
+        let hir = &deployment.configuration.hir;
+        let types = deployment.configuration.types.iter();
+        let setting = Setting {
+            nodes: machines(&program, deployment.config.internal())?,
+            external: deployment.config.external().collect(),
+            boot: deployment.config.boot,
+            initial: deployment.messages(&schema)?,
+            requests: deployment.clients(&schema)?.into_iter().flat_map(|it| it.requests).collect(),
+            types: types.map(|(id, ty)| (hir[*id].name.to_string(), closed(hir, *ty))).collect(),
+        };
+        let model = Model::new(&system, schema, setting);
+        Ok(Self { deployment: Arc::new(deployment), system, model })
+    }
+
+    /// Lets the simulator repeat a run. The program may go on after its log, so the run is cut.
+    pub fn replay(&self, explanation: &Explanation, keeps_states: bool) -> Replay {
+        let remembered = keeps_states.then(|| self.deployment.remembered());
+        let (trace, journal) = explanation.trace(&self.model, remembered);
+        let run = Run::recorded(trace.with_cut(true), journal);
+        Replay { deployment: self.deployment.clone(), run, marked: None }
+    }
+}
+
+/// A run that explains what a program has done.
+pub struct Replay {
+    deployment: Arc<evc_deployment::Deployment>,
+    pub(super) run: Run,
+    /// The events that violate a claim, or precede a refused line.
+    pub(super) marked: Option<Violated>,
+}
+
+impl Replay {
+    /// Marks the latest event of the node that a refusal is about. `place` names the refused line.
+    #[must_use]
+    pub fn refused(self, refusal: &Refusal, place: &str) -> Self {
+        let latest =
+            self.trace().records().iter().rev().find(|record| record.loc == refusal.node());
+        let events = latest.map(|record| (record.event, "last".to_owned())).into_iter().collect();
+        let marked = Violated { title: format!("does not explain {place}"), events };
+        Self { marked: Some(marked), ..self }
+    }
+
+    /// The steps.
+    pub fn trace(&self) -> &Trace {
+        &self.run.trace
+    }
+
+    /// The chart of the whole run.
+    pub fn chart(&self) -> Chart {
+        let drawing = Drawing::new(&self.deployment, self.trace(), "recorded");
+        Drawing { journal: self.run.journal.as_ref(), violated: self.marked.as_ref(), ..drawing }
+            .chart()
+    }
+
+    /// The chart as the text of a file. The picture of a long run ends at its last marked event.
+    pub fn picture(&self, format: ChartFormat) -> String {
+        let chart = self.chart();
+        let marked = self.marked.iter().flat_map(|marked| &marked.events);
+        let part = match (format.events_max(), marked.map(|(event, _)| *event).max()) {
+            (Some(count), Some(last)) => chart.window(&(last.saturating_sub(count - 1)..=last)),
+            (Some(count), None) => chart.folded(count),
+            (None, _) => chart,
+        };
+        format.draw(&part)
+    }
+}
+
+/// The type that a configuration gives to a type parameter.
+fn closed(hir: &Hir, ty: TyId) -> Ty {
+    let View::Con(con, arguments) = hir.types.view(ty) else {
+        panic!("the types of a configuration have no variables")
+    };
+    let parts: Vec<Ty> = arguments.iter().map(|part| closed(hir, *part)).collect();
+    let library = |id: TypeDefId| match hir[id].kind {
+        TypeDefKind::Constant { library, .. } => library,
+        _ => None,
+    };
+    match (con, &parts[..]) {
+        (Con::Int | Con::Nat, _) => Ty::Int,
+        (Con::Bool, _) => Ty::Bool,
+        (Con::Unit, _) => Ty::Unit,
+        (Con::String, _) => Ty::Str,
+        (Con::Tok, _) => Ty::Tok,
+        (Con::Loc, _) => Ty::Loc,
+        (Con::Real, _) => Ty::Real,
+        (Con::List, [element]) => Ty::List(element.clone().into()),
+        (Con::Bag, [element]) => Ty::Bag(element.clone().into()),
+        (Con::Sum, [left, right]) => Ty::Sum(left.clone().into(), right.clone().into()),
+        (Con::Product, _) => Ty::product(parts),
+        (Con::Record(fields), _) => Ty::Record(fields.clone(), parts.into()),
+        (Con::Named(id, _), [key, value]) if library(*id) == Some(LibraryType::Map) => {
+            Ty::Map(key.clone().into(), value.clone().into())
+        }
+        (Con::Named(_, name), _) => Ty::Named(name.clone()),
+        // Values of other types are compared in the form in which traces write them.
+        _ => Ty::Named(hir.types.show(ty).into()),
+    }
+}
+
+/// Whether a program follows the specification, after a refusal.
+pub fn answer(refusal: &Refusal) -> Answer {
+    match refusal.certainty {
+        Certainty::Certain => Answer::No,
+        Certainty::Recent | Certainty::Limited | Certainty::Assumed(_) => Answer::Unknown,
+    }
+}

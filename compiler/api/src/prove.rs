@@ -1,0 +1,17 @@
+//! All runs, for any number of processes.
+//!
+//! [`prove`] compares the automaton with its classes, proves the claims by induction, and learns
+//! lemmas if the specification has no proof. A short search, the `trial`, then looks for a run that
+//! violates a proved claim, and another one for a run that violates a claim without a proof.
+
+mod breach;
+mod chart;
+mod json;
+mod report;
+mod steps;
+mod text;
+mod trial;
+
+pub use evc_prove::{Findings, Judgement, Sameness, Verdict};
+pub use report::{Learned, Report, Section};
+pub use steps::{Settings, prove, prove_each};

@@ -1,0 +1,83 @@
+//! The report of a proof as JSON. The manual describes the members.
+
+use serde::Serialize;
+
+use super::report::{Report, Section, Verdicts};
+use super::text;
+use crate::json::{self, Verdict};
+use crate::style::Style;
+use crate::verify::SearchJson;
+
+#[derive(Serialize)]
+struct Proof<'a> {
+    file: &'a str,
+    #[serde(flatten)]
+    verdict: Verdict,
+    compiled: Option<Words>,
+    learned: Option<&'a str>,
+    claims: Vec<Claim<'a>>,
+    assumptions: Vec<String>,
+    impossible: &'a [String],
+    /// The sentence about the search for a violation of a proved claim.
+    trial: Option<String>,
+    search: Option<SearchJson<'a>>,
+}
+
+#[derive(Serialize)]
+struct Claim<'a> {
+    claim: &'a str,
+    kind: &'a str,
+    #[serde(flatten)]
+    words: Words,
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    assumptions: &'a [String],
+}
+
+/// A verdict, and the text after its colon.
+#[derive(Serialize)]
+struct Words {
+    verdict: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<String>,
+}
+
+impl Words {
+    fn of(text: &str) -> Self {
+        let verdict = json::lead(text);
+        let reason = text.strip_prefix(verdict).and_then(|rest| rest.strip_prefix(": "));
+        Self { verdict: verdict.to_owned(), reason: reason.map(str::to_owned) }
+    }
+}
+
+impl Report {
+    /// The report as one line of JSON.
+    pub fn json(&self) -> String {
+        let compiled = self.sameness.as_ref().map(|it| text::sameness(it, &self.sources).1);
+        let conclusion = self.section(Section::Conclusion, &Style::PLAIN);
+        let last = compiled.as_ref().filter(|_| conclusion.is_empty()).unwrap_or(&conclusion);
+        let assumed = self.findings().into_iter().flat_map(|findings| &findings.assumed);
+        let trial = |it: &Verdicts| text::search(&it.trial, &it.findings.judgements);
+        let details = Proof {
+            file: &self.path,
+            verdict: Verdict::of(last),
+            compiled: compiled.as_deref().map(Words::of),
+            learned: self.learned.as_ref().map(|learned| &*learned.path),
+            claims: self.verdicts.iter().flat_map(claims).collect(),
+            assumptions: assumed.map(ToString::to_string).collect(),
+            impossible: self.findings().map_or(&[], |findings| &findings.impossible),
+            trial: self.verdicts.as_ref().map(trial),
+            search: self.search().map(|search| search.json()),
+        };
+        json::line("prove", self.answer(), &details)
+    }
+}
+
+fn claims(verdicts: &Verdicts) -> impl Iterator<Item = Claim<'_>> {
+    let Verdicts { findings, trial, sources, proof } = verdicts;
+    findings.judgements.iter().enumerate().map(|(index, judgement)| Claim {
+        claim: &judgement.name,
+        kind: text::kind(judgement),
+        words: Words::of(&text::claim(&findings.judgements, index, trial, sources, proof).1),
+        assumptions: &judgement.assumed,
+    })
+}

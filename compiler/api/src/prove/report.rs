@@ -1,0 +1,157 @@
+//! The report of a proof, which grows while the prover works.
+
+use std::fmt;
+
+use evc_base::SourceMap;
+use evc_chart::sequence::Chart;
+use evc_prove::{Findings, Sameness};
+use evc_runtime::trace::Trace;
+
+use super::text;
+use super::trial::Trial;
+use crate::answer::Answer;
+use crate::style::Style;
+use crate::verify::Case;
+
+/// The results of a proof.
+pub struct Report {
+    /// The path of the specification.
+    pub(super) path: String,
+    /// The texts of the specification.
+    pub(super) sources: SourceMap,
+    /// Whether the automaton does what the classes define, unless the solver was too slow.
+    pub sameness: Option<Sameness>,
+    /// The lemmas that evc has found. The caller may store them.
+    pub learned: Option<Learned>,
+    pub(super) verdicts: Option<Verdicts>,
+    /// The search that has found a violation of a claim without a proof.
+    pub(super) violation: Option<Case>,
+    /// Why the proof has given up, if it has.
+    pub(super) given_up: Option<String>,
+}
+
+/// A proof that evc has found.
+#[derive(Clone, Debug)]
+pub struct Learned {
+    /// The file in which later proofs look for it.
+    pub path: String,
+    /// Its text.
+    pub text: String,
+}
+
+/// The verdicts of the prover, and their trial.
+pub(super) struct Verdicts {
+    pub findings: Findings,
+    pub trial: Trial,
+    /// The texts of the specification and its proof.
+    pub sources: SourceMap,
+    /// The path of the file for lemmas.
+    pub proof: String,
+}
+
+/// A part of the text of a report, in the order in which the parts become known.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Section {
+    /// Whether the specification is compiled as defined.
+    Sameness,
+    /// That lemmas were learned.
+    Learned,
+    /// The verdicts on the claims, and their conditions.
+    Verdicts,
+    /// The last line, or a run that violates a claim.
+    Conclusion,
+}
+
+impl Report {
+    /// [`Answer::Yes`] if all claims are proved, and [`Answer::No`] if a run violates one. Without
+    /// verdicts on claims, it answers whether the specification is compiled as defined.
+    pub fn answer(&self) -> Answer {
+        match (self.search(), &self.verdicts, &self.sameness) {
+            _ if self.given_up.is_some() => Answer::Unknown,
+            (Some(search), ..) => search.answer().max(Answer::Unknown),
+            (None, Some(verdicts), _) => text::conclusion(&verdicts.findings).0,
+            (None, None, Some(sameness)) => text::sameness(sameness, &self.sources).0,
+            (None, None, None) => unreachable!("a proof gives up, or compares the automaton"),
+        }
+    }
+
+    /// The verdicts of the prover. The [`search`](Self::search) may take them back.
+    pub fn findings(&self) -> Option<&Findings> {
+        self.verdicts.as_ref().map(|verdicts| &verdicts.findings)
+    }
+
+    /// The search that has found a violation or a miscompilation, if one has.
+    pub fn search(&self) -> Option<&Case> {
+        let refuting = self.verdicts.as_ref().and_then(|verdicts| verdicts.trial.refuting());
+        refuting.or(self.violation.as_ref())
+    }
+
+    /// The run that violates a claim.
+    pub fn trace(&self) -> Option<&Trace> {
+        self.search()?.trace()
+    }
+
+    /// The chart of that run.
+    pub fn chart(&self) -> Option<Chart> {
+        self.search()?.chart()
+    }
+
+    /// The text of all sections.
+    pub fn text(&self, style: &Style) -> String {
+        let all = [Section::Sameness, Section::Learned, Section::Verdicts, Section::Conclusion];
+        all.map(|section| self.section(section, style)).concat()
+    }
+
+    /// The text of a section; empty if the report has none.
+    pub fn section(&self, section: Section, style: &Style) -> String {
+        let palette = &style.palette;
+        let text = match section {
+            Section::Sameness => self.sameness.as_ref().map(|sameness| {
+                let (answer, words) = text::sameness(sameness, &self.sources);
+                format!("compiled as defined: {}\n", text::styled(answer, &words, palette))
+            }),
+            Section::Learned => self
+                .learned
+                .as_ref()
+                .map(|learned| format!("learned lemmas: written to `{}`\n", learned.path)),
+            Section::Verdicts => self.verdicts.as_ref().map(|verdicts| {
+                let Verdicts { findings, trial, sources, proof } = verdicts;
+                text::verdicts(findings, trial, sources, proof, palette)
+            }),
+            Section::Conclusion => match (&self.given_up, self.search()) {
+                (Some(reason), _) => Some(text::given_up(reason, palette)),
+                (None, Some(search)) => Some(format!("\n{}", search.text(style))),
+                (None, None) => self.findings().map(|findings| {
+                    let (answer, words) = text::conclusion(findings);
+                    text::styled(answer, &words, palette)
+                }),
+            },
+        };
+        text.unwrap_or_default()
+    }
+
+    /// The report for a specification before any result.
+    pub(super) fn new(path: &str, sources: SourceMap) -> Self {
+        Self {
+            path: path.to_owned(),
+            sources,
+            sameness: None,
+            learned: None,
+            verdicts: None,
+            violation: None,
+            given_up: None,
+        }
+    }
+
+    /// The report of a proof that its host has ended by force, after some seconds.
+    pub fn abandoned(path: &str, seconds: u64) -> Self {
+        let given_up = Some(text::limit(seconds));
+        Self { given_up, ..Self::new(path, SourceMap::new()) }
+    }
+}
+
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text(&Style::PLAIN))
+    }
+}

@@ -1,0 +1,252 @@
+//! The steps of a proof, from the solver's start to the last search.
+
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+
+use evc_config::{Byzantine, Limits};
+use evc_driver::{Analysis, Memory};
+use evc_prove::{Assumption, Findings, ProveError, Sameness, Solver, Task, Verdict};
+use evc_reference::Reference;
+use evc_runtime::stack;
+
+use super::report::{Learned, Report, Section, Verdicts};
+use super::text;
+use super::trial::{Subject, Trial};
+use crate::discovery;
+use crate::error::{Diagnostics, Error, Result, suggestion};
+use crate::host::Host;
+use crate::specification::{Specification, lower};
+use crate::verify::Case;
+
+/// The hint for a solver that is missing, or too old.
+const INSTALL: &str = "install a recent z3 with `pip install z3-solver`, and put it on the PATH";
+
+/// The limit for the states of the search for a violation of a claim without a proof.
+const FEW_STATES: u64 = 20_000;
+
+/// What a user asks of the prover.
+#[derive(Clone, Debug, Default)]
+pub struct Settings {
+    /// The claims to prove; all if none is named.
+    pub check: Vec<String>,
+    /// Whether to check only that the compiled automaton does what the classes define.
+    pub only_same: bool,
+    /// The configuration in which to look for a run that violates a claim, proved or not. The
+    /// default is the one beside the specification.
+    pub configuration: Option<PathBuf>,
+}
+
+/// Proves the claims of a specification for any number of processes, with the host's solver. The
+/// lemmas are in the file beside the specification that ends in `.proof`.
+///
+/// # Errors
+/// If there is no solver, the lemmas have errors, or the settings name something unknown.
+pub fn prove(
+    specification: &Specification,
+    settings: &Settings,
+    host: &dyn Host,
+) -> Result<Report> {
+    prove_each(specification, settings, host, |_, _| Ok(()))
+}
+
+/// Like [`prove`], and calls `show` with each section of the report as soon as it is known, except
+/// the conclusion.
+///
+/// # Errors
+/// Also those of `show`.
+pub fn prove_each(
+    specification: &Specification,
+    settings: &Settings,
+    host: &dyn Host,
+    mut show: impl FnMut(&Report, Section) -> Result + Send,
+) -> Result<Report> {
+    stack::ample_once(|| {
+        let mut report = Report::new(specification.path(), specification.analysis.sources.clone());
+        let prover = Prover { specification, settings, host };
+        match prover.fill(&mut report, &mut show) {
+            Ok(()) => {}
+            Err(Stop::Failed(error)) => return Err(error),
+            Err(Stop::Late(error)) => {
+                let usual = || format!("{error}; `--time` gives it longer");
+                report.given_up = Some(host.solver_seconds().map_or_else(usual, text::limit));
+            }
+        }
+        Ok(report)
+    })
+}
+
+/// Why a proof has no verdicts.
+enum Stop {
+    /// The solver was ended, because it did not answer in time.
+    Late(io::Error),
+    Failed(Error),
+}
+
+impl<E: Into<Error>> From<E> for Stop {
+    fn from(error: E) -> Self {
+        Self::Failed(error.into())
+    }
+}
+
+/// The inputs of a proof.
+struct Prover<'a> {
+    specification: &'a Specification,
+    settings: &'a Settings,
+    host: &'a dyn Host,
+}
+
+impl Prover<'_> {
+    /// Takes all steps, and adds their results to a report.
+    fn fill(
+        &self,
+        report: &mut Report,
+        show: &mut dyn FnMut(&Report, Section) -> Result,
+    ) -> Result<(), Stop> {
+        let Self { specification, settings, host } = *self;
+        let analysis = &specification.analysis;
+        let system = lower(analysis)?;
+        let mut solver = self.start()?;
+        let sameness = evc_prove::same(&analysis.hir, &system, &system.file, &mut solver)
+            .map_err(|error| stop(error, analysis))?;
+        let is_equal = matches!(sameness, Sameness::Equal);
+        let differs = matches!(sameness, Sameness::Differs(_));
+        report.sameness = Some(sameness);
+        show(report, Section::Sameness)?;
+        if settings.only_same || differs {
+            return Ok(());
+        }
+
+        let path = Path::new(specification.path()).with_extension("proof").display().to_string();
+        let mut proof = match specification.files.load(&path) {
+            Ok(text) => Some(self.with_proof(&path, &text)?),
+            Err(error) if error.is_not_found() => None,
+            Err(error) => return Err(error.into()),
+        };
+        let mut findings = self.induction(proof.as_ref(), &mut solver)?;
+        if proof.is_none()
+            && let Some(text) = self.learn(&path, &findings, &mut solver)?
+        {
+            report.learned = Some(Learned { path: path.clone(), text: text.clone() });
+            show(report, Section::Learned)?;
+            proof = Some(self.with_proof(&path, &text)?);
+            findings = self.induction(proof.as_ref(), &mut solver)?;
+        }
+        drop(solver);
+        if !is_equal {
+            findings.assumed.push(Assumption::CompiledAsDefined);
+        }
+
+        let files = &*specification.files;
+        let subject = Subject { files, analysis, proof: proof.as_ref(), findings: &findings };
+        let file = Path::new(specification.path());
+        let trial = Trial::of(subject, file, settings.configuration.as_deref(), host)?;
+        let unproved = unproved(&findings);
+        let sources = proof.as_ref().unwrap_or(analysis).sources.clone();
+        report.verdicts = Some(Verdicts { findings, trial, sources, proof: path });
+        show(report, Section::Verdicts)?;
+        if report.search().is_none() && !unproved.is_empty() {
+            report.violation = self.violation(&unproved)?;
+        }
+        Ok(())
+    }
+
+    fn start(&self) -> Result<Solver, Stop> {
+        self.host.solver().map_err(|error| match error.kind() {
+            ErrorKind::TimedOut => Stop::Late(error),
+            ErrorKind::Unsupported => Error::environment(error).help("run `evc prove`").into(),
+            _ => Error::environment(error).help(INSTALL).into(),
+        })
+    }
+
+    /// Analyses the specification with the text of its proof.
+    fn with_proof(&self, path: &str, text: &str) -> Result<Analysis> {
+        let files = &*self.specification.files;
+        let analysis =
+            evc_driver::analyse_with_proof(files, self.specification.path(), path, text)?;
+        let errors = analysis.diagnostics.iter().filter(|diagnostic| diagnostic.is_error());
+        Diagnostics::new(&analysis.sources, errors.cloned().collect()).into_warnings()?;
+        Ok(analysis)
+    }
+
+    /// Tries to prove the claims of the specification, which may have been analysed again with a
+    /// proof.
+    fn induction(
+        &self,
+        with_proof: Option<&Analysis>,
+        solver: &mut Solver,
+    ) -> Result<Findings, Stop> {
+        let analysis = with_proof.unwrap_or(&self.specification.analysis);
+        let Analysis { hir, sources, file, .. } = analysis;
+        let proof = with_proof.and_then(|analysis| analysis.included.last().copied());
+        let task = Task { hir, sources, file: *file, proof, selected: &self.settings.check };
+        evc_prove::prove(&task, solver).map_err(|error| stop(error, analysis))
+    }
+
+    /// Searches for the text of a proof for some of the claims that are not proved.
+    fn learn(
+        &self,
+        path: &str,
+        findings: &Findings,
+        solver: &mut Solver,
+    ) -> Result<Option<String>, Stop> {
+        let unproved = unproved(findings);
+        if unproved.is_empty() {
+            return Ok(None);
+        }
+        let analysis = &self.specification.analysis;
+        // The files may change while the search goes on.
+        let ids = [&analysis.file].into_iter().chain(&analysis.included);
+        let sources = ids.map(|id| analysis.sources.source(*id));
+        let texts: Memory = sources.map(|source| (&source.name, &*source.text)).collect();
+        let file = self.specification.path();
+        let analyse = |text: &str| {
+            evc_driver::analyse_with_proof(&texts, file, path, text).expect("the text is in memory")
+        };
+        evc_prove::learn(&unproved, &analyse, solver).map_err(|error| stop(error, analysis))
+    }
+
+    /// Searches a few states for a run that violates one of some claims.
+    fn violation(&self, names: &[String]) -> Result<Option<Case>> {
+        let Self { specification, settings, host } = *self;
+        let file = Path::new(specification.path());
+        let named = settings.configuration.as_deref();
+        // Without a configuration there is no run to look for.
+        let Ok(pair) = discovery::usual(&*specification.files, file, named) else {
+            return Ok(None);
+        };
+        let deployment = specification.configure(&pair.configuration)?;
+        host.warn(deployment.warnings());
+        let search = evc_verify::Settings {
+            limits: Limits { states: Some(FEW_STATES), ..Limits::default() },
+            byzantine: Some(Byzantine::Any(0)),
+            ..evc_verify::Settings::default()
+        };
+        let is_wanted = |reference: &Reference, claim| names.contains(&reference.name(claim));
+        let case = Case::brief(search, deployment.into_inner(), is_wanted, host)?;
+        let is_violated = case.findings.found.as_ref().is_some_and(|found| found.claim.is_some());
+        Ok(is_violated.then_some(case))
+    }
+}
+
+/// The names of the claims of the specification whose induction has failed.
+fn unproved(findings: &Findings) -> Vec<String> {
+    let claims = findings.judgements.iter().filter(|judgement| !judgement.is_lemma);
+    let failed = claims
+        .filter(|claim| matches!(claim.verdict, Verdict::NotProved(_) | Verdict::Dependent(_)));
+    failed.map(|claim| claim.name.clone()).collect()
+}
+
+fn stop(error: ProveError, analysis: &Analysis) -> Stop {
+    match error {
+        ProveError::Solver(error) if error.kind() == ErrorKind::TimedOut => Stop::Late(error),
+        ProveError::NotLowered(found) => Diagnostics::new(&analysis.sources, found).into(),
+        ProveError::UnknownClaim { name, known } => {
+            let help =
+                suggestion(&name, &known, "name a property, or a proposition after `guarantee`");
+            Error::input(format!("nothing claims `{name}`")).help(help).into()
+        }
+        ProveError::Solver(error) => {
+            Error::environment(format!("the solver has failed: {error}")).help(INSTALL).into()
+        }
+    }
+}

@@ -1,0 +1,269 @@
+//! The text of the verdicts of the prover.
+
+use evc_base::{SourceMap, Span, counted, listed};
+use evc_chart::Palette;
+use evc_prove::{Assumption, Counterexample, Findings, Judgement, Refusal, Sameness, Verdict};
+use evc_verify::Status;
+
+use super::breach::Breach;
+use super::chart::chart;
+use super::trial::{Refutation, Searched, Trial};
+use crate::answer::Answer;
+
+/// The maximum number of unknown values whose places are listed.
+const UNKNOWN_MAX: usize = 3;
+
+/// The runs that every proof is about.
+const ENVIRONMENT: &str = "\
+    links: all may delay, reorder, lose and duplicate messages; only inputs come from outside\n\
+    nodes: each may stop; none lies, or restarts without its state\n\
+    faults: not excluded; a step that faults, as by an overflow, has no effect\n";
+
+/// Whether the automaton does what the classes define, as an answer and in words.
+pub fn sameness(sameness: &Sameness, sources: &SourceMap) -> (Answer, String) {
+    match sameness {
+        Sameness::Equal => (Answer::Yes, "proved".to_owned()),
+        Sameness::Differs(mismatch) => {
+            let place = place(mismatch.span, sources);
+            (
+                Answer::No,
+                format!("violated: {place}: they differ in {mismatch}; please report that"),
+            )
+        }
+        Sameness::Undecided(mismatch) => {
+            let place = place(mismatch.span, sources);
+            (Answer::Unknown, format!("not proved: {place}: the solver cannot compare {mismatch}"))
+        }
+        Sameness::NotChecked(refusal) => (Answer::Unknown, refused(refusal, sources)),
+    }
+}
+
+/// The verdicts, and the conditions under which they hold. `proof` is the file for invariants.
+pub fn verdicts(
+    findings: &Findings,
+    trial: &Trial,
+    sources: &SourceMap,
+    proof: &str,
+    palette: &Palette,
+) -> String {
+    let Findings { judgements, assumed, impossible } = findings;
+    let mut text = String::new();
+    for (index, judgement) in judgements.iter().enumerate() {
+        let (answer, words) = claim(judgements, index, trial, sources, proof);
+        let words = styled(answer, &words, palette);
+        text += &format!("{} {}: {words}\n", kind(judgement), judgement.name);
+    }
+    let is_inductive = |judgement: &Judgement| {
+        matches!(judgement.verdict, Verdict::Proved | Verdict::Vacuous | Verdict::NoStep)
+    };
+    if !judgements.iter().any(is_inductive) {
+        return text;
+    }
+    text += ENVIRONMENT;
+    if !assumed.is_empty() {
+        text += &format!("assumed: {}\n", described(assumed));
+    }
+    if !impossible.is_empty() {
+        text += &format!("never happens: {}\n", listed(impossible));
+    }
+    for judgement in judgements.iter().filter(|judgement| !judgement.impossible.is_empty()) {
+        let line =
+            format!("never happens: {}{}\n", listed(&judgement.impossible), assuming(judgement));
+        if !text.contains(&line) {
+            text += &line;
+        }
+    }
+    if judgements.iter().any(|judgement| answer(&judgement.verdict) == Answer::Yes) {
+        text += &format!("search: {}\n", search(trial, judgements));
+    }
+    text
+}
+
+/// The verdict on the claim with an index after the trial, as an answer and in words.
+pub fn claim(
+    judgements: &[Judgement],
+    index: usize,
+    trial: &Trial,
+    sources: &SourceMap,
+    proof: &str,
+) -> (Answer, String) {
+    let judgement = judgements.get(index).expect("the index is that of a judgement");
+    withdrawn(judgements, index, trial)
+        .unwrap_or_else(|| (answer(&judgement.verdict), verdict(judgement, sources, proof)))
+}
+
+/// The keyword of a claim.
+pub fn kind(judgement: &Judgement) -> &'static str {
+    if judgement.is_lemma { "lemma" } else { judgement.kind }
+}
+
+/// The answer for all claims, and the last line.
+pub fn conclusion(findings: &Findings) -> (Answer, String) {
+    let answers = findings.judgements.iter().map(|judgement| answer(&judgement.verdict));
+    let open = answers.clone().filter(|answer| *answer != Answer::Yes).count();
+    let text = match (answers.len(), open) {
+        (0, _) => "not proved: the specification claims nothing; add a `guarantee`\n".to_owned(),
+        (_, 0) => "proved, for any number of processes\n".to_owned(),
+        (1, _) => "not proved\n".to_owned(),
+        (count, _) => format!("not proved: {open} of {count} claims\n"),
+    };
+    (answers.max().unwrap_or(Answer::Unknown), text)
+}
+
+/// The last line of a proof that has ended early.
+pub fn given_up(reason: &str, palette: &Palette) -> String {
+    styled(Answer::Unknown, &format!("not proved: {reason}\n"), palette)
+}
+
+/// The reason for giving up at a time limit.
+pub fn limit(seconds: u64) -> String {
+    format!("the limit of {} was reached", counted(seconds, "second"))
+}
+
+fn answer(verdict: &Verdict) -> Answer {
+    match verdict {
+        Verdict::Proved => Answer::Yes,
+        Verdict::NotProved(_)
+        | Verdict::Dependent(_)
+        | Verdict::Vacuous
+        | Verdict::NoStep
+        | Verdict::NotEvaluated(_) => Answer::Unknown,
+    }
+}
+
+/// A verdict whose first words have the colour of its answer.
+pub fn styled(answer: Answer, text: &str, palette: &Palette) -> String {
+    Palette::led(answer.style(palette), text)
+}
+
+fn verdict(judgement: &Judgement, sources: &SourceMap, proof: &str) -> String {
+    let assuming = assuming(judgement);
+    match &judgement.verdict {
+        Verdict::Proved => format!("proved{assuming}"),
+        Verdict::Vacuous if judgement.assumed.is_empty() => {
+            "vacuous: the assumptions contradict each other".to_owned()
+        }
+        Verdict::Vacuous => {
+            format!(
+                "vacuous: the assumptions contradict each other, with {}",
+                listed(&judgement.assumed)
+            )
+        }
+        Verdict::NoStep => format!("vacuous: no message can be received{assuming}"),
+        Verdict::Dependent(lemma) => format!("not proved: it may need `{lemma}`"),
+        Verdict::NotProved(reason) => format!("not proved: {}", failure(reason, sources, proof)),
+        Verdict::NotEvaluated(refusal) => refused(refusal, sources),
+    }
+}
+
+/// The words that name each `assume` of a verdict.
+fn assuming(judgement: &Judgement) -> String {
+    match &judgement.assumed[..] {
+        [] => String::new(),
+        names => format!(", assuming {}", listed(names)),
+    }
+}
+
+fn described(assumptions: &[Assumption]) -> String {
+    assumptions.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
+}
+
+/// The verdict on the proved claim with an index, if a trial takes its proof back.
+fn withdrawn(judgements: &[Judgement], index: usize, trial: &Trial) -> Option<(Answer, String)> {
+    let (Verdict::Proved, Trial::Searched(searched)) = (&judgements.get(index)?.verdict, trial)
+    else {
+        return None;
+    };
+    let Refutation::Run { claim, breach } = searched.refutation.as_ref()? else {
+        return Some((Answer::Unknown, "not proved: the search finds a miscompilation".to_owned()));
+    };
+    match breach {
+        _ if index == *claim => Some((Answer::No, format!("violated: {}", explanation(breach)))),
+        _ if searched.statuses.get(&index) == Some(&Status::Violated) => {
+            Some((Answer::No, "violated".to_owned()))
+        }
+        Breach::Certain(_) => None,
+        Breach::Possible(_) | Breach::Absent => {
+            let violated = &judgements.get(*claim).expect("the trial has found it there").name;
+            Some((Answer::Unknown, format!("not proved: it shares its proof with `{violated}`")))
+        }
+    }
+}
+
+/// The reason why a run violates a claim that has a proof.
+fn explanation(breach: &Breach) -> String {
+    match breach {
+        Breach::Certain(broken) => {
+            format!("the run below breaks what the proof assumes: {}", described(broken))
+        }
+        Breach::Possible(unknown) => format!(
+            "the run below may break what the proof assumes: {}\n  \
+             note: evc cannot evaluate that on a run; if the run meets it, please report that",
+            described(unknown)
+        ),
+        Breach::Absent => {
+            "the run below meets all that the proof assumes, so evc is wrong: please report that"
+                .to_owned()
+        }
+    }
+}
+
+/// The sentence on the search of a trial.
+pub fn search(trial: &Trial, judgements: &[Judgement]) -> String {
+    let searched = match trial {
+        Trial::Skipped(reason) => return format!("none, because {reason}"),
+        Trial::Searched(searched) => searched,
+    };
+    let Searched { config, excluded, statuses, refutation, .. } = &**searched;
+    let result = match refutation {
+        None => "no violation of a proved claim",
+        Some(Refutation::Run { .. }) => "a violation",
+        Some(Refutation::Miscompiled) => "a miscompilation",
+    };
+    let mut text = format!("a short one with `{}` finds {result}", config.display());
+    if !excluded.is_empty() {
+        text += &format!("; like the proof, it leaves out {}", excluded.join(", "));
+    }
+    let mut add = |words: &str, is_wanted: fn(&Status) -> bool| {
+        let wanted = statuses.iter().filter(|(_, status)| is_wanted(status));
+        let names: Vec<&str> =
+            wanted.filter_map(|(index, _)| Some(&*judgements.get(*index)?.name)).collect();
+        if !names.is_empty() {
+            text += &format!("; {words}: {}", listed(&names));
+        }
+    };
+    add("not evaluated there", |status| matches!(status, Status::NotEvaluated(_)));
+    add("vacuous there", |status| matches!(status, Status::Vacuous(_) | Status::Unsupposed(_)));
+    text
+}
+
+/// The step at which an induction fails, and what to try.
+fn failure(counterexample: &Counterexample, sources: &SourceMap, proof: &str) -> String {
+    let Counterexample { message, change, unknown } = counterexample;
+    let mut text = match (message, change) {
+        (None, _) => "it may be false before any event".to_owned(),
+        (Some(message), None) => format!(
+            "the solver cannot show that `{message}` keeps it\n  \
+             help: claim smaller steps of the argument in `{proof}`"
+        ),
+        (Some(message), Some(change)) => format!(
+            "this step may break it\n\n{}\n  \
+             help: if no run comes to the first state, say why with a lemma in `{proof}`",
+            chart(message, change)
+        ),
+    };
+    for span in unknown.iter().take(UNKNOWN_MAX) {
+        text +=
+            &format!("\n  note: the solver does not know the value at {}", place(*span, sources));
+    }
+    text
+}
+
+fn refused(Refusal { span, reason }: &Refusal, sources: &SourceMap) -> String {
+    format!("not evaluated: {}: {reason}", place(*span, sources))
+}
+
+fn place(span: Span, sources: &SourceMap) -> String {
+    let at = sources.position(span);
+    format!("{}:{}:{}", sources.source(span.file).name, at.line, at.column)
+}

@@ -1,0 +1,217 @@
+//! The trial of a proof: a short search for a run that violates a proved claim.
+//!
+//! The search is bounded in states, so its result does not depend on the speed of the machine. It
+//! leaves out the failures that every proof excludes.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+
+use evc_config::{Failures, Limits, Recoveries};
+use evc_deployment::{Deployment, Reading};
+use evc_driver::config::Configuration;
+use evc_driver::{Analysis, Files};
+use evc_hir::Direction;
+use evc_prove::{Findings, Judgement, Verdict};
+use evc_reference::{Claim, Reference};
+use evc_verify::{Settings, Status};
+
+use super::breach::{Breach, breach};
+use crate::deployment::read;
+use crate::discovery;
+use crate::error::{Error, Result};
+use crate::host::{Host, diagnose};
+use crate::verify::Case;
+
+/// The maximum number of states of the search.
+const STATES_MAX: u64 = 2_000;
+
+/// The result of a trial.
+pub enum Trial {
+    /// There was no search, for this reason.
+    Skipped(String),
+    /// A search has ended.
+    Searched(Box<Searched>),
+}
+
+/// A search with a configuration.
+pub struct Searched {
+    /// The path of the configuration.
+    pub config: PathBuf,
+    /// Descriptions of what the configuration allows, but the proof excludes.
+    pub excluded: Vec<String>,
+    /// The search.
+    pub brief: Case,
+    /// Its verdicts, by the indices of the claims among the judgements of the prover.
+    pub statuses: BTreeMap<usize, Status>,
+    /// The reason why it takes a proof back, if it does.
+    pub refutation: Option<Refutation>,
+}
+
+/// A reason to take a proof back.
+pub enum Refutation {
+    /// A run violates the claim with this index among the judgements.
+    Run { claim: usize, breach: Breach },
+    /// The compiled program differs from the definition of the language.
+    Miscompiled,
+}
+
+/// The proofs of a trial.
+#[derive(Clone, Copy)]
+pub struct Subject<'s> {
+    /// The files around the specification.
+    pub files: &'s dyn Files,
+    /// The specification.
+    pub analysis: &'s Analysis,
+    /// The specification with its proof, if it has one.
+    pub proof: Option<&'s Analysis>,
+    /// The verdicts of the prover.
+    pub findings: &'s Findings,
+}
+
+impl<'s> Subject<'s> {
+    /// The claims that are proved and have a truth value on a run.
+    fn proved(self) -> impl Iterator<Item = &'s Judgement> {
+        let judgements = self.findings.judgements.iter();
+        judgements.filter(|it| it.is_about_runs && matches!(it.verdict, Verdict::Proved))
+    }
+
+    /// The index of the judgement on a claim of an analysis, if it is proved. A lemma may have the
+    /// name of a claim of the specification.
+    fn index(self, analysis: &Analysis, reference: &Reference, claim: Claim) -> Option<usize> {
+        let span = match claim {
+            Claim::Property(id) => analysis.hir[id].span,
+            _ => reference.proposition(claim)?.span,
+        };
+        let proof =
+            self.proof.and_then(|proof| Some(proof.sources.source(*proof.included.last()?)));
+        let is_lemma =
+            proof.is_some_and(|proof| proof.name == analysis.sources.source(span.file).name);
+        let name = reference.name(claim);
+        let found = self.proved().find(|it| it.name == name && it.is_lemma == is_lemma)?;
+        self.findings.judgements.iter().position(|judgement| std::ptr::eq(judgement, found))
+    }
+}
+
+impl Trial {
+    /// The search, if it takes a proof back.
+    pub fn refuting(&self) -> Option<&Case> {
+        let Self::Searched(searched) = self else { return None };
+        searched.refutation.as_ref().map(|_| &searched.brief)
+    }
+
+    /// Searches with the configuration that is named, or else with one beside the specification.
+    /// Only a named configuration has to be usable.
+    pub fn of(
+        subject: Subject<'_>,
+        file: &Path,
+        named: Option<&Path>,
+        host: &dyn Host,
+    ) -> Result<Self> {
+        if subject.proved().next().is_none() {
+            return Ok(Self::Skipped("no proved claim can be checked on a run".to_owned()));
+        }
+        let Some(config) =
+            named.map(Path::to_owned).or_else(|| discovery::first(subject.files, file))
+        else {
+            return Ok(Self::Skipped("no configuration is beside the specification".to_owned()));
+        };
+        match search(subject, &config, named.is_some(), host) {
+            Err(Error::Input(reason) | Error::Environment(reason)) if named.is_none() => Ok(
+                Self::Skipped(format!("`{}` cannot be used: {}", config.display(), reason.message)),
+            ),
+            trial => trial,
+        }
+    }
+}
+
+fn search(subject: Subject<'_>, config: &Path, is_named: bool, host: &dyn Host) -> Result<Trial> {
+    // A proof may declare parameters, which a configuration of the specification lacks.
+    let proof = subject.proof.filter(|_| subject.proved().any(|judgement| judgement.is_lemma));
+    let with_lemmas = proof.map(|proof| read(subject.files, proof.clone(), config)).transpose()?;
+    let Reading { sources, findings, deployment } = match with_lemmas {
+        Some(reading) if reading.deployment.is_ok() => reading,
+        _ => read(subject.files, subject.analysis.clone(), config)?,
+    };
+    if is_named {
+        diagnose(host, &sources, findings)?;
+    }
+    let mut deployment = deployment?;
+    let mut excluded = Vec::new();
+    if deployment.configuration.verify.byzantine.take().is_some() {
+        excluded.push("liars".to_owned());
+    }
+    if has_fresh_restarts(&mut deployment)? {
+        excluded.push("restarts without state".to_owned());
+    }
+    let Deployment { analysis, mut configuration, .. } = deployment;
+    let intruders = keep_inputs(&mut configuration);
+    excluded.extend(intruders.iter().map(|name| format!("`{name}` from outside")));
+    configuration.verify.limits.seconds = None;
+    configuration.verify.limits.local = None;
+    let deployment = Deployment::prepare(analysis, configuration, sources, Vec::new()).deployment?;
+
+    let recovery = Some(Recoveries { others_keep: true, nodes: Vec::new() });
+    let settings = Settings {
+        failures: Failures { recovery, ..Failures::default() },
+        limits: Limits { states: Some(STATES_MAX), ..Limits::default() },
+        // A fault would end the search, and a proof says nothing of faults.
+        allows_faults: true,
+        runs: Some(0),
+        ..Settings::default()
+    };
+    let analysis = &deployment.analysis.clone();
+    let is_proved =
+        |reference: &Reference, claim| subject.index(analysis, reference, claim).is_some();
+    let brief = Case::brief(settings, deployment, is_proved, host)?;
+    if brief.findings.claims.is_empty() {
+        return Ok(Trial::Skipped(format!(
+            "`{}` lacks a parameter of the proof",
+            config.display()
+        )));
+    }
+    let index = |claim| subject.index(analysis, &brief.reference, claim).expect("it was selected");
+    let claims = brief.findings.claims.iter();
+    let statuses = claims.map(|it| (index(it.claim), it.status.clone())).collect();
+    let refutation = match &brief.findings.found {
+        _ if matches!(brief.findings.confirmation, Some(Err(_))) => Some(Refutation::Miscompiled),
+        Some(found) if let Some((claim, _)) = &found.claim => {
+            let claim = index(*claim);
+            let assumed = subject.findings.assumed_by(claim);
+            let text = subject.proof.unwrap_or(subject.analysis);
+            let breach = breach(&assumed, text, subject.files, &brief.scope.deployment, found);
+            Some(Refutation::Run { claim, breach })
+        }
+        Some(_) | None => None,
+    };
+    let config = config.to_owned();
+    Ok(Trial::Searched(Searched { config, excluded, brief, statuses, refutation }.into()))
+}
+
+/// Whether `evc verify` lets a node of a deployment restart without its state.
+fn has_fresh_restarts(deployment: &mut Deployment) -> Result<bool> {
+    deployment.allow(deployment.configuration.verify.failures.clone())?;
+    let environment = &deployment.environment;
+    let mut crashing =
+        deployment.config.internal().filter(|node| environment.crashes.includes(*node));
+    Ok(environment.crashes.count > 0 && crashing.any(|node| !environment.kept.contains(&node)))
+}
+
+/// Removes the messages from outside that are no inputs, and returns their names.
+fn keep_inputs(configuration: &mut Configuration) -> Vec<String> {
+    let Configuration { hir, messages, clients, .. } = configuration;
+    let mut removed = Vec::new();
+    for list in clients.iter_mut().map(|client| &mut client.requests).chain([messages]) {
+        list.retain(|initial| {
+            let Some((id, _)) = &initial.message else { return true };
+            let message = &hir[*id];
+            let is_input =
+                message.direction == Direction::Input || message.input_of.contains(&None);
+            removed.extend((!is_input).then(|| message.name.to_string()));
+            is_input
+        });
+    }
+    clients.retain(|client| !client.requests.is_empty());
+    removed.sort();
+    removed.dedup();
+    removed
+}

@@ -1,0 +1,95 @@
+//! Chosen runs: by a seed, a trace, an attacker or a person.
+//!
+//! [`simulate`] makes one run and judges the claims on it. [`survey`] does so for many seeds,
+//! [`attack()`] orders the deliveries so that a claim stays open, and [`play()`] leaves each step to
+//! the caller.
+
+mod attack;
+mod play;
+mod prepared;
+mod report;
+mod settings;
+
+use std::fmt;
+use std::ops::Range;
+
+use evc_runtime::stack;
+use evc_sim::Claims;
+
+pub use attack::{Attack, AttackReport, attack};
+pub use evc_runtime::sim::{Delay, Schedule};
+pub use evc_sim::{Counterexample, Settings as RunSettings, Survey};
+pub use play::{Game, Player, play};
+use prepared::Prepared;
+pub use report::Report;
+pub use settings::{Engine, Keep, Settings, Window};
+
+use crate::answer::Answer;
+use crate::deployment::Deployment;
+use crate::error::{Error, Result};
+use crate::host::Host;
+use crate::style::Style;
+
+/// Simulates a run, or replays a trace, and judges the claims on it.
+///
+/// # Errors
+/// If a setting or a file that it names is wrong, or the run deviates from its trace.
+pub fn simulate(deployment: &Deployment, settings: &Settings, host: &dyn Host) -> Result<Report> {
+    stack::ample_once(|| Prepared::new(deployment, settings, host)?.simulate(settings.run.seed))
+}
+
+/// The results of many runs.
+pub struct SurveyReport {
+    /// How many runs have each verdict on each claim.
+    pub survey: Survey,
+    /// The shortest run that violates a claim, if there is one.
+    pub worst: Option<Report>,
+    /// A description of the network, which is equal for equal networks, if there is a network file.
+    pub network: Option<String>,
+}
+
+/// Simulates a run for each of some numbers, with the seed of the settings plus that number.
+///
+/// # Errors
+/// As [`simulate`], and for any engine but the interpreter.
+pub fn survey(
+    deployment: &Deployment,
+    settings: &Settings,
+    runs: Range<u64>,
+    host: &dyn Host,
+) -> Result<SurveyReport> {
+    stack::ample_once(|| {
+        let prepared = Prepared::new(deployment, settings, host)?;
+        let Some(system) = prepared.system.as_ref().filter(|_| settings.engine == Engine::Interp)
+        else {
+            return Err(Error::environment("`--runs` uses the interpreter: leave out `--engine`"));
+        };
+        let simulation = prepared.simulation();
+        let claims = || Claims::of(simulation.deployment, &settings.check, settings.no_claims);
+        let survey = evc_sim::survey(&simulation, system, &claims, runs)?;
+        survey.notes().lines().for_each(|note| host.note(note));
+        let worst = survey.worst.as_ref().map(|worst| prepared.simulate(worst.seed)).transpose()?;
+        let network = settings.network.as_ref().map(|_| format!("{:?}", simulation.environment));
+        Ok(SurveyReport { survey, worst, network })
+    })
+}
+
+impl SurveyReport {
+    /// [`Answer::No`] if a run violates a claim.
+    pub fn answer(&self) -> Answer {
+        self.worst.as_ref().map_or(Answer::Yes, Report::answer)
+    }
+
+    /// The numbers of verdicts, and the shortest run with a violation.
+    pub fn text(&self, style: &Style) -> String {
+        let mut text = self.survey.text();
+        text.extend(self.worst.iter().map(|worst| worst.text(style)));
+        text
+    }
+}
+
+impl fmt::Display for SurveyReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text(&Style::PLAIN))
+    }
+}

@@ -1,0 +1,162 @@
+//! Runs in which an attacker chooses the deliveries.
+
+use std::fmt;
+use std::num::NonZeroU64;
+
+use evc_chart::Palette;
+use evc_claims::Refused;
+use evc_runtime::stack;
+use evc_sim::Simulation;
+use evc_sim::attack::{self, Attacked, End, NoAttack, Series};
+use serde_json::json;
+
+use super::prepared::Prepared;
+use super::report::{Order, Report};
+use super::settings::Settings;
+use crate::answer::Answer;
+use crate::deployment::Deployment;
+use crate::error::Result;
+use crate::host::Host;
+use crate::style::Style;
+
+/// What a user asks of an attacker.
+#[derive(Clone, Debug, Default)]
+pub struct Attack {
+    /// The name of the liveness claim that is to stay open.
+    pub claim: String,
+    /// The number of steps that chance chooses before the attack begins.
+    pub after: u64,
+    /// The number of attacks with consecutive seeds, of which the worst is reported.
+    pub runs: Option<NonZeroU64>,
+    /// Whether the report has the run. A long attack is much faster without it.
+    pub keeps_run: bool,
+}
+
+/// The result of an attack.
+pub struct AttackReport {
+    /// The name of the claim.
+    pub claim: String,
+    /// The results of many attacks, if these were asked for.
+    pub series: Option<Series>,
+    /// The run of the attacker, if it was asked for.
+    pub run: Option<Report>,
+    /// What the attacker has achieved, or why it does not understand the claim.
+    pub result: Result<attack::Report, Refused>,
+}
+
+/// Chooses the order of deliveries so that a claim stays open, while every message arrives.
+///
+/// # Errors
+/// As [`simulate`](super::simulate), and if the network does more than delay messages.
+pub fn attack(
+    deployment: &Deployment,
+    settings: &Settings,
+    attack: &Attack,
+    host: &dyn Host,
+) -> Result<AttackReport> {
+    stack::ample_once(|| {
+        let prepared = Prepared::new(deployment, settings, host)?;
+        let simulation = prepared.simulation();
+        let attacked = Attacked::new(&simulation, &attack.claim, attack.after)?;
+        let series = match judged(attack.runs.map(|runs| attacked.series(runs.get())).transpose())?
+        {
+            Ok(series) => series,
+            Err(reason) => return Ok(AttackReport::new(attack, None, Err(reason))),
+        };
+        let seed = series.as_ref().map_or(simulation.seed, |series| series.worst_seed);
+        let result = judged(attacked.attack(seed, attack.keeps_run || attacked.has_assumptions()))?;
+        let mut report = AttackReport::new(attack, series, result);
+        let Ok(attack::Report { schedule: Some(deliveries), end, .. }) = &report.result else {
+            return Ok(report);
+        };
+        let run = prepared.run(&Simulation {
+            seed,
+            deliveries: Some(deliveries),
+            ..simulation.clone()
+        })?;
+        if attacked.has_assumptions()
+            && matches!(end, End::Open | End::Violated)
+            && let Err(reason) = judged(attacked.check_assumptions(&run))?
+        {
+            report.result = Err(reason);
+        }
+        if attack.keeps_run {
+            report.run = Some(prepared.report(run, None, Order::Adversarial)?);
+        }
+        Ok(report)
+    })
+}
+
+/// Separates a refusal, which is a verdict, from an error.
+fn judged<T>(result: Result<T, NoAttack>) -> Result<Result<T, Refused>> {
+    match result {
+        Ok(value) => Ok(Ok(value)),
+        Err(NoAttack::Refused(reason)) => Ok(Err(reason)),
+        Err(NoAttack::Failed(error)) => Err(error.into()),
+    }
+}
+
+impl AttackReport {
+    fn new(
+        attack: &Attack,
+        series: Option<Series>,
+        result: Result<attack::Report, Refused>,
+    ) -> Self {
+        Self { claim: attack.claim.clone(), series, run: None, result }
+    }
+
+    /// [`Answer::No`] if the claim is violated, and [`Answer::Unknown`] if it was not evaluated. A
+    /// claim that is only open at a limit may still be fulfilled.
+    pub fn answer(&self) -> Answer {
+        match &self.result {
+            Ok(attack::Report { end: End::Violated, .. }) => Answer::No,
+            Ok(_) => Answer::Yes,
+            Err(_) => Answer::Unknown,
+        }
+    }
+
+    /// The results of the series, the run and the verdict.
+    pub fn text(&self, style: &Style) -> String {
+        let palette = &style.palette;
+        let verdict = match &self.result {
+            Ok(report) => {
+                let colour = match report.end {
+                    End::Fulfilled(_) => palette.good,
+                    End::NoObligation | End::Open => palette.unsure,
+                    End::Violated => palette.bad,
+                };
+                Palette::led(colour, &report.to_string())
+            }
+            Err(reason) => format!("not evaluated: {reason}"),
+        };
+        let series = self.series.iter().map(Series::to_string);
+        let before: String = series.chain(self.run.iter().map(|run| run.text(style))).collect();
+        format!("{before}attack on {}: {verdict}\n", self.claim)
+    }
+
+    /// The verdict, as a line of JSON.
+    pub fn json(&self) -> String {
+        let line = match &self.result {
+            Ok(report) => json!({
+                "claim": self.claim,
+                "attack": report.success().word(),
+                "steps": report.steps,
+                "time_ms": report.time_ms,
+                "longest_wait": report.longest_wait,
+                "period": report.period,
+                "reason": report.defeat.as_ref().map(ToString::to_string),
+                "essential": report.essential.iter().map(|loc| loc.name()).collect::<Vec<_>>(),
+            }),
+            Err(reason) => {
+                json!({"claim": self.claim, "attack": "not evaluated", "reason": reason.to_string()})
+            }
+        };
+        format!("{line}\n")
+    }
+}
+
+impl fmt::Display for AttackReport {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text(&Style::PLAIN))
+    }
+}

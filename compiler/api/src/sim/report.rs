@@ -1,0 +1,164 @@
+//! The report of one run.
+
+use std::fmt;
+use std::io::{self, Write};
+use std::sync::Arc;
+
+use evc_chart::sequence::{self, Chart};
+use evc_deployment::Deployment;
+use evc_runtime::trace::Trace;
+use evc_sim::{PRINTED_EVENTS_MAX, Run, Verdicts, network};
+
+use super::settings::Window;
+use crate::answer::Answer;
+use crate::chart_format::ChartFormat;
+use crate::drawing::Drawing;
+use crate::style::Style;
+use crate::verdicts;
+
+/// A finished run, with the verdicts on its claims.
+pub struct Report {
+    pub(super) deployment: Arc<Deployment>,
+    pub(super) run: Run,
+    pub(super) verdicts: Option<Verdicts>,
+    pub(super) order: Order,
+    pub(super) window: Window,
+    /// The same run with its states, if it is short and violates a claim.
+    pub(super) explained: Option<Run>,
+}
+
+/// What has determined the order of the steps.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Order {
+    Timed { seed: u64 },
+    Random { seed: u64 },
+    Fifo,
+    Recorded,
+    Adversarial,
+    Interactive,
+}
+
+impl Report {
+    /// [`Answer::No`] if the run violates a claim.
+    pub fn answer(&self) -> Answer {
+        match self.verdicts().and_then(verdicts::violated) {
+            Some(_) => Answer::No,
+            None => Answer::Yes,
+        }
+    }
+
+    /// The verdicts, if there are claims.
+    pub fn verdicts(&self) -> Option<&Verdicts> {
+        self.verdicts.as_ref()
+    }
+
+    /// The steps, or their excerpt if the settings do not [keep](super::Keep) all of them.
+    pub fn trace(&self) -> &Trace {
+        &self.run.trace
+    }
+
+    /// Writes the trace as JSON Lines.
+    ///
+    /// # Errors
+    /// Those of the writer, and of the host's disk.
+    pub fn write_trace(&self, out: &mut dyn Write) -> io::Result<()> {
+        self.run.write_trace(out)
+    }
+
+    /// Writes the trace, and then a line of JSON for each verdict.
+    ///
+    /// # Errors
+    /// As [`Self::write_trace`].
+    pub fn write_json(&self, out: &mut dyn Write) -> io::Result<()> {
+        self.write_trace(out)?;
+        self.verdicts.iter().flat_map(verdicts::json).try_for_each(|line| writeln!(out, "{line}"))
+    }
+
+    /// The chart of the whole run.
+    pub fn chart(&self) -> Chart {
+        self.chart_of(&self.run)
+    }
+
+    /// The chart of the events in the window of the settings, as the text of a file.
+    pub fn picture(&self, format: ChartFormat) -> String {
+        format.draw(&self.window.part(self.chart(), format.events_max()))
+    }
+
+    /// The chart, the totals and the verdicts. A short run with a violation also has the effect of
+    /// each step.
+    pub fn text(&self, Style { palette, columns }: &Style) -> String {
+        let mut text = String::new();
+        if self.order != Order::Interactive {
+            let part = self.window.part(self.chart(), Some(PRINTED_EVENTS_MAX));
+            text += &sequence::painted(&part, *columns, palette);
+        }
+        if let Some(run) = &self.explained {
+            text += &format!("\n{}\n", sequence::steps(&self.chart_of(run), palette));
+        }
+        text += &summary(&self.run);
+        text.extend(self.verdicts().map(|verdicts| verdicts::text(verdicts, palette)));
+        text
+    }
+
+    fn chart_of(&self, run: &Run) -> Chart {
+        let (schedule, seed) = match self.order {
+            Order::Timed { seed } => ("timed", Some(seed)),
+            Order::Random { seed } => ("random", Some(seed)),
+            Order::Fifo => ("fifo", None),
+            Order::Recorded => ("recorded", None),
+            Order::Adversarial => ("adversarial", None),
+            Order::Interactive => ("interactive", None),
+        };
+        let violated = self.verdicts().and_then(verdicts::violated);
+        let mut drawing = Drawing {
+            journal: run.journal.as_ref(),
+            seed,
+            violated: violated.as_ref(),
+            ..Drawing::new(&self.deployment, &run.trace, schedule)
+        };
+        drawing.incidents.splice(..0, network::partitions(&run.network, &run.trace));
+        drawing.incidents.sort_by_key(|incident| incident.step);
+        drawing.chart()
+    }
+}
+
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text(&Style::PLAIN))
+    }
+}
+
+/// One line of statistics, and one for each fault.
+fn summary(run: &Run) -> String {
+    let summary = run.trace.summary();
+    let counted = |count, what| format!("{count} {what}{}", if count == 1 { "" } else { "s" });
+    let mut text = format!(
+        "{}, {}, {} pending, {}",
+        counted(summary.events, "event"),
+        counted(summary.outputs, "output"),
+        summary.pending,
+        counted(summary.faults, "fault")
+    );
+    for (count, what) in [
+        (summary.lost, "lost"),
+        (summary.duplicated, "duplicated"),
+        (summary.crashed, "crashed"),
+        (summary.recovered, "recovered"),
+    ] {
+        if count > 0 {
+            text.push_str(&format!(", {count} {what}"));
+        }
+    }
+    text.push('\n');
+    for record in run.trace.records() {
+        if let Some(fault) = &record.fault {
+            text.push_str(&format!("fault at {} in event {}: {fault}\n", record.loc, record.event));
+        }
+        if let Some(fault) = &record.offer_fault {
+            let loc = record.loc;
+            let event = record.event;
+            text.push_str(&format!("fault at {loc} in its actions after event {event}: {fault}\n"));
+        }
+    }
+    text
+}

@@ -1,0 +1,7 @@
+//! Older versions of a specification, and what nodes take over from them.
+
+mod comparison;
+mod old_version;
+
+pub use comparison::Comparison;
+pub use old_version::OldVersion;

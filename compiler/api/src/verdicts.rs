@@ -1,0 +1,162 @@
+//! The verdicts on one run, as text, as JSON and as marks in a chart.
+
+use evc_chart::Palette;
+use evc_chart::sequence::Violated;
+use evc_reference::judge::{Place, Sample, Shown, Sighting, Violation};
+use evc_reference::{Claim, Vacuity, Verdict};
+use evc_runtime::json::{write_array, write_number, write_str, write_value};
+use evc_sim::{Verdicts, assuming};
+
+/// A line for each verdict.
+pub fn text(verdicts: &Verdicts, palette: &Palette) -> String {
+    let reference = verdicts.reference();
+    let line = |(claim, verdict): (Claim, &Verdict)| {
+        let style = match verdict {
+            Verdict::Held(_) => palette.good,
+            Verdict::Violated(_) => palette.bad,
+            Verdict::Vacuous(_) | Verdict::NotEvaluated(_) => palette.unsure,
+        };
+        let words = match verdict {
+            Verdict::Held(_) => format!("{verdict}{}", assuming(reference, claim)),
+            _ => verdict.to_string(),
+        };
+        let kind = reference.kind(claim);
+        format!("{kind} {}: {}\n", reference.name(claim), Palette::led(style, &words))
+    };
+    verdicts.iter().map(line).collect()
+}
+
+/// A JSON object for each verdict.
+pub fn json(verdicts: &Verdicts) -> impl Iterator<Item = String> {
+    let reference = verdicts.reference();
+    verdicts.iter().map(|(claim, verdict)| {
+        let mut out = "{\"claim\":".to_owned();
+        write_str(&reference.name(claim), &mut out);
+        out.push_str(",\"kind\":");
+        write_str(reference.kind(claim), &mut out);
+        write_verdict(verdict, &mut out);
+        let assumed = reference.assumed(claim);
+        if !assumed.is_empty() {
+            out.push_str(",\"assumptions\":");
+            write_array(&assumed, &mut out, |name, out| write_str(name, out));
+        }
+        out + "}"
+    })
+}
+
+/// The first violated claim, and the events that show the violation.
+pub fn violated(verdicts: &Verdicts) -> Option<Violated> {
+    let reference = verdicts.reference();
+    verdicts.iter().find_map(|(claim, verdict)| {
+        let Verdict::Violated(violation) = verdict else { return None };
+        let title = format!("violates {} {}", reference.kind(claim), reference.name(claim));
+        Some(marked(title, violation))
+    })
+}
+
+/// The events that a chart marks for a violation.
+pub fn marked(title: String, violation: &Violation) -> Violated {
+    let seen = violation.sightings.iter().map(|seen| (seen.event.event, seen.name.clone()));
+    let variables = violation.variables.iter().filter_map(|(name, value)| match value {
+        Shown::Event(place) => Some((place.event, name.clone())),
+        Shown::Value(_) | Shown::Opaque => None,
+    });
+    Violated { title, events: seen.chain(variables).collect() }
+}
+
+/// The events that show a violation, and the values of its variables.
+pub fn facts(violation: &Violation) -> Vec<String> {
+    let seen = violation.sightings.iter();
+    let seen = seen.map(|seen| format!("`{}` is {} in {}", seen.name, seen.value, seen.event));
+    let variables = violation.variables.iter();
+    seen.chain(variables.map(|(name, value)| format!("`{name}` is {value}"))).collect()
+}
+
+fn write_verdict(verdict: &Verdict, out: &mut String) {
+    out.push_str(",\"verdict\":");
+    match verdict {
+        Verdict::Held(samples) => {
+            out.push_str("\"held\"");
+            write_tried(samples, out);
+        }
+        Verdict::Violated(violation) => {
+            out.push_str("\"violated\"");
+            write_violation(violation, out);
+        }
+        Verdict::Vacuous(vacuity) => {
+            out.push_str("\"vacuous\",\"reason\":");
+            write_str(&vacuity.to_string(), out);
+            match vacuity {
+                Vacuity::Nothing(samples) => write_tried(samples, out),
+                Vacuity::Supposition(_, violation) => write_violation(violation, out),
+            }
+        }
+        Verdict::NotEvaluated(obstacle) => {
+            out.push_str("\"not evaluated\",\"reason\":");
+            write_str(&obstacle.to_string(), out);
+        }
+    }
+}
+
+fn write_tried(samples: &[Sample], out: &mut String) {
+    if !samples.is_empty() {
+        out.push_str(",\"tried\":");
+        write_array(samples, out, write_sample);
+    }
+}
+
+fn write_sample(sample: &Sample, out: &mut String) {
+    out.push_str("{\"type\":");
+    write_str(&sample.ty, out);
+    out.push_str(",\"values\":");
+    write_number(sample.values as u64, out);
+    out.push('}');
+}
+
+fn write_violation(violation: &Violation, out: &mut String) {
+    out.push_str(",\"events\":");
+    write_array(&violation.sightings, out, |sighting, out| {
+        let Sighting { event, name, value } = sighting;
+        out.push('{');
+        write_place(*event, out);
+        out.push_str(",\"name\":");
+        write_str(name, out);
+        write_shown(value, out);
+        out.push('}');
+    });
+    out.push_str(",\"variables\":");
+    write_array(&violation.variables, out, |variable, out| {
+        let (name, value) = variable;
+        out.push_str("{\"name\":");
+        write_str(name, out);
+        write_shown(value, out);
+        out.push('}');
+    });
+}
+
+fn write_place(place: Place, out: &mut String) {
+    out.push_str("\"event\":");
+    write_number(place.event, out);
+    out.push_str(",\"step\":");
+    write_number(place.step, out);
+    out.push_str(",\"loc\":");
+    write_str(place.loc.name(), out);
+    if let Some(send) = place.send {
+        out.push_str(",\"output\":");
+        write_number(send as u64, out);
+    }
+}
+
+fn write_shown(value: &Shown, out: &mut String) {
+    match value {
+        Shown::Value(value) => {
+            out.push_str(",\"value\":");
+            write_value(value, out);
+        }
+        Shown::Event(place) => {
+            out.push(',');
+            write_place(*place, out);
+        }
+        Shown::Opaque => {}
+    }
+}

@@ -1,0 +1,39 @@
+//! All runs of one configuration.
+//!
+//! [`verify`] searches the reachable states for a run that violates a claim, or that reaches a
+//! goal. Its [`Report`] has a [`Case`] for each set of liars; without liars, it has one.
+//! [`agree`] compares generated Rust with the interpreter in the same states.
+//!
+//! Reading order: `settings` resolves what is asked, `search` takes one case after the other, and
+//! `case` has the answer. `text`, `explanation` and `covered` word it, and `json` has the same
+//! facts for programs.
+
+mod agreement;
+mod case;
+mod covered;
+mod emitted;
+mod explanation;
+mod explorer;
+mod json;
+mod reach;
+mod report;
+mod search;
+mod settings;
+mod tally;
+#[cfg(test)]
+mod tests;
+mod text;
+mod upgrade;
+
+pub use agreement::{Agreement, agree};
+pub use case::Case;
+pub use evc_config::{Byzantine, Limits};
+pub use evc_search::{Delays, Keeping, Strategy};
+pub use evc_verify::{Findings, ReductionKind, Settings as SearchSettings, Status};
+pub use explorer::{Explored, Explorer, NoRun};
+pub(crate) use json::Search as SearchJson;
+pub use report::{Abandoned, Report};
+pub use search::{find, verify, verify_each};
+pub use settings::{Engine, Question, Settings, Task};
+pub use tally::Tally;
+pub use upgrade::Upgrade;

@@ -1,0 +1,197 @@
+//! Compares generated Rust with the interpreter in every state.
+//!
+//! evc checks only their agreement, not the claims. It compares the unmodified output of
+//! `evc build`, uses no reductions, and counts a step that faults in both engines as agreement.
+
+use std::fmt;
+
+use evc_chart::sequence::Chart;
+use evc_config::Byzantine;
+use evc_runtime::remote::Remote;
+use evc_runtime::stack;
+use evc_runtime::trace::Trace;
+use evc_search::{Coverage, Faults, Limit, Network, Options, Progress, Verdict, Violation};
+use evc_verify::{EnginePair, Replayed, Scope, Setup, Unhandled};
+use serde::Serialize;
+
+use super::covered::{environment, incomplete};
+use super::explanation::steps;
+use super::settings::scope;
+use crate::answer::Answer;
+use crate::deployment::Deployment;
+use crate::drawing::Drawing;
+use crate::error::{Error, Result};
+use crate::host::{Host, with_generated};
+use crate::json::{self, Raw};
+use crate::specification::lower;
+use crate::style::Style;
+
+/// The result of comparing the engines.
+pub struct Agreement {
+    name: String,
+    network: Network,
+    coverage: Coverage,
+    /// The number of local transitions on which the engines agree.
+    agreed: u64,
+    end: End,
+}
+
+/// How a comparison has ended.
+enum End {
+    Identical,
+    Cut(Limit),
+    Different(Box<Difference>),
+}
+
+/// A shortest run in which the engines differ.
+struct Difference {
+    trace: Trace,
+    chart: Chart,
+    /// How they differ in the last step.
+    reason: String,
+}
+
+/// Compares generated Rust with the interpreter in every state that a search without liars
+/// reaches.
+///
+/// # Errors
+/// If the settings do not fit the deployment, or the host cannot build the program.
+pub fn agree(
+    deployment: &Deployment,
+    settings: &evc_verify::Settings,
+    host: &dyn Host,
+) -> Result<Agreement> {
+    let settings = evc_verify::Settings { byzantine: Some(Byzantine::Any(0)), ..settings.clone() };
+    stack::ample_once(|| compare(&scope(settings, deployment.copy(), host)?, host))
+}
+
+fn compare(Scope { deployment, bounds, .. }: &Scope, host: &dyn Host) -> Result<Agreement> {
+    let supervisor = host.supervisor(bounds);
+    let ir = lower(&deployment.analysis)?;
+    let program = deployment.program(&ir)?;
+    let setup = Setup {
+        deployment,
+        program: &program,
+        network: bounds.network,
+        unhandled: Unhandled::Dropped,
+        lies: None,
+        memory: None,
+        upgrade: None,
+    };
+    // Building the program does not count towards the time limit.
+    supervisor.pause();
+    let search = |remote: &Remote| {
+        supervisor.resume();
+        let pair = EnginePair::new(remote, &program, ir.messages.len(), true);
+        let (system, filter) = setup.system(Some(&(remote, pair.clone())))?;
+        let options = Options { faults: Faults::Violations, ..bounds.options() };
+        let mut meter = supervisor.begin();
+        let mut progress = |progress: &Progress| meter.watch(progress);
+        let report = evc_search::explore(&system, &[], &options, &mut progress);
+        let mut report = report.map_err(Error::input)?;
+        if let Verdict::Incomplete(limit) = &mut report.verdict {
+            *limit = meter.reason(*limit);
+        }
+        filter.map_or(Ok(()), |filter| filter.check())?;
+        meter.end(&report.coverage);
+        Ok((report, pair.outcome().0))
+    };
+    let (report, agreed) = with_generated(host, deployment, &ir, search)?;
+    supervisor.pause();
+    let end = match report.verdict {
+        Verdict::Verified => End::Identical,
+        Verdict::Incomplete(limit) => End::Cut(limit),
+        Verdict::Unshown(..) => unreachable!("an unreduced search always has a trace"),
+        Verdict::Violated(found) => {
+            let Replayed { trace, journal, .. } = setup.replay(&found.choices)?;
+            let drawing = Drawing::new(deployment, &trace, "shortest");
+            let chart = Drawing { journal: Some(&journal), ..drawing }.brief_chart();
+            let reason = match found.violation {
+                Violation::Fault(fault) => fault.kind.to_string(),
+                violation => violation.to_string(),
+            };
+            End::Different(Difference { trace, chart, reason }.into())
+        }
+    };
+    let name = deployment.name();
+    Ok(Agreement { name, network: bounds.network, coverage: report.coverage, agreed, end })
+}
+
+impl Agreement {
+    /// [`Answer::Yes`] if the engines agree in all states.
+    pub fn answer(&self) -> Answer {
+        match self.end {
+            End::Identical => Answer::Yes,
+            End::Cut(_) => Answer::Unknown,
+            End::Different(_) => Answer::No,
+        }
+    }
+
+    fn difference(&self) -> Option<&Difference> {
+        let End::Different(difference) = &self.end else { return None };
+        Some(difference)
+    }
+
+    /// A shortest run in which the engines differ.
+    pub fn trace(&self) -> Option<&Trace> {
+        self.difference().map(|difference| &difference.trace)
+    }
+
+    /// The chart of that run.
+    pub fn chart(&self) -> Option<Chart> {
+        self.difference().map(|difference| difference.chart.clone())
+    }
+
+    /// The coverage and the verdict, with the run in which the engines differ.
+    pub fn text(&self, style: &Style) -> String {
+        let Self { name, network, coverage, agreed, end } = self;
+        let Coverage { states, transitions, .. } = coverage;
+        let last = match end {
+            End::Identical => "identical\n".to_owned(),
+            End::Cut(limit) => incomplete(*limit, coverage, *network),
+            End::Different(difference) => {
+                return format!(
+                    "{name}: generated Rust and the interpreter differ after agreeing on \
+                     {transitions} transitions\n\n{}\nIn the last step of this run, {}.\nNo shorter \
+                     run has a difference.\n\ndifferent\n",
+                    steps(&difference.chart, style),
+                    difference.reason
+                );
+            }
+        };
+        format!(
+            "{name}: generated Rust and the interpreter agree on all {transitions} transitions of \
+             {states} states, {}; {agreed} local transitions\n{last}",
+            environment(*network)
+        )
+    }
+
+    /// The report as one line of JSON.
+    pub fn json(&self) -> String {
+        #[derive(Serialize)]
+        struct Details<'a> {
+            specification: &'a str,
+            #[serde(flatten)]
+            verdict: json::Verdict,
+            states: u64,
+            transitions: u64,
+            difference: Option<&'a str>,
+            trace: Option<Vec<Raw>>,
+        }
+        let details = Details {
+            specification: &self.name,
+            verdict: json::Verdict::of(&self.to_string()),
+            states: self.coverage.states,
+            transitions: self.coverage.transitions,
+            difference: self.difference().map(|difference| &*difference.reason),
+            trace: self.trace().map(json::trace),
+        };
+        json::line("verify", self.answer(), &details)
+    }
+}
+
+impl fmt::Display for Agreement {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text(&Style::PLAIN))
+    }
+}

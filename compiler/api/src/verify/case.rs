@@ -1,0 +1,115 @@
+//! The search with one set of liars, and its answer.
+
+use evc_chart::sequence::Chart;
+use evc_deployment::history::{Deed, Incident};
+use evc_reference::Reference;
+use evc_runtime::Loc;
+use evc_runtime::trace::Trace;
+use evc_search::{Coverage, Faults};
+use evc_verify::{Conclusion, End, Findings, Length, Scope, Status};
+
+use super::upgrade::Upgrade;
+use crate::answer::Answer;
+use crate::drawing::Drawing;
+use crate::verdicts::marked;
+
+/// A search that has ended.
+pub struct Case {
+    /// The runs that were searched.
+    pub scope: Scope,
+    /// The evaluator for the claims, which has their names.
+    pub reference: Reference,
+    /// The verdicts, the counterexample and the coverage.
+    pub findings: Findings,
+    /// The name of the goal, if the question is whether a run reaches it.
+    pub(super) goal: Option<String>,
+    /// The upgrade of the scope, as the settings name it.
+    pub(super) upgrade: Option<Upgrade>,
+}
+
+impl Case {
+    /// The nodes that lie.
+    pub fn liars(&self) -> &[Loc] {
+        self.scope.liars.first().expect("a case has one set of liars")
+    }
+
+    /// The answer to the question of the search. A run that reaches a goal violates the claim that
+    /// none does.
+    pub fn answer(&self) -> Answer {
+        // A specification without claims may be checked only for faults. But if it defines
+        // propositions, the user has probably forgotten to claim them.
+        let asks_nothing = self.findings.claims.is_empty()
+            && (self.scope.bounds.faults == Faults::Allowed
+                || !self.reference.unclaimed().is_empty());
+        match (self.findings.conclusion(), &self.goal) {
+            (Conclusion::Violated, None) => Answer::No,
+            (Conclusion::Violated, Some(_)) => Answer::Yes,
+            (Conclusion::Verified | Conclusion::Vacuous, Some(_)) => Answer::No,
+            (Conclusion::Verified, None) if !asks_nothing => Answer::Yes,
+            (
+                Conclusion::Verified
+                | Conclusion::Vacuous
+                | Conclusion::Miscompiled
+                | Conclusion::Cut(..)
+                | Conclusion::Undecided
+                | Conclusion::MoreLies(_),
+                _,
+            ) => Answer::Unknown,
+        }
+    }
+
+    /// Whether a run has decided the question, so that other sets of liars do not matter.
+    pub(super) fn is_decisive(&self) -> bool {
+        self.findings.conclusion() == Conclusion::Violated
+    }
+
+    /// The verdict on the claim with a name, if there is such a claim.
+    pub fn status(&self, name: &str) -> Option<&Status> {
+        let mut claims = self.findings.claims.iter();
+        claims.find(|it| self.reference.name(it.claim) == name).map(|it| &it.status)
+    }
+
+    /// The coverage of the larger search: that for liveness usually visits more states.
+    pub fn coverage(&self) -> &Coverage {
+        let Findings { coverage, liveness_coverage, .. } = &self.findings;
+        let larger = liveness_coverage.as_ref().filter(|it| it.states >= coverage.states);
+        larger.unwrap_or(coverage)
+    }
+
+    /// The counterexample, or the run to the goal.
+    pub fn trace(&self) -> Option<&Trace> {
+        self.findings.found.as_ref().map(|found| &found.trace)
+    }
+
+    /// The chart of that run. Messages that are in flight at the end are shown only if they matter
+    /// for the violation.
+    pub fn chart(&self) -> Option<Chart> {
+        let found = self.findings.found.as_ref()?;
+        let violated = found.claim.as_ref().map(|(claim, violation)| {
+            let kind = self.reference.kind(*claim);
+            let name = self.reference.name(*claim);
+            match &self.goal {
+                Some(goal) => marked(format!("reaches {goal}"), violation),
+                None => marked(format!("violates {kind} {name}"), violation),
+            }
+        });
+        let schedule = match found.length {
+            Length::Shortest => "shortest",
+            Length::Needed => "shortened",
+            Length::Any => "some",
+        };
+        let mut drawing = Drawing {
+            journal: Some(&found.journal),
+            violated: violated.as_ref(),
+            ..Drawing::new(&self.scope.deployment, &found.trace, schedule)
+        };
+        if let End::Repeated { first, .. } = found.end {
+            let place = drawing.incidents.partition_point(|incident| incident.step < first);
+            drawing.incidents.insert(place, Incident { step: first, deed: Deed::Repeat });
+        }
+        Some(match found.end {
+            End::Any => drawing.brief_chart(),
+            End::Over | End::Repeated { .. } => drawing.chart(),
+        })
+    }
+}

@@ -1,0 +1,129 @@
+//! The text of a run that a search has found.
+
+use evc_base::{counted, joined};
+use evc_chart::sequence::{self, Chart};
+use evc_reference::Claim;
+use evc_reference::judge::Violation;
+use evc_verify::{End, Found, Length};
+
+use super::case::Case;
+use super::covered::named;
+use super::{emitted, reach};
+use crate::error::Result;
+use crate::style::Style;
+use crate::verdicts::facts;
+
+/// The greatest number of events for which each step of a run is described.
+const STEPS_EVENTS_MAX: u64 = 100;
+
+/// The chart of a run for a terminal, and the effect of each step.
+pub(super) fn steps(chart: &Chart, Style { palette, columns }: &Style) -> String {
+    let drawn = sequence::painted(chart, *columns, palette);
+    format!("{drawn}\n{}", sequence::steps(&chart.folded(STEPS_EVENTS_MAX), palette))
+}
+
+impl Case {
+    /// The counterexample as a test for a project that contains the specification as Rust.
+    ///
+    /// # Errors
+    /// If the specification cannot be compiled to Rust.
+    pub fn rust_test(&self) -> Result<Option<String>> {
+        let Some(found) = &self.findings.found else { return Ok(None) };
+        let claim = found.claim.as_ref();
+        let claim =
+            claim.map(|(claim, _)| (self.reference.kind(*claim), self.reference.name(*claim)));
+        emitted::test(&self.scope.deployment, found, claim, &self.explanation(found)).map(Some)
+    }
+
+    /// The sentences that say why a run is a counterexample, or reaches the goal.
+    pub(super) fn explanation(&self, found: &Found) -> String {
+        match &found.claim {
+            Some((_, violation)) if let Some(goal) = &self.goal => {
+                reach::explanation(goal, violation, found)
+            }
+            Some((claim, violation)) => self.violation(*claim, violation, found),
+            None => {
+                let fault = found.trace.records().iter().rev().find_map(|record| {
+                    let fault = record.fault.as_ref().or(record.offer_fault.as_ref())?;
+                    Some(format!("event {} at {}: {fault}", record.event, record.loc))
+                });
+                let fault = fault.expect("a run that violates no claim has a fault");
+                let least = match found.length {
+                    Length::Shortest => " No shorter run has a fault.",
+                    Length::Needed => " All steps before it are needed for that.",
+                    Length::Any => "",
+                };
+                format!("The last step of this run faults. {fault}.{least}\n")
+            }
+        }
+    }
+
+    /// The violated claim, the events that show the violation, and the part of the claim that is
+    /// false there.
+    fn violation(&self, claim: Claim, violation: &Violation, found: &Found) -> String {
+        let name = self.reference.name(claim);
+        let kind = match claim {
+            Claim::Definition(_) => "proposition",
+            _ => self.reference.kind(claim),
+        };
+        let facts = joined(&facts(violation));
+        let conclusion = self.reference.conclusion(claim);
+        let steps = counted(found.choices.len() as u64, "step");
+        let least = match (found.end, found.length) {
+            (End::Repeated { .. }, _) => String::new(),
+            (End::Any, _) if found.choices.is_empty() => " in its initial state".to_owned(),
+            (_, Length::Shortest) if violation.disabled.is_some() => {
+                format!("; all runs with fewer than {steps} are")
+            }
+            (_, Length::Shortest) => {
+                format!("; no run with fewer than {steps} does")
+            }
+            (_, Length::Any) => String::new(),
+            (_, Length::Needed) => "; each of its steps is needed for that".to_owned(),
+        };
+        let why = match found.end {
+            _ if let Some((action, other)) = &violation.disabled => {
+                format!("So `{action}` is not enabled in `{other}`.")
+            }
+            End::Any => format!("So `{conclusion}` is false."),
+            End::Over => {
+                let but = if found.stopped.is_empty() { "" } else { " to the other nodes" };
+                let so = match self.reference.is_convergence(claim) {
+                    true => format!("so nothing changes any more, but `{conclusion}` is false"),
+                    false => format!("and `{conclusion}` has not become true"),
+                };
+                format!("No message is in flight{but}, {so}.")
+            }
+            End::Repeated { steps, could_keep, .. } => {
+                let repeats = match steps {
+                    1 => "The last step repeats".to_owned(),
+                    _ => format!("The last {steps} steps repeat"),
+                };
+                let (never, good) = match self.reference.is_convergence(claim) {
+                    true => ("is false again each time", " for good"),
+                    false => ("never becomes true", ""),
+                };
+                let though = match could_keep {
+                    true => "at any time, other steps could make it true",
+                    false => "no other step can make it true",
+                };
+                let rounds = match self.scope.deployment.configuration.forget.is_empty() {
+                    true => "",
+                    false => " but for what is forgotten",
+                };
+                format!("{repeats} forever{rounds}, and `{conclusion}` {never}: {though}{good}.")
+            }
+        };
+        let facts = if facts.is_empty() { facts } else { format!("Here {facts}.\n") };
+        let stops = match found.stopped.len() {
+            0 => String::new(),
+            1 => format!("{} stops for good. ", named(&found.stopped)),
+            _ => format!("{} stop for good. ", named(&found.stopped)),
+        };
+        let what = match claim {
+            Claim::Refinement(_) => format!("This run is not one of `{name}`{least}."),
+            _ => format!("This run violates the {kind} `{name}`{least}."),
+        };
+        format!("{what}\n{facts}{stops}{why}\n")
+    }
+}

@@ -1,0 +1,147 @@
+//! The reports of verifications as JSON. The manual describes the members.
+
+use evc_verify::{Conclusion, Judgement, Status};
+use serde::Serialize;
+
+use super::case::Case;
+use super::report::{Abandoned, Report};
+use crate::answer::Answer;
+use crate::json::{self, Raw, Verdict};
+use crate::style::Style;
+
+#[derive(Serialize)]
+struct Verification<'a> {
+    specification: String,
+    configuration: &'a str,
+    #[serde(flatten)]
+    verdict: Verdict,
+    searches: Vec<Search<'a>>,
+}
+
+/// A case.
+#[derive(Serialize)]
+pub(crate) struct Search<'a> {
+    liars: Vec<&'a str>,
+    answer: Answer,
+    #[serde(flatten)]
+    verdict: Verdict,
+    states: u64,
+    transitions: u64,
+    depth: u32,
+    /// The limit that has ended the search.
+    limit: Option<String>,
+    claims: Vec<Claim<'a>>,
+    run: Option<Run>,
+}
+
+#[derive(Serialize)]
+struct Claim<'a> {
+    claim: String,
+    kind: &'a str,
+    verdict: &'a str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reason: Option<&'a str>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    tried: Vec<Sample>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    assumptions: Vec<String>,
+}
+
+#[derive(Serialize)]
+struct Sample {
+    r#type: String,
+    values: usize,
+}
+
+/// A counterexample, or a run to the goal.
+#[derive(Serialize)]
+struct Run {
+    /// The violated claim; `None` for a fault or a goal.
+    claim: Option<String>,
+    explanation: String,
+    trace: Vec<Raw>,
+}
+
+impl Report {
+    /// The report as one line of JSON.
+    pub fn json(&self) -> String {
+        let last = self.last();
+        let deployment = &last.scope.deployment;
+        let details = Verification {
+            specification: deployment.name(),
+            configuration: &deployment.config.file,
+            verdict: Verdict::of(&(last.last_line() + &self.conclusion(&Style::PLAIN))),
+            searches: self.cases.iter().map(Case::json).collect(),
+        };
+        json::line("verify", self.answer(), &details)
+    }
+}
+
+impl Abandoned {
+    /// The report as one line of JSON, without searches.
+    pub fn json(&self) -> String {
+        #[derive(Serialize)]
+        struct Details<'a> {
+            #[serde(flatten)]
+            verdict: Verdict,
+            searches: [Search<'a>; 0],
+            unsearched: &'a [String],
+        }
+        let verdict = Verdict::of(&self.to_string());
+        let details = Details { verdict, searches: [], unsearched: &self.unsearched };
+        json::line("verify", Answer::Unknown, &details)
+    }
+}
+
+impl Case {
+    /// The case as a member of a report.
+    pub(crate) fn json(&self) -> Search<'_> {
+        let coverage = self.coverage();
+        let claims = self.findings.claims.iter().filter(|_| self.goal.is_none());
+        let run = self.findings.found.as_ref().map(|found| {
+            let claim = found.claim.as_ref().filter(|_| self.goal.is_none());
+            Run {
+                claim: claim.map(|(claim, _)| self.reference.name(*claim)),
+                explanation: self.explanation(found).trim_end().to_owned(),
+                trace: json::trace(&found.trace),
+            }
+        });
+        Search {
+            liars: self.liars().iter().map(|liar| liar.name()).collect(),
+            answer: self.answer(),
+            verdict: Verdict::of(&self.last_line()),
+            states: coverage.states,
+            transitions: coverage.transitions,
+            depth: coverage.depth,
+            limit: match self.findings.conclusion() {
+                Conclusion::Cut(limit, _) => Some(limit.to_string()),
+                _ => None,
+            },
+            claims: claims.map(|judgement| self.claim(judgement)).collect(),
+            run,
+        }
+    }
+
+    fn claim<'a>(&self, Judgement { claim, status, .. }: &'a Judgement) -> Claim<'a> {
+        let (verdict, reason, samples) = match status {
+            Status::Held(samples) => ("held", None, Some(samples)),
+            Status::Vacuous(samples) => ("vacuous", None, Some(samples)),
+            Status::Unsupposed(reason) => ("vacuous", Some(&**reason), None),
+            Status::Covered => ("no violation found", None, None),
+            Status::Unasked => ("not checked", None, None),
+            Status::NotEvaluated(reason) => ("not evaluated", Some(&**reason), None),
+            Status::Violated => ("violated", None, None),
+        };
+        let tried = samples.into_iter().flat_map(|samples| samples.iter());
+        Claim {
+            claim: self.reference.name(*claim),
+            kind: self.reference.kind(*claim),
+            verdict,
+            reason,
+            tried: tried
+                .map(|(ty, count)| Sample { r#type: ty.to_string(), values: *count })
+                .collect(),
+            assumptions: self.reference.assumed(*claim).iter().map(ToString::to_string).collect(),
+        }
+    }
+}

@@ -1,0 +1,55 @@
+//! The goal of a search for a shortest run in which something happens.
+
+use evc_base::joined;
+use evc_claims::Automaton;
+use evc_hir::Hir;
+use evc_reference::judge::Violation;
+use evc_reference::{Claim, Reference};
+use evc_verify::{Found, Length, NoGoal, never};
+
+use crate::error::{Error, Result, suggestion};
+use crate::verdicts::facts;
+
+/// The claim that the named thing never happens.
+pub fn goal(hir: &mut Hir, name: &str) -> Result<Claim> {
+    never(hir, name).map_err(|error| {
+        let help = match &error {
+            NoGoal::Unknown { name, known } => suggestion(name, known, "name a definition of type `Prop`, a class or a message"),
+            NoGoal::Property(name) => {
+                format!("without `--reach`, `evc verify` finds a run that violates `{name}`")
+            }
+            NoGoal::Other { .. } => {
+                "define what happens, such as `let it = exists e : Event. X observes 1 @ e ;;`, and \
+                 name that"
+                    .to_owned()
+            }
+        };
+        Error::input(format!("cannot search for this: {error}")).help(help)
+    })
+}
+
+/// Refuses a goal that later events can undo: no run reaches it for good.
+pub fn check(reference: &Reference, goal: Claim, name: &str) -> Result {
+    match reference.at_ease(|reference| {
+        Automaton::of_violation(reference, goal).map(|automaton| automaton.form.is_liveness)
+    }) {
+        Ok(true) => Err(Error::input(format!(
+            "cannot search for this: after `{name}` has become true, later events can make it false"
+        ))
+        .help("say which events make it true: `exists e : Event. …`")),
+        _ => Ok(()),
+    }
+}
+
+/// Describes the event that reaches the goal, and its place.
+pub fn explanation(goal: &str, violation: &Violation, found: &Found) -> String {
+    let least = match found.length {
+        _ if found.choices.is_empty() => " in its initial state".to_owned(),
+        Length::Shortest => format!("; no run with fewer than {} steps does", found.choices.len()),
+        Length::Needed => "; each of its steps is needed for that".to_owned(),
+        Length::Any => String::new(),
+    };
+    let facts = joined(&facts(violation));
+    let facts = if facts.is_empty() { facts } else { format!("Here {facts}.\n") };
+    format!("This run reaches `{goal}`{least}.\n{facts}")
+}

@@ -1,0 +1,102 @@
+//! The report of a verification, with all its sets of liars.
+
+use std::fmt;
+
+use evc_chart::Palette;
+use evc_chart::sequence::Chart;
+use evc_runtime::trace::Trace;
+use evc_search::{Coverage, Limit, Network};
+
+use super::case::Case;
+use super::covered::{all_liars, incomplete};
+use crate::answer::Answer;
+use crate::style::Style;
+
+/// The results of a verification.
+pub struct Report {
+    /// The searches with one set of liars each, up to the first that decides the question.
+    pub(super) cases: Vec<Case>,
+    /// The number of all sets of liars.
+    pub(super) sets_of_liars: usize,
+}
+
+impl Report {
+    /// The searches with one set of liars each, up to the first that decides the question. Without
+    /// liars, there is one.
+    pub fn cases(&self) -> &[Case] {
+        &self.cases
+    }
+
+    /// The last search. If there is a counterexample or a run to the goal, this search has it.
+    pub fn last(&self) -> &Case {
+        self.cases.last().expect("there is a set of liars, which may be empty")
+    }
+
+    /// [`Answer::Yes`] if all claims are verified, or a run reaches the goal.
+    pub fn answer(&self) -> Answer {
+        let is_open = self.cases.iter().any(|case| case.answer() == Answer::Unknown);
+        if is_open && !self.last().is_decisive() { Answer::Unknown } else { self.last().answer() }
+    }
+
+    /// The counterexample, or the run to the goal.
+    pub fn trace(&self) -> Option<&Trace> {
+        self.last().trace()
+    }
+
+    /// The chart of that run.
+    pub fn chart(&self) -> Option<Chart> {
+        self.last().chart()
+    }
+
+    /// The texts of all cases, and the [conclusion](Self::conclusion).
+    pub fn text(&self, style: &Style) -> String {
+        let cases: String = self.cases.iter().map(|case| case.text(style)).collect();
+        cases + &self.conclusion(style)
+    }
+
+    /// The verdict on several sets of liars together. It is empty if the last case has the verdict.
+    pub fn conclusion(&self, style: &Style) -> String {
+        if self.last().is_decisive() || self.sets_of_liars == 1 {
+            return String::new();
+        }
+        let open = self.cases.iter().filter(|case| case.answer() == Answer::Unknown);
+        let open: Vec<_> = open.map(|case| case.liars().to_vec()).collect();
+        let line = all_liars(self.answer(), self.sets_of_liars, &open);
+        format!("\n{}", Palette::led(self.answer().style(&style.palette), &line))
+    }
+}
+
+impl fmt::Display for Report {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.text(&Style::PLAIN))
+    }
+}
+
+/// A search that its host has ended by force, because it did not stop at a limit. The answer is
+/// [`Answer::Unknown`].
+pub struct Abandoned {
+    /// The limit.
+    pub limit: Limit,
+    /// The network of the search.
+    pub network: Network,
+    /// The number of visited states.
+    pub states: u64,
+    /// The number of these states whose successors were not visited.
+    pub unexplored: u64,
+    /// The claim that an unconfirmed run seems to violate.
+    pub suspect: Option<String>,
+    /// The configurations that were to be searched afterwards.
+    pub unsearched: Vec<String>,
+}
+
+impl fmt::Display for Abandoned {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let &Self { limit, network, states, unexplored, .. } = self;
+        if let Some(claim) = &self.suspect {
+            writeln!(f, "a run that may violate {claim} was found but not confirmed")?;
+        }
+        self.unsearched.iter().try_for_each(|path| writeln!(f, "not searched: `{path}`"))?;
+        let coverage = Coverage { states, unexplored, ..Coverage::default() };
+        f.write_str(&incomplete(limit, &coverage, network))
+    }
+}

@@ -1,0 +1,111 @@
+//! Searches for runs that violate the claims of a specification.
+
+use evc_reference::{Claim, Reference};
+use evc_runtime::remote::Remote;
+use evc_runtime::stack;
+use evc_verify::{Engines, Findings, Scope, Supervisor, Unhandled, VerifyError};
+
+use super::case::Case;
+use super::report::Report;
+use super::settings::{Engine, Settings, scope};
+use crate::deployment::Deployment;
+use crate::error::{Diagnostics, Result};
+use crate::host::{Host, with_generated};
+use crate::specification::lower;
+
+/// Checks the claims of a specification in every reachable state, or looks for a run to a goal.
+///
+/// # Errors
+/// If the settings do not fit the deployment, or the specification cannot be compiled.
+pub fn verify(deployment: &Deployment, settings: &Settings, host: &dyn Host) -> Result<Report> {
+    verify_each(deployment, settings, host, |_| Ok(()))
+}
+
+/// Like [`verify`], and calls `show` with each case as soon as its search has ended.
+///
+/// # Errors
+/// Also those of `show`.
+pub fn verify_each(
+    deployment: &Deployment,
+    settings: &Settings,
+    host: &dyn Host,
+    mut show: impl FnMut(&Case) -> Result + Send,
+) -> Result<Report> {
+    stack::ample_once(|| {
+        let task = settings.resolve(deployment, host)?;
+        let supervisor = host.supervisor(&task.scope.bounds);
+        let mut cases = Vec::new();
+        for scope in task.scope.cases() {
+            supervisor.resume();
+            let reference = scope.deployment.reference()?;
+            let claims = task.claims(&reference)?;
+            let findings = find(&scope, &reference, &claims, settings.engine, &*supervisor, host)?;
+            supervisor.pause();
+            let goal = task.goal().map(str::to_owned);
+            let case = Case { scope, reference, findings, goal, upgrade: settings.upgrade.clone() };
+            show(&case)?;
+            let is_decisive = case.is_decisive();
+            cases.push(case);
+            if is_decisive {
+                break;
+            }
+        }
+        Ok(Report { cases, sets_of_liars: task.scope.liars.len() })
+    })
+}
+
+/// Searches one [case](Scope::cases) of a scope for violations of some claims.
+///
+/// # Errors
+/// If the specification cannot be compiled, or the engines differ.
+pub fn find(
+    scope: &Scope,
+    reference: &Reference,
+    claims: &[Claim],
+    engine: Engine,
+    supervisor: &dyn Supervisor,
+    host: &dyn Host,
+) -> Result<Findings> {
+    let deployment = &scope.deployment;
+    let find = |generated: Option<&Remote>| {
+        let unhandled = Unhandled::with_claims(!claims.is_empty());
+        let engines = Engines { supervisor, generated, unhandled };
+        evc_verify::verify(&engines, scope, reference, claims).map_err(|error| match error {
+            VerifyError::NotLowered(found) => {
+                Diagnostics::new(&deployment.analysis.sources, found).into()
+            }
+            error => error.into(),
+        })
+    };
+    match engine {
+        Engine::Interp => find(None),
+        Engine::Native => {
+            let system = lower(&deployment.analysis)?;
+            // Building the program does not count towards the time limit.
+            supervisor.pause();
+            with_generated(host, deployment, &system, |remote| {
+                supervisor.resume();
+                find(Some(remote))
+            })
+        }
+    }
+}
+
+impl Case {
+    /// A search without liars that the user has not asked for, for the claims that meet a
+    /// condition.
+    pub(crate) fn brief(
+        search: evc_verify::Settings,
+        deployment: evc_deployment::Deployment,
+        is_wanted: impl Fn(&Reference, Claim) -> bool,
+        host: &dyn Host,
+    ) -> Result<Self> {
+        let scope = scope(search, deployment, host)?;
+        let reference = scope.deployment.reference()?;
+        let mut claims = reference.claims();
+        claims.retain(|claim| is_wanted(&reference, *claim));
+        let supervisor = host.supervisor(&scope.bounds);
+        let findings = find(&scope, &reference, &claims, Engine::Interp, &*supervisor, host)?;
+        Ok(Self { scope, reference, findings, goal: None, upgrade: None })
+    }
+}

@@ -1,0 +1,138 @@
+//! The settings of a verification, and the scope to which they resolve.
+
+use std::path::Path;
+
+use evc_driver::Silent;
+use evc_hir::Hir;
+use evc_reference::{Claim, Reference};
+use evc_verify::{Resources, Scope};
+
+use super::reach;
+use super::upgrade::Upgrade;
+use crate::deployment::Deployment;
+use crate::error::Result;
+use crate::host::Host;
+
+/// What a user asks of a verification. The default leaves all choices to the configuration.
+#[derive(Clone, Debug, Default)]
+pub struct Settings {
+    /// The failures, the liars, the limits and the order of the search.
+    pub search: evc_verify::Settings,
+    /// What the search looks for.
+    pub question: Question,
+    /// The engine that steps the processes.
+    pub engine: Engine,
+    /// The upgrade that the nodes go through, if any.
+    pub upgrade: Option<Upgrade>,
+}
+
+/// What a search looks for.
+#[derive(Clone, Debug)]
+pub enum Question {
+    /// A run that violates a claim of the specification, or one of these further propositions.
+    Claims(Vec<String>),
+    /// A shortest run in which a proposition becomes true, a class produces a value, or a message
+    /// is received.
+    Reach(String),
+}
+
+impl Default for Question {
+    fn default() -> Self {
+        Self::Claims(Vec::new())
+    }
+}
+
+/// An engine that steps the processes.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Engine {
+    /// The interpreter.
+    #[default]
+    Interp,
+    /// Generated Rust, which the host builds.
+    Native,
+}
+
+/// A verification whose settings are resolved.
+pub struct Task {
+    /// The runs that it is about.
+    pub scope: Scope,
+    /// The claim that no run reaches the goal, if there is a goal.
+    goal: Option<Claim>,
+    question: Question,
+}
+
+impl Settings {
+    /// Lays these settings over those of the configuration.
+    ///
+    /// # Errors
+    /// If the settings name something that does not exist, or exclude each other.
+    pub fn resolve(&self, deployment: &Deployment, host: &dyn Host) -> Result<Task> {
+        let mut changed = deployment.copy();
+        let hir = &mut changed.analysis.hir;
+        let mut search = self.search.clone();
+        let goal = match &self.question {
+            Question::Claims(named) => {
+                // Nodes do not run processes that send nothing. So their faults must not undo the
+                // steps of others, and an upgrade must not see their states.
+                if !search.allows_faults && self.upgrade.is_none() {
+                    keep_silent(hir, named);
+                }
+                None
+            }
+            Question::Reach(name) => {
+                search.allows_faults = true;
+                Some(reach::goal(hir, name)?)
+            }
+        };
+        let mut scope = scope(search, changed, host)?;
+        if let Some(upgrade) = &self.upgrade {
+            let configuration = Path::new(&deployment.config.file);
+            upgrade.add_to(&mut scope, &*deployment.files, configuration, host)?;
+        }
+        Ok(Task { scope, goal, question: self.question.clone() })
+    }
+}
+
+impl Task {
+    /// The claims that the search judges, in the evaluator of one of its cases.
+    ///
+    /// # Errors
+    /// If a name is not that of a proposition, or later events can undo the goal.
+    pub fn claims(&self, reference: &Reference) -> Result<Vec<Claim>> {
+        match &self.question {
+            Question::Claims(named) => Ok(evc_sim::claims(reference, named)?),
+            Question::Reach(name) => {
+                let goal = self.goal.expect("a goal has its claim");
+                reach::check(reference, goal, name).map(|()| vec![goal])
+            }
+        }
+    }
+
+    /// The name of the goal, if the question is whether a run reaches it.
+    pub(super) fn goal(&self) -> Option<&str> {
+        let Question::Reach(name) = &self.question else { return None };
+        Some(name)
+    }
+}
+
+/// The scope of a search with the resources of a host.
+pub(crate) fn scope(
+    search: evc_verify::Settings,
+    deployment: evc_deployment::Deployment,
+    host: &dyn Host,
+) -> Result<Scope> {
+    let memory = &|asked| host.memory(asked);
+    Ok(search
+        .resolve(deployment, Resources { threads: host.threads(), memory, disk: host.disk() })?)
+}
+
+/// Makes processes that send nothing compute their states, where that can reveal a fault.
+fn keep_silent(hir: &mut Hir, named: &[String]) {
+    let has_claims = !(hir.properties.is_empty()
+        && hir.guarantees.is_empty()
+        && hir.refinements.is_empty()
+        && named.is_empty());
+    // A state that only counts would make the search for the claims endless.
+    let kept = if has_claims { Silent::Partial } else { Silent::All };
+    kept.keep(hir);
+}

@@ -1,0 +1,299 @@
+//! The text of a search: its coverage, its verdicts and its last line.
+
+use evc_base::{counted, joined};
+use evc_chart::Palette;
+use evc_claims::Samples;
+use evc_search::{Coverage, Faults, Keeping, Limit};
+use evc_sim::assuming;
+use evc_verify::{Conclusion, Environment, Findings, Judgement, Scope, Status};
+
+use super::case::Case;
+use super::covered::{clients, conditions, environment, failures, incomplete};
+use super::explanation::steps;
+use crate::answer::Answer;
+use crate::style::Style;
+
+/// The number of states above which it is worth saying that a search uses no symmetry.
+const SYMMETRY_STATES: u64 = 1_000;
+
+/// The least number of states at which the stored states may be the cause of a full memory.
+const DISK_STATES: u64 = 1_000;
+
+const DISK_HINT: &str = "memory: with `--disk DIR`, a breadth-first search can go on\n";
+
+impl Case {
+    /// The coverage, the verdicts, the counterexample, and the last line.
+    pub fn text(&self, style: &Style) -> String {
+        let findings = &self.findings;
+        let Findings { claims, found, .. } = findings;
+        let palette = &style.palette;
+        let mut text = self.head();
+        let claims = if self.goal.is_some() { &[] } else { &claims[..] };
+        for Judgement { claim, status, .. } in claims {
+            let kind = self.reference.kind(*claim);
+            let name = self.reference.name(*claim);
+            let colour = match status {
+                Status::Held(_) => palette.good,
+                Status::Violated => palette.bad,
+                _ => palette.unsure,
+            };
+            let mut words = verdict_words(status);
+            if matches!(status, Status::Held(_) | Status::Vacuous(_) | Status::Covered) {
+                words.push_str(&assuming(&self.reference, *claim));
+            }
+            text.push_str(&format!("{kind} {name}: {}\n", Palette::led(colour, &words)));
+        }
+        if claims.is_empty() && self.goal.is_none() {
+            text.push_str(&self.unclaimed());
+        }
+        if let Some(Err(miscompilation)) = &findings.confirmation {
+            text.push_str(&format!("\n{miscompilation}\n"));
+        } else if let Some(found) = found {
+            let chart = self.chart().expect("a run has a chart");
+            text.push_str(&format!("\n{}\n{}\n", steps(&chart, style), self.explanation(found)));
+            if findings.is_contradicted {
+                text.push_str("The search missed this run, a random one: please report that.\n");
+            }
+        } else if let Some(fault) = &findings.remarks.unshown {
+            text.push_str(&format!(
+                "a step of some run faults ({fault}), and a limit ended the search for that run\n"
+            ));
+        }
+        findings.growth.iter().for_each(|sentence| text.push_str(&format!("growth: {sentence}\n")));
+        text + &Palette::led(self.answer().style(palette), &self.last_line())
+    }
+
+    /// The last line, which may follow a hint.
+    pub(super) fn last_line(&self) -> String {
+        match &self.goal {
+            Some(goal) => self.reached(goal),
+            None => self.verdict(),
+        }
+    }
+
+    /// The lines before the verdicts: how much was searched, and in which environment.
+    fn head(&self) -> String {
+        let findings = &self.findings;
+        let Findings { found, liveness_coverage, .. } = findings;
+        let Coverage { states, transitions, depth, .. } = self.coverage();
+        let mut text = format!(
+            "{}: {}, {}, depth {depth}",
+            self.scope.deployment.name(),
+            counted(*states, "state"),
+            counted(*transitions, "transition")
+        );
+        if let Some(alone) = findings.remarks.alone {
+            text.push_str(&format!("; {}", counted(alone, "local transition")));
+        }
+        text.push('\n');
+        findings.remarks.symmetry.iter().for_each(|said| text.push_str(&format!("{said}\n")));
+        if self.scope.bounds.route.is_some() && *states > SYMMETRY_STATES {
+            text.push_str("symmetry: only `--search breadth` looks for interchangeable nodes\n");
+        }
+        text.push_str(&failures(
+            &self.scope.deployment,
+            self.scope.bounds.network,
+            self.is_for_any_network(),
+        ));
+        text.push_str(&clients(&self.scope.deployment));
+        if let Some(upgrade) = &self.scope.upgrade {
+            let named = self.upgrade.as_ref().expect("an upgrade has an old version");
+            let network = self.scope.bounds.network;
+            text.push_str(&named.words(upgrade, network, &self.reference, findings));
+        }
+        findings
+            .lying
+            .iter()
+            .for_each(|lying| text.push_str(&format!("liars: {}\n", lying.words())));
+        let conditions = self.conditions();
+        if found.is_some() && liveness_coverage.is_some() && !conditions.is_empty() {
+            text.push_str(&format!(
+                "liveness properties have to hold if {}\n",
+                joined(&conditions)
+            ));
+        }
+        if let (Some(Ok(confirmed)), None) = (&findings.confirmation, found) {
+            let but = self.upgrade.as_ref().map_or("", |_| ", each version without the takeover");
+            text.push_str(&format!("compiled as defined: {confirmed}{but}\n"));
+        }
+        text
+    }
+
+    /// Says that no property was checked, and which propositions could be.
+    fn unclaimed(&self) -> String {
+        let unclaimed = self.reference.unclaimed();
+        let mut text = "no property was checked: the specification has none\n".to_owned();
+        if let Some(first) = unclaimed.first() {
+            let names: Vec<_> = unclaimed.iter().map(|name| format!("`{name}`")).collect();
+            text.push_str(&format!(
+                "defined but not checked: {}. Add `guarantee {first}` to the specification, or use \
+                 `--check {first}`\n",
+                joined(&names)
+            ));
+        }
+        text
+    }
+
+    /// The last line of a search for a goal.
+    fn reached(&self, goal: &str) -> String {
+        let findings = &self.findings;
+        let [Judgement { status, .. }] = &findings.claims[..] else {
+            unreachable!("a goal is the only claim of its search")
+        };
+        match (self.answer(), findings.conclusion(), status) {
+            (Answer::Yes, ..) => "reached\n".to_owned(),
+            (Answer::No, _, Status::Held(samples) | Status::Vacuous(samples)) => {
+                let environment = environment(self.scope.bounds.network);
+                let samples = tried(samples);
+                let provisos = self.provisos();
+                format!("unreachable: no run reaches `{goal}`{samples}, {environment}{provisos}\n")
+            }
+            (Answer::No, ..) => format!("unreachable: {}\n", verdict_words(status)),
+            (_, Conclusion::Undecided, Status::NotEvaluated(reason)) => {
+                format!("incomplete: `{goal}` was not evaluated: {reason}\n")
+            }
+            (Answer::Unknown, ..) => self.verdict(),
+        }
+    }
+
+    /// The last line: what the search has covered.
+    pub(super) fn verdict(&self) -> String {
+        let findings = &self.findings;
+        let environment = environment(self.scope.bounds.network);
+        let provisos = self.provisos();
+        let incomplete_because = |why: &str| {
+            format!("incomplete: every state was visited, {environment}{provisos}, but {why}\n")
+        };
+        let verdict = match findings.conclusion() {
+            Conclusion::Miscompiled => {
+                return "incomplete: evc has not compiled the specification as defined\n"
+                    .to_owned();
+            }
+            Conclusion::Violated => return "violated\n".to_owned(),
+            Conclusion::Cut(limit, coverage) => {
+                let disk_helps = matches!(limit, Limit::Memory(_))
+                    && self.scope.bounds.disk.is_none()
+                    && coverage.states >= DISK_STATES;
+                let hint = if disk_helps { DISK_HINT } else { "" };
+                return hint.to_owned() + &incomplete(limit, &coverage, self.scope.bounds.network);
+            }
+            // The search has ended when it found that too much is forgotten.
+            Conclusion::Undecided
+                if findings.liveness_coverage.is_none() && findings.coverage.states == 0 =>
+            {
+                return "incomplete: no property was evaluated\n".to_owned();
+            }
+            Conclusion::Undecided => {
+                return incomplete_because("some properties were not evaluated");
+            }
+            Conclusion::MoreLies(gap) => return incomplete_because(&gap.to_string()),
+            Conclusion::Vacuous => "vacuous: no property applies to any event,",
+            Conclusion::Verified if !findings.claims.is_empty() => "verified:",
+            Conclusion::Verified => match self.scope.bounds.faults {
+                Faults::Violations => "no properties: no step faults,",
+                Faults::Allowed => "no properties: nothing was checked,",
+            },
+        };
+        let covered = match self.is_for_any_network() {
+            true => "for any loss, duplication, delay and crash".into(),
+            false => format!("in every state, {environment}"),
+        };
+        let is_sampled = findings.claims.iter().any(|judgement| judgement.status.is_sampled());
+        let samples =
+            if is_sampled { "; quantifiers range over the values that occur" } else { "" };
+        format!("{verdict} {covered}{provisos}{samples}\n")
+    }
+
+    /// The parts of the scope besides the network. Each last line about all runs has them.
+    fn provisos(&self) -> String {
+        let Scope { deployment, upgrade, .. } = &self.scope;
+        let configuration = &deployment.configuration;
+        let has_few_requests = configuration.clients.iter().any(|client| client.times.is_some())
+            && !self.is_for_any_network();
+        let said = |is_so: bool, words| if is_so { words } else { "" };
+        [
+            said(self.findings.lying.is_some(), ", and lies made of the values that occur"),
+            said(upgrade.is_some(), ", while nodes turn from the old version to this one"),
+            said(has_few_requests, ", and as many requests as `[[clients]]` allows"),
+            &self.promises(),
+            said(
+                !configuration.only.is_empty(),
+                ", with only the messages that `[verify.only]` allows",
+            ),
+            &self.assumption(),
+        ]
+        .concat()
+    }
+
+    /// The assumption on which a verdict rests if the search forgets something.
+    fn assumption(&self) -> String {
+        if self.scope.deployment.configuration.forget.is_empty() {
+            return String::new();
+        }
+        let mut text =
+            "; this assumes that what `[verify.forget]` forgets makes no difference".to_owned();
+        text.extend(
+            self.findings.tested_round.map(|round| format!(", as tested up to round {round}")),
+        );
+        text
+    }
+
+    /// The limits on failures that apply to liveness properties but not to safety properties.
+    fn conditions(&self) -> Vec<String> {
+        conditions(
+            &self.scope.deployment,
+            self.scope.bounds.lossy(),
+            &self.scope.bounds.stops,
+            self.is_for_any_network(),
+        )
+    }
+
+    /// Under which conditions liveness properties hold, if there are any.
+    fn promises(&self) -> String {
+        if self.findings.liveness_coverage.is_none() {
+            return String::new();
+        }
+        let kept = match self.scope.bounds.keeping {
+            Keeping::Always => "liveness properties hold",
+            Keeping::Possible => "liveness properties can still be fulfilled from every state",
+        };
+        let conditions = self.conditions();
+        match conditions.is_empty() {
+            true => format!("; {kept}"),
+            false => format!("; {kept} if {}", joined(&conditions)),
+        }
+    }
+
+    /// Whether the verdicts on all safety properties hold on any network.
+    fn is_for_any_network(&self) -> bool {
+        self.findings.environment() == Environment::AnyNetwork
+    }
+}
+
+/// Describes the status of a claim.
+pub fn verdict_words(status: &Status) -> String {
+    match status {
+        Status::Violated => "violated".to_owned(),
+        Status::Unasked => "not checked, because something else is violated".to_owned(),
+        Status::Covered => "no violation found".to_owned(),
+        Status::Vacuous(samples) => {
+            format!("vacuous: it applies to no event{}", tried(samples))
+        }
+        Status::Unsupposed(reason) => format!("vacuous: {reason}"),
+        Status::NotEvaluated(reason) => format!("not evaluated: {reason}"),
+        Status::Held(samples) => format!("held{}", tried(samples)),
+    }
+}
+
+/// Names the types for which a claim was checked only with the values that occur.
+fn tried(samples: &Samples) -> String {
+    let mut text = String::new();
+    for (at, (ty, count)) in samples.iter().enumerate() {
+        let joined = if at == 0 { " for" } else { " and" };
+        text.push_str(&match count {
+            1 => format!("{joined} the only value of type `{ty}` that occurs"),
+            _ => format!("{joined} the {count} values of type `{ty}` that occur"),
+        });
+    }
+    text
+}

@@ -1,0 +1,40 @@
+//! Single runs of a deployment, with failures and liars, and the verdicts on them.
+//!
+//! The scheduler is that of [`evc_runtime::sim`]. This crate chooses what happens around it: a seed
+//! draws requests, failures and lies, a trace is replayed, or an [attacker](attack) orders the
+//! deliveries. It does no I/O and has no clock: the caller reads the files, and provides the
+//! [`Resources`].
+//!
+//! Reading order: [`Settings`] describe a run. `environment` combines them with a [`network`] file,
+//! `injection` draws what the configuration allows, and `adversary` plays the liars. `simulation`
+//! steps the processes of any `engine`, while `recording` keeps the steps. `verdicts` judges the
+//! claims on a run, and `survey` does so for many `seeds`.
+
+mod adversary;
+pub mod attack;
+mod crash;
+mod engine;
+mod environment;
+mod error;
+mod injection;
+mod liars;
+pub mod network;
+mod recording;
+mod replay;
+mod seeds;
+mod settings;
+mod simulation;
+mod survey;
+mod verdicts;
+
+pub use adversary::Scheme;
+pub use environment::{check_schedule, environment};
+pub use error::SimError;
+pub use liars::{liars, named_liars};
+pub use recording::{Needs, PRINTED_EVENTS_MAX};
+pub use replay::{Opener, Recorded};
+pub use seeds::Resources;
+pub use settings::Settings;
+pub use simulation::{Run, Simulation, Start};
+pub use survey::{Counterexample, Survey, survey};
+pub use verdicts::{Claims, Verdicts, assuming, claims};

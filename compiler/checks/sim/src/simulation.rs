@@ -1,0 +1,319 @@
+//! Runs the processes of any engine in the environment that the settings describe.
+
+use std::io::{self, Write};
+use std::sync::Arc;
+
+use evc_deployment::history::Journal;
+use evc_deployment::{Deployment, posted};
+use evc_runtime::sim::{Network, Options, Schedule, Step, World};
+use evc_runtime::trace::{Choice, Happening, Posted, Trace, Written};
+use evc_runtime::{Header, Loc, Process, Schema};
+
+use crate::adversary::{Adversary, Scheme};
+use crate::attack::state::Delivery;
+use crate::error::{Outcome, SimError, invalid};
+use crate::injection::Injector;
+use crate::network::Environment;
+use crate::recording::{Needs, Recording, Spool};
+use crate::replay::Recorded;
+use crate::seeds::Resources;
+use crate::settings::Settings;
+use crate::{crash, replay};
+
+/// All inputs of a run except the engine.
+#[derive(Clone)]
+pub struct Simulation<'a> {
+    /// The schedule and the limits.
+    pub settings: &'a Settings,
+    /// The threads and the disk.
+    pub resources: Resources<'a>,
+    /// The specification with its configuration.
+    pub deployment: &'a Deployment,
+    /// The network and the crashes.
+    pub environment: &'a Environment,
+    /// The behaviour of liars, if there are any.
+    pub scheme: Option<Arc<Scheme>>,
+    /// The trace to replay, if there is one.
+    pub script: Option<&'a Recorded>,
+    /// The steps that an attacker has chosen, if there is one.
+    pub deliveries: Option<&'a [Delivery]>,
+    /// The seed of all random choices.
+    pub seed: u64,
+    /// Whether to record the states of processes.
+    pub keeps_states: bool,
+    /// The parts of the run that are needed after its end.
+    pub needs: Needs,
+}
+
+/// A finished run.
+pub struct Run {
+    /// The trace of the run, or the excerpt that [`Simulation::needs`] asks for.
+    pub trace: Trace,
+    /// The lines of all steps, if the run is long and its text is needed.
+    spool: Option<Spool>,
+    /// The network, for the partitions in charts.
+    pub network: Network,
+    /// Times and states, if they were recorded.
+    pub journal: Option<Journal>,
+    /// Notes for the user, one per line.
+    pub notes: String,
+}
+
+impl Run {
+    /// A run that another program has made, on an unknown network.
+    pub fn recorded(trace: Trace, journal: Option<Journal>) -> Self {
+        Self { trace, spool: None, network: Network::PERFECT, journal, notes: String::new() }
+    }
+
+    /// Writes the trace as JSON Lines.
+    pub fn write_trace(&self, out: &mut dyn Write) -> io::Result<()> {
+        match &self.spool {
+            Some(spool) => spool.copy(&self.trace, out),
+            None => out.write_all(self.trace.to_json_lines().as_bytes()),
+        }
+    }
+}
+
+/// A world before its first step, with what its seed has chosen.
+pub struct Start<P: Process, S: Schema<Msg = P::Msg>> {
+    /// The processes, with the first messages in flight.
+    pub world: World<P, S>,
+    /// The network of the world.
+    pub network: Network,
+    /// The requests of clients.
+    pub posted: Vec<Posted>,
+    injector: Injector,
+}
+
+impl Simulation<'_> {
+    /// Where processes run: at the nodes, and at twins.
+    pub fn places(&self) -> impl Iterator<Item = Loc> {
+        let twins = self.scheme.iter().flat_map(|scheme| scheme.twins.iter().copied());
+        self.deployment.config.internal().chain(twins)
+    }
+
+    /// Runs the given processes.
+    pub(crate) fn run<P: Process>(
+        &self,
+        schema: impl Schema<Msg = P::Msg> + Clone,
+        nodes: Vec<(Loc, Option<P>)>,
+    ) -> Outcome<Run> {
+        let (twins, nodes): (Vec<_>, Vec<_>) =
+            nodes.into_iter().partition(|(loc, _)| self.deployment.liars.contains(loc));
+        let adversary = self.scheme.as_ref().map(|scheme| {
+            let twins = twins.into_iter().filter_map(|(loc, node)| Some((loc, node?)));
+            Adversary::new(scheme, self.seed, &schema, twins)
+        });
+        let start = self.start(schema, nodes)?;
+        match (self.script, self.deliveries) {
+            (Some(script), _) => self.replay(start.world, script),
+            (None, Some(deliveries)) => self.deliver(start, deliveries),
+            (None, None) => self.finish(start, adversary),
+        }
+    }
+
+    /// The world before the first step.
+    pub fn start<P: Process, S: Schema<Msg = P::Msg> + Clone>(
+        &self,
+        schema: S,
+        nodes: Vec<(Loc, Option<P>)>,
+    ) -> Outcome<Start<P, S>> {
+        let Self { deployment, script, .. } = self;
+        let config = &deployment.config;
+        let mut injector = Injector::new(&deployment.environment, self.seed);
+        let times = deployment.arrivals().into_iter().map(|at| injector.time_ms(&at));
+        let messages: Vec<_> = times.zip(deployment.messages(&schema)?).collect();
+        let requests: Vec<_> = match script {
+            Some(script) => {
+                let recorded = replay::posted(&script.posted, config, &schema)?;
+                recorded.into_iter().map(|request| (0, request)).collect()
+            }
+            None => deployment
+                .clients(&schema)?
+                .iter()
+                .flat_map(|client| injector.requests(client))
+                .collect(),
+        };
+        let posted = match script {
+            Some(script) => script.posted.clone(),
+            None => requests.iter().map(|(_, (to, msg))| posted(&schema, *to, msg)).collect(),
+        };
+        let network = injector.network(self.environment.network.clone());
+        let options = Options {
+            seed: self.seed,
+            schedule: self.settings.schedule,
+            network: network.clone(),
+            crashes: self.environment.crashes(self.seed),
+            boot: config.boot,
+        };
+        let mut world = World::new(schema, nodes, config.external().collect(), options);
+        let first = world.summary().pending + messages.len() as u64;
+        injector.requests = first..first + requests.len() as u64;
+        for (time_ms, (to, msg)) in messages.into_iter().chain(requests) {
+            if !world.post_after(time_ms, to, msg) {
+                return Err(invalid(format!(
+                    "an initial message goes to `{to}`, which is not a node"
+                )));
+            }
+        }
+        Ok(Start { world, network, posted, injector })
+    }
+
+    /// The run whose steps the caller has chosen: they lead from `start` to the world `ended`.
+    pub fn played<P: Process, S: Schema<Msg = P::Msg>>(
+        &self,
+        Start { world, network, .. }: Start<P, S>,
+        ended: &World<P, S>,
+        trace: Trace,
+    ) -> Outcome<Run> {
+        let text = trace.to_json_lines();
+        let journal = self.retell(world, &Written::read(&text).map_err(invalid)?)?;
+        Ok(Run { trace, spool: None, network, journal, notes: crash::in_vain(ended) })
+    }
+
+    /// Replays a recorded run.
+    fn replay<P: Process, S: Schema<Msg = P::Msg>>(
+        &self,
+        mut world: World<P, S>,
+        script: &Recorded,
+    ) -> Outcome<Run> {
+        let mut recording = Recording::new(self.needs.clone(), self.resources.disk.clone());
+        let mut recorder = self.recorder(&world);
+        let summary = script.each_step(|line| {
+            let step = world.follow(line)?;
+            recorder.iter_mut().for_each(|recorder| recorder.enter(&step, &world));
+            recording.push(step, &world)
+        })?;
+        world.confirm(&summary)?;
+        let (trace, spool) = recording.finish(&world)?;
+        let trace = trace.with_liars(script.head.liars.clone()).with_posted(script.posted.clone());
+        let is_cut = script.head.is_cut || script.is_live() && self.has_to_go_on(&world);
+        Ok(Run {
+            trace: trace.with_cut(is_cut),
+            spool,
+            network: Network::PERFECT,
+            journal: recorder.map(|recorder| recorder.journal),
+            notes: String::new(),
+        })
+    }
+
+    /// Takes the steps of an attacker.
+    fn deliver<P: Process, S: Schema<Msg = P::Msg>>(
+        &self,
+        Start { mut world, posted, .. }: Start<P, S>,
+        deliveries: &[Delivery],
+    ) -> Outcome<Run> {
+        let mut records = Vec::new();
+        let mut recorder = self.recorder(&world);
+        for delivery in deliveries {
+            let step = world.choose_at(Choice::Deliver(delivery.message), delivery.time_ms);
+            let step = step.map_err(|refusal| SimError::Unrepeatable {
+                step: world.steps(),
+                reason: refusal.to_string(),
+            })?;
+            recorder.iter_mut().for_each(|recorder| recorder.enter(&step, &world));
+            let Step::Event(record) = step else { panic!("a delivery is an event") };
+            records.push(*record);
+        }
+        let is_cut = self.has_to_go_on(&world);
+        let trace = Trace::new(records, world.summary()).with_posted(posted).with_cut(is_cut);
+        Ok(Run::recorded(trace, recorder.map(|recorder| recorder.journal)))
+    }
+
+    /// Steps a world until nothing is left to do, or a limit is reached.
+    fn finish<P: Process, S: Schema<Msg = P::Msg>>(
+        &self,
+        Start { mut world, network, posted, mut injector }: Start<P, S>,
+        mut adversary: Option<Adversary<P>>,
+    ) -> Outcome<Run> {
+        let mut recording = Recording::new(self.needs.clone(), self.resources.disk.clone());
+        let mut recorder = self.recorder(&world);
+        let is_late = |world: &mut World<P, S>| {
+            let next_ms = |world: &mut World<P, S>| world.next_ms().unwrap_or(world.now_ms());
+            self.settings.duration_ms.is_some_and(|end_ms| next_ms(world) > end_ms)
+        };
+        while world.steps() < self.settings.steps
+            && (injector.is_restarting() || !is_late(&mut world))
+            && let Some(step) = injector.step(&mut world).or_else(|| match &mut adversary {
+                Some(adversary) => adversary.step(&mut world),
+                None => world.step(),
+            })
+        {
+            recorder.iter_mut().for_each(|recorder| recorder.enter(&step, &world));
+            recording.push(step, &world)?;
+        }
+        let (trace, spool) = recording.finish(&world)?;
+        let is_cut = injector.is_restarting() || self.has_to_go_on(&world);
+        let liars = self.deployment.liars.clone();
+        let trace = trace.with_liars(liars).with_posted(posted).with_cut(is_cut);
+        let mut notes = crash::in_vain(&world);
+        let steps = world.steps();
+        if steps == Settings::STEPS && self.settings.steps == Settings::STEPS {
+            notes.push_str(&format!("stopped after {steps} steps: `--steps` allows more\n"));
+        }
+        let journal = recorder.map(|recorder| recorder.journal);
+        Ok(Run { trace, spool, network, journal, notes })
+    }
+
+    /// Whether a run is not complete: a message is in flight, or a fair action can happen.
+    pub fn has_to_go_on<P: Process, S: Schema<Msg = P::Msg>>(&self, world: &World<P, S>) -> bool {
+        let offered = world.offered();
+        let can_happen = |header: Header| offered.iter().any(|offer| offer.header == header);
+        let declared = self.deployment.analysis.hir.messages.iter();
+        world.summary().pending > 0
+            || !offered.is_empty()
+                && declared
+                    .zip(self.deployment.headers())
+                    .any(|(message, it)| message.fair && can_happen(it))
+    }
+
+    /// The journal of a recorded run, if states are to be recorded.
+    fn retell<P: Process, S: Schema<Msg = P::Msg>>(
+        &self,
+        mut world: World<P, S>,
+        script: &Written<'_>,
+    ) -> Outcome<Option<Journal>> {
+        let Some(mut recorder) = self.recorder(&world) else { return Ok(None) };
+        for line in &script.lines {
+            let step = world.follow(line)?;
+            recorder.enter(&step, &world);
+        }
+        Ok(Some(recorder.journal))
+    }
+
+    /// The recorder for a world, if states are to be recorded.
+    fn recorder<P: Process, S: Schema<Msg = P::Msg>>(
+        &self,
+        world: &World<P, S>,
+    ) -> Option<Recorder> {
+        self.keeps_states.then(|| Recorder {
+            journal: Journal::new(world.states(), self.deployment.remembered()),
+            is_timed: self.settings.schedule == Schedule::Timed,
+        })
+    }
+}
+
+/// Records times and states while a world is stepped.
+struct Recorder {
+    journal: Journal,
+    /// Whether virtual time is meaningful in this run.
+    is_timed: bool,
+}
+
+impl Recorder {
+    /// Records a step of the world.
+    fn enter<P: Process, S: Schema<Msg = P::Msg>>(&mut self, step: &Step, world: &World<P, S>) {
+        let state = |loc| world.process(loc).map(Process::state).unwrap_or_default();
+        match step {
+            Step::Event(record) => {
+                let time_ms = self.is_timed.then_some(record.time_ms);
+                self.journal.enter(record.loc, state(record.loc), time_ms);
+            }
+            Step::Incident(incident) => {
+                if let Happening::Recovered(loc, _) = incident.happening {
+                    self.journal.begin_anew(loc, state(loc));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,188 @@
+//! Simulates many runs with different seeds, counts the verdicts, and selects a run to show.
+
+use std::ops::Range;
+use std::sync::Mutex;
+
+use evc_deployment::machines;
+use evc_ir::System;
+use evc_reference::Verdict;
+use serde::{Deserialize, Serialize};
+
+use crate::error::Outcome;
+use crate::seeds::{self, Seeds};
+use crate::simulation::{Run, Simulation};
+use crate::verdicts::Claims;
+
+/// A run that violates a claim. The shorter of two is the smaller one.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Deserialize, Serialize)]
+pub struct Counterexample {
+    /// The number of its events.
+    pub events: u64,
+    /// The seed with which it was found.
+    pub seed: u64,
+    /// Its trace, as JSON Lines.
+    pub trace: String,
+}
+
+impl Counterexample {
+    /// The shorter of two counterexamples, if there are any.
+    pub fn shorter(one: Option<Self>, other: Option<Self>) -> Option<Self> {
+        one.into_iter().chain(other).min()
+    }
+}
+
+/// The verdicts on a claim: how many runs gave each of them.
+#[derive(Clone, Copy, Default, Deserialize, Serialize)]
+struct Count {
+    held: u64,
+    violated: u64,
+    vacuous: u64,
+    not_evaluated: u64,
+}
+
+/// The results of all runs so far.
+#[derive(Default, Deserialize, Serialize)]
+pub struct Survey {
+    runs: u64,
+    events: u64,
+    /// The number of runs with faults.
+    faulty: u64,
+    /// The number of runs that a limit of steps or time has ended.
+    cut: u64,
+    names: Vec<String>,
+    /// For each claim, the words that name its assumptions. Parts of older versions lack them.
+    #[serde(default)]
+    assumptions: Vec<String>,
+    counts: Vec<Count>,
+    /// The shortest run with a violation.
+    pub worst: Option<Counterexample>,
+}
+
+impl Survey {
+    fn add(&mut self, seed: u64, run: &Run, verdicts: &[Verdict]) {
+        let summary = run.trace.summary();
+        self.cut += u64::from(run.trace.is_cut());
+        self.runs += 1;
+        self.events += summary.events;
+        self.faulty += u64::from(summary.faults > 0);
+        self.counts.resize(verdicts.len(), Count::default());
+        for (count, verdict) in self.counts.iter_mut().zip(verdicts) {
+            let count = match verdict {
+                Verdict::Held(_) => &mut count.held,
+                Verdict::Violated(_) => &mut count.violated,
+                Verdict::Vacuous(_) => &mut count.vacuous,
+                Verdict::NotEvaluated(_) => &mut count.not_evaluated,
+            };
+            *count += 1;
+        }
+        let events = summary.events;
+        let is_shorter =
+            self.worst.as_ref().is_none_or(|worst| (events, seed) < (worst.events, worst.seed));
+        if is_shorter && verdicts.iter().any(|verdict| matches!(verdict, Verdict::Violated(_))) {
+            self.worst = Some(Counterexample { events, seed, trace: run.trace.to_json_lines() });
+        }
+    }
+
+    /// Adds the results of other runs of the same simulation.
+    pub fn join(&mut self, other: Self) {
+        let Self { runs, events, faulty, cut, names, assumptions, counts, worst } = other;
+        self.runs += runs;
+        self.events += events;
+        self.faulty += faulty;
+        self.cut += cut;
+        // A part without runs has no names.
+        if self.names.is_empty() {
+            self.counts = vec![Count::default(); names.len()];
+            self.names = names;
+            self.assumptions = assumptions;
+        }
+        for (count, other) in self.counts.iter_mut().zip(counts) {
+            count.held += other.held;
+            count.violated += other.violated;
+            count.vacuous += other.vacuous;
+            count.not_evaluated += other.not_evaluated;
+        }
+        self.worst = Counterexample::shorter(self.worst.take(), worst);
+    }
+
+    /// Whether each claim has a verdict in each run.
+    pub fn is_evaluated(&self) -> bool {
+        self.counts.iter().all(|count| count.not_evaluated == 0)
+    }
+
+    /// Notes on the claims that were vacuous in every run, one per line.
+    pub fn notes(&self) -> String {
+        let all = self.names.iter().zip(&self.counts);
+        let note = |(name, _)| {
+            format!(
+                "{name} applies to no event of any run. If it should, messages may come too early: \
+                 give them a time in the configuration, such as `at = \"0..1000\"`\n"
+            )
+        };
+        all.filter(|(_, count)| count.vacuous == self.runs).map(note).collect()
+    }
+
+    /// The results as text: one line for the runs, and one for each claim.
+    pub fn text(&self) -> String {
+        let mut text = format!("{} runs, {} events", self.runs, self.events);
+        if self.faulty > 0 {
+            text.push_str(&format!(", {} runs with faults", self.faulty));
+        }
+        if self.cut > 0 {
+            text.push_str(&format!(", {} ended by a limit", self.cut));
+        }
+        text.push('\n');
+        for (at, (name, count)) in self.names.iter().zip(&self.counts).enumerate() {
+            let all = [
+                (count.violated, "violated"),
+                (count.held, "held"),
+                (count.vacuous, "vacuous"),
+                (count.not_evaluated, "not evaluated"),
+            ];
+            let said = all.iter().filter(|(count, _)| *count > 0);
+            let said: Vec<_> = said.map(|(count, what)| format!("{what} in {count}")).collect();
+            let assuming = self.assumptions.get(at).filter(|_| count.held > 0);
+            let assuming = assuming.map_or("", String::as_str);
+            text.push_str(&format!("{name}: {}{assuming}\n", said.join(", ")));
+        }
+        if let Some(Counterexample { events, seed, .. }) = &self.worst {
+            text.push_str(&format!(
+                "the shortest run with a violation has {events} events: --seed {seed}\n"
+            ));
+        }
+        text
+    }
+}
+
+/// Simulates runs on all threads, and judges the claims that `claims` returns on each. The runs
+/// have the seed of the simulation plus each number of `offsets`.
+pub fn survey(
+    simulation: &Simulation<'_>,
+    system: &System,
+    claims: &(dyn Fn() -> Outcome<Option<Claims>> + Sync),
+    offsets: Range<u64>,
+) -> Outcome<Survey> {
+    const UNPOISONED: &str = "a panic of a thread ends the survey";
+    let survey = Mutex::new(Survey::default());
+    let work = |seeds: &Seeds<'_>| -> Outcome {
+        // Each thread has its own evaluator and program, whose caches would make the others wait.
+        let claims = claims()?;
+        let program = simulation.deployment.program(system)?;
+        let nodes = machines(&program, simulation.places())?;
+        while let Some(seed) = seeds.take() {
+            let simulation = Simulation { seed, ..simulation.clone() };
+            let run = simulation.run(program.schema(), nodes.clone())?;
+            let verdicts = claims.as_ref().map(|claims| claims.verdicts(&run)).transpose()?;
+            let mut survey = survey.lock().expect(UNPOISONED);
+            survey.add(seed, &run, &verdicts.unwrap_or_default());
+            if survey.names.is_empty() {
+                survey.names = claims.iter().flat_map(Claims::names).collect();
+                survey.assumptions = claims.iter().flat_map(Claims::assumptions).collect();
+            }
+        }
+        Ok(())
+    };
+    let first = simulation.seed.wrapping_add(offsets.start);
+    seeds::share(first, offsets.end - offsets.start, &simulation.resources, &work)?;
+    Ok(survey.into_inner().expect(UNPOISONED))
+}

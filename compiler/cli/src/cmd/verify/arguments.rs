@@ -1,0 +1,336 @@
+//! The options of `evc verify`.
+
+use std::num::NonZeroUsize;
+use std::path::PathBuf;
+
+use clap::ValueEnum;
+use evc_api::Failures;
+use evc_api::verify::{
+    self, Byzantine, Delays, Keeping, Limits, Question, ReductionKind, SearchSettings, Settings,
+    Strategy, Upgrade,
+};
+use evc_search::Network;
+
+use crate::failure::{Outcome, environment};
+use crate::failure_options::FailureOptions;
+use crate::part::Part;
+
+/// An engine that steps the processes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum Engine {
+    /// The interpreter; starts at once and needs no toolchain.
+    Interp,
+    /// Generated Rust, compiled by cargo.
+    Native,
+}
+
+/// Check the properties of a specification in every reachable state
+#[derive(Debug, clap::Args)]
+pub struct Arguments {
+    /// The specification, or the folder that contains it
+    pub path: PathBuf,
+    /// The configuration [default: every one in the folder with a section `[verify]`, or else the
+    /// one beside the specification]
+    #[arg(long, short, value_name = "CONFIG")]
+    pub config: Option<PathBuf>,
+    /// Let each node begin with this older version, and turn to the specification at any time
+    #[arg(
+        long,
+        value_name = "OLD",
+        conflicts_with_all = ["engine", "agree", "byzantine", "explore", "trace", "emit_test"]
+    )]
+    pub from: Option<String>,
+    /// Send the first messages with this header only when all nodes are new; without any, send `()`
+    /// to all nodes then
+    #[arg(long, value_name = "HEADER", requires = "from")]
+    when_upgraded: Option<String>,
+    /// The meaning of delays. With `timed`, every delay is longer than the delivery of messages
+    /// without one
+    #[arg(long, value_name = "HOW")]
+    delays: Option<Timing>,
+    /// Lose at most N messages when checking liveness, or with `--links fifo` or `--delays timed`.
+    /// In all other cases, any message may be lost
+    #[arg(long, value_name = "N", value_parser = losses)]
+    drop: Option<u32>,
+    /// How liveness properties have to hold: in every run, or so that every reachable state has
+    /// some continuation that fulfils them
+    #[arg(long, value_name = "HOW", default_value = "always")]
+    promises: Promises,
+    /// Duplicate at most N messages. With `any`, each stays in flight after it is delivered
+    #[arg(long, value_name = "N", value_parser = duplicates)]
+    dup: Option<u32>,
+    /// Keep at most N equal messages in flight to a node and drop further ones. Needed if a node
+    /// repeats messages until it gets an answer
+    #[arg(long, value_name = "N")]
+    copies: Option<u32>,
+    /// Nodes that lie: their names, as in `n3,n4`, or how many. They have their keys, know what any
+    /// process has sent, and send what they like
+    #[arg(long, value_name = "NODES")]
+    byzantine: Option<String>,
+    /// Allow at most N lies in a run. Without a limit, a process that counts messages has
+    /// infinitely many states
+    #[arg(long, value_name = "N", value_parser = duplicates)]
+    lies: Option<u32>,
+    /// Let liars try at most N different bodies for each header
+    #[arg(long, value_name = "N")]
+    bodies: Option<u32>,
+    /// Visit at most N states
+    #[arg(long, value_name = "N")]
+    max_states: Option<u64>,
+    /// Explore runs of at most N steps
+    #[arg(long, value_name = "N")]
+    depth: Option<u32>,
+    /// Compute at most N local transitions before the search: steps of each process alone, with all
+    /// messages that can exist. More of them can prove claims about systems that have too many
+    /// states to visit [default: 8000, or fewer for small systems]
+    #[arg(long, value_name = "N", conflicts_with_all = ["plain", "agree"])]
+    local: Option<u64>,
+    /// Use at most this much memory, in MiB [default: half of the machine's, or three quarters of
+    /// the free memory if that is less]
+    #[arg(long, value_name = "MIB")]
+    memory: Option<u64>,
+    /// When memory ends, move visited states to temporary files in this folder and go on
+    #[arg(long, value_name = "DIR")]
+    pub disk: Option<PathBuf>,
+    /// Stop the search after this many seconds
+    #[arg(long, value_name = "SECONDS")]
+    time: Option<u64>,
+    /// Number of threads [default: the number of cores]. It does not change the result
+    #[arg(long, value_name = "N")]
+    pub threads: Option<NonZeroUsize>,
+    /// Do not report steps that fault; such a step has no effect
+    #[arg(long)]
+    allow_faults: bool,
+    /// The order in which states are visited. `breadth` finds shortest counterexamples; the others
+    /// are for systems too large for it
+    #[arg(long, value_name = "ORDER", default_value = "breadth")]
+    search: Search,
+    /// The seed of a random search
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    seed: u64,
+    /// Be part I of N of a random search, counted from 0: add I to the seed, and print a line for
+    /// `evc join`
+    #[arg(
+        long,
+        value_name = "I/N",
+        requires = "config",
+        conflicts_with_all = ["agree", "reach", "explore", "from"]
+    )]
+    pub part: Option<Part>,
+    /// Disable all reductions and visit every state
+    #[arg(long)]
+    plain: bool,
+    /// Disable one reduction; repeatable
+    #[arg(long, value_name = "REASON")]
+    without: Vec<Shortcut>,
+    /// After the search, let the definition of the language judge each claim on N random runs
+    /// [default: 50]
+    #[arg(long, value_name = "N")]
+    runs: Option<u32>,
+    /// The engine that steps the processes
+    #[arg(long, value_enum, default_value = "interp")]
+    engine: Engine,
+    /// Compare generated Rust with the interpreter in every state instead of checking properties;
+    /// needs a Rust toolchain
+    #[arg(long, conflicts_with_all = ["engine", "check", "plain", "allow_faults", "byzantine"])]
+    pub agree: bool,
+    /// Also check this proposition of the specification; repeatable. Properties and guarantees are
+    /// always checked
+    #[arg(long, value_name = "NAME")]
+    check: Vec<String>,
+    /// Instead of checking properties, find a shortest run in which this happens: a proposition
+    /// becomes true, a class produces a value, or a message is received
+    #[arg(
+        long,
+        value_name = "NAME",
+        conflicts_with_all = ["check", "agree", "explore", "emit_test"]
+    )]
+    reach: Option<String>,
+    /// After the search, serve a page for exploring the states, at this port of this machine
+    /// [default: a free port]. Without another limit, the search visits 100,000 states first
+    #[arg(
+        long,
+        value_name = "PORT",
+        num_args = 0..=1,
+        require_equals = true,
+        default_missing_value = "0",
+        conflicts_with = "agree"
+    )]
+    pub explore: Option<u16>,
+    /// Write the trace of the counterexample to a file, for `evc sim --replay`
+    #[arg(long, value_name = "OUT")]
+    pub trace: Option<PathBuf>,
+    /// Write a sequence chart of the counterexample to a .html, .svg or .txt file
+    #[arg(long, value_name = "OUT")]
+    pub chart: Option<PathBuf>,
+    /// Print the report as one line of JSON for each configuration
+    #[arg(long, conflicts_with = "explore")]
+    pub json: bool,
+    /// Print progress lines even if standard error is not a terminal
+    #[arg(long)]
+    pub progress: bool,
+    /// Write the counterexample to a file as a Rust test, for a project that contains the
+    /// specification as Rust
+    #[arg(long, value_name = "OUT")]
+    pub emit_test: Option<PathBuf>,
+    #[command(flatten)]
+    failures: FailureOptions,
+}
+
+/// The default limit for the states visited before exploration by hand, because the user waits for
+/// the search.
+const EXPLORED_MAX: u64 = 100_000;
+
+/// The meaning of delays.
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum Timing {
+    /// Nothing: a delayed message may arrive at any time
+    Any,
+    /// A message is sent when its delay is over; time passes only when no other message is in
+    /// flight
+    Timed,
+}
+
+/// The order in which states are visited.
+#[derive(Clone, Copy, Debug, clap::ValueEnum)]
+enum Search {
+    /// Nearest state first
+    Breadth,
+    /// Depth first, with backtracking
+    Depth,
+    /// Random runs that prefer rarely taken steps
+    Random,
+    /// Random runs, each followed by a short depth-first search
+    Swarm,
+}
+
+/// A reduction of the search.
+#[derive(Clone, Copy, Debug, clap::ValueEnum)]
+enum Shortcut {
+    /// Properties that follow from the local transitions of each process
+    Proof,
+    /// Process states with the same future behaviour, and messages without effect
+    Alike,
+    /// Messages whose order does not matter
+    Order,
+    /// Interchangeable nodes
+    Symmetry,
+}
+
+impl Shortcut {
+    fn reduction(self) -> ReductionKind {
+        match self {
+            Self::Proof => ReductionKind::Proof,
+            Self::Alike => ReductionKind::Alike,
+            Self::Order => ReductionKind::Order,
+            Self::Symmetry => ReductionKind::Symmetry,
+        }
+    }
+}
+
+/// How liveness properties have to hold.
+#[derive(Clone, Copy, Debug, clap::ValueEnum)]
+enum Promises {
+    /// In every run
+    Always,
+    /// In some continuation of every reachable state
+    Possible,
+}
+
+impl Arguments {
+    /// Checks that the parts of a search differ.
+    pub fn check_part(&self) -> Outcome {
+        if self.part.is_some() && matches!(self.search, Search::Breadth) {
+            return Err(environment("a breadth-first search has no parts")
+                .help("add `--search swarm` or `--search random`"));
+        }
+        Ok(())
+    }
+
+    /// The seed of a random search.
+    pub fn seed(&self) -> u64 {
+        self.seed.wrapping_add(self.part.map_or(0, |part| part.index.into()))
+    }
+
+    /// The settings that the options make.
+    pub fn settings(&self) -> Settings {
+        Settings {
+            search: self.search_settings(),
+            question: match &self.reach {
+                Some(goal) => Question::Reach(goal.clone()),
+                None => Question::Claims(self.check.clone()),
+            },
+            engine: match self.engine {
+                Engine::Interp => verify::Engine::Interp,
+                Engine::Native => verify::Engine::Native,
+            },
+            upgrade: self.from.clone().map(|old| Upgrade { old, held: self.when_upgraded.clone() }),
+        }
+    }
+
+    fn search_settings(&self) -> SearchSettings {
+        SearchSettings {
+            failures: Failures { drop: self.drop, dup: self.dup, ..self.failures.failures() },
+            delays: self.delays.map(|timing| match timing {
+                Timing::Any => Delays::Any,
+                Timing::Timed => Delays::Timed,
+            }),
+            byzantine: self.byzantine.as_deref().map(Byzantine::from),
+            limits: Limits {
+                copies: self.copies,
+                lies: self.lies,
+                bodies: self.bodies,
+                lag: None,
+                local: self.local,
+                states: self.max_states,
+                depth: self.depth,
+                memory_mib: self.memory,
+                seconds: self.time,
+            },
+            states_default: self.explore.map(|_| EXPLORED_MAX),
+            allows_faults: self.allow_faults,
+            keeping: Some(match self.promises {
+                Promises::Always => Keeping::Always,
+                Promises::Possible => Keeping::Possible,
+            }),
+            without: match self.plain {
+                true => ReductionKind::ALL.into(),
+                false => self.without.iter().map(|shortcut| shortcut.reduction()).collect(),
+            },
+            route: match self.search {
+                Search::Breadth => None,
+                Search::Depth => Some((Strategy::Depth, self.seed())),
+                Search::Random => Some((Strategy::Random, self.seed())),
+                Search::Swarm => Some((Strategy::Swarm, self.seed())),
+            },
+            runs: self.runs,
+        }
+    }
+
+    /// The files that are to get the counterexample.
+    pub fn outputs(&self) -> impl Iterator<Item = &PathBuf> {
+        self.trace.iter().chain(&self.chart).chain(&self.emit_test)
+    }
+
+    /// Whether the report is that of one verification, as text and without files. A part adds its
+    /// line to that text.
+    pub fn is_one_call(&self) -> bool {
+        !(self.agree || self.json || self.explore.is_some() || self.outputs().next().is_some())
+    }
+}
+
+/// A number of lost messages.
+fn losses(text: &str) -> Result<u32, String> {
+    text.parse().map_err(|_| match text.contains('.') {
+        true => "expected a number of messages; a probability is for `evc sim --drop-rate`".into(),
+        false => format!("expected a number up to {}", u32::MAX),
+    })
+}
+
+/// A number of duplicates, or `any`.
+fn duplicates(text: &str) -> Result<u32, String> {
+    match text {
+        "any" => Ok(Network::ANY),
+        _ => text.parse().map_err(|_| format!("expected a number up to {} or `any`", u32::MAX)),
+    }
+}

@@ -1,0 +1,133 @@
+//! The host of the library on this machine: its threads, memory, files, clock and terminal.
+
+mod deadline;
+pub mod disk;
+mod limits;
+mod memory;
+mod progress;
+mod runs;
+
+use std::io::{self, Write};
+use std::num::NonZeroUsize;
+use std::sync::Arc;
+
+use evc_api::verify::Abandoned;
+use evc_api::{Answer, Diagnostics, Host, Result, Solver};
+use evc_deployment::Deployment;
+use evc_ir::System;
+use evc_runtime::remote::Remote;
+use evc_search::Disk;
+use evc_verify::{Bounds, Supervisor};
+
+pub use deadline::Deadline;
+use limits::Forced;
+use progress::Watch;
+use runs::RunCounter;
+
+use crate::failure::Failure;
+use crate::generated;
+use crate::output::{Output, print};
+
+/// The services of this machine, as the options of a command limit them.
+pub struct Local {
+    /// Prints warnings.
+    pub output: Output,
+    /// The number of threads; `None` for one on each core.
+    pub threads: Option<NonZeroUsize>,
+    /// Where states and long traces go.
+    pub disk: Option<Arc<dyn Disk>>,
+    /// Whether to print the progress of searches even if standard error is not a terminal.
+    pub tells_progress: bool,
+    /// What the program prints if it has to end a search by force. Without it, the program waits.
+    pub rest: Option<Rest>,
+    /// The time limit of a proof.
+    pub deadline: Option<Deadline>,
+    /// Shows the progress of many runs.
+    pub runs: RunCounter,
+}
+
+/// The context of a search that may have to be ended together with the program.
+#[derive(Clone)]
+pub struct Rest {
+    /// The remaining configurations.
+    pub unsearched: Vec<String>,
+    /// The answer for the previous configurations.
+    pub worst: Answer,
+    /// Whether reports are JSON.
+    pub is_json: bool,
+}
+
+impl Local {
+    /// The host with all cores, and without a disk or a deadline.
+    pub fn new(output: &Output) -> Self {
+        Self {
+            output: *output,
+            threads: None,
+            disk: None,
+            tells_progress: false,
+            rest: None,
+            deadline: None,
+            runs: RunCounter::default(),
+        }
+    }
+}
+
+impl Host for Local {
+    fn threads(&self) -> usize {
+        let cores = || std::thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
+        self.threads.unwrap_or_else(cores).get()
+    }
+
+    fn memory(&self, asked: Option<u64>) -> u64 {
+        asked.map_or_else(memory::affordable, memory::granted)
+    }
+
+    fn disk(&self) -> Option<Arc<dyn Disk>> {
+        self.disk.clone()
+    }
+
+    fn supervisor(&self, bounds: &Bounds) -> Box<dyn Supervisor + '_> {
+        let watch = Watch::new(bounds, self.tells_progress);
+        if let Some(Rest { unsearched, worst, is_json }) = self.rest.clone() {
+            let network = bounds.network;
+            watch.limits.enforce(move |Forced { limit, states: (states, unexplored), suspect }| {
+                let report = Abandoned { limit, network, states, unexplored, suspect, unsearched };
+                // The program ends even if printing fails.
+                let _ = print(&if is_json { report.json() } else { report.to_string() });
+                std::process::exit(worst.max(Answer::Unknown).exit_status().into());
+            });
+        }
+        Box::new(watch)
+    }
+
+    fn solver(&self) -> io::Result<Solver> {
+        Solver::on_path(self.deadline.as_ref().and_then(|deadline| deadline.end))
+    }
+
+    fn solver_seconds(&self) -> Option<u64> {
+        self.deadline.as_ref().map(|deadline| deadline.seconds)
+    }
+
+    fn with_generated(
+        &self,
+        deployment: &Deployment,
+        system: &System,
+        step: &mut dyn FnMut(&Remote) -> Result,
+    ) -> Result {
+        generated::with(deployment, system, |remote| Ok(step(remote)?)).map_err(Failure::into_error)
+    }
+
+    fn warn(&self, warnings: &Diagnostics) {
+        self.output.show(&warnings.sources, &warnings.all);
+    }
+
+    fn note(&self, note: &str) {
+        self.runs.clear();
+        // If standard error is closed, the note is lost, but the result is still valid.
+        let _ = writeln!(io::stderr(), "note: {note}");
+    }
+
+    fn runs_started(&self, started: u64, runs: u64) {
+        self.runs.show(started, runs);
+    }
+}

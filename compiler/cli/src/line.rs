@@ -1,0 +1,43 @@
+//! The command line.
+
+use clap::{Parser, Subcommand};
+
+use crate::{cmd, output};
+
+/// Check, simulate, verify, run and build distributed protocols written in evml.
+#[derive(Debug, Parser)]
+#[command(name = "evc", version, max_term_width = 100)]
+pub struct Line {
+    #[command(flatten)]
+    pub(crate) output: output::Options,
+    #[command(subcommand)]
+    pub(crate) command: Command,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum Command {
+    New(cmd::new::Arguments),
+    Check(cmd::check::Arguments),
+    Sim(cmd::sim::Arguments),
+    Verify(cmd::verify::Arguments),
+    Join(cmd::join::Arguments),
+    Prove(cmd::prove::Arguments),
+    Conform(cmd::conform::Arguments),
+    Drive(cmd::drive::Arguments),
+    Repl(cmd::repl::Arguments),
+    Run(cmd::run::Arguments),
+    Send(cmd::send::Arguments),
+    Log(cmd::log::Arguments),
+    Service(cmd::service::Arguments),
+    Build(cmd::build::Arguments),
+    Certs(cmd::certs::Arguments),
+    Keys(cmd::keys::Arguments),
+    Dump(cmd::dump::Arguments),
+    Graph(cmd::graph::Arguments),
+    Machine(cmd::machine::Arguments),
+    Explain(cmd::explain::Arguments),
+    Doc(cmd::doc::Arguments),
+    Fmt(cmd::fmt::Arguments),
+    Lsp(cmd::lsp::Arguments),
+    Completions(cmd::completions::Arguments),
+}

@@ -1,0 +1,107 @@
+//! The files around a specification: folders with configurations, logs and traces.
+
+use std::fs::{self, File};
+use std::io::{self, BufRead, BufReader, Read};
+use std::path::{Path, PathBuf};
+
+use crate::loader::{Disk, LoadError, Loader, Memory, normalized, saved};
+
+/// A file system that can be read: the [`Disk`], or texts in [`Memory`].
+pub trait Files: Loader + Send + Sync {
+    /// The bytes of a file of any size.
+    ///
+    /// # Errors
+    /// If there is no such file, or it cannot be read.
+    fn bytes(&self, path: &Path) -> io::Result<Vec<u8>>;
+
+    /// A reader for a file that may be too large for memory.
+    ///
+    /// # Errors
+    /// As [`Self::bytes`].
+    fn reader(&self, path: &Path) -> io::Result<Box<dyn BufRead>> {
+        Ok(Box::new(io::Cursor::new(self.bytes(path)?)))
+    }
+
+    /// Whether a path names a regular file, which can be read more than once.
+    fn is_file(&self, path: &Path) -> bool;
+
+    /// Whether a path names a folder.
+    fn is_folder(&self, path: &Path) -> bool;
+
+    /// The paths of the entries of a folder, in any order. Each begins with `folder`.
+    ///
+    /// # Errors
+    /// If there is no such folder, or it cannot be read.
+    fn entries(&self, folder: &Path) -> io::Result<Vec<PathBuf>>;
+
+    /// A path without `.`, `..` and links.
+    ///
+    /// # Errors
+    /// If the path cannot be followed.
+    fn canonical(&self, path: &Path) -> io::Result<PathBuf>;
+
+    /// The text of a file of any size, in any encoding that editors save.
+    ///
+    /// # Errors
+    /// If the file cannot be read, or contains no text.
+    fn text(&self, path: &Path) -> Result<String, LoadError> {
+        saved(&path.to_string_lossy(), self.bytes(path)).map(|saved| saved.text)
+    }
+}
+
+impl Files for Disk {
+    fn bytes(&self, path: &Path) -> io::Result<Vec<u8>> {
+        if path != Path::new("-") {
+            return fs::read(path);
+        }
+        let mut bytes = Vec::new();
+        io::stdin().read_to_end(&mut bytes).map(|_| bytes)
+    }
+
+    fn reader(&self, path: &Path) -> io::Result<Box<dyn BufRead>> {
+        Ok(Box::new(BufReader::new(File::open(path)?)))
+    }
+
+    fn is_file(&self, path: &Path) -> bool {
+        path.is_file()
+    }
+
+    fn is_folder(&self, path: &Path) -> bool {
+        path.is_dir()
+    }
+
+    fn entries(&self, folder: &Path) -> io::Result<Vec<PathBuf>> {
+        fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect()
+    }
+
+    fn canonical(&self, path: &Path) -> io::Result<PathBuf> {
+        path.canonicalize()
+    }
+}
+
+impl Files for Memory {
+    fn bytes(&self, path: &Path) -> io::Result<Vec<u8>> {
+        Ok(self.get(path).ok_or(io::ErrorKind::NotFound)?.into())
+    }
+
+    fn is_file(&self, path: &Path) -> bool {
+        self.get(path).is_some()
+    }
+
+    fn is_folder(&self, path: &Path) -> bool {
+        self.entries(path).is_ok()
+    }
+
+    fn entries(&self, folder: &Path) -> io::Result<Vec<PathBuf>> {
+        let prefix = normalized(folder);
+        let entry =
+            |path: &Path| Some(folder.join(path.strip_prefix(&prefix).ok()?.iter().next()?));
+        let mut entries: Vec<_> = self.paths().filter_map(entry).collect();
+        entries.dedup();
+        if entries.is_empty() { Err(io::ErrorKind::NotFound.into()) } else { Ok(entries) }
+    }
+
+    fn canonical(&self, path: &Path) -> io::Result<PathBuf> {
+        Ok(normalized(path))
+    }
+}
