@@ -1,211 +1,150 @@
-//! The layers of the compiler: which package may use which.
+//! The layers of the repository: an order of groups, and a few further limits.
 //!
-//! The table is compared with cargo's metadata.
+//! Both are compared with cargo's metadata.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 use evc_tests::{read, root};
 
-use crate::repository::{Package, packages};
+use crate::repository::{Dependency, Package, packages};
 
-/// A package that is above all others.
-const ALL: &[&str] = &["*"];
-
-/// Each package with the packages of ours that it may be built with.
-const MAY_USE: &[(&str, &[&str])] = &[
-    ("evc-base", &[]),
-    ("evc-syntax", &["evc-base"]),
-    ("evc-hir", &["evc-base", "evc-syntax"]),
-    ("evc-sema", &["evc-base", "evc-syntax", "evc-hir"]),
-    ("evc-ir", &["evc-base"]),
-    ("evc-lower", &["evc-base", "evc-hir", "evc-ir"]),
-    ("evc-reference", &["evc-base", "evc-hir", "evc-runtime"]),
-    ("evc-claims", &["evc-base", "evc-hir", "evc-reference", "evc-runtime"]),
-    ("evc-interp", &["evc-base", "evc-ir", "evc-runtime"]),
-    ("evc-codegen", &["evc-base", "evc-ir"]),
-    ("evc-search", &["evc-runtime"]),
-    ("evc-spec", &["evc-base", "evc-syntax", "evc-hir", "evc-ir", "evc-lower", "evc-config"]),
-    (
-        "evc-driver",
-        &[
-            "evc-base",
-            "evc-syntax",
-            "evc-hir",
-            "evc-sema",
-            "evc-ir",
-            "evc-lower",
-            "evc-spec",
-            "evc-config",
-            "evc-runtime",
-            "evc-stdlib",
-        ],
-    ),
-    ("evc-chart", &["evc-base", "evc-hir", "evc-ir", "evc-interp", "evc-runtime"]),
-    (
-        "evc-deployment",
-        &[
-            "evc-base",
-            "evc-hir",
-            "evc-ir",
-            "evc-reference",
-            "evc-interp",
-            "evc-spec",
-            "evc-chart",
-            "evc-config",
-            "evc-runtime",
-            "evc-net",
-        ],
-    ),
-    (
-        "evc-liars",
-        &[
-            "evc-hir",
-            "evc-ir",
-            "evc-lower",
-            "evc-interp",
-            "evc-spec",
-            "evc-deployment",
-            "evc-search",
-            "evc-runtime",
-        ],
-    ),
-    (
-        "evc-verify",
-        &[
-            "evc-base",
-            "evc-hir",
-            "evc-ir",
-            "evc-lower",
-            "evc-reference",
-            "evc-claims",
-            "evc-interp",
-            "evc-spec",
-            "evc-chart",
-            "evc-deployment",
-            "evc-search",
-            "evc-liars",
-            "evc-config",
-            "evc-runtime",
-            "evc-net",
-        ],
-    ),
-    (
-        "evc-node",
-        &["evc-ir", "evc-interp", "evc-deployment", "evc-liars", "evc-runtime", "evc-net"],
-    ),
-    (
-        "evc-conform",
-        &["evc-base", "evc-ir", "evc-interp", "evc-chart", "evc-config", "evc-runtime"],
-    ),
-    (
-        "evc-attack",
-        &[
-            "evc-hir",
-            "evc-lower",
-            "evc-reference",
-            "evc-claims",
-            "evc-interp",
-            "evc-spec",
-            "evc-deployment",
-            "evc-runtime",
-        ],
-    ),
-    ("evc-prove", &["evc-base", "evc-hir", "evc-ir", "evc-lower", "evc-spec"]),
-    ("evc-allocator", &[]),
-    (
-        "evc-machine",
-        &[
-            "evc-base",
-            "evc-ir",
-            "evc-interp",
-            "evc-codegen",
-            "evc-chart",
-            "evc-deployment",
-            "evc-runtime",
-        ],
-    ),
-    ("evc-macros", &["evc-base", "evc-driver", "evc-codegen"]),
-    ("evc-build", &["evc-base", "evc-driver", "evc-codegen"]),
-    ("evc-lsp", &["evc-base", "evc-driver", "evc-syntax", "evc-hir"]),
-    ("evc", ALL),
-    ("evc-config", &["evc-base"]),
-    ("evc-runtime", &[]),
-    ("evc-net", &["evc-base", "evc-config", "evc-runtime", "evc-store"]),
-    ("evc-store", &[]),
-    ("evc-stdlib", &[]),
-    ("leader-ring-node", &["evc-runtime", "evc-net", "evc-build"]),
-    ("two-thirds-node", &["evc-runtime", "evc-net", "evc-build"]),
-    ("paxos-node", &["evc-runtime", "evc-net", "evc-build"]),
-    ("raft-node", &["evc-runtime", "evc-net", "evc-build"]),
-    ("aneris-node", &["evc-runtime", "evc-net", "evc-build"]),
-    ("commit-node", &["evc-runtime", "evc-net", "evc-build"]),
-    ("counter-backup", &[]),
-    ("raft-log", &["evc-runtime"]),
-    ("omnipaxos-log", &["evc-runtime"]),
-    ("kv", &["evc-runtime", "evc-net", "evc-build"]),
-    ("lock-service", &["evc-runtime", "evc-net", "evc-macros"]),
-    ("word-count", &["evc-runtime", "evc-net", "evc-build"]),
-    ("evc-tests", ALL),
-    ("evc-cluster", &[]),
-    ("evc-fixtures", ALL),
-    ("evc-generated", ALL),
-    ("evc-ir-reader", &["evc-base", "evc-ir"]),
-    ("evc-random", &["evc-hir", "evc-ir", "evc-driver", "evc-runtime"]),
-    ("evc-campaign", ALL),
-    ("evc-bench", ALL),
+/// The folders of the groups. A package may use those of its own group and of earlier ones.
+const GROUPS: &[&str] = &[
+    "stdlib",
+    "runtime",
+    "compiler/language",
+    "compiler/engines",
+    "compiler/checks",
+    "compiler/chart",
+    "compiler/api",
+    "compiler/lsp",
+    "compiler/build",
+    "compiler/macros",
+    "compiler/cli",
+    "examples",
+    "tests",
 ];
 
-/// The packages that a row of the table allows.
-type Allowed = BTreeMap<String, BTreeSet<String>>;
+/// The crates for terminals, sockets and data folders.
+const OUTSIDE: &[&str] = &["clap", "tokio", "evc-net", "evc-store", "signal-hook", "tempfile"];
 
-fn table() -> Allowed {
-    let row = |(name, uses): &(&str, &[&str])| {
-        ((*name).to_owned(), uses.iter().map(|used| (*used).to_owned()).collect())
-    };
-    MAY_USE.iter().map(row).collect()
+/// Folders, and the crates that their packages must not use, also through other packages of ours.
+const NEVER: &[(&str, &[&str])] = &[
+    // The library runs in a browser. It uses all groups before it.
+    ("compiler/api", OUTSIDE),
+    ("compiler/chart", OUTSIDE),
+    ("compiler/checks", OUTSIDE),
+    ("compiler/engines", OUTSIDE),
+    ("compiler/language", OUTSIDE),
+    // A change of type inference does not rebuild the slowest crates.
+    ("compiler/checks", &["evc-sema"]),
+    ("compiler/engines", &["evc-sema"]),
+    // The definition checks the compiler, so it shares nothing with its back end.
+    ("compiler/engines/reference", &["evc-ir"]),
+    // The syntax tree needs no types, and the IR needs no evml.
+    ("compiler/language/syntax", &["evc-hir", "evc-ir"]),
+    ("compiler/language/hir", &["evc-ir"]),
+    ("compiler/language/sema", &["evc-ir"]),
+    ("compiler/language/ir", &["evc-syntax"]),
+    ("compiler/engines/interp", &["evc-syntax"]),
+    ("compiler/engines/codegen", &["evc-syntax"]),
+];
+
+/// Folders, and the only packages of ours that their packages may name.
+const ONLY: &[(&str, &[&str])] = &[
+    ("runtime/base", &[]),
+    ("runtime/core", &[]),
+    ("runtime/store", &[]),
+    // The search works for any process.
+    ("compiler/checks/search", &["evc-runtime"]),
+    // The builds of users stay short.
+    ("compiler/build", &["evc-base", "evc-driver", "evc-codegen"]),
+    ("compiler/macros", &["evc-base", "evc-driver", "evc-codegen"]),
+    // Examples show the public crates.
+    ("examples", &["evc-runtime", "evc-net", "evc-build", "evc-macros"]),
+];
+
+/// The greatest number of entries of the folder `compiler`.
+const ENTRIES_MAX: usize = 10;
+
+fn is_in(package: &Package, folder: &str) -> bool {
+    package.folder.strip_prefix(folder).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+fn group(package: &Package) -> Option<usize> {
+    GROUPS.iter().position(|folder| is_in(package, folder))
+}
+
+/// The packages of ours that a package names.
+fn named<'p>(package: &'p Package, all: &'p [Package]) -> impl Iterator<Item = &'p Package> {
+    all.iter()
+        .filter(|other| package.built_with.iter().any(|it| it.is_ours && it.name == other.name))
+}
+
+/// The crates that a package names, or uses through other packages of ours.
+fn used<'p>(package: &'p Package, all: &'p [Package]) -> BTreeSet<&'p str> {
+    let mut used = BTreeSet::new();
+    let mut waiting = vec![package];
+    while let Some(next) = waiting.pop() {
+        waiting.extend(named(next, all).filter(|other| !used.contains(&*other.name)));
+        used.extend(next.built_with.iter().map(|dependency| &*dependency.name));
+    }
+    used
 }
 
 /// Where a package uses what it may not.
-fn violations(packages: &[Package], allowed: &Allowed) -> Vec<String> {
-    let mut found = Vec::new();
-    for package in packages {
-        let Some(uses) = allowed.get(&package.name) else {
-            found.push(format!("{} is in no layer", package.name));
+fn violations(all: &[Package]) -> BTreeSet<String> {
+    let mut found = BTreeSet::new();
+    for package in all {
+        let name = &package.name;
+        let Some(own) = group(package) else {
+            found.insert(format!("{name} is in no group"));
             continue;
         };
-        for used in package.built_with.iter().filter(|used| used.is_ours) {
-            if !uses.contains("*") && !uses.contains(&used.name) {
-                found.push(format!("{} must not use {}", package.name, used.name));
-            }
-        }
-    }
-    for name in allowed.keys() {
-        if !packages.iter().any(|package| package.name == *name) {
-            found.push(format!("{name} is in a layer, but there is no such package"));
-        }
+        let limits = |table: &'static [(&str, &[&str])]| {
+            table.iter().filter(|(folder, _)| is_in(package, folder)).map(|(_, names)| *names)
+        };
+        let is_refused = |other: &&Package| {
+            group(other) > Some(own) || limits(ONLY).any(|names| !names.contains(&&*other.name))
+        };
+        let refused = named(package, all).filter(is_refused).map(|other| &*other.name);
+        let used = used(package, all);
+        let banned = limits(NEVER).flatten().copied().filter(|other| used.contains(other));
+        found.extend(refused.chain(banned).map(|other| format!("{name} must not use {other}")));
     }
     found
 }
 
 #[test]
 fn packages_use_only_what_their_layer_may() {
-    assert_eq!(violations(&packages(), &table()), [""; 0]);
+    let all = packages();
+    assert_eq!(violations(&all), BTreeSet::new());
+    let limited = NEVER.iter().chain(ONLY).map(|(folder, _)| folder);
+    for folder in GROUPS.iter().chain(limited) {
+        assert!(all.iter().any(|package| is_in(package, folder)), "no package is in {folder}");
+    }
 }
 
 /// The test above would notice.
 #[test]
 fn a_use_against_the_layers_is_found() {
-    let mut allowed = table();
-    allowed.remove("evc-base");
-    allowed.insert("evc-search".to_owned(), BTreeSet::new());
-    allowed.insert("evc-nothing".to_owned(), BTreeSet::new());
-    let found = violations(&packages(), &allowed);
-    let wanted = [
-        "evc-base is in no layer",
-        "evc-search must not use evc-runtime",
-        "evc-nothing is in a layer, but there is no such package",
-    ];
-    assert_eq!(found, wanted);
+    let found_with = |user: &str, name: &str| {
+        let mut all = packages();
+        let package = all.iter_mut().find(|package| package.name == user).expect("it is ours");
+        let is_ours = name.starts_with("evc");
+        package.built_with.push(Dependency { name: name.to_owned(), is_ours });
+        violations(&all)
+    };
+    assert!(found_with("evc-sim", "evc-chart").contains("evc-sim must not use evc-chart"));
+    assert!(found_with("evc-search", "evc-base").contains("evc-search must not use evc-base"));
+    assert!(found_with("evc-config", "clap").contains("evc-api must not use clap"));
+    assert!(found_with("evc-deployment", "evc-net").contains("evc-verify must not use tokio"));
+}
+
+#[test]
+fn the_compiler_has_few_entries() {
+    let entries = std::fs::read_dir(root().join("compiler")).expect("it is there");
+    assert!(entries.count() <= ENTRIES_MAX);
 }
 
 #[test]

@@ -183,7 +183,7 @@ impl From<SimError> for Error {
             SimError::Unreadable { .. } => environment,
             SimError::Reordering => environment.help("leave it out, or add `--links unordered`"),
             SimError::Unattackable(_) => environment
-                .help("remove that from the file, or use `--delay 1..20` instead of `--network`"),
+                .help("remove that from the network file, or use `--delay 1..20` instead"),
             SimError::Spool(_) => environment.help("set `TMPDIR` to a folder with room for it"),
         }
     }

@@ -41,7 +41,7 @@ pub fn analyse(path: &str, output: &Output) -> Outcome<Analysis> {
 pub fn lower(analysis: &Analysis, output: &Output) -> Outcome<System> {
     evc_driver::lower(analysis).or_else(|found| {
         output.report(&analysis.sources, &found)?;
-        Err(input("the specification cannot be lowered"))
+        Err(input("the specification cannot be compiled"))
     })
 }
 

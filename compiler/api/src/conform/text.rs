@@ -18,11 +18,12 @@ const SKIPPED_MAX: usize = 5;
 /// The reasons why no run explains a line, and the doubts about that.
 pub fn refused(refusal: &Refusal, model: &Model, log: &Log<'_>, is_inferring: bool) -> String {
     let origin = refusal.origin();
-    let limited = |limit| format!("{limit}, so there may be one; `--steps` allows more");
+    let limited = |limit| format!("{limit}, so such a run may exist; `--steps` allows more");
     let doubt = match refusal.certainty {
         Certainty::Certain => None,
         Certainty::Recent => Some(
-            "`--follow` has forgotten old choices or messages; without it, all are kept".into(),
+            "`--follow` has forgotten old choices or messages; without `--follow`, all are kept"
+                .into(),
         ),
         Certainty::Limited if is_inferring => {
             Some(limited("the search for missing events is limited"))
@@ -47,7 +48,7 @@ fn skipped(unknown: &[UnknownLine], place: &dyn Fn(Origin) -> String) -> String 
     let sentence = |UnknownLine { origin, name }: &UnknownLine| {
         let reason = match name {
             Some(name) => format!("the mapping has no `{}`", name.escape_debug()),
-            None => "it has no member that is read".to_owned(),
+            None => "it has no member that evc reads".to_owned(),
         };
         format!("  {} was skipped: {reason}\n", place(*origin))
     };

@@ -67,7 +67,7 @@ pub fn prove_each(
             Ok(()) => {}
             Err(Stop::Failed(error)) => return Err(error),
             Err(Stop::Late(error)) => {
-                let usual = || format!("{error}; `--time` gives it longer");
+                let usual = || format!("{error}; `--time` allows more time");
                 report.given_up = Some(host.solver_seconds().map_or_else(usual, text::limit));
             }
         }
@@ -243,7 +243,7 @@ fn stop(error: ProveError, analysis: &Analysis) -> Stop {
         ProveError::UnknownClaim { name, known } => {
             let help =
                 suggestion(&name, &known, "name a property, or a proposition after `guarantee`");
-            Error::input(format!("nothing claims `{name}`")).help(help).into()
+            Error::input(format!("there is no claim `{name}`")).help(help).into()
         }
         ProveError::Solver(error) => {
             Error::environment(format!("the solver has failed: {error}")).help(INSTALL).into()

@@ -198,11 +198,11 @@ fn explanation(breach: &Breach) -> String {
         }
         Breach::Possible(unknown) => format!(
             "the run below may break what the proof assumes: {}\n  \
-             note: evc cannot evaluate that on a run; if the run meets it, please report that",
+             note: evc cannot evaluate that on a run; if the run meets the assumptions, please report a bug",
             described(unknown)
         ),
         Breach::Absent => {
-            "the run below meets all that the proof assumes, so evc is wrong: please report that"
+            "the run below meets all that the proof assumes, so evc has a bug: please report it"
                 .to_owned()
         }
     }
@@ -220,7 +220,7 @@ pub fn search(trial: &Trial, judgements: &[Judgement]) -> String {
         Some(Refutation::Run { .. }) => "a violation",
         Some(Refutation::Miscompiled) => "a miscompilation",
     };
-    let mut text = format!("a short one with `{}` finds {result}", config.display());
+    let mut text = format!("a short search with `{}` finds {result}", config.display());
     if !excluded.is_empty() {
         text += &format!("; like the proof, it leaves out {}", excluded.join(", "));
     }
@@ -243,12 +243,12 @@ fn failure(counterexample: &Counterexample, sources: &SourceMap, proof: &str) ->
     let mut text = match (message, change) {
         (None, _) => "it may be false before any event".to_owned(),
         (Some(message), None) => format!(
-            "the solver cannot show that `{message}` keeps it\n  \
+            "the solver cannot show that `{message}` preserves it\n  \
              help: claim smaller steps of the argument in `{proof}`"
         ),
         (Some(message), Some(change)) => format!(
             "this step may break it\n\n{}\n  \
-             help: if no run comes to the first state, say why with a lemma in `{proof}`",
+             help: if no run reaches the first state, say why with a lemma in `{proof}`",
             chart(message, change)
         ),
     };

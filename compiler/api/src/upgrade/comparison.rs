@@ -144,7 +144,7 @@ impl Comparison {
             let (_, span) = first.expect("the description has it from there");
             let title = "a node that takes over is past its first event";
             let warning = Diagnostic::warning(codes::FIRST_EVENT_PAST, *span, title);
-            self.findings.push(warning.here("does not act there").help(
+            self.findings.push(warning.here("does not act after a takeover").help(
                 "declare `input upgraded, ``evc upgraded`` : Unit`, and do the same at \
                  `upgraded'base`",
             ));
@@ -170,7 +170,11 @@ impl Comparison {
         let gone = gone.map(|entry| {
             let may_wait =
                 old.message(&entry.header).is_some_and(|it| it.direction == Direction::Internal);
-            let waits = if may_wait { ", and a node at which one waits is refused" } else { "" };
+            let waits = if may_wait {
+                ", and a node with such a message pending cannot be upgraded"
+            } else {
+                ""
+            };
             format!("; `{entry}` is gone: new nodes do not get it{waits}")
         });
         let others: String = added.chain(gone).collect();

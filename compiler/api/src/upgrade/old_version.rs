@@ -67,7 +67,7 @@ impl OldVersion {
     pub fn configure(&self, files: &dyn Files, path: &Path) -> Result<Deployment> {
         let Reading { sources, mut findings, deployment } = self.read_configuration(files, path)?;
         for finding in &mut findings {
-            finding.notes.push(format!("the old version `{}` needs it", self.file()));
+            finding.notes.push(format!("this concerns the old version `{}`", self.file()));
         }
         Diagnostics { sources, all: findings }.into_warnings()?;
         Ok(deployment?)

@@ -109,7 +109,7 @@ impl Case {
                 };
                 let rounds = match self.scope.deployment.configuration.forget.is_empty() {
                     true => "",
-                    false => " but for what is forgotten",
+                    false => ", apart from forgotten values",
                 };
                 format!("{repeats} forever{rounds}, and `{conclusion}` {never}: {though}{good}.")
             }

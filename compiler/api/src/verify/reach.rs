@@ -20,7 +20,7 @@ pub fn goal(hir: &mut Hir, name: &str) -> Result<Claim> {
             }
             NoGoal::Other { .. } => {
                 "define what happens, such as `let it = exists e : Event. X observes 1 @ e ;;`, and \
-                 name that"
+                 pass its name to `--reach`"
                     .to_owned()
             }
         };

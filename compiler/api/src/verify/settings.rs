@@ -57,7 +57,7 @@ pub struct Task {
     /// The runs that it is about.
     pub scope: Scope,
     /// The claim that no run reaches the goal, if there is a goal.
-    goal: Option<Claim>,
+    pub goal: Option<Claim>,
     question: Question,
 }
 

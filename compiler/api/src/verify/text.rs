@@ -52,7 +52,7 @@ impl Case {
             let chart = self.chart().expect("a run has a chart");
             text.push_str(&format!("\n{}\n{}\n", steps(&chart, style), self.explanation(found)));
             if findings.is_contradicted {
-                text.push_str("The search missed this run, a random one: please report that.\n");
+                text.push_str("The search missed this run, which is random: please report that.\n");
             }
         } else if let Some(fault) = &findings.remarks.unshown {
             text.push_str(&format!(

@@ -52,7 +52,7 @@ impl Upgrade {
             "versions: each node begins with `{old}`, and may turn to this one at any time"
         );
         if let Some(header) = held {
-            text += &format!("; `{header}` is sent when all have");
+            text += &format!("; `{header}` is sent when all nodes are new");
         }
         if network.forgets() {
             text += "; a node that restarts without its state is old again";

@@ -57,7 +57,7 @@ const PREDICATES_MAX: usize = 200;
 /// the result does not depend on the speed of the machine.
 ///
 /// # Errors
-/// If the specification cannot be lowered, has no such claim, or the solver fails.
+/// If the specification cannot be compiled, has no such claim, or the solver fails.
 pub fn learn(
     selected: &[String],
     analyse: &dyn Fn(&str) -> Analysis,

@@ -104,7 +104,7 @@ impl From<io::Error> for ProveError {
 /// Tries to prove the selected claims of a specification, each with the help of the others.
 ///
 /// # Errors
-/// If the specification cannot be lowered, has no such claim, or the solver fails.
+/// If the specification cannot be compiled, has no such claim, or the solver fails.
 pub fn prove(task: &Task<'_>, solver: &mut Solver) -> Result<Findings, ProveError> {
     let problem = Problem::new(task).map_err(ProveError::NotLowered)?;
     let goals = &problem.goals;

@@ -41,7 +41,7 @@ pub struct Arguments {
     /// Allow a message to be received several times [default: if `[environment]` has duplicates]
     #[arg(long)]
     dup: bool,
-    /// Give up after N steps that do not get further in the log
+    /// Give up after N steps without progress in the log
     #[arg(long, value_name = "N", default_value_t = Options::default().steps_max)]
     steps: u64,
     /// Read the files as they grow, until a line does not fit or Ctrl-C. Properties are not checked

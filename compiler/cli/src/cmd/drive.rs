@@ -52,7 +52,7 @@ pub struct Arguments {
     /// The probability that a message between nodes is lost, from 0 to 1
     #[arg(long, value_name = "P", default_value = "0.1")]
     drop_rate: Probability,
-    /// The probability that it arrives twice. With `links = "fifo"`, none does
+    /// The probability that a message arrives twice. With `links = "fifo"`, none does
     #[arg(long, value_name = "P", default_value = "0.1")]
     dup_rate: Probability,
     /// Crashes after which a node restarts: a number, names as in `w1,w2`, or `3 of w1,w2`
@@ -147,7 +147,7 @@ fn broken(broken: Broken, seed: u64) -> Failure {
         )),
         Broken::Malformed(Exchange { question, answer }, reason) => {
             let message = format!(
-                "with the seed {seed}, an answer has no meaning: {reason}\n  question  {question}\n  answer    {answer}"
+                "with the seed {seed}, an answer is invalid: {reason}\n  question  {question}\n  answer    {answer}"
             );
             input(message).help(
                 r#"an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error"#,

@@ -27,8 +27,8 @@ pub struct Arguments {
     /// the one beside the specification]
     #[arg(long, short, value_name = "CONFIG")]
     pub config: Option<PathBuf>,
-    /// Give up after this many seconds [default: when the solver needs much too long for one
-    /// question]
+    /// Give up after this many seconds [default: when the solver takes far too long for one
+    /// query]
     #[arg(long, value_name = "SECONDS", value_parser = clap::value_parser!(u64).range(1..))]
     time: Option<u64>,
     /// Print the report as one line of JSON

@@ -3,6 +3,12 @@
 //!
 //! A line that begins with `$ evc` is a command; its words are separated by spaces. Lines that
 //! begin with `#` before a command are comments. `EVC_CASE=NAME` replays one folder.
+//!
+//! The library answers each command that is one call of it. The program then has to give the same
+//! report as JSON, with its own threads and files. The program alone runs the other commands.
+
+mod json;
+mod library;
 
 use std::fs;
 use std::num::NonZeroUsize;
@@ -10,6 +16,8 @@ use std::panic::catch_unwind;
 use std::path::Path;
 use std::thread;
 
+use evc::{Call, Function};
+use evc_api::Memory;
 use expect_test::expect_file;
 
 use crate::command::{Ended, end_of, evc, folder, root};
@@ -66,18 +74,56 @@ fn replay(case: &Path) {
     expect_file![path].assert_eq(&format!("{}\n", session.trim_end()));
 }
 
-/// The output and the status of a command. The final random runs of `evc verify` hide mistakes of
-/// the search, so its status has to be the same without them.
+/// The output and the status of a command.
 fn transcript(command: &str, folder: &Path) -> String {
     let words: Vec<&str> = command.split_whitespace().collect();
-    let run = |more: &[&str]| end_of(evc(&words).args(more).current_dir(folder), b"");
-    let Ended { status, out, err } = run(&[]);
-    if words.first() == Some(&"verify") && !words.contains(&"--runs") {
-        let searched = run(&["--runs", "0"]);
-        assert_eq!(searched.status, status, "`evc {command} --runs 0`:\n{}", searched.out);
-        assert!(!out.contains("The search missed this run"), "`evc {command}`:\n{out}");
-    }
+    let run = |more: &[&str]| {
+        let Ended { status, out, err } = end_of(evc(&words).args(more).current_dir(folder), b"");
+        (out, err, status.expect("no signal has ended the command"))
+    };
+    // The final random runs of `evc verify` hide mistakes of the search, so its verdicts have to be
+    // the same without them.
+    let has_runs = words.first() == Some(&"verify") && !words.contains(&"--runs");
+    let without_runs = if has_runs { &["--runs", "0"][..] } else { &[] };
+    let call = Call::parse(&words).ok().flatten().filter(|_| !words.contains(&"--part"));
+    let (out, err, status) = match call.zip(texts(folder)) {
+        Some((call, files)) => {
+            let library::Answered { out, err, json, status, learned } =
+                library::answer(&call, &files);
+            let (theirs, their_err, their_status) = run(&[without_runs, &["--json"]].concat());
+            let context = format!("`evc {command}` with `--json`");
+            assert_eq!(
+                (&theirs, &their_err, their_status),
+                (&json, &err, status.into()),
+                "{context}"
+            );
+            if !matches!(call.function, Function::Simulate(_)) {
+                json::check(&json, &out, status);
+            }
+            if let Some(learned) = learned {
+                assert_eq!(fs::read_to_string(folder.join(learned.path)).ok(), Some(learned.text));
+            }
+            (out, err, their_status)
+        }
+        None => {
+            let (out, err, status) = run(&[]);
+            if has_runs {
+                assert_eq!(run(without_runs).2, status, "`evc {command} --runs 0`");
+            }
+            (out, err, status)
+        }
+    };
+    assert!(!out.contains("The search missed this run"), "`evc {command}`:\n{out}");
     let out: String =
         out.split_inclusive('\n').filter(|line| !line.starts_with(CONFIRMED)).collect();
-    format!("{out}{err}[status {}]\n", status.expect("no signal has ended the command"))
+    format!("{out}{err}[status {status}]\n")
+}
+
+/// The files of a folder in memory, unless one of them is not UTF-8.
+fn texts(folder: &Path) -> Option<Memory> {
+    let text = |entry: std::io::Result<fs::DirEntry>| {
+        let entry = entry.expect("the folder can be read");
+        Some((entry.file_name().into_string().ok()?, fs::read_to_string(entry.path()).ok()?))
+    };
+    fs::read_dir(folder).expect("it is a folder").map(text).collect()
 }

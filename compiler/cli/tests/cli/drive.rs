@@ -86,11 +86,11 @@ fn a_program_that_breaks_the_protocol_is_reported() {
     });
     expect![[r#"
         Some(2) error: with the seed 0, the program does not answer {"start":"a","parameters":{"a":"a","b":"b","c":"c","user":"user"}}: it has ended, or closed its output
-        Some(1) error: with the seed 0, an answer has no meaning: expected a JSON object on one line
+        Some(1) error: with the seed 0, an answer is invalid: expected a JSON object on one line
           question  {"start":"a","parameters":{"a":"a","b":"b","c":"c","user":"user"}}
           answer    hello
           help: an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error
-        Some(1) error: with the seed 0, an answer has no meaning: expected a location, found "d": the locations are `a`, `b`, `c`, `user`
+        Some(1) error: with the seed 0, an answer is invalid: expected a location, found "d": the locations are `a`, `b`, `c`, `user`
           question  {"start":"a","parameters":{"a":"a","b":"b","c":"c","user":"user"}}
           answer    {"sends":[{"to":"d","header":"pass"}]}
           help: an answer is like {"sends":[{"to":"a","header":"ask","value":1}]}; print other text to standard error

@@ -22,6 +22,7 @@ mod examples;
 #[path = "../kit/gateway.rs"]
 mod gateway;
 mod kit;
+mod laws;
 mod machine;
 mod overwriting;
 mod prove;

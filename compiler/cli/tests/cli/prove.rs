@@ -77,7 +77,7 @@ fn a_proof_names_its_lemmas_and_assumptions() {
         nodes: each may stop; none lies, or restarts without its state
         faults: not excluded; a step that faults, as by an overflow, has no effect
         assumed: that no parameter lists a location twice
-        search: a short one with `p.toml` finds no violation of a proved claim
+        search: a short search with `p.toml` finds no violation of a proved claim
         proved, for any number of processes
     "#]]
     .assert_eq(&files.text("prove p.evml --check election_safety", 0));
@@ -93,7 +93,7 @@ fn a_proof_names_its_lemmas_and_assumptions() {
         nodes: each may stop; none lies, or restarts without its state
         faults: not excluded; a step that faults, as by an overflow, has no effect
         assumed: that no parameter lists a location twice
-        search: a short one with `p.toml` finds no violation of a proved claim
+        search: a short search with `p.toml` finds no violation of a proved claim
         not proved: 1 of 2 claims
     "#]].assert_eq(&files.text("prove p.evml --check leaders_lead --check asked", 3));
 }
@@ -146,7 +146,7 @@ fn mistakes_in_a_proof_have_their_places() {
     }
     expect![[r#"
         compiled as defined: proved
-        error: nothing claims `single_us`
+        error: there is no claim `single_us`
           help: did you mean `single_use`?
         compiled as defined: proved
         error[EV0010]: expected a definition or a claim, found a declaration that changes the system

@@ -198,8 +198,8 @@ impl Target {
             return Ok(None);
         };
         let recoloured = self.automaton.all_recoloured(residuals, places);
-        let (recoloured, renaming) =
-            recoloured.ok_or_else(|| Refused::new("it depends on too many causes"))?;
+        let (recoloured, renaming) = recoloured
+            .ok_or_else(|| Refused::new("it depends on the causal order of too many events"))?;
         *residuals = recoloured.into();
         Ok(Some(renaming))
     }

@@ -80,8 +80,8 @@ pub struct Arguments {
     /// steps; charts number events only
     #[arg(long, alias = "crash", value_name = "NODE@STEP[+MS]")]
     pub crash_at: Vec<String>,
-    /// Nodes that lie, as in `n3,n4`: instead of running their process, they send other nodes what
-    /// they like
+    /// Nodes that lie, as in `n3,n4`: instead of running their process, they send arbitrary
+    /// messages to other nodes
     #[arg(long, value_name = "NODES", conflicts_with = "interactive")]
     pub byzantine: Option<String>,
     /// A node that runs twice, with one name and one key: each copy gets some of its messages;
@@ -107,7 +107,7 @@ pub struct Arguments {
         ["replay", "interactive", "check", "drop_rate", "dup_rate", "crash_at", "byzantine",
          "twins", "stops", "crashes", "recovery", "cuts"])]
     pub attack: Option<String>,
-    /// Let chance choose N steps before the attack begins
+    /// Take N random steps before the attack begins
     #[arg(long, value_name = "N", default_value_t = 0, requires = "attack")]
     pub attack_after: u64,
     /// Choose each step with commands on standard input; `help` lists them

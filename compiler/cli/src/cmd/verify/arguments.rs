@@ -64,7 +64,7 @@ pub struct Arguments {
     #[arg(long, value_name = "N")]
     copies: Option<u32>,
     /// Nodes that lie: their names, as in `n3,n4`, or how many. They have their keys, know what any
-    /// process has sent, and send what they like
+    /// process has sent, and send arbitrary messages
     #[arg(long, value_name = "NODES")]
     byzantine: Option<String>,
     /// Allow at most N lies in a run. Without a limit, a process that counts messages has
@@ -89,7 +89,7 @@ pub struct Arguments {
     /// the free memory if that is less]
     #[arg(long, value_name = "MIB")]
     memory: Option<u64>,
-    /// When memory ends, move visited states to temporary files in this folder and go on
+    /// When memory runs out, move visited states to temporary files in this folder and go on
     #[arg(long, value_name = "DIR")]
     pub disk: Option<PathBuf>,
     /// Stop the search after this many seconds
@@ -108,7 +108,7 @@ pub struct Arguments {
     /// The seed of a random search
     #[arg(long, value_name = "N", default_value_t = 0)]
     seed: u64,
-    /// Be part I of N of a random search, counted from 0: add I to the seed, and print a line for
+    /// Run part I of N of a random search, counted from 0: add I to the seed, and print a line for
     /// `evc join`
     #[arg(
         long,

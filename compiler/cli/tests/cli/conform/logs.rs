@@ -237,7 +237,7 @@ fn only_events_that_may_be_omitted_are_inferred() {
           the latest event of b (line 3): it receives pass 1 from a
           the state of b since line 3:
             Sum = {total := 1; count := 1}
-          the search for missing events is limited, so there may be one; `--steps` allows more
+          the search for missing events is limited, so such a run may exist; `--steps` allows more
     "#]],
     );
 }

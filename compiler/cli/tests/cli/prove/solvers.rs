@@ -84,7 +84,7 @@ fn a_time_limit_ends_the_solver() {
 #[test]
 #[ignore = "slow"]
 fn a_solver_that_ignores_its_limit_is_ended() {
-    let reason = "the solver has not answered in 60 s; `--time` gives it longer";
+    let reason = "the solver has not answered in 60 s; `--time` allows more time";
     check_given_up("patience", "prove p.evml", reason);
 }
 
@@ -109,6 +109,7 @@ fn a_run_exposes_a_wrong_proof() {
     let script = format!("cat > p.toml <<'END'\n{config}END\n{script}");
     let (_, Ended { status, out, err }) = with_solver("wrong", &script, "prove p.evml");
     assert_eq!(status, Some(1), "{out}{err}");
-    let verdict = "high: violated: the run below meets all that the proof assumes, so evc is wrong";
+    let verdict =
+        "high: violated: the run below meets all that the proof assumes, so evc has a bug";
     assert!(out.contains(verdict) && !out.contains("high: proved"), "{out}");
 }

@@ -335,7 +335,7 @@ fn what_cannot_be_attacked_is_refused() {
     assert_eq!(ended.status, Some(2));
     expect![[r#"
         error: the attacker only delays messages within bounds, but the network loses messages
-          help: remove that from the file, or use `--delay 1..20` instead of `--network`
+          help: remove that from the network file, or use `--delay 1..20` instead
     "#]]
     .assert_eq(&ended.err);
     let ended = run(&["sim", "examples/ring-automaton/automaton.evml", "--attack", "one_leader"]);

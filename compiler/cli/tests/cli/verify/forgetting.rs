@@ -96,7 +96,7 @@ fn a_run_through_ever_later_rounds_violates_liveness() {
         10  a receives answer 2 from b
 
         This run violates the guarantee `ends`.
-        The last 6 steps repeat forever but for what is forgotten, and `exists e : Event. done'base observes () @ e` never becomes true: at any time, other steps could make it true.
+        The last 6 steps repeat forever, apart from forgotten values, and `exists e : Event. done'base observes () @ e` never becomes true: at any time, other steps could make it true.
 
         violated
     "#]].assert_eq(&sketch.ends(1, "verify --trace run.jsonl"));

@@ -33,7 +33,7 @@ fn each_rule_has_its_words() {
         version    the same: only comments, layout, order or claims differ
         New: status 0
         state      3 parts kept; `Latest` is carried from `Last`; `Sum` is carried from `Sum`; `Writes : Int` begins with its initial value; `Frozen` is gone: once it has changed, that needs a `carry` or drop = ["Frozen"]
-        messages   14 the same; `switch : Unit` is new: old nodes do not get it; `bank audit : Int` is new: old nodes do not get it; `written : Int * Int * Int` is new: old nodes do not get it; `freeze : Unit` is gone: new nodes do not get it; `bank gossip : Int` is gone: new nodes do not get it, and a node at which one waits is refused
+        messages   14 the same; `switch : Unit` is new: old nodes do not get it; `bank audit : Int` is new: old nodes do not get it; `written : Int * Int * Int` is new: old nodes do not get it; `freeze : Unit` is gone: new nodes do not get it; `bank gossip : Int` is gone: new nodes do not get it, and a node with such a message pending cannot be upgraded
         way back   closed, until `old.evml` says more: `Sum : Int * Int` has become `Sum : Int`. To convert it: `carry Sum from Sum by \slf. \(old : Int * Int). … ;;`
         way back   closed, until `old.evml` says more: `Latest` is gone and `Last` is new, with the same type. If this is a new name: `carry Last from Latest ;;`. If not: drop = ["Latest"] in the configuration
         Retyped: status 1
@@ -43,14 +43,14 @@ fn each_rule_has_its_words() {
         Reduced: status 0
         state      5 parts kept; `Last` is kept unless it contains `Large`; `Frozen` is gone: once it has changed, that needs a `carry` or drop = ["Frozen"]; `Account.limit : Int` begins with its initial value
                    a running sub-process `Account` cannot go on: it has no value for `limit`. Wait until it has ended, or end it with drop = ["Accounts"] in the configuration
-        messages   15 the same; `bank rise : Unit` is new: old nodes do not get it; `bank wake : Unit` is gone: new nodes do not get it, and a node at which one waits is refused
+        messages   15 the same; `bank rise : Unit` is new: old nodes do not get it; `bank wake : Unit` is gone: new nodes do not get it, and a node with such a message pending cannot be upgraded
         way back   open
         Bodies: status 1
         state      6 parts kept
         new.evml:20:10: error[EV0318]: the message `bank wake` has the body `Bool` in one version and `Unit` in the other
         Back: status 0
         state      3 parts kept; `Last` is kept unless it contains `Tiny`; `Last` is carried from `Latest`; `Sum` is carried from `Sum`; `Frozen : Bool` begins with false; `Writes` is gone: once it has changed, that needs a `carry` or drop = ["Writes"]
-        messages   14 the same; `freeze : Unit` is new: old nodes do not get it; `bank gossip : Int` is new: old nodes do not get it; `switch : Unit` is gone: new nodes do not get it; `bank audit : Int` is gone: new nodes do not get it, and a node at which one waits is refused; `written : Int * Int * Int` is gone: new nodes do not get it
+        messages   14 the same; `freeze : Unit` is new: old nodes do not get it; `bank gossip : Int` is new: old nodes do not get it; `switch : Unit` is gone: new nodes do not get it; `bank audit : Int` is gone: new nodes do not get it, and a node with such a message pending cannot be upgraded; `written : Int * Int * Int` is gone: new nodes do not get it
         way back   open; `Frozen` is gone: once it has changed, that needs a `carry` or drop = ["Frozen"]
     "#]].assert_eq(&(said + &check("Back", &New.text(), &Back.text())));
 }

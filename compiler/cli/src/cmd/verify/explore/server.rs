@@ -127,7 +127,8 @@ fn converse(
         Ok((path, query)) => {
             let asked = requests.send(Request { path, query, answers });
             let answered = asked.ok().and_then(|()| answer.recv().ok());
-            answered.unwrap_or_else(|| Answer::refusal("503 Service Unavailable", "it has ended"))
+            answered
+                .unwrap_or_else(|| Answer::refusal("503 Service Unavailable", "evc has stopped"))
         }
         Err(refusal) => refusal,
     };
@@ -167,14 +168,17 @@ fn read(head: &[u8], address: SocketAddr) -> Result<(String, String), Answer> {
         return Err(Answer::refusal("400 Bad Request", "this is not a request of HTTP/1.1"));
     }
     if !matches!(parsed.method, Some("GET" | "HEAD")) {
-        return Err(Answer::refusal("405 Method Not Allowed", "there is nothing to be changed"));
+        return Err(Answer::refusal("405 Method Not Allowed", "only GET and HEAD are allowed"));
     }
     let mut hosts = parsed.headers.iter().filter(|header| header.name.eq_ignore_ascii_case("host"));
     let known = [address.to_string(), format!("localhost:{}", address.port())];
     let is_known =
         |host: &httparse::Header<'_>| known.iter().any(|name| name.as_bytes() == host.value);
     if !hosts.next().is_some_and(is_known) || hosts.next().is_some() {
-        return Err(Answer::refusal("421 Misdirected Request", "this is another host"));
+        return Err(Answer::refusal(
+            "421 Misdirected Request",
+            "the header `Host` does not name this server",
+        ));
     }
     let target = parsed.path.unwrap_or_default();
     let (path, query) = target.split_once('?').unwrap_or((target, ""));

@@ -3,11 +3,11 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use clap::{Args, Command};
+use clap::CommandFactory;
+use evc::Line;
 use evc_random::protocol;
 use evc_runtime::rng::Rng;
 
-use super::super::Arguments;
 use super::case::Case;
 use super::laws::Input;
 use super::relations::draw;
@@ -17,7 +17,7 @@ use super::witnesses::PLAIN;
 const PROTOCOLS: u64 = 300;
 
 /// The options that no law or oracle draws, with the reasons.
-const NOT_DRAWN: [(&str, &str); 9] = [
+const NOT_DRAWN: [(&str, &str); 10] = [
     ("agree", "it builds generated Rust, which `.ci/campaign rust` compares with the definition"),
     ("engine", "the same; the search itself steps the interpreter with both engines"),
     ("time", "timing would decide the test; `--max-states` and `--depth` draw limits"),
@@ -26,6 +26,7 @@ const NOT_DRAWN: [(&str, &str); 9] = [
     ("trace", "it writes the counterexample after the search"),
     ("chart", "it writes the counterexample after the search"),
     ("emit-test", "it writes the counterexample after the search"),
+    ("json", "it prints the same report; each case file compares both forms"),
     ("progress", "it only prints"),
 ];
 
@@ -42,7 +43,8 @@ fn each_option_is_drawn_or_has_a_reason() {
         }
         drawn.extend(words(input, PLAIN));
     }
-    let command = Arguments::augment_args(Command::new("verify"));
+    let line = Line::command();
+    let command = line.find_subcommand("verify").expect("there is such a command");
     let options = command.get_arguments().filter_map(|option| option.get_long());
     let others: BTreeSet<_> =
         options.filter(|name| !drawn.contains(&format!("--{name}"))).collect();

@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use evc_api::{Error, Result};
 use evc_deployment::{Client, Deployment, machines};
 use evc_interp::{Machine, Message, Messages, Program};
 use evc_reference::{Claim, Reference, Run, Vacuity, Verdict};
@@ -13,8 +14,6 @@ use evc_runtime::sim::{Options, Pending, Schedule, Step, World};
 use evc_runtime::trace::{Choice, Incident, Trace};
 use evc_runtime::{Header, Loc, Record, Schema, Value};
 use evc_search::{Delays, Links, Network, Stops};
-
-use crate::failure::{Outcome, input};
 
 /// The maximum number of runs, including their prefixes, if all are judged.
 const RUNS_MAX: usize = 500;
@@ -58,7 +57,7 @@ impl<'a> Runs<'a> {
         network: Network,
         stops: &Stops,
         rng: &mut Rng,
-    ) -> Outcome<Self> {
+    ) -> Result<Self> {
         let first = Player::new(deployment, program, network, stops)?;
         let mut all = vec![first.clone()];
         let mut is_whole = deployment.liars.is_empty() && network.duplicate != Network::ANY;
@@ -137,7 +136,7 @@ pub fn random_traces(
     deployment: &Deployment,
     program: &Program,
     rng: &mut Rng,
-) -> Outcome<Vec<Trace>> {
+) -> Result<Vec<Trace>> {
     let network = Network { duplicate: REPETITIONS, ..Network::RELIABLE };
     let first = Player::new(deployment, program, network, &Stops::default())?;
     let mut traces = Vec::new();
@@ -187,7 +186,7 @@ impl<'a> Player<'a> {
         program: &Program,
         mut network: Network,
         stops: &Stops,
-    ) -> Outcome<Self> {
+    ) -> Result<Self> {
         let config = &deployment.config;
         let schedule = match network.delays {
             Delays::Any => Schedule::Fifo,
@@ -218,7 +217,7 @@ impl<'a> Player<'a> {
     }
 
     /// Takes at most `steps_max` random steps, and returns the run after each step.
-    fn random_run(&self, steps_max: usize, rng: &mut Rng) -> Outcome<Vec<Self>> {
+    fn random_run(&self, steps_max: usize, rng: &mut Rng) -> Result<Vec<Self>> {
         let mut runs: Vec<Self> = Vec::new();
         while runs.len() < steps_max {
             let run = runs.last().unwrap_or(self);
@@ -285,7 +284,7 @@ impl<'a> Player<'a> {
 
     /// The run extended by one step; `None` if it would have more equal messages in flight than the
     /// network allows.
-    fn after(&self, own: Move) -> Outcome<Option<Self>> {
+    fn after(&self, own: Move) -> Result<Option<Self>> {
         let mut next = self.clone();
         let Self { network, clients, world, .. } = &mut next;
         let mut choose = |budget: &mut u32, choices: &[Choice]| {
@@ -322,7 +321,7 @@ impl<'a> Player<'a> {
                 world.lie(self.deployment.liars[0], to, msg).map(|step| vec![step])
             }
         };
-        for step in steps.map_err(input)? {
+        for step in steps.map_err(Error::input)? {
             match step {
                 Step::Event(record) => next.records.push(*record),
                 Step::Incident(incident) => next.incidents.push(incident),

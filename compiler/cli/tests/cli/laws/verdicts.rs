@@ -10,7 +10,6 @@
 use std::collections::BTreeMap;
 use std::fs;
 use std::panic::{AssertUnwindSafe, catch_unwind};
-use std::time::Duration;
 
 // The allocator of the command, with which searches are faster.
 use evc_allocator as _;
@@ -19,16 +18,14 @@ use evc_runtime::rng::Rng;
 
 use self::case::{Case, Compared};
 use self::laws::{Input, LAWS};
-use self::solver::has_solver;
-use super::limits::now;
+use super::campaign::{self, now};
+use crate::solver::has_solver;
 
 mod case;
 mod laws;
 mod options;
 mod oracle;
 mod relations;
-#[path = "../../../tests/kit/solver.rs"]
-mod solver;
 mod translation;
 mod verification;
 mod witnesses;
@@ -216,17 +213,9 @@ fn truths_for_long() {
 
 /// Checks protocols for as long as the environment variables say.
 fn compare_for_long(folder: &str, comparison: Comparison) {
-    let number = |name, otherwise| {
-        let text = std::env::var(name).ok();
-        text.map_or(otherwise, |text| text.parse().expect("it is set to a number"))
-    };
-    let time = Duration::from_secs(number("EVC_SECONDS", 60));
-    let first = number("EVC_SEED", PROTOCOLS);
-    let began = now();
-    let seeds = (first..).take_while(|_| now().duration_since(began) < time);
     // A rare claim takes minutes. A limit in time can only leave its verdict open.
-    let tally = compare_with(&["--time", "2"], seeds, folder, comparison);
+    let tally = compare_with(&["--time", "2"], campaign::seeds(PROTOCOLS), folder, comparison);
     let verdicts: u64 = tally.verdicts.values().sum();
-    println!("{verdicts} verdicts in {} s from seed {first}: {tally:#?}", time.as_secs());
+    println!("{verdicts} verdicts: {tally:#?}");
     assert_eq!(tally.differences, 0, "see above");
 }

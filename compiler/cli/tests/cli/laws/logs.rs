@@ -8,9 +8,10 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, Instant};
 
-use clap::Parser;
+use evc::{Call, Function};
+use evc_api::conform::{Subject, claim_answer as answer};
+use evc_api::{Answer, Disk, Plain, Specification};
 use evc_deployment::machines;
 use evc_random::{Protocol, protocol};
 use evc_reference::judge::Obstacle;
@@ -22,11 +23,7 @@ use evc_runtime::trace::{Choice, Happening, Recovery, Trace};
 use evc_runtime::{Header, Loc};
 use serde_json::{Value as Json, json};
 
-use super::claims::answer;
-use super::{Arguments, examine};
-use crate::answer::Answer;
-use crate::deployment::Session;
-use crate::output::{self, Output};
+use super::campaign;
 
 /// The seeds of the ordinary tests.
 const SEEDS: Range<u64> = 0..24;
@@ -43,14 +40,6 @@ const WRAPPINGS: [[&str; 2]; 5] = [
     ["node-1  | [worker{id=3}] ", ""],
     ["\x1b[31m", "\x1b[0m"],
 ];
-
-#[derive(Parser)]
-struct Line {
-    #[command(flatten)]
-    output: output::Options,
-    #[command(flatten)]
-    arguments: Arguments,
-}
 
 /// A run with its log.
 struct Logged {
@@ -118,18 +107,18 @@ fn register(rng: &mut Rng) -> Protocol {
 }
 
 /// A random run, in which messages may be duplicated and nodes may restart.
-fn simulate(session: &Session, rng: &mut Rng) -> Logged {
-    let program = session.program().expect("it has been lowered");
+fn simulate(Subject { deployment, system, .. }: &Subject, rng: &mut Rng) -> Logged {
+    let program = deployment.program(system).expect("it has been lowered");
     let schema = program.schema();
-    let config = &session.config;
+    let config = &deployment.config;
     let nodes: Vec<Loc> = config.internal().collect();
     let machines = machines(&program, config.internal()).expect("nothing faults");
     let external = config.external().collect();
     let mut world = World::new(schema.clone(), machines, external, Options::calm(config.boot));
-    let clients = session.clients(&schema).expect("the configuration is checked");
+    let clients = deployment.clients(&schema).expect("the configuration is checked");
     let requests = clients.iter().map(|client| pick(&client.requests, rng));
     for (to, message) in
-        session.messages(&schema).expect("it is checked").into_iter().chain(requests)
+        deployment.messages(&schema).expect("it is checked").into_iter().chain(requests)
     {
         assert!(world.post(to, message));
     }
@@ -253,27 +242,31 @@ fn compare(
     write("time.toml", "time = '$ts'\n");
     protocol.refined.iter().for_each(|text| write("g.evml", text));
     let file = folder.join("f.evml").to_string_lossy().into_owned();
-    let quiet = Line::parse_from(["evc", &file, "-", "--message-format", "short"]);
-    let output = Output::new(&quiet.output);
-    let session = Session::open_to_compare(&file, &folder.join("f.toml"), &output);
-    let session = session.expect("the protocol has no errors");
-    let reference = session.reference().expect("it can run");
+    let specification = Specification::load(Disk, &file).expect("the protocol has no errors");
+    let configured = specification.configure(folder.join("f.toml")).expect("it has no errors");
+    let subject = Subject::new(&configured, &Plain).expect("it can be lowered");
+    let deployment = &subject.deployment;
+    let reference = deployment.reference().expect("it can run");
     let claims = reference.claims();
     for _ in 0..RUNS {
-        let Logged { trace, lines, has_duplicates } = simulate(&session, rng);
-        let run = Run::of(&trace).expect("it was simulated").among(session.config.internal());
+        let Logged { trace, lines, has_duplicates } = simulate(&subject, rng);
+        let run = Run::of(&trace).expect("it was simulated").among(deployment.config.internal());
         let verdicts = reference.judge(&run.with_cut(true), &claims);
         for _ in (0..SPLITS).filter(|_| !lines.is_empty()) {
-            let mut words = vec!["evc conform".to_owned(), file.clone()];
+            let mut words = vec!["conform".to_owned(), file.clone()];
             words.extend(split(&lines, folder, rng).iter().map(|it| it.display().to_string()));
             words.extend(has_duplicates.then(|| "--dup".to_owned()));
-            let differs = |how: String| format!("{}\n{how}", words.join(" "));
-            let report = examine(&Line::parse_from(&words).arguments, &session, &output);
+            let differs = |how: String| format!("evc {}\n{how}", words.join(" "));
+            let Ok(Some(Call { function: Function::Conform(settings), .. })) = Call::parse(&words)
+            else {
+                panic!("it is one call")
+            };
+            let report = evc_api::conform(&configured, &settings, &Plain);
             let report = report.map_err(|failure| differs(format!("{failure:?}")))?;
             let Some(judged) = &report.verdicts else {
-                match report.answer {
+                match report.answer() {
                     Answer::Unknown => continue,
-                    Answer::Yes | Answer::No => return Err(differs(report.text)),
+                    Answer::Yes | Answer::No => return Err(differs(report.to_string())),
                 }
             };
             for ((claim, of_run), of_log) in claims.iter().zip(&verdicts).zip(judged.all()) {
@@ -335,15 +328,7 @@ fn split_logs_of_registers_have_the_verdicts_of_their_runs() {
 
 #[test]
 #[ignore = "it takes as long as one wants"]
-#[expect(clippy::disallowed_methods, reason = "the time decides only how many seeds are tried")]
 fn split_logs_for_long() {
-    let number = |name, otherwise| {
-        let text = std::env::var(name).ok();
-        text.map_or(otherwise, |text| text.parse().expect("it is set to a number"))
-    };
-    let time = Duration::from_secs(number("EVC_SECONDS", 60));
-    let began = Instant::now();
-    let seeds = (number("EVC_SEED", SEEDS.end)..).take_while(|_| began.elapsed() < time);
     let either = |rng: &mut Rng| if rng.below(5) == 0 { register(rng) } else { protocol(rng) };
-    check(either, seeds, "split-logs");
+    check(either, campaign::seeds(SEEDS.end), "split-logs");
 }

@@ -1,0 +1,58 @@
+//! A law: a report in JSON says what its text says.
+
+use serde_json::Value as Json;
+
+/// Checks the reports of `evc verify`, `evc prove` or `evc conform` against their text and status.
+pub fn check(lines: &str, text: &str, status: u8) {
+    let parse = |line| serde_json::from_str(line).expect("each line is JSON");
+    let reports: Vec<Json> = lines.lines().map(parse).collect();
+    let mut claims = 0;
+    for report in &reports {
+        let searches = list(report, "searches").iter().chain(report.get("search"));
+        for part in searches.filter(|search| search.is_object()).chain([report]) {
+            let summary = word(part, "summary");
+            assert!(text.contains(summary), "`{summary}` is not in\n{text}");
+            for claim in list(part, "claims") {
+                let [kind, name, verdict] =
+                    ["kind", "claim", "verdict"].map(|key| word(claim, key));
+                let start = format!("{kind} {name}: {verdict}");
+                assert!(
+                    text.lines().any(|line| line.starts_with(&start)),
+                    "no `{start}` in\n{text}"
+                );
+                claims += 1;
+            }
+            if let Some(run) = part.get("run").filter(|run| run.is_object()) {
+                assert!(text.contains(word(run, "explanation")), "{run} in\n{text}");
+                assert!(list(run, "trace").first().is_some_and(|head| head.get("trace").is_some()));
+            }
+        }
+    }
+    let is_claim = |line: &&str| {
+        let kinds = ["invariant", "guarantee", "ordering", "progress", "memory", "lemma"];
+        let words: Vec<_> = line.split(' ').collect();
+        matches!(words[..], [kind, name, _, ..] if kinds.contains(&kind) && name.ends_with(':'))
+    };
+    assert!(claims >= text.lines().filter(is_claim).count(), "{lines} lacks a claim of\n{text}");
+    let statuses = [("no", 1), ("unknown", 3), ("yes", 0)];
+    for report in &reports {
+        let own = statuses.iter().find(|(answer, _)| *answer == word(report, "answer"));
+        assert_eq!(
+            own.map(|(_, status)| u64::from(*status)),
+            report.get("status").and_then(Json::as_u64)
+        );
+    }
+    let has = |answer| reports.iter().any(|report| word(report, "answer") == answer);
+    if let Some((_, worst)) = statuses.iter().find(|(answer, _)| has(*answer)) {
+        assert_eq!(*worst, status, "{lines}");
+    }
+}
+
+fn word<'j>(object: &'j Json, key: &str) -> &'j str {
+    object.get(key).and_then(Json::as_str).unwrap_or_else(|| panic!("{object} has no `{key}`"))
+}
+
+/// The elements of a member that not all commands have.
+fn list<'j>(object: &'j Json, key: &str) -> &'j [Json] {
+    object.get(key).and_then(Json::as_array).map_or(&[], Vec::as_slice)
+}

@@ -1,0 +1,75 @@
+//! The searches of `evc verify` for a case, without the report.
+
+use evc::{Call, Function};
+use evc_api::verify::{Engine, find};
+use evc_api::{Disk, Error, Host, Specification};
+use evc_interp::Program;
+use evc_reference::{Claim, Reference};
+use evc_verify::{Bounds, Findings, Scope};
+
+use super::case::{Case, Compared};
+
+/// The text for errors with places.
+const REFUSED: &str = "it is refused";
+
+/// A case whose command line and files are resolved.
+pub struct Verification {
+    host: Box<dyn Host>,
+    pub scope: Scope,
+    pub reference: Reference,
+    /// The goal, or else the claims of the text.
+    pub claims: Vec<Claim>,
+}
+
+impl Verification {
+    /// The verification of a case with further options.
+    pub fn new(case: &Case, more: &[&str]) -> Compared<Self> {
+        let call = Call::parse(["verify".to_owned()].into_iter().chain(case.words(more)));
+        let call = call.unwrap_or_else(|error| panic!("{error}")).expect("it is one call");
+        let Call { function: Function::Verify(settings), host, .. } = call else {
+            panic!("it is a verification")
+        };
+        let specification = Specification::load(Disk, &case.path("f.evml")).expect("it is sound");
+        let deployment = specification.configure(case.path("f.toml")).map_err(told)?;
+        let task = settings.resolve(&deployment, &*host).map_err(told)?;
+        let scope = task.scope.cases().next().expect("there is a set of liars");
+        let reference = scope.deployment.reference().map_err(|error| told(error.into()))?;
+        let claims = task.goal.map_or_else(|| reference.claims(), |goal| vec![goal]);
+        Ok(Self { host, scope, reference, claims })
+    }
+
+    /// The compiled specification.
+    pub fn program(&self) -> Compared<Program> {
+        let deployment = &self.scope.deployment;
+        let system = evc_driver::lower(&deployment.analysis).map_err(|_| REFUSED)?;
+        deployment.program(&system).map_err(|error| told(error.into()))
+    }
+
+    /// The findings for some claims.
+    pub fn search(&self, claims: &[Claim]) -> Compared<Findings> {
+        let Self { host, scope, reference, .. } = self;
+        // A search counts its own memory. That of the process is shared with other tests.
+        let supervisor =
+            host.supervisor(&Bounds { memory_max_bytes: u64::MAX, ..scope.bounds.clone() });
+        let found = find(scope, reference, claims, Engine::Interp, &*supervisor, &**host);
+        let findings = found.map_err(told)?;
+        if let Some(Err(miscompilation)) = &findings.confirmation {
+            return Err(miscompilation.to_string());
+        }
+        match &findings.found {
+            Some(found) if findings.is_contradicted => {
+                let name = found.claim.as_ref().map(|(claim, _)| reference.name(*claim));
+                Err(format!("a random run violates {name:?}, which was verified"))
+            }
+            _ => Ok(findings),
+        }
+    }
+}
+
+/// The text of an error.
+pub fn told(error: Error) -> String {
+    match error {
+        Error::Input(reason) | Error::Environment(reason) => format!("error: {}", reason.message),
+        Error::Diagnostics(_) => REFUSED.to_owned(),
+    }
+}
