@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 
 use evc_tests::{read, root};
 
-use crate::repository::{Dependency, Package, packages};
+use crate::repository::{Dependency, Package, packages, texts};
 
 /// The folders of the groups. A package may use those of its own group and of earlier ones.
 const GROUPS: &[&str] = &[
@@ -139,6 +139,35 @@ fn a_use_against_the_layers_is_found() {
     assert!(found_with("evc-search", "evc-base").contains("evc-search must not use evc-base"));
     assert!(found_with("evc-config", "clap").contains("evc-api must not use clap"));
     assert!(found_with("evc-deployment", "evc-net").contains("evc-verify must not use tokio"));
+}
+
+/// The library gets these from its host.
+#[test]
+fn the_library_has_no_files_clock_threads_or_output() {
+    let words = [
+        "std::fs",
+        "std::env",
+        "std::time",
+        "std::thread",
+        "std::process",
+        "stdout",
+        "stderr",
+        "print",
+    ];
+    let is_code = |line: &&str| !line.trim_start().starts_with("//");
+    let sources: Vec<_> = texts()
+        .into_iter()
+        .filter(|it| it.path.starts_with("compiler/api/src/") && it.ends_in("rs"))
+        .collect();
+    assert!(!sources.is_empty());
+    for source in sources {
+        let found = source
+            .text
+            .lines()
+            .filter(is_code)
+            .find(|line| words.iter().any(|word| line.contains(word)));
+        assert_eq!(found, None, "{}", source.path);
+    }
 }
 
 #[test]

@@ -59,6 +59,18 @@ fn subcommands() -> BTreeSet<String> {
 }
 
 #[test]
+fn the_readme_lists_every_command() {
+    let readme = document("README.md");
+    let table: String = readme.lines().filter(|line| line.starts_with("| `evc ")).collect();
+    let declared = document("compiler/cli/src/cmd.rs");
+    let commands =
+        declared.lines().filter_map(|line| line.strip_prefix("pub mod ")?.strip_suffix(';'));
+    let (listed, missing): (Vec<_>, Vec<_>) =
+        commands.partition(|name| table.contains(&format!("`evc {name}")));
+    assert!(missing.is_empty() && !listed.is_empty(), "{missing:?}");
+}
+
+#[test]
 fn architecture_names_every_package_and_no_other() {
     let text = document("ARCHITECTURE.md");
     let named: BTreeSet<&str> = spans(&text).into_iter().collect();

@@ -1,6 +1,7 @@
 //! How many different states a second of processor time the checker visits, with the interpreter
 //! and with generated Rust, and how many stateright visits of the same system, which is the
-//! yardstick. Its models are written by hand, as its users write them.
+//! yardstick. Its models are written by hand, as its users write them: with actors. One
+//! more model has no actors, and packs its states into a few bytes.
 //!
 //! One thread each, no reductions. Before anything is printed all must have found the same number
 //! of states. How much memory a state takes is what a process of its own has used at the most.
@@ -30,6 +31,8 @@ mod synod {
     include!(concat!(env!("OUT_DIR"), "/synod.rs"));
 }
 
+#[path = "verify/packed_ring.rs"]
+mod packed_ring;
 #[path = "../../engines/oracle/ring.rs"]
 mod ring_by_hand;
 #[path = "../../engines/oracle/synod.rs"]
@@ -61,16 +64,26 @@ fn main() {
     let (acceptors, proposers, majority) = SYNOD;
     let configuration = synod_by_hand::configuration(acceptors, proposers, majority);
     let synod = Example::open("tests/engines/oracle/synod.evml", &configuration);
+    let uids = RING.try_into().expect("the packed model is for this ring");
     let rows = [
         rows(
             "ring of 6",
-            [&|| ring.interpreted(), &|| ring.ring(), &|| theirs(ring_by_hand::ring(RING, false))],
+            &[
+                ("interpreter", &|| ring.interpreted()),
+                ("generated Rust", &|| ring.ring()),
+                ("stateright, packed", &|| theirs(packed_ring::PackedRing(uids))),
+                ("stateright", &|| theirs(ring_by_hand::ring(RING, false))),
+            ],
         ),
         rows(
             "Paxos",
-            [&|| synod.interpreted(), &|| synod.synod(), &|| {
-                theirs(synod_by_hand::synod(acceptors, proposers, majority, false))
-            }],
+            &[
+                ("interpreter", &|| synod.interpreted()),
+                ("generated Rust", &|| synod.synod()),
+                ("stateright", &|| {
+                    theirs(synod_by_hand::synod(acceptors, proposers, majority, false))
+                }),
+            ],
         ),
     ];
     println!("{}", table(["different states", "per CPU second", "ratio"], &rows.concat()));
@@ -276,14 +289,16 @@ where
     checker.unique_state_count() as u64
 }
 
-/// Makes searches that visit the same states, in turn.
-fn rows(name: &str, searches: [&dyn Fn() -> u64; 3]) -> Vec<[String; 3]> {
-    let states = searches.map(|search| search());
-    let [count, ..] = states;
-    assert_eq!(states, [count; 3], "{name}: not the same system");
-    let mut fastest = [Duration::MAX; 3];
+/// Makes searches that visit the same states, in turn. Each has the name of its engine, and the
+/// last is the yardstick.
+fn rows(name: &str, searches: &[(&str, &dyn Fn() -> u64)]) -> Vec<[String; 3]> {
+    let count = searches.first().map(|(_, search)| search()).expect("there are searches");
+    for (engine, search) in searches {
+        assert_eq!(search(), count, "{name}, {engine}: not the same system");
+    }
+    let mut fastest = vec![Duration::MAX; searches.len()];
     for _ in 0..ROUNDS {
-        for (search, fastest) in searches.iter().zip(&mut fastest) {
+        for ((_, search), fastest) in searches.iter().zip(&mut fastest) {
             // Otherwise a search would pay for the heap that the previous engine has left.
             assert_eq!(search(), count);
             let before = processor_time();
@@ -291,9 +306,9 @@ fn rows(name: &str, searches: [&dyn Fn() -> u64; 3]) -> Vec<[String; 3]> {
             *fastest = (processor_time() - before).min(*fastest);
         }
     }
-    let rates = fastest.map(|time| count as f64 / time.as_secs_f64());
-    let [.., yardstick] = rates;
-    let engines = ["interpreter", "generated Rust", "stateright"].iter().zip(rates);
+    let rates: Vec<_> = fastest.iter().map(|time| count as f64 / time.as_secs_f64()).collect();
+    let yardstick = *rates.last().expect("there are searches");
+    let engines = searches.iter().map(|(engine, _)| engine).zip(rates);
     let row = |(engine, rate): (&&str, f64)| {
         let ratio = format!("{:.1}", rate / yardstick);
         [format!("{name}, {count}, {engine}"), format!("{rate:.0}"), ratio]

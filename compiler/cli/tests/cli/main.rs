@@ -23,6 +23,7 @@ mod examples;
 mod gateway;
 mod kit;
 mod laws;
+mod library;
 mod machine;
 mod overwriting;
 mod prove;
