@@ -92,11 +92,11 @@ fn transcript(command: &str, folder: &Path) -> String {
                 library::answer(&call, &files);
             let (theirs, their_err, their_status) = run(&[without_runs, &["--json"]].concat());
             let context = format!("`evc {command}` with `--json`");
-            assert_eq!(
-                (&theirs, &their_err, their_status),
-                (&json, &err, status.into()),
-                "{context}"
-            );
+            assert_eq!((&their_err, their_status), (&err, status.into()), "{context}");
+            match has_runs {
+                true => assert_eq!(json::verdicts(&theirs), json::verdicts(&json), "{context}"),
+                false => assert_eq!(theirs, json, "{context}"),
+            }
             if !matches!(call.function, Function::Simulate(_)) {
                 json::check(&json, &out, status);
             }

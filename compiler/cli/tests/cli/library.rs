@@ -7,7 +7,7 @@ use std::path::Path;
 use std::sync::Mutex;
 
 use evc_api::sim::{self, Attack};
-use evc_api::verify::{self, Question, Status};
+use evc_api::verify::{Question, Status};
 use evc_api::{
     Answer, Deployment, Error, Host, Memory, Plain, Specification, discovery, prove, simulate,
     verify,
@@ -52,7 +52,9 @@ fn a_report_has_its_findings_as_data_and_as_json() {
     assert_eq!(report.last().status("small"), Some(&Status::Violated));
     assert_eq!(report.last().status("large"), None);
     assert!(report.chart().is_some());
-    expect![[""]].assert_eq(&report.json());
+    expect![[r#"
+        {"command":"verify","answer":"no","status":1,"specification":"counter","configuration":"counter/counter.toml","verdict":"violated","summary":"violated","searches":[{"liars":[],"answer":"no","verdict":"violated","summary":"violated","states":5,"transitions":5,"depth":3,"limit":null,"claims":[{"claim":"small","kind":"invariant","verdict":"violated"}],"run":{"claim":"small","explanation":"This run violates the invariant `small`; no run with fewer than 3 steps does.\nHere `sum` is 3 in event 2 at a.\nSo `sum < 3` is false.","trace":[{"trace":{"version":4}},{"posted":"a","header":["add"],"text":"1"},{"posted":"a","header":["add"],"text":"2"},{"step":0,"time":0,"event":0,"loc":"a","message":0,"cause":null,"header":["evc","boot"],"value":null,"sends":[]},{"step":1,"time":1,"event":1,"loc":"a","message":1,"cause":null,"header":["add"],"value":1,"sends":[]},{"step":2,"time":2,"event":2,"loc":"a","message":2,"cause":null,"header":["add"],"value":2,"sends":[]},{"summary":{"events":3,"outputs":0,"pending":0,"faults":0,"lost":0,"duplicated":0,"crashed":0,"recovered":0}}]}}]}
+    "#]].assert_eq(&report.json());
 }
 
 #[test]
@@ -136,5 +138,24 @@ fn errors_read_as_the_command_prints_them() {
         failed(verify(&counter(), &native, &Plain).err()),
         failed(prove(&specification(), &prove::Settings::default(), &Plain).err()),
     ];
-    expect![[""]].assert_eq(&all.concat());
+    expect![[r#"
+        error[EV0101]: unknown name `m`
+          ┌─ f.evml:4:48
+          │
+        4 │ process Sum = \slf. 0 on add slf n sum = sum + m ;;
+          │                                                ^ not declared in this scope
+          │
+          = help: declare `m` above, as a `parameter` or with `let`
+
+        [status 1]
+        error: cannot read `missing.toml`: entity not found
+        [status 2]
+        error: this program cannot compile generated Rust
+          help: use the interpreter, or the command `evc` with a Rust toolchain
+        [status 2]
+        error: this program has no SMT solver
+          help: run `evc prove`
+        [status 2]
+    "#]]
+    .assert_eq(&all.concat());
 }

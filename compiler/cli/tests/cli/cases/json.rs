@@ -4,8 +4,7 @@ use serde_json::Value as Json;
 
 /// Checks the reports of `evc verify`, `evc prove` or `evc conform` against their text and status.
 pub fn check(lines: &str, text: &str, status: u8) {
-    let parse = |line| serde_json::from_str(line).expect("each line is JSON");
-    let reports: Vec<Json> = lines.lines().map(parse).collect();
+    let reports = parse(lines);
     let mut claims = 0;
     for report in &reports {
         let searches = list(report, "searches").iter().chain(report.get("search"));
@@ -46,6 +45,25 @@ pub fn check(lines: &str, text: &str, status: u8) {
     if let Some((_, worst)) = statuses.iter().find(|(answer, _)| has(*answer)) {
         assert_eq!(*worst, status, "{lines}");
     }
+}
+
+/// The reports of `evc verify` without the reasons of their verdicts. Random runs may find a reason
+/// that the search does not know.
+pub fn verdicts(lines: &str) -> Vec<Json> {
+    let mut reports = parse(lines);
+    let searches = reports.iter_mut().flat_map(|report| list_mut(report, "searches"));
+    for claim in searches.flat_map(|search| list_mut(search, "claims")) {
+        claim.as_object_mut().expect("a claim is an object").remove("reason");
+    }
+    reports
+}
+
+fn parse(lines: &str) -> Vec<Json> {
+    lines.lines().map(|line| serde_json::from_str(line).expect("each line is JSON")).collect()
+}
+
+fn list_mut<'j>(object: &'j mut Json, key: &str) -> &'j mut Vec<Json> {
+    object.get_mut(key).and_then(Json::as_array_mut).expect("a verification has this list")
 }
 
 fn word<'j>(object: &'j Json, key: &str) -> &'j str {
