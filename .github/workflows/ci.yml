@@ -10,6 +10,11 @@ permissions:
 
 jobs:
   run:
+    name: ${{ matrix.part }}
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [lints, tests, slow, tools]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
@@ -18,4 +23,9 @@ jobs:
         with:
           fetch-depth: 0
       - run: rustup default 1.95
-      - run: .ci/run
+      # The cache holds the compiled dependencies, and none of our own packages.
+      - uses: Swatinem/rust-cache@v2
+        with:
+          key: ${{ matrix.part }}
+          save-if: ${{ github.ref == 'refs/heads/main' }}
+      - run: .ci/run ${{ matrix.part }}

@@ -207,7 +207,8 @@ fn ci_runs_the_tests_as_the_readme_says() {
     let readme = document("README.md");
     let command = commands(&readme).into_iter().find(|line| line.starts_with("cargo test"));
     let step = format!("step {} 2>&1 ", command.expect("the README says how to run the tests"));
-    assert!(document(".ci/run").lines().any(|line| line.starts_with(&step)), "no `{step}`");
+    let script = document(".ci/run");
+    assert!(script.lines().any(|line| line.trim_start().starts_with(&step)), "no `{step}`");
 }
 
 /// The targets of the links of a document.
